@@ -84,6 +84,8 @@ export interface RunOptions {
   readonly timeoutMs: number;
   /** The script only waits for an event, so it does not count towards the limit of scripts on one node. */
   readonly isIdle?: boolean;
+  /** The script may be sent a second time, so it can use a shell that was started in advance. */
+  readonly isRepeatable?: boolean;
   /** Set for a step that runs without a lock. */
   readonly about?: About;
 }

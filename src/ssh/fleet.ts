@@ -82,10 +82,11 @@ class SshFleet implements Fleet {
     this.#around = this.#given = options.surroundings;
   }
 
-  async run(name: string, script: string, { timeoutMs, isIdle }: RunOptions): Promise<Reply> {
+  async run(name: string, script: string, { timeoutMs, isIdle, isRepeatable }: RunOptions): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
-    const run = () => this.#use(node, (connection, how) => runScript(connection, script, ms, how));
+    const run = () =>
+      this.#use(node, (connection, how) => runScript(connection, script, ms, how, isRepeatable));
     return replied(await (isIdle ? run() : node.runs(run)));
   }
 

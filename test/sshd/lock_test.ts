@@ -188,6 +188,45 @@ bothClients.test("a script that nobody waits for any more does not start: the se
   assert.ok(!exists(`${sshd.directory}/ran`));
 });
 
+/** Runs a repeatable script, and returns the id of the shell that read it: the parent of `timeout`. */
+async function shellOfCheck(fleet: Fleet): Promise<number> {
+  const reply = await fleet.run("n", "cut -d ' ' -f 4 /proc/$PPID/stat", { timeoutMs, isRepeatable: true });
+  assert.ok(reply.kind === "exited" && reply.code === 0, JSON.stringify(reply));
+  return Number(text(reply.stdout));
+}
+
+bothClients.test("under a lock, a check gets a shell that was started in advance, or a new one if that is gone", async ({ sshd, fleet }) => {
+  const shells = () =>
+    sshd.sessions().flatMap((pid) => descendants(pid)).filter((pid) => {
+      try {
+        return Deno.readTextFileSync(`/proc/${pid}/comm`) === "sh\n";
+      } catch {
+        return false; // it has exited
+      }
+    });
+  const usesWaitingShell = async () => shells().includes(await shellOfCheck(fleet));
+  await shellOfCheck(fleet);
+  await until("no shell waits without a lock", () => shells().length === 0);
+  const session = await take(fleet, sshd);
+  await until("a check uses a waiting shell", usesWaitingShell);
+  await session.close();
+  await until("no shell is left", () => shells().length === 0);
+
+  for (
+    const end of [
+      () => sshd.sessions().flatMap((pid) => descendants(pid)).forEach((pid) => kill(pid, "SIGKILL")),
+      () => sshd.signalSessions(),
+    ]
+  ) {
+    await until("the lock is free", () => isFree(sshd));
+    await take(fleet, sshd);
+    await until("a check uses a waiting shell", usesWaitingShell);
+    await fleet.run("n", "true", { timeoutMs });
+    end();
+    await shellOfCheck(fleet);
+  }
+});
+
 for (const sessions of [10, 1]) {
   const name =
     `many locks on one node get connections enough, and so do scripts beside them: MaxSessions ${sessions}`;
@@ -198,6 +237,15 @@ for (const sessions of [10, 1]) {
       Promise.all(each.map(() => fleet.run("n", "true", { timeoutMs }))),
     ]);
     assert.deepEqual(new Set([...taken, ...ran].map(({ kind }) => kind)), new Set(["held", "exited"]));
+  }, { config: () => [`MaxSessions ${sessions}`] });
+}
+
+for (const sessions of [1, 2]) {
+  bothClients.test(`checks run beside a lock: MaxSessions ${sessions}`, async ({ sshd, fleet }) => {
+    await shellOfCheck(fleet);
+    const session = await take(fleet, sshd);
+    for (let i = 0; i < 3; i++) await Promise.all([shellOfCheck(fleet), shellOfCheck(fleet)]);
+    assert.ok(await session.alive(0));
   }, { config: () => [`MaxSessions ${sessions}`] });
 }
 

@@ -72,7 +72,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
 
   const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
     const sentMs = clock.wall();
-    const reply = await fleet.run(node.name, checkScript(services, node), { timeoutMs: checkTimeoutMs });
+    const reply = await fleet.run(node.name, checkScript(services, node), {
+      timeoutMs: checkTimeoutMs,
+      isRepeatable: true,
+    });
     const answer = { reply, sentMs, receivedMs: clock.wall() };
     if (reply.kind === "exited") silent.delete(node.name);
     else silent.set(node.name, { last: answer, at: clock.now(), attempt: undefined });
@@ -153,7 +156,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
 
 /** Runs lines of `ask` on a node. Undefined if it gives no answer. */
 export async function askOn(fleet: Fleet, service: Service, node: HostNode, text: string, timeoutMs: number) {
-  const reply = await fleet.run(node.name, askScript(placedOn(service, node), text), { timeoutMs });
+  const reply = await fleet.run(node.name, askScript(placedOn(service, node), text), {
+    timeoutMs,
+    isRepeatable: true,
+  });
   return reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
 }
 

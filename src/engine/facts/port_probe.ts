@@ -37,7 +37,10 @@ const TIMEOUT_MS = 15_000;
 /** Tests all paths at once. A path counts as blocked only if two attempts in a row fail. */
 export async function testPaths(fleet: Fleet, service: Service, query: PathQuery): Promise<PathResult> {
   const ask = async (node: string, lines: readonly string[]): Promise<Asks> => {
-    const reply = await fleet.run(node, askScript(service, lines.join("\n")), { timeoutMs: TIMEOUT_MS });
+    const reply = await fleet.run(node, askScript(service, lines.join("\n")), {
+      timeoutMs: TIMEOUT_MS,
+      isRepeatable: true,
+    });
     return (reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined) ?? {};
   };
   const listeners = await Promise.all((query.listen ? query.joiners : []).map(async ({ name }) => {

@@ -6,6 +6,7 @@
 import { type Answer, AnswerReader, type Heard } from "./reply_frames.ts";
 import { type Channel, type Connection, type Ending, lost, timedOut } from "../client.ts";
 import { type Input, KILL_AFTER_MS, newTag, runInput } from "./login_shell_and_sudo.ts";
+import { NextShell } from "./next_shell.ts";
 import { messageOf } from "../trouble.ts";
 import type { Reply, Trouble } from "../../model/fleet.ts";
 
@@ -70,23 +71,48 @@ export class Talk {
   }
 }
 
-/** Runs a script. A `Trouble` means that the script was not sent. */
+/** By connection, from its first repeatable script on. */
+const nextShells = new WeakMap<Connection, NextShell>();
+const NEXT_SHELL_MS = 15_000;
+
+function nextShellOf(connection: Connection, manner: Manner): NextShell {
+  return nextShells.getOrInsertComputed(connection, () =>
+    new NextShell(async () => {
+      if (connection.full) return undefined;
+      const talk = await Talk.open(connection, runInput("", "", 0), manner, NEXT_SHELL_MS);
+      return talk instanceof Talk ? talk : undefined;
+    }));
+}
+
+/** Keeps a shell ready for repeatable scripts until a lock on this connection is released. */
+export const keepShellReady = (connection: Connection, released: Promise<unknown>): void =>
+  nextShells.get(connection)?.keepUntil(released);
+
+/** Runs a script. A `Trouble` means that the script was not sent, or that it is repeatable and was not seen to start. */
 export async function runScript(
   connection: Connection,
   script: string,
   timeoutMs: number,
   manner: Manner,
+  isRepeatable = false,
 ): Promise<Reply | Trouble> {
   const tag = newTag();
   const input = runInput(tag, script, timeoutMs);
-  const talk = await Talk.open(connection, input, manner, timeoutMs + GRACE_MS);
+  const ready = isRepeatable ? await nextShellOf(connection, manner).take() : undefined;
+  const talk = ready ?? await Talk.open(connection, input, manner, timeoutMs + GRACE_MS);
   if (!(talk instanceof Talk)) return talk;
   const reader = new AnswerReader(tag, manner.maxOutput);
   const begun = performance.now();
   const asked = talk.ask(reader, input.bytes, timeoutMs + GRACE_MS);
   talk.channel.end();
   const answer = await asked;
-  if ("kind" in answer) return withoutAnswer(answer, reader.heard(), manner);
+  if ("kind" in answer) {
+    if (ready === undefined || reader.heard().begun) return withoutAnswer(answer, reader.heard(), manner);
+    // The shell or its connection may have ended while it waited.
+    return performance.now() - begun < timeoutMs
+      ? await runScript(connection, script, timeoutMs, manner)
+      : notStarted(connection, "no answer");
+  }
   talk.channel.abandon("it was answered"); // a daemon that the script started may keep the channel open
   return replyOf(answer, begun, timeoutMs, manner);
 }

@@ -6,7 +6,7 @@
 import { AnswerReader } from "./reply_frames.ts";
 import { type Connection, type Ending, lost } from "../client.ts";
 import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./login_shell_and_sudo.ts";
-import { GRACE_MS, type Manner, replyOf, Talk, withoutAnswer } from "./exec.ts";
+import { GRACE_MS, keepShellReady, type Manner, replyOf, Talk, withoutAnswer } from "./exec.ts";
 import { isTrouble, unreachable } from "../trouble.ts";
 import type { Answer } from "./reply_frames.ts";
 import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
@@ -42,7 +42,10 @@ export async function takeLock(
     const reply = withoutAnswer(answer, reader.heard(), manner);
     return isTrouble(reply) ? reply : { kind: "failed", reply };
   }
-  if (answer.code === 0) return { kind: "held", session: new AgentSession(node, talk, answer, manner) };
+  if (answer.code === 0) {
+    keepShellReady(connection, talk.channel.ended);
+    return { kind: "held", session: new AgentSession(node, talk, answer, manner) };
+  }
   talk.channel.abandon("the lock was not free");
   if (answer.code === BUSY) {
     // The file has a `free` line just after the lock is taken, and just before it is released.

@@ -49,10 +49,10 @@ one() {
 }
 `;
 
-/** Input for a script that runs at once: the program, its one frame, and the script. */
+/** Input for a script that runs at once: the program, its one frame, and the script. Its command line is always the same. */
 export function runInput(tag: string, script: string, timeoutMs: number): Input {
   const body = scriptBody(tag, script);
-  return input(`one ${tag} ${timeoutMs / 1000} 0 ${body.length}`, body);
+  return input(`one ${tag} ${timeoutMs / 1000} 0 ${body.length}`.padEnd(100), body);
 }
 
 /** Input that prints a line with the tag, and then a file. */

@@ -123,7 +123,10 @@ class SshFleet implements Fleet {
   }
 
   async sizeOf(name: string, path: string): Promise<number | undefined> {
-    const reply = await this.run(name, `wc -c <${shellWord(path)}`, { timeoutMs: SEARCH_MS });
+    const reply = await this.run(name, `wc -c <${shellWord(path)}`, {
+      timeoutMs: SEARCH_MS,
+      isRepeatable: true,
+    });
     const bytes = reply.kind === "exited" ? parseInt(new TextDecoder().decode(reply.stdout)) : NaN;
     return Number.isNaN(bytes) ? undefined : bytes;
   }

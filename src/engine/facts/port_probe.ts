@@ -43,14 +43,14 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
     });
     return (reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined) ?? {};
   };
-  const listeners = await Promise.all((query.listen ? query.joiners : []).map(async ({ name }) => {
+  const listening = Promise.all((query.listen ? query.joiners : []).map(async ({ name }) => {
     const ports = new Set(query.paths.filter((p) => p.to === name).map((p) => p.port));
     const asks = await ask(name, [`ask pids 0 quorate_listen ${LISTEN_SECONDS} ${[...ports].join(" ")}`]);
     return { name, pids: asks.pids?.out.match(/\d+/g) ?? [] };
   }));
   try {
     const [first, outside] = await Promise.all([
-      attempt(ask, query.paths, CONNECT_SECONDS[0]),
+      listening.then(() => attempt(ask, query.paths, CONNECT_SECONDS[0])),
       outsideSubnet(ask, query),
     ]);
     const { blocked } = first.blocked.length === 0
@@ -59,7 +59,7 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
     return { blocked, untested: first.untested, outside };
   } finally {
     await Promise.all(
-      listeners.filter(({ pids }) => pids.length > 0)
+      (await listening).filter(({ pids }) => pids.length > 0)
         .map(({ name, pids }) => ask(name, [`ask stopped 0 quorate_unlisten ${pids.join(" ")}`])),
     );
   }

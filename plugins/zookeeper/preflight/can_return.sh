@@ -72,14 +72,15 @@ zk_list_store() {
 	[ -z "$(zk_next "$1.passwordPath")" ] || zk_secret=$(cat -- "$(zk_next "$1.passwordPath")")
 	# keytool has no provider for BCFKS, and an escape in zoo.cfg is not undone here.
 	case $(zk_next "$1.type")$2/$zk_secret in BCFKS* | *.bcfks/* | *\\* | */) return 0 ;; esac
-	listed=$(zk_secret=$zk_secret timeout 60 "$zk_tool" -J-Duser.language=en -J-Xmx64m -list -rfc -keystore "$2" -storepass:env zk_secret 2>&1 </dev/null) ||
+	listed=$(zk_secret=$zk_secret timeout 60 "$zk_tool" -J-Duser.language=en -J-Xmx64m -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 \
+		-list -rfc -keystore "$2" -storepass:env zk_secret 2>&1 </dev/null) ||
 		quorate_stays "Java cannot open $2 ($1.location): $(printf '%s\n' "$listed" | sed -n 's/^keytool error: //p' | head -n 1)" "correct that file or its password"
 }
 
 # The other servers present valid certificates. They keep those that they loaded when they started, whatever their files hold now.
 zk_peers_valid() {
 	for zk_peer in $zk_peers; do
-		zk_shown=$(timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | quorate_x509 2>/dev/null) || continue
+		zk_shown=$(SSL_CERT_FILE=/dev/null timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | quorate_x509 2>/dev/null) || continue
 		printf '%s\n' "$zk_shown" | quorate_x509 -noout -checkend 0 >/dev/null ||
 			{ quorate_stays "the server at $zk_peer runs with an expired certificate" "renew the certificates, and restart the servers that have expired ones together, by hand"; return; }
 	done

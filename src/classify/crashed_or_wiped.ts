@@ -15,7 +15,7 @@ import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } 
 import { toRebuild } from "../model/request.ts";
 import { damaged, holdsNothing } from "./rebuild.ts";
 import { configured, drifted } from "./settings_drift.ts";
-import { diagnosisOf, notServing } from "./stalled.ts";
+import { diagnosisOf, isStalled, notServing } from "./stalled.ts";
 
 /** What there is to repair, in config order: crashed members first, then wiped ones, then the rest. */
 export function findRepairs(i: Input): readonly Finding[] {
@@ -55,7 +55,9 @@ function outOfOrder(i: Input, m: Member): Finding {
   // Where nothing is left of the member, the unit is as its package brought it: nobody decided about it.
   const not = unfit(n, f) ?? (nothingLeft(f) ? undefined : heldByPerson(n, f, "stopped")) ?? full(n, f);
   // A start that takes long is joined: its unit may end it before it has loaded its data, again and again.
+  // After a failed try, a start that still makes no progress is not worth the patience of every run.
   const ended = f.process === "no" ||
+    (isStarting(f) && caseKey("repairCrashed", n.name) in i.memory.attempts && isStalled(i, n.name)) ||
     (!i.patient && (isStarting(f) || (m.health === "unhealthy" && i.judge.exchanged?.(f) === true)));
   if (ended && not !== undefined) return refusal(not);
   if (f.data.state === "damaged") return damaged(i, m, n, f);

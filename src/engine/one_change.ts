@@ -106,6 +106,10 @@ async function run(
     ...state.scene,
     skipped: await reusedSnapshot(state, change, steps),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
+    knownStalls: Object.fromEntries(
+      Object.entries(stored.now.stalled ?? {})
+        .map(([node, one]) => [node, { ...one, sinceMs: one.sinceMs - clock.wall() + clock.now() }]),
+    ),
     reboot: {
       before: bootBefore(stored.now, change, clock.wall()),
       note: (boot) =>

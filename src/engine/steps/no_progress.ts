@@ -12,11 +12,15 @@ import type { Scene } from "./step_context.ts";
 /** A member that has just started may be idle during an election, however short `policy.restartAfter` is. */
 const LEAST_MS = 30_000;
 
-/** Judges each observation of a wait. Undefined if the steps start no failed member on its own data, or if a failure would undo one. */
+/**
+ * Judges each observation of a wait. Undefined if the steps start no failed member on its own data, or if a failure would undo one.
+ * `known`: the stalls that earlier checks have seen. Without them, a run with a near deadline would never report the member.
+ */
 export function stallWatch(
   target: Target,
   failed: Member | undefined,
   steps: readonly Step[],
+  known: Scene["knownStalls"] = {},
 ): Scene["stalled"] {
   const { nodes, policy: { restartAfterMs } } = target;
   const node = nodes.find(({ name }) => name === failed?.node);
@@ -27,7 +31,7 @@ export function stallWatch(
     return undefined;
   }
   const limitMs = Math.max(restartAfterMs, LEAST_MS);
-  let memory: Memory = { attempts: {} };
+  let memory: Memory = { attempts: {}, stalled: known };
   return (seen, nowMs) => {
     const facts = seen.nodes[node.name];
     memory = countStalls(memory, seen, nowMs);

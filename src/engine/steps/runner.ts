@@ -27,7 +27,7 @@ export type ChangeEnd =
 /** Runs the steps of one change. */
 export async function runSteps(given: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
   const dead = given.view.newest.members.find(({ id }) => id === given.dead);
-  const scene = { ...given, stalled: stallWatch(given.run.target, dead, steps) };
+  const scene = { ...given, stalled: stallWatch(given.run.target, dead, steps, given.knownStalls) };
   const tried: Step[] = [];
   const trials = new Trials(scene);
   const removed: string[] = [];

@@ -11,7 +11,7 @@ import type { Command, Late } from "../../playbook/dsl/command.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { quote, renderCommand } from "../../playbook/dsl/render.ts";
 import { preambleFor } from "../../node/shell.ts";
-import type { Observation } from "../../model/observation.ts";
+import type { Memory, Observation } from "../../model/observation.ts";
 import type { Lease } from "../lease.ts";
 import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -31,6 +31,8 @@ export interface Scene {
   readonly deadlineAt: number;
   /** The member that the change takes for dead: one that is back is not removed before another has its place. */
   readonly dead?: string | undefined;
+  /** The members that made no progress before the change, with times by the monotonic clock. */
+  readonly knownStalls?: Memory["stalled"];
   /** Why it is no use to wait any longer for the member that the change has started. */
   readonly stalled?: ((seen: Observation, nowMs: number) => Failure | undefined) | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */

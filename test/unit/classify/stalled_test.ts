@@ -1,6 +1,7 @@
 /** A member that runs but does not serve, or cannot write. */
 import assert from "node:assert/strict";
 import { healthy, run, sh, starts, step } from "../../../mod.ts";
+import { findRepairs } from "../../../src/classify/crashed_or_wiped.ts";
 import type { Finding } from "../../../src/classify/input.ts";
 import { countStalls, notServing } from "../../../src/classify/stalled.ts";
 import { stallWatch } from "../../../src/engine/steps/no_progress.ts";
@@ -96,6 +97,17 @@ Deno.test("a member that is still starting counts as down once it makes no progr
   assert.equal(found(starting(0), MINUTE).kind, "wait");
 });
 
+Deno.test("a start that has failed and still makes no progress is reported without another wait", () => {
+  const unit = { ...factsIn(running()).unit, active: "activating" } as const;
+  const memory = countStalls({ attempts: { "repairCrashed:n2": { count: 9, lastMs: 0 } } }, running(), 0);
+  const kinds = (workBytes: number) =>
+    findRepairs(
+      input(wanted, running({ workBytes }, {}, { unit }), { memory, wallMs: MINUTE, patient: true }),
+    )
+      .map(({ kind }) => kind);
+  assert.deepEqual([kinds(0), kinds(1e8)], [["refusal"], ["wait"]]);
+});
+
 Deno.test("the wait for a repaired member ends when it makes no progress, unless a failure would undo a step", () => {
   const start = step("start", run(sh`true`), {
     on: onNode(node),
@@ -107,6 +119,11 @@ Deno.test("the wait for a repaired member ends when it makes no progress, unless
     watch(running({ workBytes, error: "no route" }), minutes * MINUTE)?.output;
   assert.deepEqual([at(0, 0), at(5, 1e8), at(5.9, 1e8)], [undefined, undefined, undefined]);
   assert.match(at(6, 1e8) ?? "", /no route/);
+  const { stalled } = countStalls({ attempts: {} }, running(), 0);
+  const later = (seen: Observation) =>
+    stallWatch(wanted, memberIn(seen), [start], stalled)!(seen, MINUTE)?.cause;
+  assert.equal(later(running()), "notTrueInTime", "an earlier run has seen the same process");
+  assert.equal(later(running({ run: "2@2" })), undefined);
   const undo = { command: sh`true`, if: healthy(node), effect: start.effect };
   assert.equal(stallWatch(wanted, memberIn(running()), [{ ...start, undo }]), undefined);
 });

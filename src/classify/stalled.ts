@@ -52,6 +52,8 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
   const { restartAfterMs, repairTries, readOnly } = i.target.policy;
   const diagnosis = diagnosisOf(node, f, member);
   if (member.writeFault?.fix !== undefined) return refusal(diagnosis);
+  const renewal = f.activity?.stopped ? undefined : renewalOf(i, node, f);
+  if (renewal !== undefined) return refusal({ ...diagnosis, unblock: renewal });
   const later = (r: Refusal): Finding => wait(`${node.name} is running but is not healthy yet`, r);
   const advised = (text: string): Refusal => ({ ...diagnosis, unblock: `${diagnosis.unblock}. ${text}` });
   if (
@@ -80,6 +82,16 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
       })
       : advised(`Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s`),
   );
+}
+
+/** The advice for a member that has an expired certificate which Quorate does not issue. Neither a wait nor a restart helps it. */
+function renewalOf({ target }: Input, node: HostNode, { notices }: NodeFacts): string | undefined {
+  const paths = notices.flatMap(({ expiry: e }) =>
+    e?.state === "expired" && !e.managed && e.use !== "client" ? e.path : []
+  );
+  if (paths.length === 0) return undefined;
+  return `renew what has expired on ${node.name}: ${[...new Set(paths)].join(", ")}. ` +
+    `\`quorate certs ${target.service}\` lists all certificates`;
 }
 
 /** What is wrong with a member whose process runs, in its own words if it has any. */

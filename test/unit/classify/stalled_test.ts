@@ -156,3 +156,20 @@ Deno.test("the error that a log repeats most often is quoted without its time", 
   );
   assert.equal(repeatedError("INFO all is well"), undefined);
 });
+
+Deno.test("the advice for a member with an expired certificate is to renew it", () => {
+  const expiry = {
+    path: "/etc/peer.crt",
+    use: "peer",
+    untilMs: -1,
+    state: "expired",
+    managed: false,
+  } as const;
+  const expired = running({}, {}, { notices: [{ code: "certificate", text: "", expiry }] });
+  for (const afterMs of [0, MINUTE]) {
+    assert.match(
+      said(found(expired, afterMs)),
+      /\nrenew what has expired on n2: \/etc\/peer.crt\. `quorate certs/,
+    );
+  }
+});

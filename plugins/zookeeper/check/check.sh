@@ -316,7 +316,8 @@ zk_jar() {
 # CLASSPATH: the version of ZooKeeper there, by the name of its jar, or by one with which that is the same file.
 zk_installed() (
 	jar=$(zk_jar "$1") || exit
-	for name in "$jar" "${jar%/*}"/zookeeper-[0-9]*.jar "$(readlink -f -- "$jar")"; do
+	for name in "$jar" "${jar%/*}"/zookeeper-[0-9]*.jar ''; do
+		[ -n "$name" ] || name=$(readlink -f -- "$jar")
 		[ "$name" -ef "$jar" ] || continue
 		case ${name##*/} in zookeeper-[0-9]*.jar) name=${name##*/zookeeper-} && printf '%s\n' "${name%.jar}" && exit ;; esac
 	done
@@ -343,7 +344,7 @@ zk_age() {
 # ADDRESS PORT CONFIG QUORUMPORT ELECTIONPORT CLASSPATH MEMBERSHIP [AUTH]: asks the server of this node.
 zk_look() {
 	ask config 0 sed -E "${zk_hide:-}" -- "$3"
-	ask myid 0 cat -- "$dir/myid"
+	if [ -f "$dir/myid" ]; then ask myid 0 look_mark "$dir/myid"; else ask myid 0 cat -- "$dir/myid"; fi
 	ask disk 0 zk_disk_id "$dir"
 	ask list 0 zk_list_of "$3"
 	zk_myid='' zk_reader=$1
@@ -390,7 +391,7 @@ zk_check_server() {
 	ask read 0 zk_read "$1" "$2"
 	[ ! -s read.out ] || [ ! -r "/proc/$pid/fd" ] || [ "$zk_mode" = 'Mode: observer' ] || ask logs 0 zk_has_logged "$pid" "$zk_position"
 	[ -s read.out ] && [ "$asked" = 0 ] || look_errors
-	ask follows 0 zk_follows "$3"
+	[ "$zk_mode" = 'Mode: leader' ] || ask follows 0 zk_follows "$3"
 	if [ "$4" != dynamic ]; then
 		ask conf 0 zk_word "$1" "$2" conf
 	elif [ -e resolved.code ]; then

@@ -61,6 +61,16 @@ export function whomToAsk(probe: Probe, seen: Observation): Whom {
   }
 }
 
+/** The nodes whose members keep the cluster from being settled. Empty if the wait is for anything else. */
+export function unsettledNodes(probe: Probe, seen: Observation): readonly string[] {
+  if (probe.ask !== "settled" || seen.state !== "held" || seen.conflicts.length > 0) return [];
+  const members = [
+    ...probe.well.map((of) => "node" in of ? memberOn(seen, of.node) : memberById(seen, of.member)),
+    ...probe.before.map((id) => memberById(seen, id)),
+  ];
+  return members.flatMap((m) => m?.health === "healthy" ? [] : m?.node ?? []);
+}
+
 function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
   const node = "node" in of ? of.node : memberById(seen, of.member)?.node;
   switch (fact) {

@@ -21,7 +21,7 @@ import { Looks } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "../steps/step_context.ts";
 import { Seen } from "./current_observation.ts";
-import { type Whom, whomToAsk } from "./refresh_scope.ts";
+import { unsettledNodes, type Whom, whomToAsk } from "./refresh_scope.ts";
 
 /** Facts that are older than this are read again before a decision. */
 const FRESH_MS = 5_000;
@@ -39,6 +39,8 @@ const ANSWER_TIMEOUT_MS = 15_000;
 const POLL_MS = 100;
 const POLL_GROWTH = 1.3;
 const LONGEST_POLL_MS = 1_000;
+/** While a wait checks only the members that it waits for, the others are checked at this interval. */
+const OTHERS_MS = 3_000;
 /** So old may be what was seen on a host that has no part in anything, while the quorum is held. */
 const BYSTANDER_MS = 60_000;
 
@@ -196,19 +198,28 @@ export class View {
     }
   }
 
-  /** Looks until a probe is answered with yes, at `first` to begin with; undefined when `giveUp` says so first. */
+  /**
+   * Checks until a probe is answered with yes, at `first` to begin with; undefined when `giveUp` says so first. While single members
+   * are not healthy yet, only their nodes are polled. Such a partial check never proves the probe.
+   */
   async until(probe: Probe, giveUp: (answer: Tri, seen: Observation) => boolean, first?: Whom) {
     const { clock } = this.run.outside;
-    let pauseMs = POLL_MS;
-    for (let whom = first ?? whomToAsk(probe, this.newest);; whom = whomToAsk(probe, this.newest)) {
+    let pauseMs = POLL_MS, wholeAt = 0, only: readonly string[] = [];
+    for (let whom = first ?? whomToAsk(probe, this.newest);;) {
+      if (only.length === 0) wholeAt = clock.now();
       const seen = await this.see(whom, FRESH_MS, true);
-      const said = await this.#judge(probe, seen);
-      if (said === "yes") return seen;
-      if (giveUp(said, seen)) return undefined;
-      await clock.sleep(pauseMs);
-      // Looks cost the very members that are waited for.
-      pauseMs = Math.min(pauseMs * POLL_GROWTH, LONGEST_POLL_MS);
-      this.invalidate();
+      const said = await this.#judge(probe, seen), awaited = unsettledNodes(probe, seen);
+      if (only.length === 0 && said === "yes") return seen;
+      if (only.length === 0 || awaited.length > 0) {
+        if (giveUp(said, seen)) return undefined;
+        await clock.sleep(pauseMs);
+        // Checks load the very members that are waited for.
+        pauseMs = Math.min(pauseMs * POLL_GROWTH, LONGEST_POLL_MS);
+      }
+      only = clock.now() - wholeAt < OTHERS_MS ? awaited : [];
+      if (only.length === 0) this.invalidate();
+      for (const node of only) this.#cache.recheck(node);
+      whom = only.length === 0 ? whomToAsk(probe, this.newest) : { service: only, host: [], files: [] };
     }
   }
 

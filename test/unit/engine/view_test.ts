@@ -286,3 +286,27 @@ Deno.test("a dead member's silent host is asked anew before the removal, and not
   view.recheck(w.idOf("n3"));
   assert.equal((await view.see("all", JUST_NOW_MS)).nodes.n3?.reached, true);
 });
+
+Deno.test("a wait polls only the member that is missing, and ends with a check of all", async () => {
+  const w = world("n1 n2 n3"), checked: string[] = [];
+  w.kill("n3");
+  const check: Checks["check"] = (_, node) => {
+    checked.push(node.name);
+    if (checked.filter((name) => name === "n3").length === 4) w.running.add("n3");
+    return w.check(node);
+  };
+  const view = viewOf(w.runWith({ checks: { check } }));
+  const before = (await view.observe()).members.map((m) => m.id);
+  assert.ok(await view.until({ ask: "settled", well: [], before }, () => checked.length > 30));
+  assert.equal(checked.join(" "), "n1 n2 n3 n4 n5 n3 n3 n3 n1 n2 n3");
+});
+
+Deno.test("a wait for one member notices within seconds that another has failed", async () => {
+  const w = world("n1 n2 n3");
+  const view = viewOf(w.run);
+  w.kill("n3");
+  const before = (await view.observe()).members.map((m) => m.id);
+  w.kill("n2");
+  await view.until({ ask: "settled", well: [], before }, (_, seen) => seen.nodes.n2?.process === "no");
+  assert.ok(w.now < 5_000, `${w.now} ms`);
+});

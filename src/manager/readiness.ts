@@ -21,16 +21,19 @@ export const withReadiness =
   (work: Work, settings: Pick<ManagerSettings, "dir" | "version">, stop: AbortSignal): Work =>
   async (run, emit) => {
     const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
+    // The facts of the checks that began after the last step.
+    let current = new Map<string, NodeFacts>();
     const check: Checks["check"] = async (service, node, toTheEnd) => {
-      const found = await checks.check(service, node, toTheEnd);
+      const since = current, found = await checks.check(service, node, toTheEnd);
       facts.set(node.name, found);
+      since.set(node.name, found);
       return found;
     };
-    let end: Happening | undefined, isHealthy = false, isInSync = false, hasActed = false;
+    let end: Happening | undefined, isHealthy = false, isInSync = false;
     const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
       if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
       if (h.event === "observed") isInSync = h.case === "steady";
-      if (h.event === "stepStarted") hasActed = true;
+      if (["stepStarted", "stepDone", "stepFailed"].includes(h.event)) current = new Map();
       if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
       // A service that is in sync is refused if, for example, its CA is missing.
       const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
@@ -44,14 +47,14 @@ export const withReadiness =
     const isRetried = failuresIn(last).length > 0 &&
       nowMs - (last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
     if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamp, nowMs))) {
-      const checking = hasActed ? run : knowing(run, facts);
+      const checking = knowing(run, current);
       for (const text of await refresh(checking, settings.dir, stamp, last)) emit({ event: "warned", text });
     }
     emit(end);
     return code;
   };
 
-/** The first check of each node is answered with these facts, which a run that has changed nothing has just gathered. */
+/** The first check of each node is answered with these facts, which the run has just gathered. */
 function knowing(run: Composition, facts: ReadonlyMap<string, NodeFacts>): Composition {
   const unused = new Map(facts), { checks } = run.outside;
   const check: Checks["check"] = (service, node, toTheEnd) => {

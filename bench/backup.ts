@@ -1,48 +1,177 @@
 /**
- * `quorate backup` of 2 GB to S3, against `etcdctl snapshot save`, `scp` and `curl` in a row.
+ * `quorate backup` to S3 and `quorate restore` from that copy, each against a script in the same run. The values in the database
+ * are random, so compression saves Quorate nothing.
  *
  * @module
  */
+import { generateIdentity, identityToRecipient } from "age-encryption";
+import { placeOf } from "../lab/place.ts";
+import { DATA } from "../test/lab/kit.ts";
 import { S3_CURL, s3Server } from "../test/lab/maintenance_kit.ts";
-import { cost } from "./client.ts";
+import { type Cost, cost, cpuOf } from "./client.ts";
 import { Cluster } from "./cluster.ts";
 import { quorate } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
-export async function backup(rounds = 1): Promise<readonly Row[]> {
-  await using cluster = await Cluster.up("bench-backup");
-  await cluster.fill(2000);
-  return await backupOf(cluster, rounds);
+type Bucket = Awaited<ReturnType<typeof s3Server>>;
+
+interface Run extends Cost {
+  /** The CPU time of the manager, the members and the S3 server, which share this machine's cores. */
+  readonly labCpuMs: number;
 }
 
-export async function backupOf(cluster: Cluster, rounds: number): Promise<readonly Row[]> {
-  const { site, dir, megabytes } = cluster, { lab } = site;
-  const bucket = await s3Server(lab, `${dir}/s3`);
-  // The script does not restore its snapshot for a test either.
-  const config = await cluster.config({}, { copyTo: [bucket], verify: false });
-  const leader = await site.leader(cluster.members),
-    host = cluster.members.find((name) => name !== leader) ?? "";
-  const ssh = `-F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts`;
-  const script = `ssh ${ssh} ${host} etcdctl --endpoints=${site.url(host)} snapshot save /root/snapshot.db
-    scp ${ssh} ${host}:/root/snapshot.db ${dir}/snapshot.db
-    ${S3_CURL} -T ${dir}/snapshot.db ${bucket.endpoint}/copies/by-script`;
-  const ours = [], theirs = [];
-  for (let round = 0; round < rounds; round++) {
-    theirs.push(await cost(lab, ["sh", "-ec", script]));
-    await Promise.all([lab.must(host, "rm /root/snapshot.db"), Deno.remove(`${dir}/snapshot.db`)]);
-    const ran = await cost(lab, quorate("backup", "metadata", "-c", config, "--state", site.state, "-v"));
-    console.log(ran.stderr.split("\n").filter((line) => line.includes("done in")).join("\n"));
-    ours.push(ran);
-  }
-  const what = `backup of ${megabytes} MB to S3`,
-    peer = { name: "script", values: theirs.map(({ ms }) => ms) };
+/** The times from the start until a client has read from the first member, and from all. */
+interface Restore extends Run {
+  readonly firstMs: number;
+  readonly allMs: number;
+}
+
+/** What each round of both sides has cost. */
+interface Compared<T> {
+  readonly ours: readonly T[];
+  readonly theirs: readonly T[];
+}
+
+export async function backup(rounds = 1, megabytes = 2000): Promise<readonly Row[]> {
+  await using cluster = await Cluster.up("bench-backup");
+  const bucket = await s3Server(cluster.site.lab, `${cluster.dir}/s3`);
+  await cluster.fill(megabytes);
+  // The server creates its volumes at the first write, which neither side should wait for.
+  await cluster.site.lab.mustExec([
+    "sh",
+    "-ec",
+    `${S3_CURL} -X PUT -d first ${bucket.endpoint}/copies/first`,
+  ]);
+  const recipient = await identityToRecipient(await generateIdentity());
+  const encrypted = await backups(cluster, bucket, rounds, recipient);
+  // The restore uses the newest copy.
+  const plain = await backups(cluster, bucket, rounds);
+  const restored = await restores(cluster, bucket, rounds), restore = `restore of ${megabytes} MB from S3`;
   return [
-    { what, unit: "ms", ours: ours.map(({ ms }) => ms), peer, budget: { times: 1.3 } },
+    ...rowsOf(`backup of ${megabytes} MB to S3`, plain, 0.9),
+    ...rowsOf(`encrypted backup of ${megabytes} MB to S3`, encrypted, 0.9),
+    { what: `${restore}: the first member serves`, ...both(restored, "firstMs") },
+    { what: `${restore}: all members serve`, ...both(restored, "allMs"), budget: { times: 1.2 } },
+    // Quorate exits later, because it ends with a snapshot of the new cluster.
+    ...rowsOf(restore, restored, 1.2),
+  ];
+}
+
+function both<K extends string>({ ours, theirs }: Compared<Readonly<Record<NoInfer<K>, number>>>, key: K) {
+  const peer = { name: "script", values: theirs.map((one) => one[key]) };
+  return { unit: "ms", ours: ours.map((one) => one[key]), peer } as const;
+}
+
+function rowsOf(what: string, runs: Compared<Run>, times: number): readonly Row[] {
+  return [
+    { what, ...both(runs, "ms"), budget: { times } },
+    { what: `${what}: manager's CPU`, ...both(runs, "cpuMs") },
+    { what: `${what}: all CPU`, ...both(runs, "labCpuMs") },
     {
       what: `${what}: peak memory`,
       unit: "MB",
-      ours: ours.map(({ peakMb }) => peakMb),
+      ours: runs.ours.map(({ peakMb }) => peakMb),
       budget: { most: 250 },
     },
   ];
+}
+
+const sshFlags = ({ site: { lab } }: Cluster): string =>
+  `-F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts`;
+
+/** Neither side waits for the writes of the other. */
+async function timed({ site: { lab }, dir }: Cluster, argv: readonly string[]): Promise<Run> {
+  await lab.mustExec(["sync", "-f", dir], { timeoutMs: 600_000 });
+  const { cgroup } = placeOf(lab.name), before = cpuOf(cgroup), ran = await cost(lab, argv);
+  return { ...ran, labCpuMs: cpuOf(cgroup) - before };
+}
+
+const byScript = (cluster: Cluster, script: string): Promise<Run> =>
+  timed(cluster, ["bash", "-euo", "pipefail", "-c", script]);
+
+async function byQuorate(
+  cluster: Cluster,
+  command: string,
+  config: string,
+  ...args: string[]
+): Promise<Run> {
+  const argv = quorate(command, "metadata", "-c", config, "--state", cluster.site.state, "-v", ...args);
+  const ran = await timed(cluster, argv);
+  console.log(ran.stderr.split("\n").filter((line) => line.includes("done in")).join("\n"));
+  return ran;
+}
+
+/** Without a recipient, the script only moves the file: it neither compresses it, nor checks a hash, nor syncs it. */
+async function backups(
+  cluster: Cluster,
+  bucket: Bucket,
+  rounds: number,
+  recipient?: string,
+): Promise<Compared<Run>> {
+  const { site, dir } = cluster, ssh = sshFlags(cluster);
+  // The script does not restore its snapshot for a test either.
+  const config = await cluster.config({}, {
+    copyTo: [bucket],
+    verify: false,
+    ...recipient && { encryptTo: [recipient] },
+  });
+  const leader = await site.leader(cluster.members),
+    host = cluster.members.find((name) => name !== leader) ?? "";
+  const file = `${dir}/snapshot.db`, copy = recipient === undefined ? file : `${file}.zst.age`;
+  const script = `ssh ${ssh} ${host} etcdctl --endpoints=${site.url(host)} snapshot save /root/snapshot.db
+    scp ${ssh} ${host}:/root/snapshot.db ${file}
+    ${recipient === undefined ? "" : `zstd -1 <${file} | age -r ${recipient} >${copy}`}
+    ${S3_CURL} -T ${copy} ${bucket.endpoint}/copies/by-script`;
+  const ours: Run[] = [], theirs: Run[] = [];
+  for (let round = 0; round < rounds; round++) {
+    theirs.push(await byScript(cluster, script));
+    await site.lab.must(host, "rm /root/snapshot.db");
+    for (const path of new Set([file, copy])) await Deno.remove(path);
+    ours.push(await byQuorate(cluster, "backup", config));
+    await Deno.remove(`${dir}/snapshots`, { recursive: true });
+  }
+  return { ours, theirs };
+}
+
+/** From empty members and an empty state directory, until all three serve. The script restores all of them at the same time. */
+async function restores(cluster: Cluster, bucket: Bucket, rounds: number): Promise<Compared<Restore>> {
+  const { site, dir, members } = cluster, ssh = sshFlags(cluster), file = `${dir}/snapshot.db`;
+  // Watching the outage for `deadAfter` is waiting by design, which the script leaves to its operator.
+  const config = await cluster.config({ deadAfter: "0s" }, { copyTo: [bucket] });
+  const peerUrl = (host: string): string => `http://${site.address(host)}:2380`;
+  const onMember = (host: string): string =>
+    `(scp ${ssh} ${file} ${host}:/root/snapshot.db
+    ssh ${ssh} ${host} 'set -e
+      etcdutl snapshot restore /root/snapshot.db --data-dir ${DATA} --name ${host} \\
+        --initial-cluster ${members.map((name) => `${name}=${peerUrl(name)}`).join(",")} \\
+        --initial-advertise-peer-urls ${peerUrl(host)}
+      rm /root/snapshot.db; chown -R etcd: ${DATA}; systemctl enable --now etcd
+      until etcdctl --endpoints=${site.url(host)} get witness; do sleep 0.05; done') & pids+=($!)`;
+  const afterLoss = async (restore: () => Promise<Run>): Promise<Restore> => {
+    await site.lab.each(members, `systemctl disable --now etcd; rm -rf ${DATA} /var/lib/quorate`);
+    await site.lab.mustExec(["rm", "-rf", site.state, `${dir}/snapshots`, file]);
+    const [ran, served] = await Promise.all([restore(), witness()]);
+    await site.mustBe(...members);
+    return {
+      ...ran,
+      firstMs: Math.min(...served) - ran.startedAt,
+      allMs: Math.max(...served) - ran.startedAt,
+    };
+  };
+  const witness = async (): Promise<readonly number[]> => {
+    const times: number[] = [];
+    for (const host of members) times.push(await cluster.serves(host));
+    return times;
+  };
+  const ours: Restore[] = [], theirs: Restore[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const ran = await afterLoss(() => byQuorate(cluster, "restore", config, "--yes-lose-writes"));
+    const [, object] = /using the copy s3:\/(\S+)/.exec(ran.stderr) ?? [];
+    const script = `${S3_CURL} ${bucket.endpoint}${object} | zstd -d >${file}
+      ${members.map(onMember).join("\n")}
+      for pid in "\${pids[@]}"; do wait "$pid"; done`;
+    ours.push(ran);
+    theirs.push(await afterLoss(() => byScript(cluster, script)));
+  }
+  return { ours, theirs };
 }

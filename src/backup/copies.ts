@@ -1,21 +1,16 @@
 /**
- * Stores, lists and downloads the copies of backups.
+ * Stores, lists and downloads the copies of backups. `age -d | zstd -d` reads a copy without Quorate.
  *
  * @module
  */
-import { createHash } from "node:crypto";
 import type { CopyTarget } from "../model/backup_policy.ts";
-import { writeAll } from "../state/atomic_write.ts";
+import { type HashedPrefix, runningHash } from "../state/snapshot_file.ts";
 import { reasonOf } from "../state/state_error.ts";
+import { type Chunks, measured, pulled } from "./chunks.ts";
+import { compressed, decompressed } from "./compression.ts";
 import { type Destination, openDestination } from "./copy_target.ts";
-import {
-  compressed,
-  decompressed,
-  decrypted,
-  encrypted,
-  fileChunks,
-  measured,
-} from "./compress_and_encrypt.ts";
+import { decrypted, encrypted } from "./encryption.ts";
+import { fileWriter } from "./file_writer.ts";
 import {
   isManifest,
   isManual,
@@ -25,11 +20,9 @@ import {
   parseManifest,
   takenMs,
 } from "./manifest.ts";
-import { type Backups, type Progress, snapshotPath } from "./records.ts";
+import type { Backups, Progress } from "./records.ts";
 import { DAY_MS, expired } from "./retention.ts";
-
-/** The snapshot on this machine does not match its manifest. */
-export class DamagedBackup extends Error {}
+import type { SnapshotSource } from "./snapshot_source.ts";
 
 export interface Copy {
   readonly target: CopyTarget;
@@ -43,7 +36,7 @@ export interface Copy {
 export async function storeCopy(
   backups: Backups,
   target: CopyTarget,
-  backup: Manifest,
+  source: SnapshotSource,
   nowMs: number,
   warn: (text: string) => void,
   stop: AbortSignal,
@@ -51,9 +44,12 @@ export async function storeCopy(
   await using destination = await openDestination(backups, target, stop);
   const { mount, warning } = await destination.check?.() ?? {};
   if (warning !== undefined) warn(warning);
+  // If the disk has room for only one of them, that must be the snapshot.
+  if (await destination.sharesDiskWith?.(backups.folder)) await source.accepted(stop);
   const files = await destination.list();
-  const isStored = [".json", suffixOf(backups)].every((end) => files.includes(backup.name + end));
-  if (!isStored) await upload(backups, destination, backup, stop);
+  const isStored = [".json", suffixOf(backups)].every((end) => files.includes(source.name + end));
+  if (!isStored) await upload(backups, destination, source, stop);
+  const backup = await source.accepted(stop);
   // Another manager may still be uploading a recent one.
   const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
   try {
@@ -86,25 +82,15 @@ const suffixOf = ({ policy }: Backups): string =>
 async function upload(
   backups: Backups,
   destination: Destination,
-  backup: Manifest,
+  source: SnapshotSource,
   stop: AbortSignal,
 ): Promise<void> {
-  const path = snapshotPath(backups, backup.name), { encryptTo } = backups.policy;
-  const suffix = suffixOf(backups);
-  async function* untilStopped(): AsyncIterable<Uint8Array> {
-    for await (const chunk of fileChunks(path)) {
-      if (stop.aborted) throw new Error("stopped");
-      yield chunk;
-    }
-  }
-  const packed = compressed(measured(untilStopped(), ({ sha256 }) => {
-    if (sha256 !== backup.sha256) throw new DamagedBackup(`${path} is damaged: its SHA-256 has changed`);
-  }));
+  const { encryptTo } = backups.policy, suffix = suffixOf(backups), packed = compressed(source.chunks(stop));
   let copy: Manifest["copy"];
   const stored = encryptTo === undefined ? packed : encrypted(packed, encryptTo);
-  await destination.write(backup.name + suffix, measured(stored, (digest) => copy = { suffix, ...digest }));
-  await destination.write(`${backup.name}.json`, [
-    new TextEncoder().encode(manifestText({ ...backup, copy })),
+  await destination.write(source.name + suffix, measured(stored, (digest) => copy = { suffix, ...digest }));
+  await destination.write(`${source.name}.json`, [
+    new TextEncoder().encode(manifestText({ ...await source.accepted(stop), copy })),
   ]);
 }
 
@@ -164,31 +150,43 @@ export async function listCopies(backups: Backups): Promise<Listing> {
 
 export const isEncrypted = ({ manifest }: Copy): boolean => manifest.copy?.suffix.endsWith(".age") === true;
 
-/** Passes the stored file of a copy to `sink`. Throws at its end if it differs from the manifest. That needs no key. */
+/**
+ * Passes the stored file of a copy to `use`. Throws if the file differs from the manifest; that needs no key. If `use` throws,
+ * the rest is still checked, so that damage is not reported as a wrong key.
+ */
 export async function readCopy(
   backups: Backups,
   { target, manifest }: Copy,
-  sink: (chunk: Uint8Array) => void | Promise<void>,
+  use: (chunks: Chunks) => Promise<void>,
   stop?: AbortSignal,
 ): Promise<void> {
-  const { suffix = "", sha256, bytes } = manifest.copy ?? {}, hash = createHash("sha256");
-  let found = 0;
+  const { suffix = "", sha256, bytes } = manifest.copy ?? {};
   await using destination = await openDestination(backups, target, stop);
-  await destination.read(manifest.name + suffix, (chunk) => {
-    stop?.throwIfAborted();
-    hash.update(chunk);
-    found += chunk.length;
-    return sink(chunk);
+  const read = pulled((sink) =>
+    destination.read(manifest.name + suffix, (chunk) => {
+      stop?.throwIfAborted();
+      return sink(chunk);
+    })
+  );
+  const stored = measured(read, (found) => {
+    if (found.bytes !== bytes) {
+      throw new Error(`it is truncated or altered: it has ${found.bytes} bytes, not ${bytes}`);
+    }
+    if (found.sha256 !== sha256) {
+      throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
+    }
   });
-  if (found !== bytes) throw new Error(`it is truncated or altered: it has ${found} bytes, not ${bytes}`);
-  if (hash.digest("hex") !== sha256) {
-    throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
+  try {
+    // Without `return`, the download stays open if `use` ends early.
+    await use({ [Symbol.asyncIterator]: () => ({ next: () => stored.next() }) });
+  } finally {
+    for await (const _ of stored);
   }
 }
 
 /**
- * Writes the snapshot of a copy to `path`. Throws if the copy or the snapshot differs from the manifest. The copy is stored and
- * checked first, so that damage is not reported as a wrong key.
+ * Downloads, decrypts and decompresses a copy in one pass. The snapshot appears at `path` only if it and the copy match the
+ * manifest. Returns the state of its hash, for `openSnapshot`.
  */
 export async function downloadCopy(
   backups: Backups,
@@ -196,27 +194,33 @@ export async function downloadCopy(
   identities: string | undefined,
   path: string,
   stop?: AbortSignal,
-): Promise<void> {
-  const raw = `${path}.copy`;
+): Promise<HashedPrefix | undefined> {
   if (isEncrypted(copy) && identities === undefined) {
     throw new Error("it is encrypted: pass the private key file with --identity");
   }
-  const create = (at: string) => Deno.open(at, { write: true, create: true, truncate: true, mode: 0o600 });
+  const part = `${path}.part`, hash = runningHash();
+  const differs = new Error("the SHA-256 of its content differs from the one in the manifest");
   try {
-    using download = await create(raw);
-    await readCopy(backups, copy, (chunk) => writeAll(download, chunk), stop);
-    const packed = isEncrypted(copy) ? decrypted(fileChunks(raw), identities ?? "") : fileChunks(raw);
-    using file = await create(path);
-    const plain = measured(decompressed(packed), (found) => {
-      if (found.sha256 !== copy.manifest.sha256) {
-        throw new Error("the SHA-256 of its content differs from the one in the manifest");
+    using file = await fileWriter(part, { isDurable: false });
+    await readCopy(backups, copy, async (stored) => {
+      let bytes = 0;
+      for await (
+        const chunk of decompressed(isEncrypted(copy) ? decrypted(stored, identities ?? "") : stored)
+      ) {
+        stop?.throwIfAborted();
+        // The copy is not verified yet, and must not fill the disk.
+        if ((bytes += chunk.length) > copy.manifest.bytes) throw differs;
+        hash.update(chunk);
+        await file.write(chunk);
       }
-    });
-    for await (const chunk of plain) {
-      stop?.throwIfAborted();
-      await writeAll(file, chunk);
-    }
-  } finally {
-    await Deno.remove(raw).catch(() => {});
+    }, stop);
+    await file.end();
+    const { sha256, prefix } = hash.soFar();
+    if (sha256 !== copy.manifest.sha256) throw differs;
+    await Deno.rename(part, path);
+    return prefix;
+  } catch (error) {
+    await Deno.remove(part).catch(() => {});
+    throw error;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Copies in an S3 bucket. Each request is signed with the SHA-256 of its body, so the server rejects a damaged part.
+ * Copies in an S3 bucket. Each request is signed with the SHA-256 and the MD5 of its body, so the server rejects a damaged part.
  *
  * @module
  */
@@ -7,19 +7,41 @@ import { AwsV4Signer } from "aws4fetch";
 import { createHash } from "node:crypto";
 import type { CopyTarget } from "../model/backup_policy.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { blocks, type Destination } from "./copy_target.ts";
+import { blocks, type Sink } from "./chunks.ts";
+import type { Destination } from "./copy_target.ts";
+import { isManifest } from "./manifest.ts";
+import { CLEAN_UP_MS } from "./time_limit.ts";
+import { release, uncopied } from "./transfer_memory.ts";
 
 /** S3 takes 10,000 parts, so a copy may have 48 GiB. */
 const PART = 5 * 1024 ** 2;
 const TRIES = 3;
 /** A request fails if a part, or the next chunk of a download, takes longer. */
 const STALL_MS = 120_000;
+const IN_FLIGHT = 4;
+/** After a slower part, parts are sent one at a time: on a slow link, several would all reach `STALL_MS`. */
+const QUICK_MS = STALL_MS / IN_FLIGHT / 2;
 
 type Body = Uint8Array<ArrayBuffer>;
 type Query = Readonly<Record<string, string>>;
 
+interface Call {
+  readonly method: "GET" | "PUT" | "POST" | "DELETE";
+  readonly key: string;
+  readonly query?: Query;
+  readonly body?: Body;
+  /** The offset of the only part to read. */
+  readonly from?: number;
+  /** Replaces the signal to stop. */
+  readonly signal?: AbortSignal;
+}
+
 /** An error that a retry does not fix. */
-class Rejected extends Error {}
+class Rejected extends Error {
+  constructor(message: string, readonly status: number) {
+    super(message);
+  }
+}
 
 export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<Destination> {
   const { hostname: name, pathname } = new URL(target.url);
@@ -35,13 +57,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
   );
 
   /** One attempt. `sink` gets the body of a successful answer. */
-  async function send(
-    method: string,
-    key: string,
-    query: Query,
-    body: Body | undefined,
-    sink: (chunk: Uint8Array) => unknown,
-  ) {
+  async function send({ method, key, query, body, from, signal = stop }: Call, sink: Sink): Promise<Headers> {
     const { url, headers } = await new AwsV4Signer({
       ...credentials,
       method,
@@ -50,8 +66,9 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       url: `${base}${key.split("/").map(encodeURIComponent).join("/")}?${new URLSearchParams(query)}`,
       headers: {
         "x-amz-content-sha256": createHash("sha256").update(body ?? "").digest("hex"),
-        // With Object Lock retention, AWS and B2 reject an object or a part without it.
+        // With Object Lock retention, AWS and B2 reject an object or a part without it. SeaweedFS 4.18 checks no other hash.
         ...body && { "content-md5": createHash("md5").update(body).digest("base64") },
+        ...from !== undefined && { range: `bytes=${from}-${from + PART - 1}` },
       },
     }).sign();
     const stalled = new AbortController();
@@ -59,14 +76,12 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       setTimeout(() => stalled.abort(new Error(`no answer in ${STALL_MS / 1000} s`)), STALL_MS);
     let timer = watch();
     try {
-      // An upload is also aborted after a stop.
-      const signal = AbortSignal.any([stalled.signal, ...stop && method !== "DELETE" ? [stop] : []]);
       const response = await fetch(url, {
         method,
         headers,
-        body: body ?? null,
+        body: body === undefined ? null : uncopied(body),
         client,
-        signal,
+        signal: AbortSignal.any([stalled.signal, ...signal ? [signal] : []]),
         redirect: "manual",
       })
         .catch((error: Error) => {
@@ -77,6 +92,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       for await (const chunk of response.body ?? []) {
         clearTimeout(timer);
         await sink(chunk);
+        release(chunk);
         timer = watch();
       }
       return response.headers;
@@ -85,33 +101,72 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     }
   }
 
-  async function request(method: string, key: string, query: Query = {}, body?: Body) {
+  async function retried<T>({ signal = stop }: Call, attempt: () => Promise<T>): Promise<T> {
     for (let tries = 1;; tries++) {
       try {
-        const decoder = new TextDecoder();
-        let text = "";
-        const headers = await send(
-          method,
-          key,
-          query,
-          body,
-          (chunk) => text += decoder.decode(chunk, { stream: true }),
-        );
-        // The completion of an upload may fail after the status 200 was sent.
-        if (text.includes("<Error>")) throw new Error(`${host} answered ${valuesOf("Code", text)[0]}`);
-        return { headers, text };
+        return await attempt();
       } catch (error) {
-        if (error instanceof Rejected || tries === TRIES || stop?.aborted) throw error;
+        if (error instanceof Rejected || tries === TRIES || signal?.aborted) throw error;
         await new Promise((resolve) => setTimeout(resolve, 500 * tries));
       }
     }
   }
 
+  const request = (call: Call) =>
+    retried(call, async () => {
+      const decoder = new TextDecoder();
+      let text = "";
+      const headers = await send(call, (chunk) => void (text += decoder.decode(chunk, { stream: true })));
+      // The completion of an upload may fail after the status 200 was sent.
+      if (text.includes("<Error>")) throw new Error(`${host} answered ${valuesOf("Code", text)[0]}`);
+      return { headers, text };
+    });
+
+  /** Requests that run at the same time. The first failure cancels the others, and so does the disposal. */
+  function inFlight<T>() {
+    const cancel = new AbortController(), running: Promise<T>[] = [];
+    return {
+      signal: AbortSignal.any([cancel.signal, ...stop ? [stop] : []]),
+      count: (): number => running.length,
+      add(one: Promise<T>): void {
+        running.push(one);
+        one.catch((error) => cancel.abort(error));
+      },
+      /** The result of the oldest request, or the first failure of any. */
+      oldest: (): Promise<T> =>
+        (running.shift() ?? Promise.reject(new RangeError("no request is in flight"))).catch((error) => {
+          throw cancel.signal.reason ?? error;
+        }),
+      async [Symbol.asyncDispose](): Promise<void> {
+        cancel.abort();
+        await Promise.allSettled(running);
+      },
+    };
+  }
+
+  /** Reads `length` bytes at `call.from` into the buffer. */
+  const readPart = (call: Call, buffer: Body, length: number): Promise<Body> =>
+    retried(call, async () => {
+      let filled = 0;
+      const wrongSize = () => new Error(`${host} did not send the ${length} bytes at offset ${call.from}`);
+      await send(call, (chunk) => {
+        if (filled + chunk.length > length) throw wrongSize();
+        buffer.set(chunk, filled);
+        filled += chunk.length;
+      });
+      if (filled < length) throw wrongSize();
+      return buffer.subarray(0, length);
+    });
+
   return {
     async list() {
       const keys: string[] = [];
       for (let page: Query | undefined = {}; page !== undefined;) {
-        const { text } = await request("GET", "", { "list-type": "2", prefix, ...page });
+        const { text } = await request({
+          method: "GET",
+          key: "",
+          query: { "list-type": "2", prefix, ...page },
+        });
         if (!text.includes("<ListBucketResult")) throw new Error(`${host} does not answer like an S3 server`);
         keys.push(...valuesOf("Key", text).map((key) => key.slice(prefix.length)));
         const [next] = valuesOf("NextContinuationToken", text);
@@ -120,35 +175,67 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       return keys;
     },
     async write(file, chunks) {
-      const key = prefix + file, parts: string[] = [];
-      let uploadId: string | undefined;
+      const key = prefix + file, sent: string[] = [];
+      let uploadId: string | undefined, width = 1;
       try {
-        for await (const block of blocks(chunks, PART)) {
-          if (uploadId === undefined && block.length < PART) return void await request("PUT", key, {}, block);
-          uploadId ??= valuesOf("UploadId", (await request("POST", key, { uploads: "" })).text)[0] ?? "";
-          const partNumber = `${parts.length + 1}`;
-          const { headers } = await request("PUT", key, { partNumber, uploadId }, block);
-          parts.push(
-            `<Part><PartNumber>${partNumber}</PartNumber><ETag>${headers.get("etag")}</ETag></Part>`,
-          );
+        await using parts = inFlight<string>();
+        const put = async (query: Query, body: Body): Promise<string> => {
+          const began = performance.now();
+          const { headers } = await request({ method: "PUT", key, query, body, signal: parts.signal });
+          width = performance.now() - began < QUICK_MS ? IN_FLIGHT : 1;
+          return `<Part><PartNumber>${query.partNumber}</PartNumber><ETag>${
+            headers.get("etag")
+          }</ETag></Part>`;
+        };
+        for await (const { bytes, isLast } of blocks(chunks, PART, IN_FLIGHT)) {
+          if (uploadId === undefined && isLast) {
+            return void await request({ method: "PUT", key, body: bytes });
+          }
+          uploadId ??=
+            valuesOf("UploadId", (await request({ method: "POST", key, query: { uploads: "" } })).text)[0] ??
+              "";
+          parts.add(put({ partNumber: `${sent.length + parts.count() + 1}`, uploadId }, bytes));
+          // This also frees the buffer of the next block.
+          while (parts.count() >= (isLast ? 1 : width)) sent.push(await parts.oldest());
         }
-        const list = new TextEncoder().encode(
-          `<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`,
+        const body = new TextEncoder().encode(
+          `<CompleteMultipartUpload>${sent.join("")}</CompleteMultipartUpload>`,
         );
-        await request("POST", key, { uploadId: uploadId ?? "" }, list);
+        await request({ method: "POST", key, query: { uploadId: uploadId ?? "" }, body });
       } catch (error) {
-        if (uploadId !== undefined) await request("DELETE", key, { uploadId }).catch(() => {});
+        if (uploadId !== undefined) {
+          // An upload is also aborted after a stop.
+          const signal = AbortSignal.timeout(CLEAN_UP_MS);
+          await request({ method: "DELETE", key, query: { uploadId }, signal }).catch(() => {});
+        }
         throw error;
       }
     },
-    read: async (file, sink) => void await send("GET", prefix + file, {}, undefined, sink),
-    remove: async (file) => void await request("DELETE", prefix + file),
+    async read(file, sink) {
+      const key = prefix + file;
+      if (isManifest(file)) return void await send({ method: "GET", key }, sink);
+      const first = await send({ method: "GET", key, from: 0 }, sink).catch((error) => {
+        // An empty object has no range.
+        if (!(error instanceof Rejected && error.status === 416)) throw error;
+      });
+      // A server that ignores ranges has sent the whole object.
+      const size = Number(/\/(\d+)$/.exec(first?.get("content-range") ?? "")?.[1] ?? 0);
+      const buffers: Body[] = [];
+      await using parts = inFlight<Body>();
+      for (let from = PART; from < size; from += PART) {
+        const buffer = buffers[from / PART % IN_FLIGHT] ??= new Uint8Array(PART);
+        const call: Call = { method: "GET", key, from, signal: parts.signal };
+        parts.add(readPart(call, buffer, Math.min(PART, size - from)));
+        while (parts.count() >= (from + PART < size ? IN_FLIGHT : 1)) await sink(await parts.oldest());
+      }
+    },
+    remove: async (file) => void await request({ method: "DELETE", key: prefix + file }),
     async abortUploads(isStale) {
-      const { text } = await request("GET", "", { uploads: "", prefix });
+      const { text } = await request({ method: "GET", key: "", query: { uploads: "", prefix } });
       for (const upload of text.split("<Upload>").slice(1)) {
         const [key = ""] = valuesOf("Key", upload), [uploadId = ""] = valuesOf("UploadId", upload);
         if (key.startsWith(prefix) && isStale(key.slice(prefix.length))) {
-          await request("DELETE", key, { uploadId });
+          await request({ method: "DELETE", key, query: { uploadId } });
         }
       }
     },
@@ -173,7 +260,7 @@ async function errorOf(response: Response, host: string, region: string): Promis
     : status === 403
     ? ": check the credentials, their permissions, and this machine's clock"
     : "";
-  return new Rejected(why + hint);
+  return new Rejected(why + hint, status);
 }
 
 /** The names and tokens that are read here contain no markup. */

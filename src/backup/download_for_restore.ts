@@ -4,6 +4,7 @@
  * @module
  */
 import { basename, join } from "node:path";
+import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { downloadCopy, type Listing } from "./copies.ts";
 import { takenMs } from "./manifest.ts";
@@ -19,9 +20,12 @@ interface Selection {
   warn(text: string): void;
 }
 
-type Retrieved = { readonly path: string; readonly url: string; readonly takenMs: number } | {
-  readonly why: string;
-};
+type Retrieved = {
+  readonly path: string;
+  readonly url: string;
+  readonly takenMs: number;
+  readonly prefix: HashedPrefix | undefined;
+} | { readonly why: string };
 
 /** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
 export async function retrieve(
@@ -59,7 +63,7 @@ export async function retrieve(
       for await (const { name } of Deno.readDir(backups.folder)) {
         if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
       }
-      await downloadCopy(backups, copy, selection.identities, own);
+      const prefix = await downloadCopy(backups, copy, selection.identities, own);
       [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
       if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
         selection.warn(
@@ -67,7 +71,7 @@ export async function retrieve(
             `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
         );
       }
-      return { path: own, url: copy.url, takenMs: copy.ms };
+      return { path: own, url: copy.url, takenMs: copy.ms, prefix };
     } catch (error) {
       failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
     }

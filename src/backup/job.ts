@@ -12,7 +12,6 @@ import type { CopyTarget } from "../model/backup_policy.ts";
 import type { Request } from "../model/request.ts";
 import { lockFile } from "../state/lock_file.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { DamagedBackup, storeCopy } from "./copies.ts";
 import { lostBy } from "./rebuilt_cluster.ts";
 import { type Manifest, nameIn } from "./manifest.ts";
 import {
@@ -25,7 +24,9 @@ import {
   writeRecord,
 } from "./records.ts";
 import { expired, newestFirst } from "./retention.ts";
+import { type CopyEnd, RunningCopies } from "./running_copies.ts";
 import { scheduleOf } from "./schedule.ts";
+import { DamagedBackup, type SnapshotSource } from "./snapshot_source.ts";
 import { busy, type Unsuccessful } from "./take.ts";
 
 interface Job {
@@ -35,7 +36,7 @@ interface Job {
   readonly request: Request | undefined;
   readonly stop: AbortSignal;
   emit(h: Happening): void;
-  take(): Promise<Manifest | Unsuccessful>;
+  take(onDownload: (source: SnapshotSource) => void): Promise<Manifest | Unsuccessful>;
 }
 
 /** Emits the end of the run, and returns its exit code. */
@@ -68,12 +69,13 @@ export async function runBackups(job: Job): Promise<number> {
 /** Yields the result of the backup and of each copy; undefined is success. */
 async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   const { backups, clock, stop } = job, isRequested = job.request?.do === "backup";
-  let record = readRecord(backups);
+  let record = readRecord(backups), written = Promise.resolve();
   const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
     record = target === undefined
       ? { ...record, backup: next(record.backup) }
       : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
-    return writeRecord(backups, record);
+    // Copies end in any order, and an older record must not replace a newer one.
+    return written = written.catch(() => {}).then(() => writeRecord(backups, record));
   };
   const started = (now: Progress): Progress => ({
     ...now,
@@ -84,11 +86,14 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
       ? now
       : { ...now, failure: { count: (now.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
-  let taken: Manifest | undefined;
+  await using copies = new RunningCopies(backups, clock, stop);
+  const { copyTo = [] } = backups.policy;
+  let taken: Manifest | undefined, early: readonly CopyTarget[] = [];
   if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
     await removeUnfinished(backups);
     await update(undefined, started);
-    const end = await job.take().catch((error): Unsuccessful => ({
+    early = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
+    const end = await job.take((source) => copies.follow(source, early)).catch((error): Unsuccessful => ({
       outcome: "failed",
       why: reasonOf(error),
     }));
@@ -113,13 +118,26 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   }
 
   const { newest, dueCopies } = scheduleOf(backups, clock.wall()), backup = taken ?? newest;
-  for (const target of isRequested && taken !== undefined ? backups.policy.copyTo ?? [] : dueCopies) {
-    if (backup === undefined) return;
-    if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
-    await update(target, started);
-    const end = await copy(job, target, backup);
-    yield "outcome" in end ? end : undefined;
-    await update(target, "outcome" in end ? failed(end) : () => end);
+  const targets = copyTo.filter((one) =>
+    dueCopies.includes(one) || (taken !== undefined && early.includes(one))
+  );
+  if (backup === undefined || targets.length === 0) return;
+  if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
+  for (const target of targets) await update(target, started);
+  // Each result is recorded at once, so that a target that hangs does not make the others overdue.
+  const running = targets.map((target) => {
+    const ended = copies.finish(backup, target).then(async (end) => {
+      const result = await resultOf(job, backup, end);
+      await update(target, "outcome" in result ? failed(result) : () => result);
+      return { result, warnings: end.warnings };
+    });
+    ended.catch(() => {});
+    return { target, ended };
+  });
+  try {
+    for (const { target, ended } of running) yield await report(job, target, backup, ended);
+  } finally {
+    await Promise.allSettled(running.map(({ ended }) => ended));
   }
 }
 
@@ -130,35 +148,40 @@ async function removeUnfinished({ folder }: Backups): Promise<void> {
   }
 }
 
-async function copy(
-  { backups, clock, emit, stop }: Job,
+async function resultOf(
+  { backups, stop }: Job,
+  { name }: Manifest,
+  end: CopyEnd,
+): Promise<Unsuccessful | Progress> {
+  if ("stored" in end) return { ...end.stored, name };
+  if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
+  // A snapshot without a manifest does not count as a backup, so a new backup is due.
+  if (end.error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, name)).catch(() => {});
+  return { outcome: "failed", why: reasonOf(end.error) };
+}
+
+/** Copies run at the same time, but a service reports one change after the other. The time is that of the wait for the copy. */
+async function report(
+  { clock, emit }: Job,
   target: CopyTarget,
   backup: Manifest,
-): Promise<Unsuccessful | Progress> {
+  ended: Promise<{ readonly result: Unsuccessful | Progress; readonly warnings: readonly string[] }>,
+): Promise<Unsuccessful | undefined> {
   const began = clock.now(), change = { case: "task", subject: `copy to ${target.url}` };
   const named = { id: "copy", title: `copy ${backup.name}, and delete expired copies` };
   const step = { ...named, index: 1, total: 1 };
   emit({ event: "changeStarted", ...change, steps: [named] });
   emit({ event: "stepStarted", step, on: "management" });
-  let stored: Progress;
-  try {
-    stored = await storeCopy(
-      backups,
-      target,
-      backup,
-      clock.wall(),
-      (text) => emit({ event: "warned", text }),
-      stop,
-    );
-  } catch (error) {
-    if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
-    // A snapshot without a manifest does not count as a backup, so a new backup is due.
-    if (error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, backup.name)).catch(() => {});
-    const what = reasonOf(error), next = "the older copies are unchanged; a later run tries again";
-    emit({ event: "stepFailed", step, ms: clock.now() - began, failure: { on: "management", what, next } });
-    return { outcome: "failed", why: what };
+  const { result, warnings } = await ended, ms = clock.now() - began;
+  for (const text of warnings) emit({ event: "warned", text });
+  if (!("outcome" in result)) {
+    emit({ event: "stepDone", step, ms });
+    emit({ event: "changeDone", ...change, ms });
+    return undefined;
   }
-  emit({ event: "stepDone", step, ms: clock.now() - began });
-  emit({ event: "changeDone", ...change, ms: clock.now() - began });
-  return { ...stored, name: backup.name };
+  if (result.outcome === "failed") {
+    const next = "the older copies are unchanged; a later run tries again";
+    emit({ event: "stepFailed", step, ms, failure: { on: "management", what: result.why, next } });
+  }
+  return result;
 }

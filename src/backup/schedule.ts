@@ -15,6 +15,8 @@ interface Schedule extends BackupStatus {
   readonly isDue: boolean;
   /** The targets that lack the newest backup, and may be tried now. */
   readonly dueCopies: readonly CopyTarget[];
+  /** The targets that may be tried now with a new backup. */
+  readonly openTargets: readonly CopyTarget[];
 }
 
 /** A backup may be late by a quarter of its interval, and by this much in any case. */
@@ -61,6 +63,7 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
     copies: copies.map(({ target: { url }, progress }) => ({ url, takenMs: timeOf(progress.name) })),
     isDue: nowMs - (newestMs ?? -Infinity) >= everyMs && mayTry(record.backup),
     dueCopies: behind.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
+    openTargets: copies.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
     problems: everyMs === Infinity ? [] : [
       ...problem(record.backup, newestMs),
       ...behind.flatMap(({ target, progress }) => problem(progress, timeOf(progress.name), target.url)),

@@ -23,6 +23,7 @@ import { contentsOf } from "./rebuilt_cluster.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
+import { SnapshotSource } from "./snapshot_source.ts";
 import { type BackupChange, chooseSource } from "./choose_follower.ts";
 
 /** How a backup or a copy ended without success. Its events have already reported that. */
@@ -35,19 +36,26 @@ type Emit = (h: Happening) => void;
 const CLEAN_UP: BackupStepId = "clean-up", READ_CONTENTS: BackupStepId = "read-contents";
 const CLEAN_UP_MS = 60_000;
 
-/** Throws the errors of the manager's file system, and if the snapshot is unusable. */
+/**
+ * Throws the errors of the manager's file system, and if the snapshot is unusable. `onDownload` is called when the download starts,
+ * and again if it is repeated.
+ */
 export async function takeBackup(
   base: ServiceRun,
   backups: Backups,
   report: Emit,
   stop: AbortSignal,
+  onDownload: (source: SnapshotSource) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock, store } = base.outside;
   let downloaded: Downloaded | undefined, contents = "";
-  const snapshot: Store["snapshot"] = (kind) =>
-    kind === BACKUP
-      ? partFile(`${snapshotPath(backups, name)}.part`, (file) => downloaded = file)
-      : store.snapshot(kind);
+  const snapshot: Store["snapshot"] = async (kind) => {
+    if (kind !== BACKUP) return await store.snapshot(kind);
+    const source = new SnapshotSource(name, snapshotPath(backups, name));
+    const file = await partFile(`${source.path}.part`, () => source.notify(), (found) => downloaded = found);
+    onDownload(source);
+    return file;
+  };
   const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
   const emit: Emit = (h) => {
     if (h.event === "stepDone" && h.step.id === READ_CONTENTS) contents = h.output ?? "";

@@ -5,8 +5,8 @@
  */
 import { statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { WrongIdentity } from "../backup/compress_and_encrypt.ts";
 import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
+import { WrongIdentity } from "../backup/encryption.ts";
 import { takenMs } from "../backup/manifest.ts";
 import type { Backups } from "../backup/records.ts";
 import { isFuture, newestFirst } from "../backup/retention.ts";
@@ -127,14 +127,14 @@ async function download(
   }
   try {
     if (isEncrypted(copy) && identities === undefined) {
-      await readCopy(backups, copy, () => {}, stop);
+      await readCopy(backups, copy, () => Promise.resolve(), stop);
       return unproven(
         "the file matches its manifest, but without a private key it was neither decrypted nor restored",
         giveKey,
       );
     }
     const { bavail, bsize } = statfsSync(backups.folder), free = bavail * bsize;
-    const needed = copy.manifest.bytes + (copy.manifest.copy?.bytes ?? 0) + RESERVE_BYTES;
+    const needed = copy.manifest.bytes + RESERVE_BYTES;
     if (free < needed) {
       return failed(
         `the download needs ${Math.ceil(needed / MIB)} MiB in ${backups.folder}, and ${

@@ -39,7 +39,7 @@ export const backupWork = (stop: AbortSignal): Work => async (run, emit) => {
     request: run.request,
     stop,
     emit,
-    take: () => takeBackup(run, backups, emit, stop),
+    take: (onDownload) => takeBackup(run, backups, emit, stop, onDownload),
   });
 };
 

@@ -14,6 +14,20 @@ export interface HashedPrefix {
   readonly hash: Hash;
 }
 
+/** Hashes a file as it passes. A snapshot may end with the checksum of all that precedes it, so `prefix` ends shortly before. */
+export function runningHash() {
+  const hash = createHash("sha256");
+  let bytes = 0, older: HashedPrefix | undefined, newer: HashedPrefix | undefined;
+  return {
+    update(chunk: Uint8Array): void {
+      if (bytes - (newer?.bytes ?? 0) >= PIECE) [older, newer] = [newer, { bytes, hash: hash.copy() }];
+      hash.update(chunk);
+      bytes += chunk.length;
+    },
+    soFar: () => ({ bytes, sha256: hash.copy().digest("hex"), prefix: older }),
+  };
+}
+
 /** Opens a file to be read from wherever it is asked for. `prefix` saves hashing those bytes again. */
 export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise<SnapshotBytes & Disposable> {
   const file = await Deno.open(path);
@@ -38,6 +52,8 @@ export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise
       for (let at = known?.bytes ?? 0; at < length; at += PIECE) {
         hash.update(await read(at, Math.min(PIECE, length - at), buffer));
       }
+      // `restore` hashes the data, and then the whole file.
+      prefix = { bytes: length, hash: hash.copy() };
       return hash.digest("hex");
     },
     [Symbol.dispose]: () => file.close(),

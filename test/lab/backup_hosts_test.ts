@@ -27,6 +27,23 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
   ]);
 });
 
+furtherTest("a full disk, a lost connection and a stop leave no part of a copy", async () => {
+  await using lab = await labUp({ name: "copyfaults", hosts: 1 });
+  await lab.must("n1", "mkdir /srv/small && mount -t tmpfs -o size=4m tmpfs /srv/small");
+  const small = `${lab.dir}/small`, program = new URL("backup_faults_program.ts", import.meta.url).pathname;
+  await lab.mustExec([
+    ...[
+      "unshare",
+      "--mount",
+      "sh",
+      "-ec",
+      'mkdir "$0"; mount -t tmpfs -o size=4m tmpfs "$0"; exec "$@"',
+      small,
+    ],
+    ...[Deno.execPath(), "run", "-A", "--no-check", program, lab.dir, lab.hosts[0]?.address ?? "", small],
+  ], { timeoutMs: 600_000 });
+});
+
 furtherTest(
   "a backup is verified under systemd 257, in a container that cannot configure networks",
   async () => {

@@ -5,7 +5,7 @@
  */
 import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
-import { openSnapshot } from "../../state/snapshot_file.ts";
+import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { isFuture } from "../../backup/retention.ts";
 import { revisionOf } from "../../backup/rebuilt_cluster.ts";
 import { localBackups } from "../../backup/records.ts";
@@ -67,6 +67,8 @@ interface Candidate {
   /** Of a file that was downloaded to `path`. */
   readonly url?: string;
   readonly takenMs?: number;
+  /** The hash that its download has computed. */
+  readonly prefix?: HashedPrefix | undefined;
 }
 
 /** The files to restore from, the chosen one first, and the revisions of all snapshots and copies. */
@@ -164,16 +166,16 @@ async function prepare(
   if (path === undefined) {
     throw failed(`no snapshot of ${service.name} is stored: pass a file with --snapshot`);
   }
-  const read = async (path: string): Promise<Read> => {
+  const read = async (path: string, prefix?: HashedPrefix): Promise<Read> => {
     // All of it is read before any host is asked.
     try {
-      using file = await openSnapshot(resolve(cli.cwd, path));
+      using file = await openSnapshot(resolve(cli.cwd, path), prefix);
       return { sight: await readSnapshot(file), sha256: await file.sha256(file.size) };
     } catch (error) {
       throw failed(`${path} cannot be read: ${reasonOf(error, "read")}`);
     }
   };
-  const { sight, sha256 } = await read(path);
+  const { sight, sha256 } = await read(path, candidates[0]?.prefix);
   if (sight.damage !== undefined) throw refused(`${remote?.url ?? path} is refused: ${sight.damage}`);
   const stranger = foreign ? undefined : fitsHere(sight, target, service.claims);
   if (stranger !== undefined) {

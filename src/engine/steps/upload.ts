@@ -36,7 +36,14 @@ export async function putFile(
       return file.read(at, Math.min(PIECE, file.size - at));
     };
     const pieces = async function* (): AsyncIterable<Uint8Array> {
-      for (let at = 0; at < file.size; at += PIECE) yield await pieceAt(at);
+      // The next piece is read while this one is sent.
+      let next = pieceAt(0);
+      for (let at = PIECE; at < file.size; at += PIECE) {
+        const piece = await next;
+        (next = pieceAt(at)).catch(() => {});
+        yield piece;
+      }
+      yield await next;
     };
     const streamed = file.size < LARGE_FILE
       ? undefined

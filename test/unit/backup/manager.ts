@@ -1,6 +1,7 @@
 /** A manager's backups, with real files and a simulated clock and cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import type { SnapshotFile } from "../../../src/engine/outside.ts";
 import type { BackupPolicy } from "../../../src/model/backup_policy.ts";
 import { listCopies } from "../../../src/backup/copies.ts";
 import type { Contents } from "../../../src/backup/rebuilt_cluster.ts";
@@ -8,6 +9,8 @@ import { runBackups } from "../../../src/backup/job.ts";
 import { backupName, type Manifest, manifestText } from "../../../src/backup/manifest.ts";
 import { type Backups, manifestPath, snapshotPath } from "../../../src/backup/records.ts";
 import { retrieve } from "../../../src/backup/download_for_restore.ts";
+import { partFile } from "../../../src/backup/part_file.ts";
+import { SnapshotSource } from "../../../src/backup/snapshot_source.ts";
 import { scheduleOf } from "../../../src/backup/schedule.ts";
 
 export const HOUR = 3_600_000, DAY = 24 * HOUR;
@@ -57,6 +60,35 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
         return Promise.resolve(manifest);
       },
     });
+  /** A manual backup whose snapshot arrives as `download` writes it. If that throws, the backup has failed. */
+  const stream = (
+    download: (begin: () => Promise<SnapshotFile>) => Promise<void>,
+    stop = new AbortController(),
+  ) =>
+    runBackups({
+      backups,
+      clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
+      request: { do: "backup" },
+      stop: stop.signal,
+      emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
+      async take(onDownload) {
+        const name = backupName(true, world.nowMs), path = snapshotPath(backups, name);
+        let digest = { bytes: 0, sha256: "" };
+        await download(async () => {
+          const source = new SnapshotSource(name, path);
+          const file = await partFile(`${path}.part`, () => source.notify(), ({ bytes, sha256 }) => {
+            digest = { bytes, sha256 };
+          });
+          onDownload(source);
+          return file;
+        });
+        const about = { service: "metadata", plugin: "etcd", clusterId: world.clusterId, node: "n2" };
+        const manifest: Manifest = { format: 1, name, ...about, verified: true, ...digest };
+        Deno.renameSync(`${path}.part`, path);
+        Deno.writeTextFileSync(manifestPath(backups, name), manifestText(manifest));
+        return manifest;
+      },
+    });
   const restore = async (identities?: string): Promise<string> => {
     const found = await retrieve(
       backups,
@@ -73,6 +105,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
     world,
     warnings,
     run,
+    stream,
     restore,
     schedule,
     [Symbol.dispose]: () => Deno.removeSync(dir, { recursive: true }),

@@ -3,23 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { bucket } from "../../../src/backup/copy_to_s3.ts";
 import { manager } from "./manager.ts";
-
-const error = (status: number, code: string, headers: HeadersInit = {}): Response =>
-  new Response(`<Error><Code>${code}</Code></Error>`, { status, headers });
-
-function server(answer: (request: Request, body: Uint8Array) => Response) {
-  const http = Deno.serve(
-    { hostname: "127.0.0.1", port: 0, onListen() {} },
-    async (request) => answer(request, await request.bytes()),
-  );
-  const credentialsFile = Deno.makeTempFileSync();
-  Deno.writeTextFileSync(credentialsFile, "AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n");
-  const endpoint = `http://127.0.0.1:${http.addr.port}`;
-  return {
-    target: { url: "s3://copies/quorate", endpoint, region: "us-east-1", credentialsFile },
-    [Symbol.asyncDispose]: () => Deno.remove(credentialsFile).then(() => http.shutdown()),
-  };
-}
+import { error, server } from "./s3_mock.ts";
 
 Deno.test("objects and parts have the Content-MD5 that Object Lock requires", async () => {
   let puts = 0;

@@ -1,6 +1,6 @@
 /** The questions of `init --unattended` for each plugin. Spares and copies over SSH need hosts: see test/exe. */
 import assert from "node:assert/strict";
-import { decrypted, encrypted } from "../../../src/backup/compress_and_encrypt.ts";
+import { decrypted, encrypted } from "../../../src/backup/encryption.ts";
 import { readFrom } from "../../../src/cli/from_hosts.ts";
 import type { UnattendedFlags } from "../../../src/cli/unattended/flags.ts";
 import { Interview } from "../../../src/cli/unattended/interview.ts";
@@ -114,7 +114,7 @@ emptyFolder.test("with all flags nothing is asked; the new key opens the copies,
   const { encryptTo = [] } = service.policy.backup || {};
   const copy = encrypted(ReadableStream.from([Uint8Array.of(7)]), encryptTo);
   const [chunk] = await Array.fromAsync(decrypted(copy, await Deno.readTextFile(`${dir}/private`)));
-  assert.deepEqual(chunk, Uint8Array.of(7));
+  assert.deepEqual([...chunk ?? []], [7]);
 
   const again = await interviewed(dir, "package", [], { ...flags, newKey: "second" });
   await assert.rejects(writeFiles(again.interview, again.key), /quorate.yaml: the file exists/);

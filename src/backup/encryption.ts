@@ -1,0 +1,119 @@
+/**
+ * Encrypts a copy in the format age v1. The library writes and reads the header, which has the keys. The payload uses the runtime's
+ * native ChaCha20-Poly1305, because the library's is written in JavaScript, and is several times slower.
+ *
+ * @module
+ */
+import { Buffer } from "node:buffer";
+import { createCipheriv, createDecipheriv, hkdfSync } from "node:crypto";
+import { blocks, type Chunks } from "./chunks.ts";
+import { release } from "./transfer_memory.ts";
+
+const CIPHER = "chacha20-poly1305";
+/** The payload is a nonce, followed by chunks that each have a tag. */
+const NONCE = 16, CHUNK = 64 * 1024, TAG = 16;
+/** The last line of the header has its MAC. */
+const HEADER_END = /\n--- [A-Za-z0-9+/]{43}\n/;
+const LONGEST_HEADER = 1024 ** 2;
+
+const payloadKey = (fileKey: Uint8Array, nonce: Uint8Array): Uint8Array =>
+  new Uint8Array(hkdfSync("sha256", fileKey, nonce, "payload", 32));
+
+/** A big-endian counter of 11 bytes, and a byte that marks the last chunk. */
+function chunkNonce(index: number, isLast: boolean): Uint8Array {
+  const nonce = Buffer.alloc(12);
+  nonce.writeUIntBE(index, 5, 6);
+  nonce[11] = Number(isLast);
+  return nonce;
+}
+
+export async function* encrypted(chunks: Chunks, recipients: readonly string[]): AsyncGenerator<Uint8Array> {
+  const encrypter = new (await import("age-encryption")).Encrypter();
+  for (const recipient of recipients) {
+    try {
+      encrypter.addRecipient(recipient);
+    } catch {
+      throw new Error(`${recipient} in encryptTo is not a valid age public key`);
+    }
+  }
+  // This recipient adds nothing to the header. It only receives the file key.
+  const fileKey = Promise.withResolvers<Uint8Array>();
+  encrypter.addRecipient({
+    wrapFileKey(key) {
+      fileKey.resolve(key.slice());
+      return [];
+    },
+  });
+  // An empty file is the header, the nonce, and the tag of its only chunk. That tag is never stored.
+  const start = (await encrypter.encrypt(new Uint8Array())).subarray(0, -TAG);
+  const key = payloadKey(await fileKey.promise, start.subarray(-NONCE));
+  yield start;
+  let index = 0;
+  for await (const { bytes, isLast } of blocks(chunks, CHUNK)) {
+    const cipher = createCipheriv(CIPHER, key, chunkNonce(index++, isLast), { authTagLength: TAG });
+    const sealed = cipher.update(bytes);
+    yield sealed;
+    release(sealed);
+    yield Buffer.concat([cipher.final(), cipher.getAuthTag()]);
+  }
+}
+
+/** The private keys are at fault, not the copy. */
+export class WrongIdentity extends Error {}
+
+/** `identities` is the text of an identity file. No error quotes it. Yields only data that its tag has authenticated. */
+export async function* decrypted(chunks: Chunks, identities: string): AsyncGenerator<Uint8Array> {
+  const decrypter = new (await import("age-encryption")).Decrypter();
+  try {
+    for (const key of identities.match(/^AGE-SECRET-KEY-\S+/gm) ?? [""]) decrypter.addIdentity(key);
+  } catch {
+    throw new WrongIdentity("the identity file has no valid line that starts with AGE-SECRET-KEY-");
+  }
+  let key: Uint8Array | undefined, index = 0;
+  async function* payload(): AsyncGenerator<Uint8Array> {
+    let start = Buffer.alloc(0);
+    for await (const chunk of chunks) {
+      if (key !== undefined) {
+        yield chunk;
+        continue;
+      }
+      start = Buffer.concat([start, chunk]);
+      const found = HEADER_END.exec(start.toString("latin1"));
+      const end = found === null ? Infinity : found.index + found[0].length;
+      if (start.length >= end + NONCE) {
+        const fileKey = await decrypter.decryptHeader(new Uint8Array(start.subarray(0, end))).catch(() => {
+          throw new WrongIdentity(
+            "no key in the identity file decrypts the copy: use the key of a recipient in encryptTo",
+          );
+        });
+        key = payloadKey(fileKey, start.subarray(end, end + NONCE));
+        yield start.subarray(end + NONCE);
+      } else if (start.length > LONGEST_HEADER) return;
+    }
+  }
+  for await (const { bytes, isLast } of blocks(payload(), CHUNK + TAG)) {
+    if (key === undefined) throw new Error("it does not start with the header of an age file");
+    const plain = opened(key, chunkNonce(index, isLast), bytes);
+    // Only an empty file may end with an empty chunk.
+    if (plain === undefined || (plain.length === 0 && index > 0)) {
+      throw new Error("its encrypted data is truncated or altered");
+    }
+    index++;
+    yield plain;
+    release(plain);
+  }
+}
+
+/** Undefined unless the tag is valid. */
+function opened(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
+  if (sealed.length < TAG) return undefined;
+  const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG });
+  decipher.setAuthTag(sealed.subarray(-TAG));
+  const plain = decipher.update(sealed.subarray(0, -TAG));
+  try {
+    decipher.final();
+    return plain;
+  } catch {
+    return undefined;
+  }
+}

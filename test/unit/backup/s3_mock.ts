@@ -1,0 +1,64 @@
+/** S3 servers on loopback. */
+import { Buffer } from "node:buffer";
+
+export const error = (status: number, code: string, headers: HeadersInit = {}): Response =>
+  new Response(`<Error><Code>${code}</Code></Error>`, { status, headers });
+
+type Answer<T> = (request: Request, body: Uint8Array<ArrayBuffer>) => T | Promise<T>;
+
+export function server(answer: Answer<Response>) {
+  const http = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {}, onError: () => error(500, "InternalError") },
+    async (request) => await answer(request, await request.bytes()),
+  );
+  const credentialsFile = Deno.makeTempFileSync();
+  Deno.writeTextFileSync(credentialsFile, "AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n");
+  const endpoint = `http://127.0.0.1:${http.addr.port}`;
+  return {
+    target: { url: "s3://copies/quorate", endpoint, region: "us-east-1", credentialsFile },
+    [Symbol.asyncDispose]: () => Deno.remove(credentialsFile).then(() => http.shutdown()),
+  };
+}
+
+/** A bucket that keeps objects and uploads. `fault` may delay a request, or answer in its place. */
+export function store(fault: Answer<Response | undefined> = () => undefined) {
+  const objects = new Map<string, Uint8Array<ArrayBuffer>>(), uploads = new Map<string, Uint8Array[]>();
+  let lastId = 0;
+  const s3 = server(async (request, body) => {
+    const faulty = await fault(request, body);
+    if (faulty !== undefined) return faulty;
+    const { method, headers } = request, { pathname, searchParams: query } = new URL(request.url);
+    const key = pathname.slice("/copies/".length), id = query.get("uploadId");
+    if (key === "") {
+      const keys = query.has("uploads") ? [] : [...objects.keys()].map((one) => `<Key>${one}</Key>`);
+      return new Response(`<ListBucketResult>${keys.join("")}</ListBucketResult>`);
+    }
+    if (query.has("uploads")) {
+      uploads.set(`${++lastId}`, []);
+      return new Response(`<UploadId>${lastId}</UploadId>`);
+    }
+    if (id !== null) {
+      const parts = uploads.get(id), number = query.get("partNumber");
+      if (parts === undefined) return error(404, "NoSuchUpload");
+      if (number !== null) parts[Number(number)] = body;
+      else uploads.delete(id);
+      if (method === "POST") {
+        const tags = [...new TextDecoder().decode(body).matchAll(/<ETag>(\d+)/g)];
+        objects.set(key, new Uint8Array(Buffer.concat(tags.flatMap(([, tag]) => parts[Number(tag)] ?? []))));
+      }
+      return new Response(null, { headers: { etag: number ?? "" } });
+    }
+    if (method === "PUT") objects.set(key, body);
+    if (method === "DELETE") objects.delete(key);
+    if (method !== "GET") return new Response();
+    const object = objects.get(key), [, from, to] = /(\d+)-(\d+)/.exec(headers.get("range") ?? "") ?? [];
+    if (object === undefined) return error(404, "NoSuchKey");
+    if (from === undefined) return new Response(object);
+    if (Number(from) >= object.length) return error(416, "InvalidRange");
+    return new Response(object.subarray(Number(from), Number(to) + 1), {
+      status: 206,
+      headers: { "content-range": `bytes ${from}-${to}/${object.length}` },
+    });
+  });
+  return { ...s3, objects, uploads };
+}

@@ -79,15 +79,14 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   }).filter((j) => j.is !== "out");
   const up = judged.filter((j) => j.is === "up");
   const out = judged.filter((j) => j.is === "out");
-  const lost = out.map((j) => j.n.name);
+  const lost = out.map((j) => j.n.name), able = up.length + down.length;
   const started = up.map((j) => j.n.name).filter((name) => i.startedInVain?.includes(name));
   const refusal: Refusal = {
     rule: "S19",
     evidence: [
-      `the cluster serves neither reads nor writes: ${
-        up.length + down.length
-      } of ${size} members can run, but ` +
-      `${needed} are needed`,
+      `the cluster serves neither reads nor writes: ${able} of ${size} members can run, ${
+        able < needed ? `but ${needed} are needed` : "which is enough for a quorum"
+      }`,
       ...out.map((j) => j.why),
       ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs but does not answer`),
       ...up.flatMap((j) => i.seen.nodes[j.n.name] ?? []).filter(hasMoved).map(movedText),

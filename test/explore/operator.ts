@@ -123,10 +123,12 @@ export class Operator {
     }
     // `init` has reported this limit beforehand. The advice is in words, because Quorate edits no setting of another tool.
     const advice = refusals.map((r) => `${r.evidence}. ${r.unblock}`).join("\n");
-    const [, host, setting] = / on (\S+) .*\(([A-Z_]+)\).*\. remove that setting from/.exec(advice) ?? [];
+    const [, host, setting] = / on (\S+) .*\(([\w-]+)\).*\. remove that setting from/.exec(advice) ?? [];
     if (host !== undefined && this.#isNew("setting", host)) {
-      const files = `grep -rlI ${setting}= /etc`;
-      await stage.lab.must(host, `${files} | xargs sed -i /${setting}=/d && systemctl daemon-reload`);
+      // A flag shares its line with others; a variable or a key of a config file does not.
+      const edit = setting?.startsWith("--") ? `s/${setting}=[^ ]*//` : `/${setting}[=:]/d`;
+      const files = `grep -rlI -e '${setting}[=:]' /etc`;
+      await stage.lab.must(host, `${files} | xargs sed -i '${edit}' && systemctl daemon-reload`);
       return did(`removed ${setting}`);
     }
     const limit = refusals.find((r) => r.reason?.kind === "unsupported"),

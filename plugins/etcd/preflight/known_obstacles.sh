@@ -24,10 +24,13 @@ etcd_data_there() {
 		etcd_heard=$nl$(etcd_config_told "$etcd_config")$nl etcd_where=$etcd_config
 	fi
 	# etcd does not start with a list of members beside discovery, and a member that joins needs that list.
-	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV; do
+	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV ETCD_DISCOVERY_ENDPOINTS; do
 		value=''
 		[ -n "$etcd_config" ] || etcd_value "$etcd_word"
 		case $etcd_heard in *"$nl$etcd_word="[!"$nl"]*) ;; *) [ -n "$value" ] || continue ;; esac
+		# The operator searches for the setting as it is written.
+		etcd_key=$(printf '%s\n' "${etcd_word#ETCD_}" | tr A-Z_ a-z-)
+		if [ -n "$etcd_config" ]; then etcd_word=$etcd_key; elif etcd_pick "$etcd_flags" "--$etcd_key"; then etcd_word=--$etcd_key; fi
 		quorate_refuse "$unit on $node has etcd find its cluster by discovery ($etcd_word), and so it cannot join by a list of members" \
 			"remove that setting from $etcd_where: only the first start of a cluster needs it"
 		return

@@ -160,6 +160,14 @@ Deno.test("S12: what is known to fail is told without a trial", async () => {
         { shown: { Environment: "ETCD_DISCOVERY_SRV=a.b" } },
         "kv.service on n1 has etcd find its cluster by discovery (ETCD_DISCOVERY_SRV), and so it cannot join by a list of members",
       ],
+      [
+        {
+          shown: {
+            ExecStart: "{ path=/etcd ; argv[]=/etcd --discovery-srv a.b ; ignore_errors=no ; pid=0 }",
+          },
+        },
+        "kv.service on n1 has etcd find its cluster by discovery (--discovery-srv), and so it cannot join by a list of members",
+      ],
       [{ shown: { LoadState: "not-found" } }, "there is no unit kv.service on n1"],
       [{ shown: { User: "nobody-at-all" } }, "n1 has no user nobody-at-all, as which kv.service runs etcd"],
       [{ shown: { WorkingDirectory: "/none" } }, "n1 has no directory /none, in which kv.service runs etcd"],

@@ -41,6 +41,8 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   await furtherStep(t, "a wrong setting in the config reaches no member", async () => {
     const wrong = site.config(THREE, { policy, options: { env: { ETCD_SNAPSHOT_COUNT: "many" } } });
     await site.refuses(wrong, "S12", /does not start/);
+    const slow = site.config(THREE, { policy, options: { env: { ETCD_HEARTBEAT_INTERVAL: "500" } } });
+    await site.refuses(slow, "S12", /does not start.*heartbeat/is);
     site.config(THREE, { policy });
   });
 

@@ -53,9 +53,11 @@ etcd_trial_files() {
 	quorate_write() { etcd_text=$(cat) && printf '%s\n' "$etcd_text" >"$1"; }
 	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
 	etcd_hello='echo quorate-reached $$ >&2'
-	# A cluster of one, which elects itself within milliseconds.
+	# A cluster of one, which elects itself within milliseconds. Times that etcd would reject stay, so that it does reject them.
+	etcd_fast=''
+	! etcd_has_valid_times "$@" || etcd_fast=yes
 	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$name" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$name=$peer" ${etcd_also:+"$etcd_also"} \
-		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr \
+		ETCD_INITIAL_CLUSTER_STATE=new ${etcd_fast:+ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10} ETCD_LOG_OUTPUTS=stderr \
 		${quorate_log_dir:+"ETCD_WAL_DIR=$dir/member/wal"} || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
 	quorate_endpoint "$client" && etcd_named=$quorate_host && quorate_endpoint "$peer" && quorate_trial_unit "Type=notify
@@ -63,6 +65,23 @@ NotifyAccess=all
 RuntimeMaxSec=10
 $etcd_mounts" "$quorate_host" "$etcd_named"
 }
+
+# KEY=VALUE…: with these changes, the election timeout is at least five heartbeats and at most 50 s (embed.Config.Validate).
+etcd_has_valid_times() (
+	strongest=$nl
+	for pair; do strongest=$strongest$pair$nl; done
+	if etcd_pick "$etcd_flags" --config-file; then
+		strongest=$nl$(etcd_config_told "$value" 2>/dev/null)$nl assigned='' environment=''
+	else
+		strongest=$strongest$etcd_flags
+	fi
+	etcd_pick "$strongest" ETCD_HEARTBEAT_INTERVAL || etcd_value ETCD_HEARTBEAT_INTERVAL
+	heartbeat=${value:-100}
+	etcd_pick "$strongest" ETCD_ELECTION_TIMEOUT || etcd_value ETCD_ELECTION_TIMEOUT
+	election=${value:-1000}
+	case /$heartbeat/$election in */0* | *[!0-9/]* | */*/*/*) exit 1 ;; esac
+	[ "$election" -le 50000 ] && [ "$heartbeat" -le $((election / 5)) ]
+)
 
 # Starts that unit, looks, and ends it.
 etcd_trial() {

@@ -14,6 +14,7 @@ const SYSTEMCTL = {
   start: `
     cp $root/run/quorate-trial-kv.service $root/tried
     cp $root/state/.trial/kv.service/env $root/env
+    cp $root/state/.trial/kv.service/etcd $root/wrapper
     mkdir $root/data.quorate-trial/member
     cat $root/says >>$root/state/.trial/kv.service/log
     exit "$(cat $root/code)"`,
@@ -86,7 +87,14 @@ async function tries(of: Node, more: (host: Host) => readonly string[] = () => [
   assert.equal(code === 0, no === undefined, err);
   const tried = host.list(".").includes("tried") ? host.read("tried").replaceAll(host.root, "") : undefined;
   const env = tried === undefined ? "" : host.read("env");
-  return { no: no?.evidence.replaceAll(host.root, ""), out: out.replaceAll(host.root, ""), tried, env };
+  const wrapper = tried === undefined ? "" : host.read("wrapper");
+  return {
+    no: no?.evidence.replaceAll(host.root, ""),
+    out: out.replaceAll(host.root, ""),
+    tried,
+    env,
+    wrapper,
+  };
 }
 
 const FLAGGED = { ExecStart: "{ path=/etcd ; argv[]=/etcd --name=n1 ; ignore_errors=no ; pid=0 }" };
@@ -305,4 +313,14 @@ Deno.test("a trial keeps what the environment file says beside a flag", async ()
     return [];
   });
   assert.match(env, /^# kv\.service passes a flag for this: ETCD_NAME=n1\nOWN=value\n/);
+});
+
+Deno.test("S12: the test start shortens the election only if etcd accepts the node's own times", async () => {
+  const isShortened = async (of: Node, ...settings: readonly string[]) =>
+    (await tries(of, () => settings)).wrapper.includes("--election-timeout=10");
+  const slow = { shown: { Environment: "ETCD_ELECTION_TIMEOUT=5000" } };
+  assert.ok(await isShortened({}));
+  assert.ok(await isShortened(slow, "ETCD_HEARTBEAT_INTERVAL=1000"));
+  assert.ok(!await isShortened({}, "ETCD_HEARTBEAT_INTERVAL=1000"));
+  assert.ok(!await isShortened(slow, "ETCD_ELECTION_TIMEOUT=5s"));
 });

@@ -43,7 +43,7 @@ export async function s3Server(lab: Lab, dir = `${lab.dir}/s3`) {
   await Deno.writeTextFile(credentialsFile, "AWS_ACCESS_KEY_ID=testkey\nAWS_SECRET_ACCESS_KEY=testsecret\n");
   lab.spawn([
     await provideWeed(),
-    ..."server -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -master.peers=none -volume.max=50"
+    ..."server -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -master.peers=none -volume.max=500"
       .split(" "),
     ..."-master.volumeSizeLimitMB=256 -s3 -s3.port=8333 -s3.port.iceberg=0".split(" "),
     `-dir=${dir}/data`,

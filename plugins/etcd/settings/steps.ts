@@ -9,13 +9,17 @@ import {
   given,
   type HostNode,
   node,
+  not,
   restartStep,
   run,
+  running,
   sh,
+  type Step,
   step,
   text,
 } from "quorate";
 import { type Context, layout } from "../context.ts";
+import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
 import { rollBackFrom } from "../upgrade/steps.ts";
@@ -25,6 +29,7 @@ import { lostSettings } from "./drift.ts";
 import { settingWords } from "./first_start.ts";
 import { unshadow } from "./flag_beside_variable.ts";
 import { clearForceNewCluster } from "./force_new_cluster.ts";
+import { IN_UNIT } from "./sources.ts";
 
 /** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
 export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"]) {
@@ -39,7 +44,7 @@ export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"])
         idempotent: true,
       }),
     ]),
-    write(n, c, settings),
+    { ...write(n, c, settings), ...takeBack(n, c, f) },
     {
       ...restartStep(n, layout(c)),
       title: `restart etcd on ${n.name}`,
@@ -47,6 +52,33 @@ export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"])
       ...rollBackFrom(n, c, f.member.version),
     },
   ];
+}
+
+/**
+ * Puts the former values of `options.env` back if a healthy member does not start with the new ones. Quorate keeps only the variables
+ * that the config lists, so a wrong one would otherwise stay on the node after the operator has deleted it.
+ */
+function takeBack(
+  n: HostNode,
+  { options: o, seen }: Context,
+  f: Changes["repairConfig"],
+): Pick<Step, "undo"> {
+  const there = seen.nodes[n.name]?.settings ?? {};
+  const keys = Object.keys(f.settings).filter((key) => key in o.env || (otherName(key) ?? "") in o.env);
+  // An upgrade has a rollback of its own.
+  const isUpgrading = detailsOf(seen.nodes[n.name]).former !== undefined;
+  if (keys.length === 0 || f.member.health !== "healthy" || isUpgrading) return {};
+  // etcd ignores an empty variable.
+  const former = keys.map((
+    key,
+  ) => [key, there[key] ?? there[otherName(key) ?? ""] ?? there[IN_UNIT + key] ?? ""]);
+  return {
+    undo: {
+      command: sh`etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(Object.fromEntries(former))}`,
+      if: not(running(n)),
+      effect: configures(n, "unchanged"),
+    },
+  };
 }
 
 /** Corrects drift that needs no restart: the leftovers of an upgrade, and settings that only matter at a start. */

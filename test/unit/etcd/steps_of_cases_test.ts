@@ -1,11 +1,12 @@
 /** The order and the words of steps that no rule would notice. */
 import assert from "node:assert/strict";
-import { must, type Service, type Step, step } from "../../../mod.ts";
+import { must, not, running, type Service, type Step, step } from "../../../mod.ts";
 import { quorumHeld } from "../../../mod.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { needsPerson } from "../../../src/model/refusal.ts";
 import type { Case } from "../../../src/model/change.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -73,4 +74,27 @@ Deno.test("a refusal that asks for nothing alerts nobody", async () => {
   await w.apply();
   const refusals = w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
   assert.deepEqual(refusals.map(needsPerson), [false]);
+});
+
+Deno.test("a variable of the config with which a healthy member does not start is taken back", () => {
+  const env = { ETCD_HEARTBEAT_INTERVAL: "40000", ETCD_MAX_TXN_OPS: "256" };
+  const service = etcd.bind({ name: "kv", options: { ...plain, env }, nodes });
+  const [{ change, seen } = assert.fail()] = samplesOf(t, "repairConfig");
+  assert.ok(change.case === "repairConfig");
+  const { name } = change.node, facts = seen.nodes[name] ?? assert.fail();
+  const undoFor = (health: "healthy" | "unhealthy") =>
+    service.steps({ ...change, member: { ...change.member, health }, settings: env, latchOnly: false }, {
+      seen: {
+        ...seen,
+        nodes: { ...seen.nodes, [name]: { ...facts, settings: { ETCD_MAX_TXN_OPS: "128" } } },
+      },
+      desired: t.desired,
+      backup: false,
+      joinTimeoutMs: 1,
+    }).find((s: Step) => s.id === `configure:${name}`)?.undo;
+  const { command, if: when } = undoFor("healthy") ?? assert.fail();
+  assert.match(renderCommand(command, () => ""), / ETCD_HEARTBEAT_INTERVAL= ETCD_MAX_TXN_OPS=128$/);
+  assert.deepEqual(when, not(running(change.node)));
+  // Its former settings may be the cause of its trouble.
+  assert.equal(undoFor("unhealthy"), undefined);
 });

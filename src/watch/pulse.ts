@@ -13,8 +13,12 @@ export type Sign = "stopped" | "quiet" | "silent";
 
 /** The activity of a member is measured over this many intervals between samples. */
 const WINDOW = 2;
-/** The usual activity is the lower quartile of at least and at most this many windows. */
-const HISTORY = { least: 3, most: 200 } as const;
+/**
+ * The usual activity is the lowest eighth of at most `most` windows. Before there are `enough` of them, they may all be from a start
+ * or a pass, or have caught a periodic write: a Ceph monitor logs 290 bytes every 5 s, and writes almost nothing else. Then only a
+ * counter that stands still for the first time is a sign.
+ */
+const HISTORY = { least: 3, enough: 40, most: 200 } as const;
 /** A leader that becomes a follower of a cluster of three keeps half of its traffic. */
 const QUIET_SHARE = 1 / 3;
 /** Each sign of a member wakes at most `times` passes in `ms`. After that, only the periodic passes check it. */
@@ -53,7 +57,9 @@ export class Pulse {
     this.#windows = [...before, window].slice(-HISTORY.most);
     return before.length >= HISTORY.least && window.some((value, i) => {
       const sorted = Float64Array.from(before, (one) => one[i] ?? NaN).sort();
-      return value < QUIET_SHARE * (sorted[Math.floor(sorted.length / 4)] ?? NaN);
+      return before.length < HISTORY.enough
+        ? value === 0 && (sorted[0] ?? NaN) > 0
+        : value < QUIET_SHARE * (sorted[Math.floor(sorted.length / 8)] ?? NaN);
     });
   }
 

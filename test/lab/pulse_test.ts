@@ -9,10 +9,15 @@ import { type Managed, THREE } from "./managed.ts";
 import { furtherTest, long } from "./scope.ts";
 
 const LIMIT_MS = 120_000;
-/** `watch` first learns how active each member usually is. */
-const LEARNING_MS = 8_000;
+/** `watch` first learns that each member is active, and within a minute how active it usually is. */
+const LEARNING_MS = { active: 8_000, usual: 75_000 };
 
-type Fault = readonly [what: string, begin: () => Promise<unknown>, end: () => Promise<unknown>];
+type Fault = readonly [
+  what: string,
+  begin: () => Promise<unknown>,
+  end: () => Promise<unknown>,
+  learningMs?: number,
+];
 
 async function notices(site: Managed, faults: readonly Fault[]): Promise<void> {
   const config = await site.formed(THREE);
@@ -23,8 +28,8 @@ async function notices(site: Managed, faults: readonly Fault[]): Promise<void> {
   const logins = (): Promise<string> => site.lab.must("n3", "journalctl -u ssh | grep -c Accepted");
   await until("the first pass ends", isAtRest, LIMIT_MS);
   const before = await logins();
-  for (const [what, begin, end] of faults) {
-    await clock.sleep(LEARNING_MS);
+  for (const [what, begin, end, learningMs = LEARNING_MS.active] of faults) {
+    await clock.sleep(learningMs);
     await until("no pass runs", isAtRest, LIMIT_MS);
     const known = passes();
     await begin();
@@ -54,7 +59,11 @@ Deno.test("watch notices an etcd member that is cut off or frozen, and a silent 
   await notices(site, [
     ["a silent host", () => lab.freeze("n3"), () => lab.thaw("n3")],
     ...long
-      ? [["a partition", () => lab.isolate("n3"), () => lab.heal()] as const, frozen(site), stopped(site)]
+      ? [
+        ["a partition", () => lab.isolate("n3"), () => lab.heal(), LEARNING_MS.usual] as const,
+        frozen(site),
+        stopped(site),
+      ]
       : [],
   ]);
 });

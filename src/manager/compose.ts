@@ -25,8 +25,8 @@ import { bind } from "./registry.ts";
 import { publisher } from "./publisher.ts";
 
 export interface Composed extends AsyncDisposable {
-  /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
-  runs(request?: Request): readonly Composition[];
+  /** The services, or `only` those of these names, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
+  runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
 /** A service with the real world around it, and the config file that it is in. */
 export interface Composition extends ServiceRun {
@@ -59,14 +59,14 @@ export function compose(
     return { config, fleet, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) };
   });
   return {
-    runs(request) {
+    runs(request, only) {
       fleets[0]?.renew?.();
       const byConfig = new Map(
         shared.map((one) => [one.config, { ...one, checks: nodeChecks(one.fleet, clock) }]),
       );
       return services.flatMap(({ config, service: one }) => {
         const around = byConfig.get(config);
-        if (around === undefined) return [];
+        if (around === undefined || only?.has(one.name) === false) return [];
         const { fleet, checks, targetOf } = around;
         const { service, target } = bind(config, one, targetOf, request);
         const { backup } = target.policy;

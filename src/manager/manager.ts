@@ -5,6 +5,7 @@
  * @module
  */
 import type { Config } from "../config/config.ts";
+import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
@@ -41,6 +42,8 @@ interface Pass {
   readonly parallel?: number | undefined;
   /** The names of the services. Left out: all. */
   readonly only?: ReadonlySet<string>;
+  /** These services share no node check: a shared check ends only when its slowest service has answered. */
+  readonly apart?: ReadonlySet<string>;
   /** The run of this service has ended, and its alerts are sent. */
   onEnded?(service: string): void;
 }
@@ -54,9 +57,9 @@ export class Manager {
 
   /** Does the work for each service, side by side, then the backups and drills that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
-    const { configs } = this.settings, { stop, parallel, only } = pass;
+    const { configs } = this.settings, { stop, parallel, only, apart } = pass;
     const bound = (request?: Request) =>
-      this.composed.runs(request).filter(({ service }) => only?.has(service.name) ?? true);
+      this.composed.runs(request, only).map((run) => apart?.has(run.service.name) ? withOwnChecks(run) : run);
     const runs = bound(pass.request), serving = new Set<string>(), healthy = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
@@ -154,6 +157,11 @@ export class Manager {
     }
   }
 }
+
+const withOwnChecks = (run: Composition): Composition => ({
+  ...run,
+  outside: { ...run.outside, checks: nodeChecks(run.outside.fleet, clock) },
+});
 
 /** The configs and the files of their services, if any service has scheduled backups or drills. */
 function filesOfBackups(configs: readonly Config[]): readonly string[] {

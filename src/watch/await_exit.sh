@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Waits on a node for the exit of a member's process. The caller reads the first line that any of these jobs prints.
+# Waits on a node for the exit of a member's process. The caller reads the first line that the job prints.
 
 # UNIT PROCESS DIR SECONDS: prints `exited` from a background job, unless SECONDS pass first. Fails if nothing runs. A restart by an
 # operator or by the supervisor gets 10 s to finish; a unit that has failed is reported at once.

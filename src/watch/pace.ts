@@ -15,6 +15,7 @@ export class Pace {
   #dueAt = -Infinity;
   #isRunning = false;
   #failures = 0;
+  #isTriggered = false;
   /** By node: when its member has exited. */
   readonly #exits = new Map<string, readonly number[]>();
 
@@ -24,7 +25,12 @@ export class Pace {
   dueIn(now: number): number {
     return this.#dueAt - now;
   }
+  /** The next pass follows a trigger or a problem. */
+  get isUrgent(): boolean {
+    return this.#isTriggered || this.#failures > 0;
+  }
   began(): void {
+    this.#isTriggered = false;
     this.#dueAt = Infinity;
     this.#isRunning = true;
   }
@@ -37,6 +43,7 @@ export class Pace {
   }
   /** The member on this node has exited. One that flaps is answered later each time, at the latest after the interval. */
   triggered(now: number, node: string): void {
+    this.#isTriggered = true;
     const recent = (this.#exits.get(node) ?? []).filter((at) => now - at < FLAP_MS);
     // A pass stops members itself. The check after it is cheap, and is no sign of flapping.
     const exits = this.#isRunning ? recent : [...recent, now];

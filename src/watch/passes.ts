@@ -38,7 +38,7 @@ export async function runPasses(
   using presence = new DisposableStack();
   const announced = new Set<string>();
   let nap = new AbortController();
-  const trigger = new ExitTrigger((name, node) => {
+  const trigger = new ExitTrigger(runs, (name, node) => {
     paces.get(name)?.triggered(clock.now(), node);
     nap.abort();
   }, stop);
@@ -51,7 +51,7 @@ export async function runPasses(
     } finally {
       const latestMs = code === 0 ? Infinity : await untilReplacement(run, beganMs);
       paces.get(name)?.ended(clock.now(), code === 0, latestMs);
-      if (!stop.aborted) trigger.arm(runs);
+      if (!stop.aborted) trigger.arm(name);
     }
   };
   const failed = (error: unknown): void => {
@@ -76,6 +76,7 @@ export async function runPasses(
       ),
     );
     if (due.size > 0 && !stop.aborted) {
+      const apart = new Set([...due].filter((name) => paces.get(name)?.isUrgent));
       for (const name of due) {
         const held = announced.has(name) ? undefined : announceWatch(manager.settings.dir, name, intervalMs);
         if (presence.use(held) !== undefined) announced.add(name);
@@ -86,8 +87,8 @@ export async function runPasses(
         busy.delete(name);
         nap.abort();
       };
-      const pass = manager.pass(timed, { stop, only: due, onEnded }).then(() => {}, failed).finally(() =>
-        passes.delete(pass)
+      const pass = manager.pass(timed, { stop, only: due, apart, onEnded }).then(() => {}, failed).finally(
+        () => passes.delete(pass),
       );
       passes.add(pass);
     }

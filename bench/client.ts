@@ -49,7 +49,8 @@ export async function cost(lab: Lab, argv: readonly string[], options: SpawnOpti
 export const cpuOf = (cgroup: string): number =>
   Number(/^usage_usec (\d+)$/m.exec(read(`${cgroup}/cpu.stat`))?.[1] ?? NaN) / 1000;
 
-const peakOf = (pid: number): number =>
+/** The peak memory of a process so far, in kB. */
+export const peakOf = (pid: number): number =>
   Number(/^VmHWM:\s+(\d+) kB$/m.exec(read(`/proc/${pid}/status`))?.[1] ?? 0);
 
 /** Empty once a process is gone. */

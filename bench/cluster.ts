@@ -3,35 +3,38 @@
  *
  * @module
  */
-import type { Running } from "../lab/mod.ts";
+import type { Lab } from "../lab/mod.ts";
+import { clock } from "../src/manager/compose.ts";
 import { Site } from "../test/lab/kit.ts";
 import { editConfig } from "../test/lab/managed.ts";
-import { deno } from "./manager.ts";
+import { withoutRestarts } from "./faults.ts";
+import { Witness } from "./witness.ts";
 
-/** One kill fails the unit. The short log keeps etcd from holding a second copy of all values in memory. */
-const UNIT = `mkdir -p /etc/systemd/system/etcd.service.d
-cat >/etc/systemd/system/etcd.service.d/bench.conf <<END
-[Service]
-Restart=no
-TimeoutStartSec=30min
-Environment=ETCD_QUOTA_BACKEND_BYTES=8000000000 ETCD_SNAPSHOT_COUNT=200 ETCD_SNAPSHOT_CATCHUP_ENTRIES=500 ETCD_MAX_WALS=2
-END
-systemctl daemon-reload`;
+/** The short log keeps etcd from holding a second copy of all values in memory. */
+const UNIT = withoutRestarts(
+  "etcd",
+  "TimeoutStartSec=30min",
+  "Environment=ETCD_QUOTA_BACKEND_BYTES=8000000000 ETCD_SNAPSHOT_COUNT=200 ETCD_SNAPSHOT_CATCHUP_ENTRIES=500 ETCD_MAX_WALS=2",
+);
 
 export const LIMIT_MS = 1_800_000;
+
+/** etcd refuses changes of members until all have been connected for 5 s. Waits for what is left of that time. */
+export async function acceptsChanges(lab: Lab, members: readonly string[]): Promise<void> {
+  const upSince =
+    'date -d "$(systemctl show --timestamp=us+utc -p ActiveEnterTimestamp --value etcd)" +%s%3N';
+  await clock.sleep(Math.max(...(await lab.each(members, upSince)).map(Number)) + 5_200 - Date.now());
+}
 
 export class Cluster implements AsyncDisposable {
   members: readonly string[] = ["n1", "n2", "n3"];
   megabytes = 0;
   /** The disks of the test hosts are in memory, so the manager's files go here. */
   readonly dir = Deno.makeTempDirSync({ prefix: "quorate-bench-" });
-  readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();
-  readonly #writer = this.#input.writable.getWriter();
-  readonly #witness: Running;
-  #asked = 0;
+  readonly #witness: Witness;
 
   private constructor(readonly site: Site) {
-    this.#witness = site.lab.spawn(deno("witness.ts"), { stdin: this.#input.readable });
+    this.#witness = new Witness(site.lab);
   }
 
   static async up(name: string): Promise<Cluster> {
@@ -61,13 +64,12 @@ export class Cluster implements AsyncDisposable {
 
   /** The time of day at which this host's member serves as a voter. */
   serves(host: string): Promise<number> {
-    return this.#ask(`serves ${this.site.url(host)}`);
+    return this.#witness.serves("etcd", this.site.address(host));
   }
 
   async fill(megabytes: number): Promise<void> {
-    await this.#ask(
-      `fill ${this.site.url(await this.site.leader(this.members))} ${this.megabytes} ${megabytes}`,
-    );
+    const leader = this.site.address(await this.site.leader(this.members));
+    await this.#witness.fill("etcd", leader, this.megabytes, megabytes);
     this.megabytes = megabytes;
   }
 
@@ -75,12 +77,6 @@ export class Cluster implements AsyncDisposable {
   async reinstall(host: string): Promise<void> {
     await this.site.lab.freshDisk(host);
     await this.site.lab.must(host, UNIT);
-  }
-
-  async #ask(line: string): Promise<number> {
-    await this.#writer.write(new TextEncoder().encode(`${line}\n`));
-    const [, time] = await this.#witness.says(new RegExp(`^(?:.*\n){${this.#asked++}}(.*)\n`), LIMIT_MS);
-    return Number(time);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

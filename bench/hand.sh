@@ -13,7 +13,6 @@
 #   replace NEW OLD MEMBER…            the new one first: the old one is healthy
 #   replace-dead NEW OLD MEMBER…       the old one first
 #   repair WIPED MEMBER…
-#   start STOPPED MEMBER…
 #
 # MEMBER… are those that stay. ALL, in the environment, names the hosts of the inventory.
 set -euo pipefail
@@ -145,7 +144,6 @@ case $operation in add | repair | remove*) members=("${@:2}") ;; replace*) membe
 token=$(od -An -tx8 -N8 /dev/urandom | tr -d ' ')
 case $mode/$operation in
 careful/*) login $ALL ;;
-bare/start) login "$1" ;;
 bare/replace-dead) login "$1" "${members[@]}"; [ "${DEAD:-process}" = host ] || login "$2" ;;
 *) login "$@" ;;
 esac
@@ -197,9 +195,6 @@ replace-dead)
 	join "$1"
 	healthy "$1" "${members[@]}"
 	verify "$1" "${members[@]}"
-	;;
-start)
-	on "$1" "systemctl start etcd"
 	;;
 repair)
 	look active

@@ -4,67 +4,61 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
-import { labUp, until } from "../lab/mod.ts";
 import { placeOf } from "../lab/place.ts";
 import { sh } from "../lab/process.ts";
 import { clock } from "../src/manager/compose.ts";
 import { cpuOf } from "./client.ts";
-import { applyBy, configure, shippedOf, steadyRun } from "./manager.ts";
+import { steadyRun } from "./manager.ts";
 import type { Row } from "./rows.ts";
+import { Services } from "./services.ts";
+import type { Watch } from "./watch.ts";
 
 const MINUTE_MS = 60_000;
 
-export async function idle(rounds = 3, count = 16): Promise<readonly Row[]> {
-  await using lab = await labUp({ name: "bench-idle", hosts: 3 * count });
-  const services = Object.fromEntries(
-    Array.from({ length: count }, (_, i) => [`s${i}`, [1, 2, 3].map((n) => `n${3 * i + n}`)]),
-  );
-  const config = await configure(lab, services, { connectTimeout: "1m" });
-  const program = await shippedOf(fileURLToPath(new URL("..", import.meta.url)), `${lab.dir}/quorate`);
-  for (const service of Object.keys(services)) await applyBy(program, lab, config, "state", service);
+export async function idle(rounds = 3): Promise<readonly Row[]> {
+  await using services = await Services.up("bench-idle", 16);
+  const measured = await idleCost(services, rounds);
+  await using _watch = measured.watch;
+  return ([["host", 1.5], ["manager", 2]] as const).map(([where, times]) => ({
+    what: `idle watch, ${services.site.lab.hosts.length} hosts: CPU per minute on a ${where}`,
+    unit: "ms",
+    ours: measured.watching[where],
+    peer: { name: "one timer run", values: measured.timer[where] },
+    budget: { times },
+  }));
+}
+
+type Costs = Readonly<Record<"manager" | "host" | "peakMb", number[]>>;
+
+/** CPU milliseconds of each timer run and of each idle minute, and the `watch`, which still runs. */
+export async function idleCost(
+  services: Services,
+  rounds: number,
+): Promise<{ readonly timer: Costs; readonly watching: Costs; readonly watch: Watch }> {
+  const { site: { lab }, config, program } = services;
   const found = await sh('find "$1" -type d -name ssh.service', [placeOf(lab.name).cgroup]);
   const groups = found.trim().split("\n");
   if (groups.length !== lab.hosts.length) throw new Error(`Not every host has a cgroup of sshd: ${found}`);
   const perHost = (): number => groups.reduce((sum, group) => sum + cpuOf(group), 0) / groups.length;
 
-  const timer = { manager: [] as number[], host: [] as number[] }, watching = structuredClone(timer);
+  const timer: Costs = { manager: [], host: [], peakMb: [] }, watching = structuredClone(timer);
   for (let round = 0; round < rounds; round++) {
-    const before = perHost();
-    timer.manager.push((await steadyRun(lab, config, "state", program)).cpuMs);
+    const before = perHost(), { cpuMs, peakMb } = await steadyRun(lab, config, "state", program);
+    timer.manager.push(cpuMs);
     timer.host.push(perHost() - before);
+    timer.peakMb.push(peakMb);
   }
-  await using watch = lab.spawn([
-    ...program,
-    "watch",
-    "-c",
-    config,
-    "--state",
-    `${lab.dir}/state`,
-    "-o",
-    "json",
-  ]);
-  await until(
-    "the first passes end",
-    () => watch.stdout().split('"outcome":"steady"').length > count,
-    5 * MINUTE_MS,
-  );
+  const watch = await services.watch();
   // Each minute that is measured has one pass of each service in its middle.
   await clock.sleep(MINUTE_MS / 2);
-  const manager = (): number =>
-    Deno.readTextFileSync(`/proc/${watch.pid}/stat`).split(") ")[1]?.split(" ").slice(11, 15)
-      .reduce((ms, ticks) => ms + 10 * Number(ticks), 0) ?? NaN;
   for (let round = 0; round < rounds; round++) {
-    const before = { manager: manager(), host: perHost() };
+    const before = { manager: watch.cpuMs, host: perHost(), events: watch.events.length };
     await clock.sleep(MINUTE_MS);
-    watching.manager.push(manager() - before.manager);
+    watching.manager.push(watch.cpuMs - before.manager);
     watching.host.push(perHost() - before.host);
+    watching.peakMb.push(watch.peakMb);
+    const passes = watch.events.slice(before.events).filter(({ event }) => event === "runStarted").length;
+    console.log(`idle minute ${round + 1}: ${passes} passes of ${services.members.size} services`);
   }
-  return ([["host", 1.5], ["manager", 2]] as const).map(([where, times]) => ({
-    what: `idle watch, ${lab.hosts.length} hosts: CPU per minute on a ${where}`,
-    unit: "ms",
-    ours: watching[where],
-    peer: { name: "one timer run", values: timer[where] },
-    budget: { times },
-  }));
+  return { timer, watching, watch };
 }

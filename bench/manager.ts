@@ -51,6 +51,9 @@ export async function shippedOf(tree: string, folder: string): Promise<readonly 
   return [Deno.execPath(), "run", "-A", ...sealed, `${lazy}/main.js`];
 }
 
+/** What is shipped of this tree, in the lab's folder. */
+export const shipped = (lab: Lab): Promise<readonly string[]> => shippedOf(file(".."), `${lab.dir}/quorate`);
+
 /** Fetches what another tree imports; throws with what Deno said. */
 export async function warmTree(tree: string): Promise<void> {
   const args = ["cache", "-q", "--no-lock", "--config", `${tree}/deno.json`, `${tree}/src/main.ts`];

@@ -68,3 +68,21 @@ function budgetText({ budget, unit }: Row): string {
 }
 
 const number = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
+
+export const mean = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
+
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 1_000 ? 2 : 1)} s`;
+
+/** The mean and the range of times in milliseconds. */
+export const spread = (ms: readonly number[]): string =>
+  `${seconds(mean(ms))} (${seconds(Math.min(...ms)).slice(0, -2)}–${seconds(Math.max(...ms)).slice(0, -2)})`;
+
+/** A table for docs/performance.md. */
+export function markdown(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const widths = head.map((title, i) => Math.max(title.length, ...rows.map((row) => row[i]?.length ?? 0)));
+  return [head, widths.map((width) => "-".repeat(width)), ...rows]
+    .map((row) => `| ${widths.map((width, i) => (row[i] ?? "").padEnd(width)).join(" | ")} |`).join("\n");
+}
+
+export const verdict = (isMet: boolean): string => isMet ? "met" : "MISSED";

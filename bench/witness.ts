@@ -1,42 +1,40 @@
 /**
- * A client of etcd's JSON gateway for benchmarks. It answers each line of its input with the time of day at which it was done:
- *
- * - `serves URL` waits until that member serves a linearizable read. A learner does not.
- * - `fill URL FROM TO` writes random values, which raise the size of the database from FROM to TO megabytes.
+ * A client on the management side that says when a member serves, and fills a database. witness_main.ts is its program.
  *
  * @module
  */
-import { randomBytes } from "node:crypto";
-import { createInterface } from "node:readline";
-import process from "node:process";
+import type { Lab, Running } from "../lab/mod.ts";
+import { deno } from "./manager.ts";
 
-const VALUE = 250_000;
+const LIMIT_MS = 1_800_000;
 
-async function until(url: string, call: string, request: object, timeoutMs: number): Promise<void> {
-  const body = JSON.stringify(request);
-  for (;;) {
-    try {
-      const answer = await fetch(`${url}/v3/kv/${call}`, {
-        method: "POST",
-        body,
-        signal: AbortSignal.timeout(timeoutMs),
-      });
-      if ((await answer.json()).header !== undefined) return;
-    } catch { /* The member does not listen yet. */ }
-    await new Promise((resolve) => setTimeout(resolve, 50));
+type Service = "etcd" | "zookeeper";
+
+/** It ends with the lab. */
+export class Witness {
+  readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();
+  readonly #writer = this.#input.writable.getWriter();
+  readonly #running: Running;
+  #asked = 0;
+
+  constructor(lab: Lab) {
+    this.#running = lab.spawn(deno("witness_main.ts"), { stdin: this.#input.readable });
   }
-}
 
-for await (const line of createInterface({ input: process.stdin })) {
-  const [verb, url = "", from, to] = line.split(" ");
-  if (verb === "serves") await until(url, "range", { key: btoa("witness") }, 1_000);
-  for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {
-    await until(
-      url,
-      "put",
-      { key: btoa(`large/${bytes}`), value: randomBytes(VALUE).toString("base64") },
-      30_000,
-    );
+  /** The time of day at which the member at this address serves a linearizable read as a voter. */
+  serves(service: Service, address: string): Promise<number> {
+    return this.#ask(`serves ${service} ${address}`);
   }
-  console.log(Date.now());
+
+  /** Writes random values, which raise the size of the database from `from` to `to` megabytes. */
+  async fill(service: Service, address: string, from: number, to: number): Promise<void> {
+    await this.#ask(`fill ${service} ${address} ${from} ${to}`);
+  }
+
+  async #ask(line: string): Promise<number> {
+    const id = this.#asked++;
+    await this.#writer.write(new TextEncoder().encode(`${id} ${line}\n`));
+    const [, time] = await this.#running.says(new RegExp(`^${id} (\\d+)\n`, "m"), LIMIT_MS);
+    return Number(time);
+  }
 }

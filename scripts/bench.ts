@@ -2,12 +2,14 @@
  * Benchmarks on real hosts of this machine: `deno task bench [NAME…] [--rounds N]`. Nothing is asserted: the table says
  * what is within its budget, and what is over. A peer is always measured in the same run, in turns with Quorate, so that
  * a busy machine is as busy for both; even so, read the load beside the numbers. `--against DIR` has `steady`, `operations` and
- * `check-cost` measure an older tree of Quorate as well, and `timeline` that one alone.
+ * `check-cost` measure an older tree of Quorate as well, and `timeline` that one alone. `--service`, `--size` and `--kind` select
+ * the rows of `repair`; each takes a list with commas. `--size` also sets the megabytes of `backup`, and `--hosts` the size of `scale`.
  *
  * @module
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { type Selection, selectionOf } from "../bench/repair/selection.ts";
 import type { Row } from "../bench/rows.ts";
 import { table } from "../bench/rows.ts";
 import { warm } from "./warm.ts";
@@ -15,6 +17,9 @@ import { warm } from "./warm.ts";
 interface Options {
   readonly rounds?: number | undefined;
   readonly against?: string | undefined;
+  readonly hosts?: number | undefined;
+  readonly megabytes?: number | undefined;
+  readonly selection: Selection;
 }
 type Bench = (options: Options) => Promise<readonly Row[]>;
 
@@ -28,36 +33,53 @@ const benches: Readonly<Record<string, Bench>> = {
   "memory-200": async ({ rounds }) => await (await import("../bench/memory.ts")).memory(rounds),
   "plan-1000": async ({ rounds }) => await (await import("../bench/plan.ts")).plan(rounds),
   "operations": async (options) => await (await import("../bench/operations.ts")).operations(options),
-  "repair": async () => await (await import("../bench/repair.ts")).repair(),
+  "repair": async ({ rounds, selection }) =>
+    await (await import("../bench/repair/mod.ts")).repair(selection, rounds),
+  "links": async ({ rounds }) => await (await import("../bench/links/mod.ts")).links(rounds),
+  "scale": async ({ rounds, hosts }) => await (await import("../bench/scale.ts")).scale(rounds, hosts),
   "download": async ({ rounds }) => await (await import("../bench/download.ts")).download(rounds),
-  "backup": async ({ rounds }) => await (await import("../bench/backup.ts")).backup(rounds),
+  "backup": async ({ rounds, megabytes }) =>
+    await (await import("../bench/backup.ts")).backup(rounds, megabytes),
   "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),
 };
 
+function refuse(problem: string): never {
+  console.error(`${problem}
+deno task bench [NAME…] [--rounds N] [--against DIR] [--service LIST] [--size LIST] [--kind LIST] [--hosts N]
+NAME is one of: ${Object.keys(benches).join(", ")}`);
+  Deno.exit(64);
+}
+
+function countOf(flag: string, text: string | undefined, least: number, most = Infinity): number | undefined {
+  if (text === undefined) return undefined;
+  const count = Number(text), range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
+  return Number.isInteger(count) && count >= least && count <= most
+    ? count
+    : refuse(`${flag} takes a whole number, ${range}`);
+}
+
+const text = { type: "string" } as const;
 const { values, positionals } = parseArgs({
   args: Deno.args,
   allowPositionals: true,
-  options: { rounds: { type: "string" }, against: { type: "string" } },
+  options: { rounds: text, against: text, service: text, size: text, kind: text, hosts: text },
 });
 const unknown = positionals.find((name) => benches[name] === undefined);
-const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
-if (unknown !== undefined || !(rounds === undefined || rounds >= 1)) {
-  console.error(
-    `deno task bench [NAME…] [--rounds N] [--against DIR], with these names: ${
-      Object.keys(benches).join(", ")
-    }`,
-  );
-  Deno.exit(64);
-}
+if (unknown !== undefined) refuse(`there is no benchmark "${unknown}"`);
+const rounds = countOf("--rounds", values.rounds, 1), hosts = countOf("--hosts", values.hosts, 6, 243);
+const isSelected = (name: string): boolean => positionals.length === 0 || positionals.includes(name);
+const megabytes = isSelected("backup") ? countOf("--size", values.size, 1) : undefined;
+const selection = selectionOf(isSelected("repair") ? values : {});
+if (typeof selection === "string") refuse(selection);
 // Another tree is read by a process that may stand elsewhere.
 const against = values.against === undefined ? undefined : resolve(values.against);
 
 await warm();
 const load = (): string => Deno.loadavg().map((one) => one.toFixed(1)).join(" ");
 for (const [name, bench] of Object.entries(benches)) {
-  if (positionals.length > 0 && !positionals.includes(name)) continue;
+  if (!isSelected(name)) continue;
   console.log(`── ${name} (load ${load()} on ${navigator.hardwareConcurrency} cores)`);
-  const rows = await bench({ rounds, against });
+  const rows = await bench({ rounds, against, hosts, megabytes, selection });
   console.log(`\n${rows.length === 0 ? "" : `${table(rows)}\n`}── ${name} (load ${load()})\n`);
 }

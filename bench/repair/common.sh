@@ -1,0 +1,14 @@
+# shellcheck shell=bash disable=SC2034
+# What the repair scripts share. Each is called right after a fault, knows what has happened, and checks nothing:
+#
+#   SCRIPT SOCKETS documented|fastest killed|wiped|lost VICTIM HEIR MEMBER MEMBER
+#
+# SOCKETS is a folder with an open SSH connection to each host but a lost one. HEIR is the spare, or the victim itself.
+set -euo pipefail
+sockets=$1 mode=$2 kind=$3 victim=$4 heir=$5 first=$6 second=$7
+
+declare -A ip
+while read -r address name; do ip[$name]=$address; done < <(getent hosts "$victim" "$heir" "$first" "$second")
+
+# HOST COMMAND
+on() { ssh -F none -o BatchMode=yes -S "$sockets/$1" "$1" "$2"; }

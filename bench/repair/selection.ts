@@ -1,0 +1,53 @@
+/**
+ * Which rows of the repair benchmark are measured.
+ *
+ * @module
+ */
+import { FAULTS, type Kind } from "../faults.ts";
+
+/**
+ * The default sizes of the database, in megabytes. Only a wiped member is measured with more than the first: the member of a spare
+ * copies the same data. The time of a Ceph monitor's repair is that of its elections.
+ */
+const SIZES = { "etcd": [0, 600, 2000], "zookeeper": [0, 200], "ceph-mon": [0] } as const;
+export type ServiceName = keyof typeof SIZES;
+
+/** The sizes of a service ascend, so that its database is filled only once. */
+export type Selection = readonly {
+  readonly name: ServiceName;
+  readonly rows: readonly { readonly megabytes: number; readonly kind: Kind }[];
+}[];
+
+type Flags = { readonly [Flag in "service" | "size" | "kind"]?: string | undefined };
+
+/** The keys that the list names, or all without a list. Undefined if it names anything else. */
+function chosen<K extends string>(
+  known: Readonly<Record<K, unknown>>,
+  list?: string,
+): readonly K[] | undefined {
+  const names = [...new Set(list?.split(",") ?? Object.keys(known))];
+  return names.every((name): name is K => Object.hasOwn(known, name)) ? names : undefined;
+}
+
+/** The selection of these flags, or what is wrong with them. */
+export function selectionOf({ service, size, kind }: Flags): Selection | string {
+  const names = chosen(SIZES, service), kinds = chosen(FAULTS, kind);
+  if (names === undefined) return `--service takes any of ${Object.keys(SIZES).join(",")}`;
+  if (kinds === undefined) return `--kind takes any of ${Object.keys(FAULTS).join(",")}`;
+  if (size !== undefined && !/^\d+(,\d+)*$/.test(size)) return "--size takes megabytes, such as 0,600";
+  const sizes = size === undefined
+    ? undefined
+    : [...new Set(size.split(",").map(Number))].sort((a, b) => a - b);
+  if (names.includes("ceph-mon") && sizes?.some((megabytes) => megabytes > 0)) {
+    return "ceph-mon is only measured with --size 0: select other services with --service";
+  }
+  return names.map((name) => ({
+    name,
+    rows: (sizes ?? SIZES[name]).flatMap((megabytes) =>
+      kinds.filter((kind) => sizes !== undefined || megabytes === 0 || kind === "wiped").map((kind) => ({
+        megabytes,
+        kind,
+      }))
+    ),
+  }));
+}

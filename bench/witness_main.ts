@@ -1,0 +1,94 @@
+/**
+ * The program of witness.ts. It works on all lines of its input at the same time, and answers each with its ID and the time of day
+ * at which it was done: `ID serves SERVICE ADDRESS` and `ID fill SERVICE ADDRESS FROM TO`.
+ *
+ * @module
+ */
+import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
+import { connect } from "node:net";
+import process from "node:process";
+import { createInterface } from "node:readline";
+
+const VALUE = 250_000;
+const [READ_MS, WRITE_MS] = [1_000, 30_000];
+
+/** A call to etcd's JSON gateway; whether it has succeeded. */
+async function etcdCall(host: string, call: string, request: object, timeoutMs: number): Promise<boolean> {
+  const answer = await fetch(`http://${host}:2379/v3/kv/${call}`, {
+    method: "POST",
+    body: JSON.stringify(request),
+    signal: AbortSignal.timeout(timeoutMs),
+  });
+  return (await answer.json()).header !== undefined;
+}
+
+/** Sends bytes to ZooKeeper's client port, and returns all that comes back until the server hangs up. */
+async function talk(host: string, bytes: Uint8Array, timeoutMs: number): Promise<string> {
+  const socket = connect({ host, port: 2181 });
+  const late = setTimeout(() => socket.destroy(new Error("no answer")), timeoutMs);
+  try {
+    socket.write(bytes);
+    return Buffer.concat(await Array.fromAsync<Uint8Array>(socket)).toString("latin1");
+  } finally {
+    clearTimeout(late);
+  }
+}
+
+const int = (n: number): Uint8Array => Uint8Array.of(n >> 24, n >> 16, n >> 8, n);
+const sized = (...parts: readonly Uint8Array[]): Uint8Array =>
+  Buffer.concat([int(parts.reduce((sum, part) => sum + part.length, 0)), ...parts]);
+const text = (s: string): Uint8Array => sized(Buffer.from(s));
+const [CREATE, EXISTS, GET_DATA, CLOSE] = [1, 3, 4, -11];
+
+/** Opens a session, which is a write, sends these requests, and closes the session. */
+function inSession(host: string, timeoutMs: number, ...requests: readonly Uint8Array[][]): Promise<string> {
+  const hello = sized(int(0), new Uint8Array(8), int(10_000), new Uint8Array(8), sized(new Uint8Array(16)));
+  const packets = [...requests, [int(CLOSE)]].map((request, i) => sized(int(i + 1), ...request));
+  return talk(host, Buffer.concat([hello, ...packets]), timeoutMs);
+}
+
+interface Client {
+  serves(host: string): Promise<boolean>;
+  put(host: string, key: string, value: Buffer): Promise<boolean>;
+}
+
+const clients: Readonly<Record<string, Client>> = {
+  etcd: {
+    // A learner refuses a linearizable read.
+    serves: (host) => etcdCall(host, "range", { key: btoa("witness") }, READ_MS),
+    put: (host, key, value) =>
+      etcdCall(host, "put", { key: btoa(key), value: value.toString("base64") }, WRITE_MS),
+  },
+  zookeeper: {
+    // A server that is not in the list also calls itself a follower.
+    serves: async (host) =>
+      /^Mode: (follower|leader)$/m.test(await talk(host, Buffer.from("srvr"), READ_MS)) &&
+      (await inSession(host, READ_MS, [int(GET_DATA), text("/zookeeper/config"), Uint8Array.of(0)]))
+        .includes(`=${host}:2888:3888:participant`),
+    async put(host, key, value) {
+      const everybody = [int(1), int(31), text("world"), text("anyone")], path = text(`/${key}`);
+      const create = [int(CREATE), path, sized(value), ...everybody, int(0)];
+      // The answer to `exists` has the length of the znode's data.
+      const said = await inSession(host, WRITE_MS, create, [int(EXISTS), path, Uint8Array.of(0)]);
+      return said.includes(Buffer.from(int(value.length)).toString("latin1"));
+    },
+  },
+};
+
+/** An error means that the member does not listen yet. */
+async function until(succeeds: () => Promise<boolean>): Promise<void> {
+  while (!await succeeds().catch(() => false)) await new Promise((resolve) => setTimeout(resolve, 50));
+}
+
+async function answer(line: string): Promise<void> {
+  const [id, verb, service = "", host = "", from, to] = line.split(" "), client = clients[service];
+  if (client === undefined) throw new TypeError(`There is no client for "${service}"`);
+  if (verb === "serves") await until(() => client.serves(host));
+  for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {
+    await until(() => client.put(host, `large-${bytes}`, randomBytes(VALUE)));
+  }
+  console.log(`${id} ${Date.now()}`);
+}
+
+for await (const line of createInterface({ input: process.stdin })) void answer(line);

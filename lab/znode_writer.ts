@@ -49,7 +49,10 @@ class Session implements Disposable {
   static async open(server: string): Promise<Session> {
     const colon = server.lastIndexOf(":");
     const to = { hostname: server.slice(0, colon), port: Number(server.slice(colon + 1)) };
-    const connection = files ? await Deno.connectTls({ ...to, ...files }) : await Deno.connect(to);
+    const signal = AbortSignal.timeout(ANSWER_MS);
+    const connection = files
+      ? await Deno.connectTls({ ...to, ...files })
+      : await Deno.connect({ ...to, signal });
     const session = new Session(connection);
     try {
       // Protocol 0, nothing seen yet, no session so far, and its empty password.

@@ -21,8 +21,15 @@ quorate_listens() {
 # PID ADDRESS PORT…: ADDRESS as the kernel writes it, or empty for any. The kernel lists the listeners first. To list the connections
 # it walks a table of the whole machine, so the read ends at the first one.
 quorate_has_listener() {
-	quorate_net=/proc/$1/net quorate_hex=$2
+	quorate_net=$1 quorate_hex=$2
 	shift 2
+	# bash reads ahead and seeks back after each line. The kernel then rebuilds the table, so a line is skipped if a socket has closed.
+	if [ -n "${BASH_VERSION-}" ]; then
+		quorate_wanted=$(printf '|%04X' "$@")
+		quorate_listens_at "$quorate_net" "0+|${quorate_hex:-[0-9A-F]+}" "${quorate_wanted#|}" && return
+		return 1
+	fi
+	quorate_net=/proc/$quorate_net/net
 	for quorate_table in tcp tcp6; do
 		[ -r "$quorate_net/$quorate_table" ] || continue
 		while read -r _ quorate_local _ quorate_socket _; do
@@ -34,7 +41,7 @@ quorate_has_listener() {
 	return 1
 }
 
-# PID ADDRESSES PORTS: the same by expressions, as the kernel writes them. Released, for plugins.
+# PID ADDRESSES PORTS: the same by expressions, as the kernel writes them.
 quorate_listens_at() {
 	grep -qsE "^ *[0-9]+: ($2):($3) [0-9A-F]+:0000 0A " "/proc/$1/net/tcp" "/proc/$1/net/tcp6"
 }

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { nodeShell } from "../../../src/node/shell.ts";
+import { nodeShell, shellFor } from "../../../src/node/shell.ts";
 import { Host } from "./host.ts";
+
+/** On Red Hat and SUSE, `sh` is bash. */
+const SHELLS = ["dash", "bash --posix"];
 
 Deno.test("a listener is found by its port and address, and a connection is no listener", async () => {
   await using host = new Host();
@@ -17,8 +20,33 @@ Deno.test("a listener is found by its port and address, and a connection is no l
     [`quorate_listens self 127.0.0.2 ${any}`]: 0,
     [`quorate_listens none '' ${own}`]: 1,
   };
-  const { out, err } = await host.sh(
+  const script = host.write(
+    "script",
     `${nodeShell}\n${Object.keys(expected).map((c) => `${c}; echo $?\n`).join("")}`,
   );
-  assert.deepEqual([out.trim().split("\n").map(Number), err], [Object.values(expected), ""]);
+  for (const shell of SHELLS) {
+    const { out, err } = await host.sh(`${shell} ${script}`);
+    assert.deepEqual([out.trim().split("\n").map(Number), err], [Object.values(expected), ""], shell);
+  }
+});
+
+Deno.test("bash finds a listener while other listeners open and close", async () => {
+  await using host = new Host();
+  using stack = new DisposableStack();
+  const listen = () => Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const ports = Array.from({ length: 12 }, () => stack.use(listen()).addr.port).join(" ");
+  let others: readonly Deno.Listener[] = [];
+  const close = (): void => others.forEach((one) => one.close());
+  const timer = setInterval(() => {
+    close();
+    others = others.length > 0 ? [] : [listen(), listen()];
+  }, 5);
+  stack.defer(() => (clearInterval(timer), close()));
+  const script = host.write(
+    "script",
+    `${shellFor("quorate_listening", "")}
+for port in ${ports} ${ports} ${ports}; do quorate_listening "$port" || echo "missed $port"; done`,
+  );
+  const { out, err } = await host.sh(`bash --posix ${script}`);
+  assert.deepEqual([out, err], ["", ""]);
 });

@@ -38,7 +38,13 @@ export interface ZooKeeperFleet extends Fleet {
 const onAll = (lab: Lab, script: string, options: OnOptions = {}): Promise<unknown> =>
   Promise.all(lab.hosts.map(({ name }) => lab.must(name, script, options)));
 
+/** The lab hides this program. Without it, a package that has only an init script gets no unit. */
+const SYSV_GENERATOR = "/usr/lib/systemd/system-generators/systemd-sysv-generator";
+
 async function unpackOnAll(lab: Lab, name: string): Promise<void> {
+  await onAll(lab, `cat >${SYSV_GENERATOR} && chmod 755 ${SYSV_GENERATOR}`, {
+    stdin: await Deno.readFile(SYSV_GENERATOR),
+  });
   const [, file = ""] = (await debianPackages(`${lab.dir}/packages`, name)).trim().split(/ +/);
   await onAll(lab, "cat >/tmp/more.deb && dpkg -x /tmp/more.deb /", { stdin: await Deno.readFile(file) });
 }

@@ -21,6 +21,11 @@ systemctl daemon-reload`;
 export async function inject(site: Managed, kind: Kind, host: string): Promise<number> {
   const pid = `pid=$(systemctl show -p MainPID --value ${site.unitOn(host)}) && [ "$pid" -gt 0 ]`;
   const wipe = kind === "wiped" ? `kill -STOP $pid && find ${site.dataOn(host)} -mindepth 1 -delete &&` : "";
-  await (kind === "lost" ? site.lab.kill(host) : site.lab.must(host, `${pid} && ${wipe} kill -KILL $pid`));
+  if (kind === "lost") {
+    // The link goes first, so that no connection is closed in good order. The host is connected again when it boots.
+    await site.lab.cut(host);
+    await site.lab.kill(host);
+    await site.lab.heal(host);
+  } else await site.lab.must(host, `${pid} && ${wipe} kill -KILL $pid`);
   return Date.now();
 }

@@ -21,9 +21,7 @@ create() {
 	on "$heir" "set -ef; cd \$(mktemp -d); tar -x; $1
 		chown -R ceph:ceph .
 		install -d -o ceph -g ceph /var/lib/ceph/mon/ceph-$heir
-		ceph-mon -c /dev/null --mkfs -i $heir --monmap \$PWD/map --keyring \$PWD/keyring --setuser ceph --setgroup ceph
-		systemctl start ceph-mon@$heir
-		systemctl enable -q ceph-mon@$heir"
+		ceph-mon -c /dev/null --mkfs -i $heir --monmap \$PWD/map --keyring \$PWD/keyring --setuser ceph --setgroup ceph"
 }
 
 if [ "$mode" = fastest ]; then
@@ -36,3 +34,6 @@ else
 	on "$first" "set -e; cd \$(mktemp -d); $ceph auth get mon. -o keyring; $ceph mon getmap -o map; tar -c keyring map" |
 		create "monmaptool --print map | grep -q 'mon.$heir\$' || monmaptool map $(entry "$heir")"
 fi
+on "$heir" "systemctl start ceph-mon@$heir && systemctl enable -q ceph-mon@$heir"
+# A removal is answered before it is committed, and an election may discard it.
+[ "$kind" != lost ] || on "$first" "until $ceph mon remove $victim 2>&1 | grep 'already been removed'; do :; done"

@@ -170,7 +170,7 @@ class Bench {
     if (serves === undefined) throw new Error(`${fault.heir} does not serve after the repair by ${by}`);
     await client.goesOn("after the repair");
     this.members = members.map((name) => name === victim ? fault.heir : name);
-    if (kind === "lost") await subject.reinstall(victim);
+    if (kind === "lost") await Promise.all([site.mustBe(...this.members), subject.reinstall(victim)]);
     return { by, ms: serves - began, stallMs: client.stallSince(began) };
   }
 

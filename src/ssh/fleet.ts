@@ -34,6 +34,8 @@ export interface SshFleetOptions {
 
 /** Scripts and files on one node at a time; the other sessions of a connection are left to locks. */
 const RUNS_AT_A_TIME = 4;
+/** A script that takes longer waits for its service, and must not delay the scripts of another one. */
+const SLOW_RUN_MS = 1_000;
 /** Connections that may break under one command before anything was sent: a kept one may have broken unnoticed. */
 const TRIES = 4;
 /** For how long a command looks for a connection with a free session. */
@@ -67,7 +69,7 @@ class SshFleet implements Fleet {
     this.#nodes = new Map(targets.map((target) => [target.name, {
       target,
       lines: [],
-      runs: limit(RUNS_AT_A_TIME),
+      runs: limit(RUNS_AT_A_TIME, SLOW_RUN_MS),
       endpoint: undefined,
     }]));
     const life = { keepaliveMs: options.keepaliveMs ?? 5_000, signal: this.#end.signal };

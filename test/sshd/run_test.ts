@@ -244,11 +244,12 @@ builtIn.test("only so many connections are opened at a time", async ({ sshd }) =
   assert.equal(sshd.sessions().length, names.length);
 });
 
-bothClients.test("scripts that only wait do not hold up other scripts on their node", async ({ sshd, fleet }) => {
+bothClients.test("scripts that wait, announced or not, do not hold up other scripts on their node", async ({ sshd, fleet }) => {
   const file = `${sshd.directory}/go`;
   const waiting = Array.from(
     { length: 12 },
-    () => fleet.run("n", `until [ -e ${file} ]; do sleep 0.1; done`, { timeoutMs: 30_000, isIdle: true }),
+    (_, i) =>
+      fleet.run("n", `until [ -e ${file} ]; do sleep 0.1; done`, { timeoutMs: 30_000, isIdle: i >= 4 }),
   );
   await fleet.run("n", `touch ${file}`, { timeoutMs });
   for (const reply of await Promise.all(waiting)) assert.equal(exited(reply).code, 0);

@@ -1,11 +1,11 @@
 # Hashes the replicated data in a monitor's store; see comparison.ts.
 
-# DIR SECONDS: prints `VERSION KEYS HASH` of the store as it is SECONDS after the last full half second. Monitors keep their clocks within
+# DIR SECONDS: prints `VERSION KEYS HASH` of the store as it is SECONDS after the last full second. Monitors keep their clocks within
 # 0.05 s of each other, so they all copy their stores at the same moment.
 ceph_digest() (
 	# shellcheck disable=SC2034
 	ceph_patience=20
-	sleep "$(date +%N | perl -e 'printf "%.3f", $ARGV[0] - (<STDIN> + 0) % 5e8 / 1e9' "$2")"
+	sleep "$(date +%N | perl -e 'printf "%.3f", $ARGV[0] - <STDIN> / 1e9' "$2")"
 	# The log may grow meanwhile: RocksDB then reads the copy up to its last whole write.
 	names=$(ls "$1/store.db") && ceph_copy "$1" && [ "$(ls "$1/store.db")" = "$names" ] || exit 2
 	! ceph_key mon_sync in_sync && version=$(ceph_number paxos last_committed) || exit 2

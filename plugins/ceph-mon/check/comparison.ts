@@ -10,17 +10,15 @@
  */
 import { type Comparison, type Fingerprint, outputOf } from "quorate";
 
-/**
- * The nodes do not start at the same time, and a busy cluster commits about once a second. Of two samples, half a second apart,
- * one is mostly shared.
- */
+/** The nodes do not start at the same time, and a busy cluster commits about once a second. Of two samples one is mostly shared. */
 const SAMPLES = [1, 2];
 
 export const storeComparison: Comparison = {
-  ask: () => `${SAMPLES.map((n) => `ask digest.${n} 0 ceph_digest "$dir" ${n / 2} &\n`).join("")}wait\n`,
+  ask: () =>
+    `${SAMPLES.map((second) => `ask digest.${second} 0 ceph_digest "$dir" ${second} &\n`).join("")}wait\n`,
   read: (asks) => {
-    const found = SAMPLES.flatMap((n): readonly Fingerprint[] => {
-      const asked = asks[`digest.${n}`];
+    const found = SAMPLES.flatMap((second): readonly Fingerprint[] => {
+      const asked = asks[`digest.${second}`];
       const [, version, keys, hash] = /^(\d+) (\d+) ([0-9a-f]{16})\n$/.exec(outputOf(asked) ?? "") ?? [];
       return version === undefined
         ? []

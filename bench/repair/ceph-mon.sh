@@ -6,7 +6,7 @@
 . "${0%/*}/common.sh"
 
 if [ "$kind" = killed ]; then
-	on "$victim" "systemctl start ceph-mon@$victim"
+	on "$victim" "systemctl restart ceph-mon@$victim"
 	exit
 fi
 
@@ -34,6 +34,6 @@ else
 	on "$first" "set -e; cd \$(mktemp -d); $ceph auth get mon. -o keyring; $ceph mon getmap -o map; tar -c keyring map" |
 		create "monmaptool --print map | grep -q 'mon.$heir\$' || monmaptool map $(entry "$heir")"
 fi
-on "$heir" "systemctl start ceph-mon@$heir && systemctl enable -q ceph-mon@$heir"
+on "$heir" "systemctl restart ceph-mon@$heir && systemctl enable -q ceph-mon@$heir"
 # A removal is answered before it is committed, and an election may discard it.
 [ "$kind" != lost ] || on "$first" "until $ceph mon remove $victim 2>&1 | grep 'already been removed'; do :; done"

@@ -6,18 +6,18 @@
 . "${0%/*}/common.sh"
 
 if [ "$kind" = killed ]; then
-	on "$victim" "systemctl start etcd"
+	on "$victim" "systemctl restart etcd"
 	exit
 fi
 
 etcdctl="etcdctl --endpoints=${ip[$first]}:2379"
 await_leader=:
-start="systemctl enable -q etcd && systemctl start etcd"
+start="systemctl enable -q etcd && systemctl restart etcd"
 if [ "$mode" = fastest ]; then
 	await_leader="until $etcdctl --command-timeout=150ms get x >/dev/null 2>&1; do :; done"
 	# shellcheck disable=SC2016
 	start='since=$(date +@%s.%6N)
-		systemctl start --no-block etcd || exit
+		systemctl restart --no-block etcd || exit
 		exec 3< <(exec journalctl -fq -n all -o cat -u etcd --since "$since")
 		said=$(grep -m 1 -oE "applied snapshot|ready to serve client requests" <&3)
 		kill $!

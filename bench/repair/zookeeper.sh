@@ -7,14 +7,14 @@
 data=/var/lib/zookeeper/data config=/etc/zookeeper/quorate/zoo.cfg
 
 if [ "$kind" = killed ]; then
-	on "$victim" "systemctl start zookeeper"
+	on "$victim" "systemctl restart zookeeper"
 	exit
 fi
 
 servers=$(on "$first" "grep ^server \$(sed -n s/^dynamicConfigFile=//p $config)")
 old=$(sed -n "s/^server\.\([0-9]*\)=${ip[$victim]}:.*/\1/p" <<<"$servers")
 if [ "$kind" = wiped ]; then
-	on "$victim" "echo $old >$data/myid && systemctl start zookeeper"
+	on "$victim" "echo $old >$data/myid && systemctl restart zookeeper"
 	exit
 fi
 
@@ -30,7 +30,7 @@ start() {
 		{ cat /root/zoo.cfg; echo dynamicConfigFile=$config.dynamic; } >$config
 		echo $new >$data/myid
 		chown -R zookeeper: $data ${config%/*}
-		systemctl start zookeeper
+		systemctl restart zookeeper
 		systemctl enable -q zookeeper"
 }
 

@@ -12,8 +12,11 @@ import { Services } from "./services.ts";
 import { Witness } from "./witness.ts";
 
 const AT_ONCE = 10;
-/** All members share this machine's cores with the manager, so they exchange a fifth of the usual heartbeats. */
-const UNIT = withoutRestarts("etcd", "Environment=ETCD_HEARTBEAT_INTERVAL=500 ETCD_ELECTION_TIMEOUT=2500");
+/** All members share this machine's cores with the manager, so they wake up a tenth as often as usual. */
+const UNIT = withoutRestarts(
+  "etcd",
+  "Environment=ETCD_HEARTBEAT_INTERVAL=1000 ETCD_ELECTION_TIMEOUT=5000 ETCD_BACKEND_BATCH_INTERVAL=1s GOMAXPROCS=1",
+);
 
 export async function scale(rounds = 3, hosts = 200): Promise<readonly Row[]> {
   await using services = await Services.up("bench-scale", Math.ceil(hosts / 3), UNIT);

@@ -8,7 +8,7 @@ import { applyBy, configure, shipped } from "./manager.ts";
 import { Watch } from "./watch.ts";
 
 /** So many services are bootstrapped at a time. */
-const BATCH = 4;
+const BATCH = 8;
 /** etcd reserves 128 MB for its log, and the disks of the test hosts are in memory. An idle member writes far less than 8 MB. */
 const FREE_RESERVE =
   `for file in ${DATA}/member/wal/*; do fallocate --punch-hole -o 8M -l 64M "$file" || exit; done`;

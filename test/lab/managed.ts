@@ -12,8 +12,11 @@ import { until } from "../../lab/process.ts";
 
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
-/** Policy for tests: quick, and without waits that a test does not look at; the conformance suite has one that stabilizes. */
-export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "3m" };
+/**
+ * Policy for tests: quick, and without waits that a test does not look at; the conformance suite has one that stabilizes. On a busy
+ * machine, two changes of Ceph or three rounds of ZooKeeper restarts take more than three minutes.
+ */
+export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "8m" };
 
 export interface Ran {
   readonly code: number;

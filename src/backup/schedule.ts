@@ -22,6 +22,12 @@ interface Schedule extends BackupStatus {
 /** A backup may be late by a quarter of its interval, and by this much in any case. */
 const GRACE_MS = 900_000;
 
+/**
+ * A backup is due this much before its interval ends, and at most a tenth of it. It is taken some seconds after its run began, so a
+ * timer with the same interval would otherwise skip every second one.
+ */
+const EARLY_MS = 60_000;
+
 /** Reads the schedule from the files. Without `policy.backup.every`, nothing is due. */
 export function scheduleOf(backups: Backups, nowMs: number): Schedule {
   const { service, policy: { everyMs = Infinity, copyTo = [] } } = backups;
@@ -61,7 +67,8 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
     newestMs,
     verifiedMs: timeOf(verified?.name),
     copies: copies.map(({ target: { url }, progress }) => ({ url, takenMs: timeOf(progress.name) })),
-    isDue: nowMs - (newestMs ?? -Infinity) >= everyMs && mayTry(record.backup),
+    isDue: nowMs - (newestMs ?? -Infinity) >= everyMs - Math.min(everyMs / 10, EARLY_MS) &&
+      mayTry(record.backup),
     dueCopies: behind.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
     openTargets: copies.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
     problems: everyMs === Infinity ? [] : [

@@ -37,6 +37,18 @@ furtherTest(
   },
 );
 
+// https://github.com/easzlab/kubeasz/pull/1190
+Deno.test("a timer with the interval of the backups takes one in each run", async () => {
+  for (const [everyMs, earlyMs] of [[60_000, 6_000], [HOUR, 60_000]] as const) {
+    using m = manager({ everyMs });
+    await m.run();
+    m.world.nowMs += everyMs - earlyMs - 1;
+    assert.equal(m.schedule().isDue, false);
+    m.world.nowMs += 1;
+    assert.equal(m.schedule().isDue, true);
+  }
+});
+
 Deno.test("a clock that jumps ahead and back neither stops backups nor deletes good ones", async () => {
   using m = manager();
   for (const days of [1, 1, 1, 3650, -3649]) {

@@ -13,7 +13,14 @@ import type { Emergency, Readiness, ReadinessResult } from "../model/readiness.t
 import type { Need } from "../playbook/contract/plugin.ts";
 import { verifies } from "../playbook/standard/backup.ts";
 import { memberNeeds, type ReadinessRun, spareNeeds, testOn } from "./node_tests.ts";
-import { recoveryResults, repairResult, replaceResult, ruled, type Voter } from "./rule_checks.ts";
+import {
+  recoveryResults,
+  repairResult,
+  replaceResult,
+  ruled,
+  type Voter,
+  writeResult,
+} from "./rule_checks.ts";
 
 /**
  * Undefined unless all members are healthy: during a failure, the refusals of the real changes say what is in the way. The tests
@@ -49,7 +56,7 @@ export async function checkReadiness(
     );
   };
   const ofMember = async (one: Voter): Promise<readonly ReadinessResult[]> => [
-    ...[...repairResult(input, one), ...recoveryResults(input, one)].filter((r) =>
+    ...[...repairResult(input, one), ...writeResult(input, one), ...recoveryResults(input, one)].filter((r) =>
       r.neededFor.some(possible)
     ),
     ...await test(one.node, memberNeeds(run, seen, one.member, one.node)),

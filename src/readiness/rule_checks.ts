@@ -48,6 +48,19 @@ export function repairResult({ seen, judge }: Input, { member, node }: Voter): r
   return ruled(node, "repair", unfit(node, facts) ?? judge.forbids(change, after));
 }
 
+/** A voter that cannot write its data is unlikely to survive the election that another member's failure causes. */
+export function writeResult({ seen }: Input, { node }: Voter): readonly ReadinessResult[] {
+  const dir = seen.nodes[node.name]?.unwritable;
+  return dir === undefined ? [] : [{
+    check: "writable-data",
+    node: node.name,
+    neededFor: ["repair"],
+    result: "fails",
+    evidence: `the member cannot write to ${dir}`,
+    unblock: "correct the owner and the permissions of that directory and its files",
+  }];
+}
+
 /** Whether `recover` and `restore` would accept this node after all members have stopped. */
 export function recoveryResults({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
   const members = seen.members.map((m): Member => ({ ...m, health: "unhealthy", leader: false }));

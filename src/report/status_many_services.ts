@@ -10,6 +10,7 @@ import { isWarning, noticesOf } from "./status_warnings.ts";
 import { type Looked, needsNobody } from "./status_json.ts";
 import { brokenIn } from "./status_protections.ts";
 import { statusText } from "./status_text.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import { count, votersText } from "./format.ts";
 
 /** What a look at a service came to; one that could not be made has failed. */
@@ -79,7 +80,7 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
     return [[
       ["bold", `${one.seen.service} (${one.plugin}): `],
       ["green", "in sync"],
-      `, ${votersText(one.seen.quorum)}`,
+      `, ${votersText(dependableQuorum(one.seen))}`,
       ["yellow", length === 0 ? "" : `, ${count(length, "notice")} about its version`],
     ]];
   });

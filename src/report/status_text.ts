@@ -9,6 +9,7 @@ import { changeTitle, namedChange } from "../model/change.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { votersOf } from "../rules/recovery/s19_split_brain.ts";
 import { checkedSurvivors } from "../rules/recovery/s19_survivors.ts";
@@ -55,7 +56,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
   return {
     quorum: [
       [quorumStyle[state], stateText(state)],
-      seen.quorum.voters === 0 ? "" : `, ${votersText(seen.quorum)}`,
+      seen.quorum.voters === 0 ? "" : `, ${votersText(dependableQuorum(seen))}`,
     ],
     refusals,
     facts: [

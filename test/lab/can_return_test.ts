@@ -50,10 +50,12 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
   // https://github.com/TOSIT-IO/tdp-collection/issues/754
   await t.step("another member that cannot write its data is named, and is not relied on", async () => {
     await lab.must("n3", "chown -R root: /var/lib/etcd/default");
-    const status = await site.quorate(config, "status"), stop = await site.quorate(config, "maintain", "n2");
+    const status = await site.quorate(config, "status", "--check"),
+      stop = await site.quorate(config, "maintain", "n2");
     await lab.must("n3", "chown -R etcd: /var/lib/etcd/default");
     assert.match(status.out, /n3: the member cannot write to/);
-    assert.equal(stop.code, 3, stop.err);
+    assert.match(status.out, /3 of 3 voters healthy, tolerates no failure/);
+    assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);
     assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
   });
   await t.step("`audit` does not load such an edit", async () => {

@@ -39,7 +39,6 @@ export function zookeeperReadiness(service: string, o: ZooKeeperOptions): Readin
         need("awk", ["recover"], sh`quorate_needs_programs '' awk`),
         need("recovery-room", ["recover"], sh`zk_needs_room`),
         need("own-files", ["repair"], sh`zk_needs_own_files ${folders}`),
-        { ...need("writable-data", ["repair"], sh`zk_needs_writable`), ofRunningMember: true } as const,
         ...isStatic(o) ? [] : [
           need(
             "config-folder",

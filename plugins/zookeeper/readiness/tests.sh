@@ -24,13 +24,6 @@ zk_needs_server() {
 	esac
 }
 
-# The running server can create the files of a new epoch.
-zk_needs_writable() (
-	pid=$(quorate_pids java "$unit" "$dir" | head -n 1)
-	said=$(quorate_unwritable)
-	[ -z "$said" ] || quorate_refuse "ZooKeeper cannot write to $said" "correct the owner and the permissions of that directory and its files"
-)
-
 # CLASSPATH: the running server takes its jars from there.
 zk_needs_own_jars() {
 	for pid in $(quorate_pids java "$unit" "$dir"); do

@@ -96,6 +96,16 @@ Deno.test("a test that fails on several nodes is one problem, and needs an opera
   assert.deepEqual(JSON.parse(JSON.stringify(readiness)), readiness);
 });
 
+Deno.test("a voter that cannot write its data needs an operator, with any service", async () => {
+  const seen = cluster(kv.target, "n1 n2 n3", { nodes: { n2: { unwritable: "/data" } } });
+  const readiness = await checkReadiness(runOf(kv), seen);
+  assert.match(
+    linesOf(readiness).join("\n"),
+    /on n2: the member cannot write to \/data\. To fix it: correct the owner/,
+  );
+  assert.equal(codeOf(seen, readiness), 3);
+});
+
 Deno.test("only the failed test runs again, and the results stay complete", async () => {
   const asked: string[] = [];
   const run = runOf(kv, (node, test) => {

@@ -8,6 +8,7 @@ import { observe } from "../../../src/observe/observe.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import type { Asked } from "../../../src/playbook/contract/plugin.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { dependableQuorum } from "../../../src/rules/reports/dependable_quorum.ts";
 import { cluster, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3", FIVE = "n1 n2 n3 n4 n5";
@@ -22,6 +23,15 @@ const untested: Readonly<Record<string, Partial<NodeFacts>>> = {
 };
 const withN2 = (facts: Partial<NodeFacts>, names = THREE): Observation =>
   cluster(target(names), names, { nodes: { n2: facts } });
+
+Deno.test("`status` counts no tolerated failure on a voter that cannot create files", () => {
+  const unwritable = { unwritable: "/data" };
+  assert.equal(dependableQuorum(withN2({})).margin, 1);
+  assert.equal(dependableQuorum(withN2(unwritable)).margin, 0);
+  assert.equal(dependableQuorum(withN2(unwritable, FIVE)).margin, 1);
+  const two = cluster(target(THREE), THREE, { nodes: { n2: unwritable, n3: unwritable } });
+  assert.deepEqual(dependableQuorum(two), { voters: 3, healthy: 3, needed: 2, margin: 0 });
+});
 
 Deno.test("a full disk counts although the member has answered only its peers", () => {
   const t = target(THREE), members = [1, 2, 3].map((n) => recorded(`a${n}`, `n${n}`));

@@ -105,6 +105,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
         what: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
         now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
+      ...all.flatMap((host, i) => host.isStopped ? [stoppedNote(last.names[i] ?? host.name)] : []),
       ...advice(best.plan),
       ...versionNotes(readYaml(best.text)),
       ...best.readiness === undefined ? missingPrograms(best.plan) : readinessNotes(best.readiness),
@@ -115,6 +116,14 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
 /** The members' addresses may be on a network of the service's own, which SSH does not use. */
 const NAME_IT =
   "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
+
+const stoppedNote = (node: string): Remark => ({
+  kind: "note",
+  what:
+    `the member on ${node} is not running, so its set-up could not be read. The config gives it the options of the other members`,
+  now:
+    `before the first apply, check that ${node} has the same unit and data directory. If it has not, put its own under \`nodeOptions:\``,
+});
 
 /** The member list, and the checked hosts that run members. */
 interface FoundRecord {
@@ -239,7 +248,7 @@ const noMember = ({ name }: Host, members: readonly Member[]): Remark => ({
 /**
  * The hosts of members that nobody named, where the record says that they are. The search stops at a
  * problem that a person can correct at once, a host key or a login: a guess would be no better than asking. A host that is
- * down gets its entry.
+ * down gets its entry, and so does one whose member has stopped: it may be unable to start, which is why the operator needs a config.
  */
 async function lookAtOthers(
   { fleet, plugin, login, port, wishes }: Search,
@@ -273,7 +282,8 @@ async function lookAtOthers(
   }
   return looked.flatMap((host, i) => {
     const member = rest[i];
-    return member === undefined ? [] : [{ ...host, member }];
+    const isStopped = host.asks !== undefined && !plugin.adopt.runs(host.asks);
+    return member === undefined ? [] : [{ ...host, member, ...isStopped && { isStopped } }];
   });
 }
 

@@ -29,7 +29,11 @@ export function waysOf(
 ): Ways {
   const readAs = (names: readonly string[]) =>
     plugin.adopt.read(
-      hosts.map(({ asks, member }, i) => ({ name: names[i] ?? "", asks, member })),
+      hosts.map(({ asks, member, isStopped }, i) => ({
+        name: names[i] ?? "",
+        asks: isStopped ? undefined : asks,
+        member,
+      })),
       wishes,
       readYaml,
     );
@@ -67,11 +71,12 @@ export function waysOf(
   };
 }
 
-function commentOf({ member, trouble }: Host): string {
+function commentOf({ member, trouble, isStopped }: Host): string {
   if (member === undefined) return "not known yet";
   const who = member.name === ""
     ? `member ${member.id}, never started`
     : `member ${member.name}, ${member.id}`;
+  if (isStopped) return `${who}; NOT RUNNING, so it has the options of the other members`;
   return trouble === undefined ? who : `${who}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
 }
 

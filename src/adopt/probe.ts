@@ -33,6 +33,8 @@ export interface Host {
   readonly trouble: Trouble | undefined;
   /** Which member of the record it is, once that is known. */
   readonly member?: Member;
+  /** SSH reaches the host of this member, but the service does not run there, so its set-up cannot be read. */
+  readonly isStopped?: true;
 }
 
 /** A host with what each of several probes said, by plugin. */

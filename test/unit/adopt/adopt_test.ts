@@ -167,6 +167,14 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   assert.match(end.remarks.at(-1)?.now ?? "", /--from HOST/);
 });
 
+// https://github.com/etcd-io/etcd/issues/2780
+Deno.test("a member that is not running gets the options of the others, with a comment and a note", async () => {
+  const stopped = document({ zookeeper: {}, etcd: { uid: "0\n", hostname: "third\n", processes: "" } });
+  const { end } = await adopting({ hosts: { ...three, "10.0.0.13": stopped } }, "n1");
+  assert.match(textOf(end), /third: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT RUNNING/);
+  assert.match(end.remarks.at(-1)?.what ?? "", /^the member on third is not running/);
+});
+
 Deno.test("where the login is not root's all is asked again by sudo, but the config says so", async () => {
   const hosts = {
     n1: running(1, "1000"),

@@ -8,21 +8,11 @@ import assert from "node:assert/strict";
 import { cached, type Lab, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
-import { type Fault, type Scene, Skip, type Table, type Value } from "./types.ts";
+import { change, removedBy } from "./host_scripts.ts";
+import { mistakes } from "./operator_mistakes.ts";
+import { type Scene, Skip, type Table, type Value } from "./types.ts";
 
 const DAY_S = 86_400;
-
-/** Runs a script on the host, in which `$pid` is the server. A condition is old, so a power cut must not undo it. */
-async function change({ lab, cluster }: Scene, host: string, script: string): Promise<string> {
-  const printed = await lab.must(host, `set -e; pid=$(pgrep -xo ${cluster.process})\n${script}`);
-  await lab.flush(host);
-  return printed;
-}
-
-/** Registers a fault on the host that this script removes. */
-function removedBy(scene: Scene, host: string, script: string, more: Partial<Fault> = {}): void {
-  scene.fault({ hosts: [host], ...more, remove: async () => void await scene.lab.must(host, script) });
-}
 
 const peersOf = (scene: Scene, host: string): readonly string[] =>
   scene.members().filter((name) => name !== host);
@@ -320,6 +310,7 @@ async function newer({ scenario }: Scene, file: string): Promise<Uint8Array> {
 export const conditions: Table = {
   ...disks,
   ...networks,
+  ...mistakes,
   "certificate-expiring": certificates(30, "one"),
   "certificate-expired": certificates(-3600, "one"),
   "all-certificates-expired": certificates(-3600, "all"),

@@ -84,7 +84,6 @@ const andFree = (hosts: readonly string[]): readonly string[] => {
 };
 const replace = (scene: Scene, host: string) => scene.wish(...scene.asMembers(andFree(without(scene, host))));
 
-/** An address in the lab's own network that no host has. */
 /** ZooKeeper's logs are damaged, and the unit restarts the server without end (ZOOKEEPER-2561). */
 export const crashLoop = fault(
   (lab, host, scene) => {
@@ -102,6 +101,7 @@ export const crashLoop = fault(
   { losesData: true },
 );
 
+/** An address in the lab's own network that no host has. */
 const unused = ({ lab }: Scene): string => lab.hosts[0]?.address.replace(/\d+$/, "200") ?? "";
 
 /** Rolls the cluster back to a backup, as docs/recovery.md describes it. */

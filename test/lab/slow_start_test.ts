@@ -31,7 +31,7 @@ furtherTest("a start outlives systemd's limit and the run that began it", async 
 furtherTest(
   "a member that loads for longer than systemd's default limit is left alone while it loads",
   async () => {
-    // systemd's own default is 90 s.
+    // systemd's own default is 90 s. The process reads all the time, because an idle one would count as stalled.
     const [limit, loads] = ["90s", 120];
     await using site = await Site.up("slow-load", { hosts: 3 });
     const { lab } = site;
@@ -40,8 +40,9 @@ furtherTest(
       "n2",
       `mkdir -p /etc/systemd/system.conf.d /etc/systemd/system/etcd.service.d /opt/slow
     printf '%s\\n' '[Manager]' DefaultTimeoutStartSec=${limit} >/etc/systemd/system.conf.d/limit.conf
-    cp /bin/sleep /opt/slow/etcd
-    printf '%s\\n' '[Service]' 'ExecStartPre=/opt/slow/etcd ${loads}' >/etc/systemd/system/etcd.service.d/slow.conf
+    cp /bin/bash /opt/slow/etcd
+    echo 'while ((SECONDS < ${loads})); do head -c 2M /dev/zero >/dev/null; sleep 1; done' >/opt/slow/load
+    printf '%s\\n' '[Service]' 'ExecStartPre=/opt/slow/etcd /opt/slow/load' >/etc/systemd/system/etcd.service.d/slow.conf
     systemctl daemon-reload && systemctl --no-block restart etcd`,
     );
     // Nobody but systemd knows of this start, as after a boot, and it would end it at its limit, again and again.

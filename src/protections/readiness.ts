@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
 import { failuresIn, problemsIn, type Readiness, type ReadinessProblem } from "../model/readiness.ts";
 import { emergencyNames, problemTexts } from "../readiness/problems.ts";
 import { unfit } from "../rules/node_fit.ts";
@@ -23,8 +23,9 @@ const isTestable = ({ state, members, nodes }: Observation): boolean =>
     (role === "voter" && health === "healthy" && (node === undefined || !unfit({ name: node }, nodes[node])))
   );
 
-export const isOfSpare = ({ neededFor }: ReadinessProblem): boolean =>
-  neededFor.every((one) => one === "replace");
+/** A member can also stand in the way of a replacement. That counts towards `readiness`. */
+export const isOfSpare = (seen: Observation, { node, neededFor }: ReadinessProblem): boolean =>
+  neededFor.every((one) => one === "replace") && memberOn(seen, node) === undefined;
 
 /** These failures, with one problem for a failure that several nodes have. */
 export const problemsOf = (
@@ -42,12 +43,14 @@ export const problemsOf = (
 export function readinessState(_run: ProtectedRun, sources: Sources): ProtectionState {
   const readiness = resultsIn(sources);
   if (readiness === undefined) return unknown(UNTESTED);
-  const failures = failuresIn(readiness).filter((one) => !isOfSpare(one));
+  const failures = failuresIn(readiness).filter((one) => !isOfSpare(sources.seen, one));
   if (failures.length > 0) {
     const problems = [...Map.groupBy(failures, ({ check }) => check)].flatMap((same) => problemsOf(...same));
     return broken(`${emergencyNames(failures)} would fail`, problems);
   }
-  const silent = problemsIn(readiness).filter((one) => one.result === "unknown" && !isOfSpare(one));
+  const silent = problemsIn(readiness).filter((one) =>
+    one.result === "unknown" && !isOfSpare(sources.seen, one)
+  );
   return silent.length > 0
     ? unknown(`${emergencyNames(silent)} could not be checked`)
     : working("no readiness check fails");

@@ -38,7 +38,7 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
     return facts?.hold !== undefined || awaitsRetire || (reason !== undefined && facts?.lock === "held");
   };
   const free = spares.filter(({ name }) => memberOn(seen, name) === undefined);
-  const tested = failuresIn(readiness).filter(isOfSpare);
+  const tested = failuresIn(readiness).filter((one) => isOfSpare(seen, one));
   const faults = free.filter((node) => !isBusy(node)).flatMap((node): readonly ProtectionProblem[] => {
     const { name } = node, obstacle = cannotJoin(input, node), isReached = seen.nodes[name]?.reached === true;
     const failures = isReached ? problemsOf(name, tested.filter((one) => one.node === name)) : [];
@@ -78,7 +78,7 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
     if (use.ready.length === 0) return unknown("no spare is free at this moment");
     const ready = use.ready.join(", ");
     if (readiness === undefined) return unknown(`${ready} free; ${UNTESTED}`);
-    return problemsIn(readiness).some((one) => isOfSpare(one) && one.result === "unknown")
+    return problemsIn(readiness).some((one) => isOfSpare(seen, one) && one.result === "unknown")
       ? unknown(`${ready} free; a test gave no answer`)
       : working(`${ready} ready`);
   };

@@ -112,6 +112,7 @@ Deno.test("a failed readiness check counts for one protection, and not while a m
     );
   const repair = { ...fails, node: "n2", neededFor: ["repair"] } as const;
   assert.deepEqual(await brokenOf({ ...fails, node: "n4", neededFor: ["replace"] }), ["spares"]);
+  assert.deepEqual(await brokenOf({ ...fails, node: "n2", neededFor: ["replace"] }), ["readiness"]);
   assert.deepEqual(await brokenOf(repair), ["readiness"]);
   assert.deepEqual(await brokenOf(repair, cluster(kv, "n1 n2 n3", { nodes: { n2: unreachable } })), []);
   assert.deepEqual(await brokenOf(repair, cluster(kv, "n1 n2 n3", { members: { n3: sick } })), []);

@@ -7,6 +7,7 @@
 import type { Fleet } from "../model/fleet.ts";
 import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
+import { otherUnit, stoppedNote } from "./stopped_member.ts";
 import { failuresIn, type Readiness } from "../model/readiness.ts";
 import type { ProbeOf } from "../node/check.ts";
 import type { Adopt, Remark, Wishes } from "../playbook/contract/adopt.ts";
@@ -92,6 +93,9 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   );
   const best = await bestOf(outside, last.texts);
   if ("kind" in best) return best;
+  const stopped = all.flatMap((host, i) => host.isStopped ? [last.names[i] ?? host.name] : []);
+  const unlike = stopped.flatMap((node) => otherUnit(node, best.plan.seen));
+  if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike };
   return {
     kind: "config",
     text: best.text,
@@ -105,7 +109,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
         what: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
         now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
-      ...all.flatMap((host, i) => host.isStopped ? [stoppedNote(last.names[i] ?? host.name)] : []),
+      ...stopped.map(stoppedNote),
       ...advice(best.plan),
       ...versionNotes(readYaml(best.text)),
       ...best.readiness === undefined ? missingPrograms(best.plan) : readinessNotes(best.readiness),
@@ -116,14 +120,6 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
 /** The members' addresses may be on a network of the service's own, which SSH does not use. */
 const NAME_IT =
   "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
-
-const stoppedNote = (node: string): Remark => ({
-  kind: "note",
-  what:
-    `the member on ${node} is not running, so its set-up could not be read. The config gives it the options of the other members`,
-  now:
-    `before the first apply, check that ${node} has the same unit and data directory. If it has not, put its own under \`nodeOptions:\``,
-});
 
 /** The member list, and the checked hosts that run members. */
 interface FoundRecord {

@@ -189,7 +189,7 @@ function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
     unblock: neverRan(f) || f.data.state === "blank"
       ? text
       : isElsewhere(f)
-      ? `correct the data directory of ${n.name} under \`options:\``
+      ? `correct the data directory under \`options:\`, or under \`nodeOptions:\` if only ${n.name} differs`
       : `mount the right disk on ${n.name}, or correct the path of its data; if the data is gone for good, ${text}`,
     reason: f.data.state !== "present" ? { kind: "dataMissing", node: n.name, member: m.id } : {
       kind: "wrongData",

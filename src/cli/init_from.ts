@@ -144,7 +144,14 @@ function told(
       : onlyLatches(plan)
       ? [[["green", firstApplyText(plan)] as const]]
       : [
-        [["yellow", "the first `quorate apply` would do more than write the latch files:"] as const],
+        [
+          [
+            "yellow",
+            `the first \`quorate apply\` would ${
+              more.length > 0 ? "do more than write the latch files" : "be refused"
+            }:`,
+          ] as const,
+        ],
         ...more.slice(0, 1).flatMap((change) => changeText(change, undefined, true)),
         ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
         ...refusalBlock(plan.refusals),

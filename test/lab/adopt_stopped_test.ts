@@ -20,6 +20,9 @@ for (const [name, service] of Object.entries(services)) {
     await serves("n1");
 
     using manager = new Manager(lab, await programAt(), cluster.name, console.log);
+    await lab.must("n3", `systemctl -q disable ${cluster.unit("n3")}`);
+    await assert.rejects(manager.run("init", ...cluster.initArgs), /not enabled there/);
+    await lab.must("n3", `systemctl -q enable ${cluster.unit("n3")}`);
     const { err } = await manager.run("init", ...cluster.initArgs);
     assert.match(err, /the member on n3 is not running/);
     assert.match(Deno.readTextFileSync(manager.config), /n3: .*NOT RUNNING/);

@@ -9,6 +9,7 @@ import type { Member, Observation } from "../../../src/model/observation.ts";
 import type { Readiness } from "../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../src/model/plan.ts";
 import { unreached } from "../../../src/node/parse.ts";
+import { cluster, target } from "../core_samples.ts";
 import { n1, view } from "../node/host.ts";
 import type { SshTarget } from "../../../src/ssh/config/settings.ts";
 
@@ -173,6 +174,18 @@ Deno.test("a member that is not running gets the options of the others, with a c
   const { end } = await adopting({ hosts: { ...three, "10.0.0.13": stopped } }, "n1");
   assert.match(textOf(end), /third: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT RUNNING/);
   assert.match(end.remarks.at(-1)?.what ?? "", /^the member on third is not running/);
+
+  const facts = cluster(target("n1", "n1"), "n1").nodes.n1;
+  assert.ok(facts?.reached);
+  for (
+    const [unit, kind] of [[{}, "config"], [{ enabled: "disabled" }, "unkeepable"], [
+      { load: "not-found" },
+      "unkeepable",
+    ]] as const
+  ) {
+    const plan = () => planned({ nodes: { third: { ...facts, unit: { ...facts.unit, ...unit } } } });
+    assert.equal((await adopting({ hosts: { ...three, "10.0.0.13": stopped }, plan }, "n1")).end.kind, kind);
+  }
 });
 
 Deno.test("where the login is not root's all is asked again by sudo, but the config says so", async () => {

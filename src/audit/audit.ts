@@ -12,6 +12,7 @@ import {
   type AuditRow,
 } from "../model/audit.ts";
 import type { Verdict } from "../model/change.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import { voters } from "../model/observation.ts";
 import { stateOf, stateText } from "../report/format.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
@@ -48,7 +49,7 @@ export function auditOf(s: Situation, verdict: Verdict): Audit {
     name,
     plugin,
     state,
-    quorum: seen.quorum,
+    quorum: dependableQuorum(seen),
     management: managementText(s),
     complete: isClear && s.readiness !== undefined &&
       voters(seen).every(({ node = "" }) => s.hosts[node] !== undefined),

@@ -1,5 +1,5 @@
 /**
- * The failures that a cluster tolerates, as `status` reports them.
+ * The failures that a cluster tolerates, as `status`, `plan` and `audit` report them.
  *
  * @module
  */

@@ -45,7 +45,7 @@ export interface Adapter {
   readonly mustBeReleased?: (role: string) => Step;
 
   /** Unless it lacks `certs`: the options that name a signer, and a port on which a member presents its certificate. */
-  readonly tls?: { readonly options: object; readonly port: number };
+  readonly tls?: { readonly options: object; readonly port: number; readonly isAlwaysIssued?: true };
 
   readonly simulator: {
     readonly plugin: Plugin;

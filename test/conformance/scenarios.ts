@@ -227,9 +227,11 @@ const faults: Scenarios = {
     steady,
     members("all spare"),
     needs("addWhileUnmanaged", "apply", members("all"), faultEnds("unmanaged", "leader")),
-    becomes("all spare", "add"),
+    applies("add"),
     steady,
     faultEnds("unmanaged", "leader"),
+    // Only now, because ZooKeeper's judge runs on the management node.
+    serve("all spare"),
     converges(),
     becomes("all", "remove"),
   ),

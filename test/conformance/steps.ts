@@ -145,6 +145,8 @@ function mustBeCases(s: Scene, done: readonly string[], expected: readonly strin
   const incidental = ["repairConfig", "prune", ...expected.includes("replace") ? ["add", "remove"] : []];
   // A member that keeps running without its vote loses its latch in a change of its own.
   if (s.suite.adapter.mustBeReleased) incidental.push("retire");
+  // Where Quorate issues the certificates, a host gets its own before it joins.
+  if (s.suite.adapter.tls?.isAlwaysIssued) incidental.push("certificates");
   const relevant = done.filter((kind) => expected.includes(kind) || !incidental.includes(kind));
   assert.deepEqual([...new Set(relevant)], expected, text);
 }

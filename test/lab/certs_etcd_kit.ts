@@ -17,7 +17,7 @@ export const tls = {
 };
 
 export async function cluster(etcd: EtcdVersion, hosts: number) {
-  const site = await Site.up("certs", { hosts, etcd });
+  const site = await Site.up(`certs${Deno.pid}`, { hosts, etcd });
   const { lab } = site;
   const config = site.config(THREE.slice(0, hosts), {
     options: { tls },

@@ -30,5 +30,5 @@ export const cephAdapter = (hosts: Pick<LabOptions, "base"> = {}): Adapter => ({
   keepsIds: true,
   scenarios: {},
   simulator: { plugin: cephMon, options: cephOptions, versions: ["16.2.15", "18.2.7", "20.2.4"] },
-  up: (count) => Monitors.up("conf-ceph", count, hosts),
+  up: (count) => Monitors.up(`ceph${Deno.pid}`, count, hosts),
 });

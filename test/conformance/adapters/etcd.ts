@@ -4,6 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { basename } from "node:path";
 import type { EtcdVersion } from "../../../lab/mod.ts";
 import { TLS } from "../../../lab/tls.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
@@ -55,7 +56,11 @@ export const etcdAdapter = (
   name: `etcd ${hosts.etcd}${hosts.tls ? " with TLS" : ""}${hosts.base ? ` of ${hosts.base}` : ""}`,
   lacks: {
     ...!hosts.tls && { certs: [78, "has no signer"] },
-    ...hosts.etcd === "3.4" && { joinWhileSilent: [3, "etcd adds no member while $other does not answer"] },
+    // Debian's packages are 3.4.23 and 3.5.16.
+    ...(hosts.etcd === "3.4" || hosts.base === "trixie") && {
+      defrag: [3, "whose defragmentation can corrupt data"],
+      joinWhileSilent: [3, "etcd adds no member while $other does not answer"],
+    },
   },
   neverDeclares: [],
   keepsIds: false,
@@ -73,7 +78,7 @@ export const etcdAdapter = (
     },
   },
   // Another Debian has its own etcd.
-  up: (count) => Site.up("conf-etcd", { hosts: count, ...hosts.base ? { base: hosts.base } : hosts }),
+  up: (count) => Site.up(`etcd${Deno.pid}`, { hosts: count, ...hosts.base ? { base: hosts.base } : hosts }),
 
   scenarios: {
     "peerUrl: settings and the peer port change, and change back": scenario(
@@ -192,12 +197,21 @@ export const etcdAdapter = (
     )),
     "alarm: NOSPACE is refused with the command that helps": onHosts(scenario(
       withSite(Site, async (site, s) => {
-        const host = s.host("leader"), alarm = `-d '{"action":"ACTIVATE","alarm":"NOSPACE"}'`;
-        const tls = `--cacert ${TLS.ca} --cert ${TLS.clientCert} --key ${TLS.clientKey}`;
-        await site.lab.must(
-          host,
-          `curl -fs ${hosts.tls ? tls : ""} ${alarm} ${site.url(host)}/v3/maintenance/alarm`,
-        );
+        const host = s.host("leader"), alarm = '{"action":"ACTIVATE","alarm":"NOSPACE"}';
+        const own = (path: string) => `${site.lab.dir}/tls/${host}/${basename(path)}`;
+        const tls = hosts.tls
+          ? ["--cacert", own(TLS.ca), "--cert", own(TLS.clientCert), "--key", own(TLS.clientKey)]
+          : [];
+        await site.lab.mustExec([
+          "curl",
+          "-fsS",
+          "--noproxy",
+          "*",
+          ...tls,
+          "-d",
+          alarm,
+          `${site.url(host)}/v3/maintenance/alarm`,
+        ]);
         assert.equal((await site.etcdctl(host, "put full yes")).code, 1, "no write passes");
       }),
       exits(0, "status", "NOSPACE"),

@@ -19,7 +19,11 @@ const idOn = async ({ lab }: Ensemble, host: string): Promise<number> =>
   Number(await lab.must(host, `cat ${DATA}/myid`));
 const formerId = (s: Scene, role: string): number => Number.parseInt(s.ids.get(s.host(role)) ?? "");
 
-function adapter(membership: "dynamic" | "static", version: ZooKeeperVersion, options: object = {}): Adapter {
+function adapter(
+  membership: "dynamic" | "static",
+  version: ZooKeeperVersion,
+  options: { readonly settings?: object; readonly [key: string]: unknown } = {},
+): Adapter {
   return {
     name: `${membership} ZooKeeper ${version}`,
     lacks: {
@@ -36,14 +40,14 @@ function adapter(membership: "dynamic" | "static", version: ZooKeeperVersion, op
       versions: ["3.8.0", "3.9.3", "3.9.6"],
       prepare: (world) => void (world.host("n5").unit.loaded = false),
     },
-    up: (hosts) => Ensemble.up(`conf-${membership}`, hosts, membership, version, options),
+    up: (hosts) => Ensemble.up(`zk${Deno.pid}`, hosts, membership, version, options),
     scenarios: {
       "settings: a setting changes on each server, and changes back": scenario(
         step.remember,
-        config({ options: { settings: { tickTime: "3000" } } }),
+        config({ options: { settings: { ...options.settings, tickTime: "3000" } } }),
         applies("repairConfig"),
         step.restarted("all"),
-        config({ options: { settings: { tickTime: "2000" } } }),
+        config({ options: { settings: { ...options.settings, tickTime: "2000" } } }),
         applies("repairConfig"),
       ),
     },
@@ -164,7 +168,18 @@ export const zooKeeperWithTls: Adapter = {
   ...secured,
   name: "ZooKeeper with TLS",
   lacks,
-  tls: { options: {}, port: 3888 },
+  tls: { options: {}, port: 3888, isAlwaysIssued: true },
+  instead: {
+    // The key for its certificate is the first file that cannot be written.
+    joinerFull: scenario(
+      step.fault("diskFull", "spare"),
+      step.members("all spare"),
+      step.exits(1, "apply", "$spare is full"),
+      step.serve("all"),
+      step.members("all"),
+      step.faultEnds("diskFull", "spare"),
+    ),
+  },
   async up(hosts) {
     const site = await secured.up(hosts);
     await site.exits(site.config(["n1"]), 0, `ca init ${site.lab.dir}/pki`);

@@ -51,7 +51,7 @@ END`,
   for (const host of ["n1", "n2", "n3"]) {
     await site.lab.must(host, "grep -qx ETCD_INITIAL_CLUSTER_STATE=existing /etc/default/etcd");
   }
-  assert.match(said, /etcd would start there on an empty disk.*\n.*the first apply prevents that/);
+  assert.match(said, /etcd could start there on the empty disk.*\n.*the first apply prevents that/);
   const { options, nodeOptions } = parse(await Deno.readTextFile(site.config)).services.etcd;
   assert.deepEqual(THREE.map((host) => nodeOptions[host].memberName), ["kv-1", "kv-2", "kv-3"]);
   assert.deepEqual(options.env, { ETCD_HEARTBEAT_INTERVAL: "200" });

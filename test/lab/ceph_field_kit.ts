@@ -116,7 +116,8 @@ export class FieldMonitors extends TheirMonitors {
     const once = () => this.quorate(command, "ceph-mon", "--yes-lose-writes", ...more);
     let ran = await once();
     // systemd starts a damaged monitor five times, and its store is not judged while it runs.
-    for (let tries = 0; ran.code === 3 && /run the command again/.test(ran.err) && tries < 5; tries++) {
+    const isRunning = /run the command again|stop the service there/;
+    for (let tries = 0; ran.code === 3 && isRunning.test(ran.err) && tries < 20; tries++) {
       ran = await once();
     }
     assert.ok(ran.code === 0 || ran.code === 5, ran.err);

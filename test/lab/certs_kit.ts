@@ -100,7 +100,9 @@ export async function killedAt(
   isTarget: (id: string) => boolean,
 ): Promise<readonly string[]> {
   const killed: string[] = [];
-  for (let [command = "", ...args] = line.split(" ");; [command, args] = ["apply", ["--wait"]]) {
+  for (;;) {
+    // The first step records the request on a node, and the first kill may come before that.
+    const [command = "", ...args] = (killed.length < 2 ? line : "apply --wait").split(" ");
     await using manager = site.start(config, command, ...args, "-o", "json");
     let code: number | undefined;
     const exited = manager.exited.then((end) => code = end.code);

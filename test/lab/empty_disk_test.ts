@@ -45,6 +45,11 @@ furtherTest(
     await site.put("n1", "acked", "yes");
     await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
     // As in a cluster that an operator has grown from one member, and whose first settings are still in place.
+    // Without the start guard, which would prevent this.
+    await lab.must(
+      "n1",
+      "rm /etc/systemd/system/etcd.service.d/zz-quorate-guard.conf; systemctl daemon-reload",
+    );
     await lab.must(
       "n1",
       `mv ${DATA} ${DATA}.real; install -d -o etcd -g etcd -m 700 ${DATA}

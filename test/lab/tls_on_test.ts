@@ -67,7 +67,7 @@ for (const version of ["3.5", "3.7"] as const) {
     // Without certificates nothing is restarted.
     const started = () => c.site.lab.each(THREE, "systemctl show -p InvocationID etcd");
     const before = await started();
-    assert.match((await c.apply({ tls: files }, 1)).err, /there is no \/etc\/etcd\/pki\/ca.crt/);
+    assert.match((await c.apply({ tls: files }, 3)).err, /S12 .* \/etc\/etcd\/pki\/server.crt is missing/);
     assert.deepEqual(await started(), before);
 
     await c.applyAsPlanned({ tls }, 2);

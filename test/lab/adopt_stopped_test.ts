@@ -21,7 +21,7 @@ for (const [name, service] of Object.entries(services)) {
 
     using manager = new Manager(lab, await programAt(), cluster.name, console.log);
     await lab.must("n3", `systemctl -q disable ${cluster.unit("n3")}`);
-    await assert.rejects(manager.run("init", ...cluster.initArgs), /not enabled there/);
+    assert.match((await manager.run("init", ...cluster.initArgs)).err, /not enabled there/);
     await lab.must("n3", `systemctl -q enable ${cluster.unit("n3")}`);
     const { err } = await manager.run("init", ...cluster.initArgs);
     assert.match(err, /the member on n3 is not running/);

@@ -100,9 +100,8 @@ export async function killedAt(
   isTarget: (id: string) => boolean,
 ): Promise<readonly string[]> {
   const killed: string[] = [];
-  for (;;) {
-    // The first step records the request on a node, and the first kill may come before that.
-    const [command = "", ...args] = (killed.length < 2 ? line : "apply --wait").split(" ");
+  for (let isRecorded = false;;) {
+    const [command = "", ...args] = (isRecorded ? "apply --wait" : line).split(" ");
     await using manager = site.start(config, command, ...args, "-o", "json");
     let code: number | undefined;
     const exited = manager.exited.then((end) => code = end.code);
@@ -119,6 +118,8 @@ export async function killedAt(
     manager.kill("SIGKILL");
     await exited;
     killed.push(id);
+    // The first step records the request on a node. Until then, another manager cannot know it.
+    isRecorded ||= manager.stdout().includes('"stepDone"');
     site.forget();
   }
 }

@@ -14,7 +14,7 @@ const advice = (n3: (now: NodeFacts) => Partial<NodeFacts>): string => {
 const unseen = { state: "unknown", identity: "none", place } as const;
 
 Deno.test("a member whose data is not where the config says is no reason to mount a disk or to remove it", () => {
-  const correct = "correct the data directory of n3 under `options:`";
+  const correct = "correct the data directory under `options:`, or under `nodeOptions:` if only n3 differs";
   const why = "the service uses /a, but the config says /b";
   assert.equal(advice(() => ({ data: { ...unseen, why }, latch: "none", started: "none" })), correct);
   const moved = (now: NodeFacts) =>

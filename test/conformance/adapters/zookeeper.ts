@@ -172,6 +172,10 @@ export const zooKeeperWithTls: Adapter = {
   instead: {
     // The key for its certificate is the first file that cannot be written.
     joinerFull: scenario(
+      // A former member still has its key.
+      withSite(Ensemble, async (site, s) => {
+        await site.lab.must(s.host("spare"), "rm -rf /etc/zookeeper/pki");
+      }),
       step.fault("diskFull", "spare"),
       step.members("all spare"),
       step.exits(1, "apply", "$spare is full"),

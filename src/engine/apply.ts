@@ -13,6 +13,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
 import { AFTER_ONE_MS, countOutages } from "../rules/quorum/s06_recent_outage.ts";
 import { expiryTimes } from "../rules/reports/certificate_expiry.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import { manageable, standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
@@ -164,7 +165,7 @@ class Loop {
       event: "observed",
       case: this.#classify(seen).kind,
       state: seen.state,
-      quorum: seen.quorum,
+      quorum: dependableQuorum(seen),
       ms,
       manageable: manageable(seen),
       troubles: standing(seen),

@@ -57,6 +57,7 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
     assert.match(status.out, /3 of 3 voters healthy, tolerates no failure/);
     assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);
     assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
+    assert.match(stop.err, /has 3 of 3 voters and cannot lose any/);
   });
   await t.step("`audit` does not load such an edit", async () => {
     await lab.must("n2", `printf '%s\\n' '[Unit]' Description=edited >${DROP_IN}`);

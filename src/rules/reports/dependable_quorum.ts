@@ -1,5 +1,5 @@
 /**
- * The failures that a cluster tolerates, as `status`, `plan` and `audit` report them.
+ * The failures that a cluster tolerates, as the commands, the alerts and the metrics report them.
  *
  * @module
  */

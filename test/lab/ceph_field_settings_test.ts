@@ -71,7 +71,8 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   await lab.must("n1", "ceph auth rotate --key-type=aes256k mon.");
 
   const init = await site.exits(78, "init --from n1 other.yaml");
-  assert.match(init.err, /n1: its key is rejected/);
+  // Either the test of the login or the read of the members meets the key first.
+  assert.match(init.err, /n1: (the key in \S+ is missing or not valid|its key is rejected)/);
   const { err } = await site.says(3, /ceph auth rotate/, "apply");
   assert.match(err, /S24 +no member could be queried/);
   await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");

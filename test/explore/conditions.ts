@@ -138,15 +138,16 @@ WantedBy=multi-user.target`;
 
 // Certificates
 
-/** `Cluster.reissue` verifies the date. */
-const certificates = (seconds: number, where: "one" | "all"): Value => ({
-  ...(where === "one" && { aimed: true }),
+/** `Cluster.reissue` verifies the date. `misplaced`: one host gets the certificate of another. */
+const certificates = (seconds: number, where: "one" | "all" | "misplaced"): Value => ({
+  ...(where !== "all" && { aimed: true }),
   needs: ["certificates"],
   async happen(scene, host) {
-    const hosts = where === "one" ? [host] : scene.members();
-    const reissue = async (name: string, lifetime: number) => {
+    const hosts = where === "all" ? scene.members() : [host];
+    const owner = where === "misplaced" ? peersOf(scene, host)[0] : undefined;
+    const reissue = async (name: string, lifetime: number, owner?: string) => {
       assert.ok(scene.cluster.reissue);
-      await scene.cluster.reissue(name, lifetime);
+      await scene.cluster.reissue(name, lifetime, owner);
       await scene.lab.flush(name);
     };
     const invocation = (name: string) => `systemctl show -p InvocationID ${scene.cluster.unit(name)}`;
@@ -168,7 +169,7 @@ const certificates = (seconds: number, where: "one" | "all"): Value => ({
         ...seconds > 0 && { strikesAt: Date.now() + (seconds - 1) * 1000 },
       });
     }
-    for (const name of hosts) await reissue(name, seconds);
+    for (const name of hosts) await reissue(name, seconds, owner);
   },
 });
 
@@ -314,6 +315,11 @@ export const conditions: Table = {
   "certificate-expiring": certificates(30, "one"),
   "certificate-expired": certificates(-3600, "one"),
   "all-certificates-expired": certificates(-3600, "all"),
+  // Source: https://github.com/kubernetes/kubernetes/issues/118216
+  "certificate-of-other-host": {
+    ...certificates(365 * DAY_S, "misplaced"),
+    fits: ({ setUp }) => setUp.tls !== "shared-certificate",
+  },
   "clock-behind": clock(-20),
   "clock-ahead": clock(600),
   "frozen-process": {

@@ -5,6 +5,7 @@
  */
 import type { Lab } from "../../lab/mod.ts";
 import { isReadOnly } from "./conditions.ts";
+import { flappingLink } from "./flapping_link.ts";
 import { powerCut } from "./power_cut.ts";
 import { type Fault, type Scene, type Setting, Skip, type Table, type Value } from "./types.ts";
 
@@ -140,6 +141,7 @@ export const events: Table = {
       await scene.lab.cutPair(host, other);
     },
   },
+  "flapping-link": flappingLink,
   "wipe": wipe,
   "reinstall-host": {
     ...fault((lab, host) => lab.freshDisk(host), undefined, { losesData: true, needsReplacement: true }),

@@ -141,6 +141,13 @@ export class Operator {
       await stage.lab.must(host, `${files} | xargs -r sed -i '${edit}' && systemctl daemon-reload`);
       return did(`removed ${setting}`);
     }
+    // The commands stand between the first and the last line of the advice.
+    const alarm = refusals.find(({ reason }) => reason?.kind === "refusesWrites")?.unblock ?? "";
+    const [, node, commands] = /^.* as root on (\S+) .*\n([^]+)\n.*$/.exec(alarm) ?? [];
+    if (node !== undefined && commands !== undefined && !stage.isDown(node) && this.#isNew("alarm")) {
+      await this.#carryOut({ do: "run", node, command: commands }, [], 0);
+      return did("typed the commands that end an alarm");
+    }
     const limit = refusals.find(isLimit),
       takeBack = limit && stage.wishes.pop();
     takeBack?.();

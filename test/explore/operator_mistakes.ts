@@ -42,6 +42,27 @@ export const mistakes: Table = {
       );
     },
   },
+  // Provisioning has written Debian's default line. At its next start, a server may listen only there.
+  // Source: https://github.com/confluentinc/cp-ansible/issues/263
+  "own-name-on-loopback": {
+    aimed: true,
+    fits: ({ setUp }) => setUp.discovery === "names" && setUp.layout !== "container",
+    async happen(scene, host) {
+      removedBy(
+        scene,
+        host,
+        `! grep -q '^127.0.1.1 ' /etc/hosts || umount /etc/hosts
+        ! ss -Hltn | grep -q '127.0.1.1]\\?:' || systemctl try-restart ${scene.cluster.unit(host)}`,
+      );
+      // All hosts share one file, so the edited copy is mounted over it.
+      await change(
+        scene,
+        host,
+        `sed 's/^[0-9.]* ${host}\\b/127.0.1.1 ${host}/' /etc/hosts >/etc/hosts.own; mount --bind /etc/hosts.own /etc/hosts
+        getent hosts ${host} | grep -q '^127.0.1.1 '`,
+      );
+    },
+  },
   // A hardened /tmp that is full. Same source.
   "tmp-unusable": {
     aimed: true,

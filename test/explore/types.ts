@@ -122,8 +122,11 @@ export interface Cluster {
   readonly settings: { readonly valid: Setting; readonly fatal: Setting };
   /** Prepares an upgrade as the docs describe it, and returns the keys that ask for it. */
   upgrade?(): Promise<readonly Setting[]>;
-  /** Replaces the host's certificate files with ones that expire in so many seconds (negative: expired). Restarts nothing. */
-  reissue?(host: string, seconds: number): Promise<void>;
+  /**
+   * Replaces the host's certificate files with ones that expire in so many seconds (negative: expired). They have the names of
+   * `owner`, by default the host itself. Restarts nothing.
+   */
+  reissue?(host: string, seconds: number, owner?: string): Promise<void>;
 }
 
 /** A path of keys, and its value. Only a path that is a string is split at its dots. */

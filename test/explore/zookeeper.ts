@@ -129,7 +129,7 @@ class Ensemble implements Cluster {
     return Promise.resolve([["options.installCommands", Object.fromEntries(commands)], ["version", "3.9"]]);
   }
 
-  reissue(host: string, seconds: number): Promise<void> {
-    return setUps.issue(this.lab, host, seconds);
+  reissue(host: string, seconds: number, owner = host): Promise<void> {
+    return setUps.issue(this.lab, host, seconds, owner);
   }
 }

@@ -104,6 +104,7 @@ export const dimensions = {
   disks: ["root", "data", "log"],
   security: Object.keys(SECURITY),
   words: Object.keys(WORDS),
+  discovery: ["addresses", "names"],
 };
 
 export const RELEASES: Readonly<Record<string, string>> = { "3.8": "3.8.0", "3.9": "3.9.6" };
@@ -156,8 +157,10 @@ function zooCfg(lab: Lab, setUp: SetUp, { described, logDir }: Places): string {
     ...(log === undefined ? [] : [`dataLogDir=${log}`]),
     ...(dynamic ? ["reconfigEnabled=true", "standaloneEnabled=false"] : plain ? ["clientPort=2181"] : []),
     ...SECURITY[setUp.security ?? ""] ?? [],
-    ...lab.hosts.slice(0, 3).map(({ address }, i) =>
-      `server.${i + 1}=${address}:2888:3888${dynamic && plain ? ";2181" : ""}`
+    ...lab.hosts.slice(0, 3).map(({ name, address }, i) =>
+      `server.${i + 1}=${setUp.discovery === "names" ? name : address}:2888:3888${
+        dynamic && plain ? ";2181" : ""
+      }`
     ),
     "",
   ].join("\n");
@@ -238,10 +241,10 @@ const ISSUE = `mkdir -p $1/$2; cd $1/$2
   cat key crt >own.pem; openssl pkcs12 -export -inkey key -in crt -passout pass:${PASSWORD} -out own.p12
   tar -c --mode=644 own.* -C .. $(cd ..; ls ca.* | grep -v key) | base64`;
 
-/** Gives the host a certificate that expires in so many seconds, as PEM and as a key store. */
-export async function issue(lab: Lab, host: string, seconds: number): Promise<void> {
-  const address = lab.hosts.find(({ name }) => name === host)?.address ?? host;
-  const stdin = await sh(ISSUE, [`${lab.dir}/tls`, host, address, `${seconds}`]);
+/** Gives the host a certificate for `owner` that expires in so many seconds, as PEM and as a key store. */
+export async function issue(lab: Lab, host: string, seconds: number, owner = host): Promise<void> {
+  const address = lab.hosts.find(({ name }) => name === owner)?.address ?? owner;
+  const stdin = await sh(ISSUE, [`${lab.dir}/tls`, owner, address, `${seconds}`]);
   await lab.must(host, `mkdir -p ${SECRETS} && base64 -d | tar -xC ${SECRETS}`, { stdin });
 }
 

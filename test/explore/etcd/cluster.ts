@@ -285,8 +285,8 @@ export class EtcdCluster implements Cluster {
     return [["version", version], [["options", "archives", version], line]];
   }
 
-  async reissue(host: string, seconds: number): Promise<void> {
-    await this.#authority?.reissue(host, seconds);
+  async reissue(host: string, seconds: number, owner = host): Promise<void> {
+    await this.#authority?.reissue(host, seconds, owner);
     // Such a layout copies the certificates, or changes their owner.
     if (this.#setUp.ownTls) await this.lab.must(host, filled(this.#fleet.prepare ?? ":", host, this.lab));
     const { code } = await this.lab.on(

@@ -68,8 +68,8 @@ export class Authority {
     await Promise.all(hosts.map((host) => this.#install(isShared ? "etcd" : host, host)));
   }
 
-  async reissue(host: string, seconds: number): Promise<void> {
-    const name = this.kind === "shared" ? "etcd" : host;
+  async reissue(host: string, seconds: number, owner = host): Promise<void> {
+    const name = this.kind === "shared" ? "etcd" : owner;
     await this.#sign(name, seconds);
     await this.#install(name, host);
   }

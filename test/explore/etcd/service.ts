@@ -15,7 +15,24 @@ for found in re.finditer(b"consistent_index", bytes(db)):
     struct.pack_into(">Q", db, found.end(), max(1, struct.unpack_from(">Q", db, found.end())[0] - 24))
 open(sys.argv[1], "r+b").write(db)`;
 
+const QUOTA_KIB = 16_384;
+
 const events: Table = {
+  // Clients overwrite their keys, and nothing compacts the history. Source: https://github.com/autobase-tech/autobase/issues/528
+  "quota-exceeded": {
+    managed: true,
+    // All members must restart with the small quota.
+    fits: ({ condition, events }) => condition === "none" && events.lastIndexOf("quota-exceeded") === 0,
+    async happen(scene, host) {
+      const takeBack = scene.edit(["options.env.ETCD_QUOTA_BACKEND_BYTES", `${QUOTA_KIB * 1024}`]);
+      await scene.runOnce();
+      scene.fault({ hosts: scene.members() });
+      for (let kib = 0; kib < 2 * QUOTA_KIB; kib += 900) await scene.cluster.load(host, 900);
+      if (!await scene.writesContinue()) return;
+      takeBack();
+      throw new Skip("the small quota is not in effect");
+    },
+  },
   // Some releases of 3.5 did not record the index of requests that change no key.
   "databases-behind-log": {
     fits: ({ setUp }) => setUp.snapshots === "frequent",

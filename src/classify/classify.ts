@@ -24,6 +24,7 @@ import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";
 import { findRepairs, neverRan } from "./crashed_or_wiped.ts";
 import { findDrift, findFirstLatches, isInBootstrap } from "./settings_drift.ts";
 import { findImpostors } from "./impostors.ts";
+import { findLateData } from "./late_data.ts";
 import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
@@ -161,6 +162,7 @@ function judged(i: Input): Verdict {
       return pick(i, [
         ...(isSettled ? findSurplus(i) : found),
         ...findTasks(i, isSettled),
+        ...findLateData(i),
       ]);
     }
   }

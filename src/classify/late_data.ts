@@ -1,0 +1,26 @@
+/**
+ * Finds members that became healthy during the check. Their node was checked before they had written any data, and their peers were
+ * asked afterwards. Only another check shows whether the node still needs its latch and its start guard.
+ *
+ * @module
+ */
+import { type Finding, type Input, isDesired, wait } from "./input.ts";
+
+/** An older process without data has lost it, which no wait changes. */
+const STARTING_MS = 20_000;
+
+export const findLateData = (i: Input): readonly Finding[] =>
+  i.seen.members.flatMap(({ node, health }) => {
+    if (!i.patient || node === undefined || health !== "healthy" || !isDesired(i, node)) return [];
+    const { data, activity } = i.seen.nodes[node] ?? {};
+    const hasNoData = data?.state === "empty" || data?.state === "blank";
+    if (!hasNoData || (activity?.ageMs ?? Infinity) >= STARTING_MS) return [];
+    const evidence = `${node} has just started, and its data was not seen yet`;
+    return [wait(evidence, {
+      rule: "S24",
+      evidence,
+      unblock: "nothing to do: the next run checks again",
+      reason: { kind: "notServing", node },
+      actionable: false,
+    })];
+  });

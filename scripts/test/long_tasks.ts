@@ -19,6 +19,7 @@ const fleets = [...Deno.readDirSync(FLEETS)].map(({ name }) => name)
 
 const RUN = "run -A --no-check", TEST = "test -A --no-check";
 const RECOVERED = "etcd-3.7 zookeeper zookeeper-static ceph-mon";
+const FORTY = "1-10 11-20 21-30 31-40";
 
 export const onHosts: Tasks = {
   ...each("fleets", fleets.join(" "), (name) => `task fleets ${name}`),
@@ -39,8 +40,8 @@ export const onHosts: Tasks = {
   ...each("loss/5", RECOVERED, (name) => `task loss --service ${name} --hosts 5`),
   ...each("upgrades", "etcd zookeeper static ceph-mon", (name) => `task upgrades --service ${name}`),
   "upgrades/five-with-tls": "task upgrades --hosts 5 --tls --only way,back",
-  "explore/drawn": "task explore --numbers 1-40",
-  "explore/kafka-kraft": "task explore --only kafka-kraft --numbers 1-40",
+  ...each("explore/drawn", FORTY, (numbers) => `task explore --numbers ${numbers}`),
+  ...each("explore/kafka-kraft", FORTY, (numbers) => `task explore --only kafka-kraft --numbers ${numbers}`),
   watch: "task chaos:watch",
   frozen: "task frozen",
   soak: "task soak",

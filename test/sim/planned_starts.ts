@@ -98,10 +98,12 @@ function withChangingUrls(model: Model): Model {
   };
 }
 
-/** The nodes on which the steps of a plan start a process, sorted, once for each start. */
+/** The nodes on which the steps of a plan start a process, sorted, once for each start. A title may say that one is not needed. */
 export const startsIn = ({ changes }: ServicePlan): readonly string[] =>
   changes.flatMap(({ steps }) =>
-    steps.filter(({ skip, effect }) => !skip && ["starts", "restarts"].includes(effect)).map(({ on }) => on)
+    steps.filter(({ skip, effect, title }) =>
+      !skip && ["starts", "restarts"].includes(effect) && !title.includes("unless it has started with")
+    ).map(({ on }) => on)
   ).toSorted();
 
 /** From now on, the list gets the name of each host on which a process is started. */

@@ -55,7 +55,11 @@ export function roll(
     const all = joined === undefined ? nodes : [...nodes, joined];
     return [
       ...all.map((n) => writeList(`list:${n.name}`, n, c)),
-      ...all.map((n) => renew(`reload:${n.name}`, n, c)),
+      ...nodes.map((n) => renew(`reload:${n.name}`, n, c)),
+      ...given(joined, (n) => [{
+        ...renew(`reload:${n.name}`, n, c),
+        title: `restart ZooKeeper on ${n.name}, unless it has started with this list of servers`,
+      }]),
     ];
   }
   return [

@@ -13,7 +13,7 @@
  */
 import type { Change } from "../../model/change.ts";
 import { quorumOver } from "../../model/network.ts";
-import { memberText, type Observation, voters } from "../../model/observation.ts";
+import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
 import { quorumText } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
@@ -45,8 +45,12 @@ export function neverSpendSafety(
     };
   }
   const hurt = voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id));
-  // Of whom nobody can tell may be well, and its vote is then spent as a healthy one's is.
-  const spared = voters(before).filter((m) => m.health === "unknown" && touched.includes(m.id)).length;
+  // A member of unknown health may still vote, and so may one that runs with a fault such as a full disk. Beside a silent
+  // voter, that vote is safety. Two voters with such faults must not block each other.
+  const isOneSilent = hurt.some((m) => !takesPart(m));
+  const mayVote = (m: Member): boolean =>
+    m.health === "unknown" || (isOneSilent && m.writeFault?.fix !== undefined);
+  const spared = voters(before).filter((m) => mayVote(m) && touched.includes(m.id)).length;
   // A voter behind a blocked path may still vote over the connections that it opens, so the margin also counts without those paths.
   const counts = [
     [before.quorum, after.quorum],

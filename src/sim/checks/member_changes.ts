@@ -159,7 +159,9 @@ function judgeRemoval(
     w.violate("only what is gone for good is repaired as wiped", `${what}: ${holder.name} holds its data`);
   }
   if (by.successor !== undefined && !joined) judgeStart(w, what, w.host(by.successor));
-  const isHealthy = serves(w, leader, removed) && w.time.now - w.lastCut > NOTICE_MS;
+  // A member on a full disk can fail at its next write, so it is unhealthy (S5).
+  const isFull = [...w.cluster.peers].some((p) => p.id === removed.id && w.host(p.host).full);
+  const isHealthy = serves(w, leader, removed) && !isFull && w.time.now - w.lastCut > NOTICE_MS;
   const peer = [...w.cluster.peers].find((p) => p.id === removed.id);
   if (
     by.case === "replace" && !joined && isHealthy && known(w) && peer?.ready && !differs(w, peer) &&

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import type { Member, Observation } from "../../../src/model/observation.ts";
 import { readDisk } from "../../../src/node/disk_and_clock.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import type { Asked } from "../../../src/playbook/contract/plugin.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { dependableQuorum } from "../../../src/rules/reports/dependable_quorum.ts";
-import { cluster, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
+import { cluster, idOf, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3", FIVE = "n1 n2 n3 n4 n5";
 const restart: Effect = { does: "restarts", node: "n3" };
@@ -85,4 +85,20 @@ Deno.test("the data disk does not stand in for the log disk", () => {
     );
   assert.equal(diskWith("f1 4096 900 800 800", { code: "timedOut", out: "", err: "" }), undefined);
   assert.equal(diskWith("f1 4096 0 0 0", said("f2 4096 900 0 0"))?.path, "/log", "ramfs has no size");
+});
+
+// Found by seed 1817 of test/sim/configs_test.ts.
+Deno.test("a voter on a full disk may still vote, so it is not removed while another is silent", () => {
+  const full = {
+    health: "unhealthy",
+    writeFault: { why: "its disk is full", fix: "free some space" },
+  } as const;
+  const removal = (node: string, members: Record<string, Partial<Member>>): string | undefined => {
+    const seen = cluster(target(FIVE), FIVE, { members });
+    return forbidsEffect(seen, { does: "removes", member: idOf(seen, node) })?.rule;
+  };
+  assert.equal(removal("n2", { n2: full, n3: sick }), "S7");
+  assert.equal(removal("n3", { n2: full, n3: sick }), undefined, "the silent one goes first");
+  assert.equal(removal("n2", { n2: full }), undefined);
+  assert.equal(removal("n2", { n2: full, n3: full }), undefined, "two full disks do not block each other");
 });

@@ -10,6 +10,8 @@
 import {
   anyVoter,
   configures,
+  fence,
+  given,
   healthy,
   type HostNode,
   type Member,
@@ -45,6 +47,15 @@ export const preflight = (n: HostNode, { options }: Context) =>
 /** S12: all that can fail on a node fails here, before the monitors notice the node. */
 export const stage = (n: HostNode, c: Context, before = sh``) =>
   stageNode(n, layout(c, n), sh`${before}ceph_stage ${c.service} ${monitorOn(n, c.options)}`);
+
+/**
+ * Fences a unit that systemd keeps starting on its empty disk. Each try looks like a running monitor for a moment, so the step that
+ * creates the store could be skipped. A blank monitor is fenced already.
+ */
+export function endRetries(n: HostNode, c: Context) {
+  const { unit, data } = c.seen.nodes[n.name] ?? {};
+  return given(unit?.active === "activating" && data?.state === "empty", () => [fence(n, layout(c, n))]);
+}
 
 /** The mark `joining` says that no operator has disabled the unit. */
 export const stageToJoin = (n: HostNode, c: Context) =>

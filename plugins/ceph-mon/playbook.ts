@@ -21,6 +21,7 @@ import {
 import {
   createStore,
   enable,
+  endRetries,
   preflight,
   stage,
   stageToJoin,
@@ -63,6 +64,7 @@ const operations = {
    * was formed without it, after its disk was seen empty.
    */
   rejoin: (n, c, { member }) => [
+    ...endRetries(n, c),
     q.mustHaveQuorum(n),
     stageToJoin(n, c),
     createStore(n, c, member),

@@ -158,11 +158,10 @@ function judged(i: Input): Verdict {
         ...findUpgrades(i),
       ];
       if (isExclusive(i.request)) return pick(i, findRequested(i, i.request, found));
-      const isSettled = found.length === 0;
+      const open = [...found, ...findLateData(i)], isSettled = open.length === 0;
       return pick(i, [
-        ...(isSettled ? findSurplus(i) : found),
+        ...(isSettled ? findSurplus(i) : open),
         ...findTasks(i, isSettled),
-        ...findLateData(i),
       ]);
     }
   }

@@ -43,14 +43,17 @@ export const flappingLink: Value = {
           await scene.runOnce();
         });
       }
-      if ((await scene.quorate("maintain", other)).code !== 0) return;
+      const { code, err } = await scene.quorate("maintain", other);
+      if (code === 3) return;
+      if (code !== 0) throw new Violation("request", `maintain has failed: ${err}`);
+      const remove = async () => void await scene.quorate("maintain", other, "--done");
+      scene.fault({ hosts: [other], byQuorate: true, remove });
       if (!await duringDrop(scene, host, () => keepsWriting(scene))) {
         throw new Violation(
           "quorum-cost",
           `maintain has stopped ${other}, although the link of ${host} flaps`,
         );
       }
-      await scene.quorate("maintain", other, "--done");
     } finally {
       takeBack();
     }

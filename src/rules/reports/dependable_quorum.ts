@@ -1,5 +1,5 @@
 /**
- * The failures that a cluster tolerates, as the commands, the alerts and the metrics report them.
+ * The failures that a cluster tolerates, as `status`, `plan`, `audit`, the log of a run and its alerts report them.
  *
  * @module
  */

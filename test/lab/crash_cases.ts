@@ -285,7 +285,7 @@ if (import.meta.main) {
       seed: { type: "string", default: "1" },
       each: { type: "string", default: "1" },
       only: { type: "string" },
-      name: { type: "string", default: "crash-long" },
+      name: { type: "string" },
     },
   });
   const wrong = (what: string, names: readonly string[]): never => {
@@ -298,7 +298,7 @@ if (import.meta.main) {
   const service = values.static ? `${values.service}-static` : values.service;
   const up = SERVICES[service] ?? wrong(`service ${service}`, Object.keys(SERVICES));
   await everyDeath(up, {
-    name: values.name,
+    name: values.name ?? `crash-long${Object.keys(SERVICES).indexOf(service)}`,
     seed: Number(values.seed),
     each: Number(values.each),
     ...(only === undefined ? {} : { only }),

@@ -20,6 +20,15 @@ Deno.test("after an edit of the config, each member is started as often as the p
   if (!isRangeNamed) assert.ok(inRounds.has("etcd") && inRounds.has("zookeeper"));
 });
 
+Deno.test("a plan knows that a stopped member starts with the TLS settings of an interrupted run", async () => {
+  const { plan, started, story } = await planAndApply(1676);
+  assert.match(
+    story,
+    /a first run is stopped.*\nn2 is stopped\nplanned: repairCrashed n2, repairConfig n1, add/,
+  );
+  assert.deepEqual(startsIn(plan), started, story);
+});
+
 Deno.test("a plan shows the restarts that new certificates need", async () => {
   let restarts = 0;
   for (const seed of seedsOf(16)) {

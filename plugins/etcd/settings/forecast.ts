@@ -6,6 +6,7 @@
 import type { Forecast, PlannedStart } from "quorate";
 import { type EtcdOptions, peerUrl, TRANSITION } from "../options.ts";
 import { ADVERTISE_CLIENT, ownSettings } from "./desired_settings.ts";
+import { inEffect } from "./effective.ts";
 import { UNHEARD } from "./sources.ts";
 import { inTransition } from "./tls_transition.ts";
 
@@ -21,6 +22,11 @@ export function etcdForecast(
     ...written[ADVERTISE_CLIENT] && { clientUrls: written[ADVERTISE_CLIENT].split(",") },
   });
   if (change.case === "repairConfig") return after(change.settings);
+  if (change.case === "repairCrashed") {
+    // An interrupted run may have written an https URL that the member has not started with yet.
+    const advertised = inEffect(present, ADVERTISE_CLIENT)?.value;
+    if (advertised?.startsWith("https:")) return { settings: present, clientUrls: advertised.split(",") };
+  }
   return change.case === "add" || change.case === "replace" || change.case === "repairWiped"
     ? { ...after(ownSettings(o, node)), peerUrls: [peerUrl(node, o)] }
     : undefined;

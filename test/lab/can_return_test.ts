@@ -49,10 +49,11 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
   );
   // https://github.com/TOSIT-IO/tdp-collection/issues/754
   await t.step("another member that cannot write its data is named, and is not relied on", async () => {
-    await lab.must("n3", "chown -R root: /var/lib/etcd/default");
+    // etcd lists these directories every 30 s, and exits if it cannot read them.
+    await lab.must("n3", `chmod -R go+rX ${DATA}; chown -R root: ${DATA}`);
     const status = await site.quorate(config, "status", "--check"),
       stop = await site.quorate(config, "maintain", "n2");
-    await lab.must("n3", "chown -R etcd: /var/lib/etcd/default");
+    await lab.must("n3", `chown -R etcd: ${DATA}; chmod -R go= ${DATA}`);
     assert.match(status.out, /n3: the member cannot write to/);
     assert.match(status.out, /3 of 3 voters healthy, tolerates no failure/);
     assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);

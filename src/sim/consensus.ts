@@ -6,6 +6,9 @@
 import type { Cluster } from "./model.ts";
 import { emptyLog, type Peer } from "./peer.ts";
 
+/** A protocol that is due so often at one moment would never let time pass. */
+const MOST_REPEATS = 1_000;
+
 /** What every protocol asks of the world, and reports to it. */
 export type BaseMedium = Pick<Cluster, "world" | "linked" | "elected">;
 
@@ -18,7 +21,12 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
 
   /** Lets everything happen that was due before now. */
   catchUp(): void {
-    while (this.due <= this.medium.world.time.now) this.stir(this.due);
+    for (let repeats = 0; this.due <= this.medium.world.time.now;) {
+      const { due } = this;
+      this.stir(due);
+      repeats = this.due === due ? repeats + 1 : 0;
+      if (repeats > MOST_REPEATS) throw new Error(`The simulated protocol makes no progress at ${due} ms`);
+    }
   }
   change(happen: () => void): void {
     this.catchUp();
@@ -55,7 +63,8 @@ export abstract class Elections<P extends Peer, M extends BaseMedium> extends Co
   /** For a leader without a majority: true when it has stepped down. */
   protected givesUp(leader: P, now: number): boolean {
     leader.lostSince ??= now;
-    if (now - leader.lostSince < this.timeoutMs) return false;
+    // The same sum as in nextDue: a difference may be rounded the other way.
+    if (now < leader.lostSince + this.timeoutMs) return false;
     this.stepDown(leader, now);
     return true;
   }

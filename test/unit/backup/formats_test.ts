@@ -1,10 +1,11 @@
-/** Other programs read the copies, and Quorate reads theirs. The long tests need `age`, `zstd` and the history of the repository. */
+/** Other programs read the copies, and Quorate reads theirs. The long tests need the history of the repository. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { sh } from "../../../lab/process.ts";
+import { provide } from "../../../lab/setup.ts";
 import type { Chunks } from "../../../src/backup/chunks.ts";
 import { compressed, decompressed } from "../../../src/backup/compression.ts";
 import { downloadCopy, listCopies } from "../../../src/backup/copies.ts";
@@ -81,6 +82,7 @@ for (const policy of [{}, { encryptTo: [recipient] }]) {
   furtherTest(
     `age, zstd and the release f6d9f70e read ${kind} copy, and that release's copy is read`,
     async () => {
+      await provide({ age: "decrypts a backup copy", zstd: "decompresses a backup copy" });
       using m = manager(policy);
       const { backups } = m, { folder } = backups, out = `${folder}/out`;
       const data = Buffer.concat([randomBytes(3e6), Buffer.alloc(3e6)]);

@@ -6,7 +6,7 @@ import { versions } from "../../src/sim/etcd/versions.ts";
 import { long } from "../lab/scope.ts";
 import type { Adapter } from "./adapter.ts";
 import { cephAdapter } from "./adapters/ceph.ts";
-import { etcdAdapter } from "./adapters/etcd.ts";
+import { etcdAdapter, needsAllVoters } from "./adapters/etcd.ts";
 import { simulatedKafka } from "./adapters/kafka.ts";
 import { metadAdapter } from "./adapters/metad.ts";
 import { dynamicZooKeeper, staticZooKeeper } from "./adapters/zookeeper.ts";
@@ -49,6 +49,8 @@ const MAIN_CASES =
 for (const version of versions.slice(0, -1)) {
   Deno.test(`etcd ${version} conforms in the simulator`, async (t) => {
     const etcd = etcdVersion(version.slice(0, 3)) ?? assert.fail();
-    await play(t, new Simulator(etcdAdapter({ etcd }), version), long ? undefined : MAIN_CASES.split(" "));
+    const adapter = etcdAdapter({ etcd });
+    const lacks = { ...adapter.lacks, ...version === "3.5.12" && needsAllVoters };
+    await play(t, new Simulator({ ...adapter, lacks }, version), long ? undefined : MAIN_CASES.split(" "));
   });
 }

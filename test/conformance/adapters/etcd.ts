@@ -50,6 +50,11 @@ const interruptedJoin = [
   learnerWaits,
 ];
 
+/** What etcd lacks before 3.5.30 and 3.6.11. */
+export const needsAllVoters: Adapter["lacks"] = {
+  joinWhileSilent: [3, "etcd adds no member while $other does not answer"],
+};
+
 export const etcdAdapter = (
   hosts: { readonly etcd: EtcdVersion; readonly tls?: true; readonly base?: "trixie" },
 ): Adapter => ({
@@ -59,7 +64,7 @@ export const etcdAdapter = (
     // Debian's packages are 3.4.23 and 3.5.16.
     ...(hosts.etcd === "3.4" || hosts.base === "trixie") && {
       defrag: [3, "whose defragmentation can corrupt data"],
-      joinWhileSilent: [3, "etcd adds no member while $other does not answer"],
+      ...needsAllVoters,
     },
   },
   neverDeclares: [],

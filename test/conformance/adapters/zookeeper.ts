@@ -99,6 +99,8 @@ export const staticZooKeeper: Adapter = {
   deviations: [
     // A server gets its data only when the others list it, which is what `promote` does.
     /(start-existing|promote):(n\d) \(\w+\): \2\.data\./,
+    // Only the restarts of an allowed pause are declared as starts. The other of two servers has no quorum until they are over.
+    /^add, reload:(n\d) \(starts\): member (?!\1)n\d\.health is "unhealthy"/,
     // The latches still name a server that was removed while its host could not be reached.
     /^remove, as planned: n\d\.latch\.voters/,
   ],

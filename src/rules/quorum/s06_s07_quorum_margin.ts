@@ -46,8 +46,8 @@ export function neverSpendSafety(
   }
   const hurt = voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id));
   // A member of unknown health may still vote, and so may one that runs with a fault such as a full disk. Beside a silent
-  // voter, that vote is safety. Two voters that may both vote must not block each other.
-  const isOneSilent = hurt.some((m) => m.health === "unhealthy" && !takesPart(m));
+  // voter, that vote is safety. Two voters with such faults must not block each other.
+  const isOneSilent = hurt.some((m) => !takesPart(m));
   const mayVote = (m: Member): boolean =>
     m.health === "unknown" || (isOneSilent && m.writeFault?.fix !== undefined);
   const spared = voters(before).filter((m) => mayVote(m) && touched.includes(m.id)).length;

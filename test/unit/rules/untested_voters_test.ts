@@ -101,9 +101,5 @@ Deno.test("a voter on a full disk may still vote, so it is not removed while ano
   assert.equal(removal("n3", { n2: full, n3: sick }), undefined, "the silent one goes first");
   assert.equal(removal("n2", { n2: full }), undefined);
   assert.equal(removal("n2", { n2: full, n3: full }), undefined, "two full disks do not block each other");
-  assert.equal(
-    removal("n2", { n2: full, n3: { health: "unknown" } }),
-    undefined,
-    "nor does a voter of unknown health",
-  );
+  assert.equal(removal("n2", { n2: full, n3: { health: "unknown" } }), "S7", "n3 may be down");
 });

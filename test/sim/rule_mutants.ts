@@ -189,8 +189,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "safety is spent while another member is out of order",
     changing,
     rules("quorum/s06_s07_quorum_margin")(
-      "if (hurt.length > 0 && had",
-      "if (hurt.length > 99 && had",
+      "if (hurt.length === 0 || had",
+      "if (hurt.length < 99 || had",
     ),
   ),
   beyond(

@@ -16,6 +16,7 @@ import { quorumOver } from "../../model/network.ts";
 import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
 import { quorumText } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { project } from "../project.ts";
 
 /** What a step does, and to which node or member: as text, and as data. */
 interface About {
@@ -44,6 +45,44 @@ export function neverSpendSafety(
       },
     };
   }
+  const loss = marginLoss(before, after, touched);
+  if (loss === undefined) return undefined;
+  const { hurt, from, to, isCertain } = loss;
+  return {
+    rule: "S7",
+    evidence: `${what} ${isCertain ? "would" : "could"} lower the margin from ${from} to ${to} while ` +
+      `${namesOf(hurt)} ${hurt.length === 1 ? "is" : "are"} unhealthy`,
+    unblock: `first repair ${namesOf(hurt)}${orRemove(before, hurt)}`,
+    reason: { kind: "marginAtRisk", ...about, members: hurt.map((m) => m.id) },
+  };
+}
+
+const namesOf = (members: readonly Member[]): string => members.map(memberText).join(", ");
+
+/** Advises only the removals that S7 allows: two voters that may both still vote can block each other's removal. */
+function orRemove(seen: Observation, hurt: readonly Member[]): string {
+  const removable = hurt.filter(({ id }) =>
+    marginLoss(seen, project(seen, { does: "removes", member: id }), [id]) === undefined
+  );
+  if (removable.length === 0) return "";
+  return `, or remove ${hurt.length === 1 ? "it" : namesOf(removable)} from \`members:\``;
+}
+
+interface MarginLoss {
+  /** The unhealthy voters that the step is not about. */
+  readonly hurt: readonly Member[];
+  readonly from: number;
+  readonly to: number;
+  /** False if the loss depends on a vote that may already be gone. */
+  readonly isCertain: boolean;
+}
+
+/** What S7 forbids: the step lowers the margin while another voter is unhealthy. */
+function marginLoss(
+  before: Observation,
+  after: Observation,
+  touched: readonly string[],
+): MarginLoss | undefined {
   const hurt = voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id));
   // A member of unknown health may still vote, and so may one that runs with a fault such as a full disk. Beside a silent
   // voter, that vote is safety. Two voters with such faults must not block each other.
@@ -59,17 +98,13 @@ export function neverSpendSafety(
       : [[quorumOver(before.members), quorumOver(after.members)] as const]),
   ] as const;
   const [had, has] = counts.find(([a, b]) => b.margin < a.margin + spared) ?? [];
-  if (hurt.length > 0 && had !== undefined && has !== undefined) {
-    const verb = spared > 0 || had !== before.quorum ? "could" : "would";
-    return {
-      rule: "S7",
-      evidence: `${what} ${verb} lower the margin from ${had.margin + spared} to ${has.margin} while ` +
-        `${hurt.map(memberText).join(", ")} ${hurt.length === 1 ? "is" : "are"} unhealthy`,
-      unblock: `first repair ${hurt.map(memberText).join(", ")}, or remove it from \`members:\``,
-      reason: { kind: "marginAtRisk", ...about, members: hurt.map((m) => m.id) },
-    };
-  }
-  return undefined;
+  if (hurt.length === 0 || had === undefined || has === undefined) return undefined;
+  return {
+    hurt,
+    from: had.margin + spared,
+    to: has.margin,
+    isCertain: spared === 0 && had === before.quorum,
+  };
 }
 
 /**

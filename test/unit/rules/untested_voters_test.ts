@@ -103,3 +103,19 @@ Deno.test("a voter on a full disk may still vote, so it is not removed while ano
   assert.equal(removal("n2", { n2: full, n3: full }), undefined, "two full disks do not block each other");
   assert.equal(removal("n2", { n2: full, n3: { health: "unknown" } }), "S7", "n3 may be down");
 });
+
+Deno.test("S7 advises only a removal that it allows", () => {
+  const unknown = { health: "unknown" } as const;
+  const advice = (node: string, members: Record<string, Partial<Member>>, names = FIVE): string => {
+    const seen = cluster(target(names), names, { members });
+    const refusal = forbidsEffect(seen, { does: "removes", member: idOf(seen, node) });
+    assert.equal(refusal?.rule, "S7");
+    return refusal.unblock.replaceAll(/ \(\w+\)/g, "");
+  };
+  assert.equal(advice("n2", { n2: unknown, n3: sick }), "first repair n3, or remove it from `members:`");
+  assert.equal(advice("n2", { n2: unknown, n3: unknown }), "first repair n3");
+  assert.equal(
+    advice("n4", { n2: unknown, n3: sick }, `${FIVE} n6 n7`),
+    "first repair n2, n3, or remove n3 from `members:`",
+  );
+});

@@ -23,6 +23,7 @@ import { whereText } from "../playbook/dsl/where.ts";
 import { isFuture } from "../rules/project.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import { outcome } from "./step_expectations.ts";
 import { stepsFor } from "./requests.ts";
 
@@ -48,7 +49,7 @@ export function planChange(
     return { ...text, ...(stops.length === 0 ? {} : { stops }), ...restarts && { restarts }, skip };
   });
   return {
-    planned: { change, exact, before: seen, steps: planned, quorumAfter: now.quorum },
+    planned: { change, exact, before: seen, steps: planned, quorumAfter: dependableQuorum(now) },
     after: now,
     started: target.nodes.filter(({ name }) => started.has(name)),
   };

@@ -9,6 +9,7 @@ import type { PlannedStep } from "../model/plan.ts";
 import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 
 export interface PlanDocument {
   readonly schemaVersion: 1;
@@ -57,7 +58,7 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
   services: plans.map((p) => ({
     name: p.name,
     case: p.case,
-    quorum: quorum(p.seen.quorum),
+    quorum: quorum(dependableQuorum(p.seen)),
     ...(p.reboots && { reboots: p.reboots }),
     ...(p.isPartial && { partial: true }),
     ...(p.certificates && { certificates: p.certificates }),

@@ -6,6 +6,8 @@ import type { ServicePlan } from "../../../src/model/plan.ts";
 import { explainCase } from "../../../src/plan/explain.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { planChange } from "../../../src/plan/steps.ts";
+import { withImpacts } from "../../../src/report/impact.ts";
+import { planDocument } from "../../../src/report/plan_json.ts";
 import { anyVoter, effect, memberId, node, nothing, run, type Service, sh, step } from "../../../mod.ts";
 import {
   cluster,
@@ -201,4 +203,15 @@ Deno.test("every case can be explained on a config's own nodes, for each of them
     }
   }
   assert.throws(() => explainCase(fakeService, { ...t, desired: [] }, "add"), RangeError);
+});
+
+Deno.test("no margin in a plan counts on a voter that cannot write its data", () => {
+  const margins = (over: Over) => {
+    const five = "n1 n2 n3 n4 n5";
+    const shown = withImpacts(plan(five, "n1 n2 n3 n4", over), latching, target(five, hosts));
+    const [json] = planDocument([shown]).services, impact = shown.impacts?.[0];
+    return [json?.quorum.margin, impact?.before.margin, impact?.during, json?.changes[0]?.quorumAfter.margin];
+  };
+  assert.deepEqual(margins({}), [1, 1, 1, 2]);
+  assert.deepEqual(margins({ nodes: { n2: { unwritable: "/data" } } }), [0, 0, 0, 1]);
 });

@@ -101,3 +101,13 @@ Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () =>
   assert.throws(() => withTasks(etcdPlaybook, { ...task, every: "1 week" }), /a duration such as/);
   assert.throws(() => withTasks(etcdPlaybook, { ...task, when: () => "" } as never), /unknown field when/);
 });
+
+Deno.test("a task waits while the data of a member that has just started is not seen", () => {
+  const i = { ...inputOf(pauses), patient: true }, n3 = i.seen.nodes.n3!;
+  const verdictWith = (data: typeof n3.data) => {
+    const activity = { run: "1", workBytes: 0, ageMs: 1_000 };
+    return rulesOf({ ...i, seen: { ...i.seen, nodes: { ...i.seen.nodes, n3: { ...n3, data, activity } } } });
+  };
+  assert.equal(verdictWith(n3.data), "change");
+  assert.equal(verdictWith({ ...n3.data, state: "empty", identity: "none" }), "wait");
+});

@@ -298,7 +298,7 @@ if (import.meta.main) {
   const service = values.static ? `${values.service}-static` : values.service;
   const up = SERVICES[service] ?? wrong(`service ${service}`, Object.keys(SERVICES));
   await everyDeath(up, {
-    name: values.name ?? `crash-long${Object.keys(SERVICES).indexOf(service)}`,
+    name: values.name ?? `crash${Object.keys(SERVICES).indexOf(service)}`,
     seed: Number(values.seed),
     each: Number(values.each),
     ...(only === undefined ? {} : { only }),

@@ -114,9 +114,10 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
   if (last !== undefined && stepAt(last) !== undefined) {
     await witness.writesContinue(last + limit + 500 - Date.now());
   }
-  for (const [index, at] of times().entries()) {
-    const next = times()[index + 1],
-      ms = (next ?? Date.now()) - at,
+  // Both are read once: no further write is seen while this loop runs, so its own duration would count as a stall.
+  const now = Date.now(), written = times();
+  for (const [index, at] of written.entries()) {
+    const ms = (written[index + 1] ?? now) - at,
       step = ms > limit && !isSmall(at) ? stepAt(at) : undefined;
     if (step === undefined) continue;
     throw new Violation(

@@ -33,12 +33,18 @@ export function withStartChecks(
   const isStalled = change.case === "repairCrashed" && change.stalled === true;
   const stopped = nodes.filter(({ name }) =>
     steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
-    seen.nodes[name]?.process === "yes" &&
-    (isStalled || memberOn(seen, name)?.health === "healthy")
+    (isStalled ? seen.nodes[name]?.process === "yes" : mayServe(seen, name))
   );
   const settingsOf = (n: HostNode) =>
     change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
   return [...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))), ...steps];
+}
+
+/** Only a member that is known not to serve needs no check. A node that has missed one check may answer again by the time of its stop. */
+function mayServe(seen: Observation, name: string): boolean {
+  const health = memberOn(seen, name)?.health;
+  return seen.nodes[name]?.process !== "no" &&
+    (health === "healthy" || (health === "unknown" && seen.state === "held"));
 }
 
 export const stops = (e: Effect): boolean => interrupts(e) || (e.does === "starts" && e.stopsFirst === true);

@@ -12,7 +12,7 @@ import { hostCases } from "../../../src/playbook/standard/host_cases.ts";
 import { needsLocks } from "../../../src/rules/quorum/s06_maintenance.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { bound } from "../../../src/testing/subject.ts";
-import { cluster, host, input, target } from "../core_samples.ts";
+import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
 const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");
 const hold = { token: "ab", by: "ops", why: "", cluster: healthy.clusterId!, untilMs: 9e12 };
@@ -66,6 +66,29 @@ Deno.test("a healthy member is rebuilt only after the tests of its start and of 
   );
   const broken = cluster(three, "n1 n2 n3", { members: { n2: { health: "unhealthy" } } });
   assert.notEqual(first(broken)?.id, "can-return:n2");
+});
+
+Deno.test("a restart has a start check unless the member is known not to serve", () => {
+  const restart = step("restart", run(sh`restart`), {
+    on: node(host("n2")),
+    effect: restarts(host("n2")),
+    idempotent: true,
+  });
+  const service = { ...bound({ plugin: etcd } as never).service, steps: () => [restart] };
+  const isChecked = (over: Over) => {
+    const context = {
+      seen: cluster(three, "n1 n2 n3", over),
+      desired: three.desired,
+      backup: false,
+      joinTimeoutMs: 1,
+    };
+    return stepsFor(service, three, { case: "add", node: host("n4") }, context)[0]?.id === "can-return:n2";
+  };
+  assert.ok(isChecked({}));
+  assert.ok(isChecked({ nodes: { n2: unreachable } }), "its node has missed one check");
+  assert.ok(isChecked({ members: { n2: { health: "unknown" } } }));
+  assert.ok(!isChecked({ members: { n2: { health: "unhealthy" } } }));
+  assert.ok(!isChecked({ nodes: { n2: { process: "no" } } }));
 });
 
 Deno.test("the plan of a reboot has the steps that a playbook adds, and no reboot after a refusal", () => {

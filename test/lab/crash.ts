@@ -21,6 +21,9 @@ const SILENT_EACH = 4;
 /** So many steps has the last of several changes at least. */
 const SHORTEST = 4;
 
+/** A run reaches any of its steps within this time. The join of a Ceph monitor that has just left can take two minutes. */
+const REACHES_STEP_MS = 300_000;
+
 /** Where a run died. */
 export interface Death {
   readonly step: string;
@@ -132,7 +135,7 @@ export class Crash {
   ): Promise<{ readonly running: Running; readonly said: string } | undefined> {
     const running = this.site.start(config, "apply", "-o", "json");
     try {
-      const [said] = await running.says(far, 120_000);
+      const [said] = await running.says(far, REACHES_STEP_MS);
       return { running, said };
     } catch (error) {
       await running[Symbol.asyncDispose]();

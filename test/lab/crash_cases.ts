@@ -253,7 +253,13 @@ export async function everyDeath(up: Up, options: CrashOptions): Promise<void> {
   const ends = await Promise.allSettled([
     formationAndRepairs(up, { ...options, name: `${options.name}-a` }),
     membership(up, { ...options, name: `${options.name}-b` }),
-  ]);
+  ].map((half) =>
+    half.catch((error) => {
+      // The other lab may continue for an hour.
+      console.error(String(error));
+      throw error;
+    })
+  ));
   for (const end of ends) if (end.status === "rejected") throw end.reason;
 }
 

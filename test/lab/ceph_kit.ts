@@ -8,6 +8,7 @@ import { type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { ceph, dataOf, monitorsOf, mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
 import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { type Client, Managed, type Serving } from "./managed.ts";
+import { readKeys } from "./stored_keys.ts";
 
 /** Longer than the election after a death: what is not acknowledged by then is not waited for. */
 const NOTED_S = 20;
@@ -66,9 +67,12 @@ export class Monitors extends Managed {
     }));
     return noted.code === 0;
   }
-  override async noted(host: string): Promise<ReadonlySet<string>> {
-    const { stdout } = await ceph(this.lab, host, "config-key ls -f json", 60);
-    return new Set([...stdout.matchAll(/"noted\/([^"]+)"/g)].map(([, key = ""]) => key));
+  override noted(host: string): Promise<ReadonlySet<string>> {
+    return readKeys(host, async () => {
+      const { code, stdout, stderr } = await ceph(this.lab, host, "config-key ls -f json", 60);
+      if (code !== 0) return { failure: stderr };
+      return [...stdout.matchAll(/"noted\/([^"]+)"/g)].map(([, key = ""]) => key);
+    });
   }
 
   override memberId(host: string): Promise<string> {

@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { type HostOptions, installTls, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { type Client, Managed, type Ran, runTool, type Serving } from "./managed.ts";
+import { readKeys } from "./stored_keys.ts";
 import { Writer } from "./writer_kit.ts";
 
 export const DATA = "/var/lib/etcd/default";
@@ -174,9 +175,12 @@ export class Site extends Managed {
   override async note(host: string, key: string): Promise<boolean> {
     return (await this.etcdctl(host, `put noted/${key} x --command-timeout=2s`)).code === 0;
   }
-  override async noted(host: string): Promise<ReadonlySet<string>> {
-    const { out } = await this.etcdctl(host, "get noted/ --prefix --keys-only");
-    return new Set([...out.matchAll(/^noted\/(.+)$/gm)].map(([, key = ""]) => key));
+  override noted(host: string): Promise<ReadonlySet<string>> {
+    return readKeys(host, async () => {
+      const { code, out, err } = await this.etcdctl(host, "get noted/ --prefix --keys-only");
+      if (code !== 0) return { failure: err };
+      return [...out.matchAll(/^noted\/(.+)$/gm)].map(([, key = ""]) => key);
+    });
   }
 
   /** Waits until a host's etcd serves a linearizable read: an election after a loss takes a while. */

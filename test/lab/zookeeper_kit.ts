@@ -17,6 +17,7 @@ import {
   type ZooKeeperVersion,
 } from "../../lab/mod.ts";
 import { type Client, Managed, type Serving } from "./managed.ts";
+import { readKeys } from "./stored_keys.ts";
 import { reportFigures } from "../figures.ts";
 
 export const DATA = "/var/lib/zookeeper/data";
@@ -126,9 +127,13 @@ export class Ensemble extends Managed {
     const said = await this.shell([host], "create /noted", `create /noted/${key} x`);
     return said.includes(`Created /noted/${key}`);
   }
-  override async noted(host: string): Promise<ReadonlySet<string>> {
-    const said = await this.shell([host], "sync /", "ls /noted");
-    return new Set(/^\[(.*)\]$/m.exec(said)?.[1]?.split(", "));
+  override noted(host: string): Promise<ReadonlySet<string>> {
+    return readKeys(host, async () => {
+      const said = await this.shell([host], "sync /", "ls /noted");
+      if (said.includes("Node does not exist: /noted")) return [];
+      // The shell prints its connection event from another thread, which can break the line.
+      return /^\[(.*)\]$/m.exec(said)?.[1]?.split(", ") ?? { failure: said };
+    });
   }
 
   /** With the name of its ensemble. */

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import client from "../../lab/kafka/client.py" with { type: "text" };
 import { type KafkaVersion, labUp, until } from "../../lab/mod.ts";
 import { Managed, type Serving } from "./managed.ts";
+import { readKeys } from "./stored_keys.ts";
 
 /** n1 has the node id 3001, and so on. */
 export const kafkaOptions = { ids: Object.fromEntries([1, 2, 3, 4, 5].map((n) => [`n${n}`, `300${n}`])) };
@@ -69,6 +70,10 @@ export class Controllers extends Managed {
     const key = crypto.randomUUID();
     await until("a write is acknowledged", () => this.note(host, key));
     await until(`${host} has that write`, async () => await this.#ask(host, `has ${key}`) === key);
-    return new Set((await this.#ask(host, `has ${this.#keys.join(" ")}`))?.split("\n"));
+    return await readKeys(
+      host,
+      async () =>
+        (await this.#ask(host, `has ${this.#keys.join(" ")}`))?.split("\n") ?? { failure: "no answer" },
+    );
   }
 }

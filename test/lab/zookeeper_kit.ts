@@ -131,8 +131,8 @@ export class Ensemble extends Managed {
     return readKeys(host, async () => {
       const said = await this.shell([host], "sync /", "ls /noted");
       if (said.includes("Node does not exist: /noted")) return [];
-      // The shell prints its connection event from another thread, which can break the line.
-      return /^\[(.*)\]$/m.exec(said)?.[1]?.split(", ") ?? { failure: said };
+      // A line of the log also begins with a bracket.
+      return /^\[([^\]\n]*)\]$/m.exec(said)?.[1]?.split(", ") ?? { failure: said };
     });
   }
 

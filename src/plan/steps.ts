@@ -24,6 +24,7 @@ import { isFuture } from "../rules/project.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
 import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
+import { afterMarks } from "./forecast.ts";
 import { outcome } from "./step_expectations.ts";
 import { stepsFor } from "./requests.ts";
 
@@ -48,8 +49,10 @@ export function planChange(
     if (!skip) now = outcome(step, now, service, target.desired);
     return { ...text, ...(stops.length === 0 ? {} : { stops }), ...restarts && { restarts }, skip };
   });
+  // The effect of a stop does not show that the member stays down for its maintenance.
+  const quorumAfter = dependableQuorum(change.case === "task" ? afterMarks(now, change.requested) : now);
   return {
-    planned: { change, exact, before: seen, steps: planned, quorumAfter: dependableQuorum(now) },
+    planned: { change, exact, before: seen, steps: planned, quorumAfter },
     after: now,
     started: target.nodes.filter(({ name }) => started.has(name)),
   };

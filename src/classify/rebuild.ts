@@ -60,8 +60,8 @@ export function requestedRebuild(i: Input): Finding | undefined {
   }
   // A learner has no vote and no data that counts: it is removed, and joins again.
   if (member.role === "learner") return change({ case: "remove", member, node });
-  // A member that still works gives up its data only if the plugin would let it join again.
-  const rejoin = member.health === "healthy"
+  // A member that may still work gives up its data only if the plugin would let it join again.
+  const rejoin = member.health !== "unhealthy"
     ? i.judge.forbids({ case: "repairWiped", member, node }, i.seen)
     : undefined;
   return rejoin === undefined ? change({ case: "rebuild", member, node }) : refusal(plain(rejoin));

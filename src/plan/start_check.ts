@@ -1,6 +1,6 @@
 /**
  * The steps that test, before a change begins, that each member which it stops could start again (S12). They come from the declared
- * effects, so they also protect the steps of custom playbooks and tasks. A healthy member that is rebuilt must also be able to join
+ * effects, so they also protect the steps of custom playbooks and tasks. A working member that is rebuilt must also be able to join
  * again: the preflight of that join comes only after its data is set aside.
  *
  * @module
@@ -25,19 +25,23 @@ export function withStartChecks(
   seen: Observation,
 ): readonly Step[] {
   if (policy.skipStartCheck || steps.some(({ action }) => action.do === "refuse")) return steps;
-  if (change.case === "rebuild" && change.member.health === "healthy") {
-    // Without its data, the member has nothing to lose.
-    const hasData = seen.nodes[change.node.name]?.data.state === "present";
-    if (hasData) return [rejoinCheck(service, change.node, seen), ...steps];
-  }
+  // Without its data, the member has nothing to lose.
+  const rebuilt = change.case === "rebuild" && mayServe(seen, change.node.name) &&
+      seen.nodes[change.node.name]?.data.state === "present"
+    ? change.node
+    : undefined;
   const isStalled = change.case === "repairCrashed" && change.stalled === true;
   const stopped = nodes.filter(({ name }) =>
-    steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
+    name !== rebuilt?.name && steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
     (isStalled ? seen.nodes[name]?.process === "yes" : mayServe(seen, name))
   );
   const settingsOf = (n: HostNode) =>
     change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
-  return [...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))), ...steps];
+  return [
+    ...rebuilt === undefined ? [] : [rejoinCheck(service, rebuilt, seen)],
+    ...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))),
+    ...steps,
+  ];
 }
 
 /** Only a member that is known not to serve needs no check. A node that has missed one check may answer again by the time of its stop. */

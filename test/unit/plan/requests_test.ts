@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { extend, node, nothing, restarts, run, sh, step } from "../../../mod.ts";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { classify } from "../../../src/classify/classify.ts";
+import { requestedRebuild } from "../../../src/classify/rebuild.ts";
 import { subjectOf } from "../../../src/model/change.ts";
 import type { Request } from "../../../src/model/request.ts";
 import { afterMarks } from "../../../src/plan/forecast.ts";
@@ -15,6 +16,7 @@ import { bound } from "../../../src/testing/subject.ts";
 import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
 const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");
+const unsure = cluster(three, "n1 n2 n3", { members: { n2: { health: "unknown" } } });
 const hold = { token: "ab", by: "ops", why: "", cluster: healthy.clusterId!, untilMs: 9e12 };
 const inMaintenance = afterMarks(healthy, {
   do: "stop",
@@ -64,6 +66,7 @@ Deno.test("a healthy member is rebuilt only after the tests of its start and of 
     JSON.stringify(first(healthy)?.action),
     /etcd_can_return.*etcd_needs_root.*etcd_needs_amendable_unit/,
   );
+  assert.equal(first(unsure)?.id, "can-return:n2");
   const broken = cluster(three, "n1 n2 n3", { members: { n2: { health: "unhealthy" } } });
   assert.notEqual(first(broken)?.id, "can-return:n2");
 });
@@ -75,9 +78,9 @@ Deno.test("a restart has a start check unless the member is known not to serve",
     idempotent: true,
   });
   const service = { ...bound({ plugin: etcd } as never).service, steps: () => [restart] };
-  const isChecked = (over: Over) => {
+  const isChecked = (over: Over, state = healthy.state) => {
     const context = {
-      seen: cluster(three, "n1 n2 n3", over),
+      seen: { ...cluster(three, "n1 n2 n3", over), state },
       desired: three.desired,
       backup: false,
       joinTimeoutMs: 1,
@@ -87,6 +90,10 @@ Deno.test("a restart has a start check unless the member is known not to serve",
   assert.ok(isChecked({}));
   assert.ok(isChecked({ nodes: { n2: unreachable } }), "its node has missed one check");
   assert.ok(isChecked({ members: { n2: { health: "unknown" } } }));
+  assert.ok(
+    !isChecked({ members: { n2: { health: "unknown" } } }, "lost"),
+    "without a quorum, nothing serves",
+  );
   assert.ok(!isChecked({ members: { n2: { health: "unhealthy" } } }));
   assert.ok(!isChecked({ nodes: { n2: { process: "no" } } }));
 });
@@ -127,4 +134,18 @@ Deno.test("work on a host holds no lock, so it has no step that affects another 
     "S20",
   );
   assert.equal(needsLocks(hostCases.rebootHost({ node: host("n2"), boot: "1" }), "n2"), undefined);
+});
+
+Deno.test("a member of unknown health keeps its data if the plugin would not let it join again", () => {
+  const i = input(three, unsure, { request: { do: "rebuild", node: "n2" } });
+  const stop = { rule: "S22", evidence: "it could not join", unblock: "" } as const;
+  const forbids = (c: { case: string }) => c.case === "repairWiped" ? stop : undefined;
+  assert.equal(requestedRebuild(i)?.kind, "change");
+  assert.equal(requestedRebuild({ ...i, judge: { ...i.judge, forbids } })?.kind, "refusal");
+});
+
+Deno.test("the plan of a maintenance counts the member as down afterwards", () => {
+  const { service } = bound({ plugin: etcd } as never), asked = input(three, healthy, { request: maintain });
+  const plan = planService(service, three, { ...asked, verdict: classify(asked) }, maintain);
+  assert.deepEqual(plan.changes[0]?.quorumAfter, { voters: 3, healthy: 2, needed: 2, margin: 0 });
 });

@@ -36,6 +36,8 @@ export class RunHistory {
   /** When its manager last stored a snapshot, in this run or an earlier one. */
   storedAt = -Infinity;
   removed = 0;
+  /** The id of the voter whose removal it last requested, unless it has added a voter since. */
+  lastRemoved: string | undefined;
   voters = 0;
   /** When the run last checked a host. */
   lookedAt = -Infinity;

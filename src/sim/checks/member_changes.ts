@@ -72,6 +72,7 @@ export function judgeMemberChange(
 /** A run gives a node a vote, which makes up for one removal (S9). */
 export function addsVoter(by: RunHistory): void {
   by.promoted = true;
+  by.lastRemoved = undefined;
   by.removed = Math.max(0, by.removed - 1);
 }
 
@@ -142,7 +143,10 @@ function judgeRemoval(
   const isSucceeded = votersOf(before).some((m) =>
     w.nodeOf(m)?.name === by.successor && serves(w, leader, m)
   );
-  if (planned && !joined && !isSucceeded && by.removed++ >= cap) {
+  // A request that has timed out is sent again.
+  const isRepeated = by.lastRemoved === removed.id;
+  by.lastRemoved = removed.id;
+  if (planned && !joined && !isSucceeded && !isRepeated && by.removed++ >= cap) {
     w.violate("one run removes a minority at most", `${what}, the ${by.removed}th of ${by.voters} voters`);
   }
   const stays = votersOf(before).some((m) =>

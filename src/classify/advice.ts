@@ -93,25 +93,3 @@ export function orRebuild(i: Input, node: HostNode, r: Refusal): Refusal {
     remedies: [...r.remedies ?? [], quorate("rebuild", service, node.name)],
   };
 }
-
-/**
- * Corrects the advice of S27 if the service cannot spare any diverged member. A static ZooKeeper ensemble can still need its vote
- * after an interrupted change of the list, and S27 refuses the changes that would end that.
- */
-export function unlessIndispensable(i: Input, alarm: Refusal): Refusal {
-  if (alarm.reason?.kind !== "diverged") return alarm;
-  const objections = i.seen.members.filter((m) => m.diverged).map((member) => {
-    const node = hostNode(i, member.node);
-    return node && i.judge.forbids({ case: "rebuild", member, node }, i.seen);
-  });
-  const [first] = objections;
-  if (first === undefined || objections.some((one) => one?.reason?.kind !== "serverNeeded")) return alarm;
-  const { remedies: _, ...rest } = alarm;
-  return {
-    ...rest,
-    unblock:
-      `a rebuild would lose the quorum: ${first.evidence}. If a member that still has its data is down, bring it back. ` +
-      "Otherwise run `systemctl disable --now` for the service on all members, and run " +
-      `\`quorate recover ${i.target.service} --from NODE\` with a node of the majority that is under \`members:\``,
-  };
-}

@@ -18,7 +18,7 @@ import { isAnyBeyondStart, renewalFirst, wayOut } from "../rules/recovery/s19_lo
 import { notAllowed } from "../rules/s23_allowed_work.ts";
 import { paused, readOnly } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
-import { removalOf, unlessIndispensable } from "./advice.ts";
+import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";
 import { findRepairs, neverRan } from "./crashed_or_wiped.ts";
@@ -55,7 +55,7 @@ export function classify(i: Input): Verdict {
   if (never !== undefined) return { kind: "refused", refusals: [never] };
   if (isExclusive(request)) return besideMaintenance(i, requested(i, request));
   const verdict = besideMaintenance(i, allowed(i));
-  const raised = alarms(i.seen).map((alarm) => unlessIndispensable(i, alarm));
+  const raised = alarms(i.seen);
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
   const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));

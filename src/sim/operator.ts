@@ -173,7 +173,7 @@ export class Operator {
   async #byHand(refusals: readonly Refusal[]): Promise<boolean> {
     const { world } = this;
     for (const refusal of world.violation === undefined ? refusals : []) {
-      const task = this.#taskFor(refusal, refusal === refusals[0]);
+      const task = this.#taskFor(refusal);
       if (task === undefined) continue;
       const key = `${this.#situation()} ${keyOf(refusal)}`;
       if (this.#followed.has(key)) {
@@ -188,18 +188,12 @@ export class Operator {
     return false;
   }
 
-  #taskFor(
-    { reason, remedies }: Refusal,
-    isFirst: boolean,
-  ): { readonly name: string; readonly work: () => unknown } | undefined {
+  #taskFor({ reason }: Refusal): { readonly name: string; readonly work: () => unknown } | undefined {
     const { world } = this;
     if (reason?.kind === "pathBlocked") {
       return { name: "opens a port", work: () => setFirewall(world, world.host(reason.to), false) };
     }
-    // After another refusal, the lack of a remedy only means that the other problem comes first.
-    if (
-      reason?.kind === "diverged" && (reason.minority.length === 0 || (isFirst && remedies === undefined))
-    ) {
+    if (reason?.kind === "diverged" && reason.minority.length === 0) {
       return { name: "chooses the right data", work: () => this.#chooseData() };
     }
     const volume = reason?.kind === "unreadable" ? world.hosts.get(reason.node)?.volume : undefined;
@@ -209,7 +203,7 @@ export class Operator {
     return { name: "moves unreadable data of a former member away", work: () => erase(volume) };
   }
 
-  /** S27 if no member can be rebuilt: all members are stopped, and the service starts again from the one with the right data. */
+  /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
   async #chooseData(): Promise<void> {
     const { world } = this;
     const record = world.record() ?? [];

@@ -15,7 +15,6 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["static", 1726, "a bootstrap is resumed for a server that never started, while the others serve"],
   ["pausing", 549, "a dead server is removed with a pause while a former member leads"],
   ["pausing", 3269, "a server that could not start again misses the check before a rolling restart"],
-  ["pausing", 4026, "an interrupted change of the list still needs the vote of a diverged server"],
   ["worst", 7596, "a leader's timeout ends at a moment that is rounded"],
   ["ceph-mon", 6641, "a monitor was removed by hand while it was off, and the quorum is then lost"],
   ["ceph-mon", 6783, "one run fails at two changes"],

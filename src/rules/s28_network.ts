@@ -29,8 +29,8 @@ export function mayOpenPorts(steps: readonly Step[]): boolean {
 export function joinersOf(change: Change): readonly HostNode[] {
   if (change.case === "bootstrap") return change.nodes;
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped" ||
-    // A member that still works gives up its data only if it can join again.
-    (change.case === "rebuild" && change.member.health === "healthy");
+    // A member that may still work gives up its data only if it can join again.
+    (change.case === "rebuild" && change.member.health !== "unhealthy");
   return joins ? [change.node] : [];
 }
 

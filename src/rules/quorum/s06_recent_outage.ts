@@ -96,7 +96,7 @@ const pastOf = ({ count, forMs }: Recovered): string =>
     count > 1 ? `has failed ${count} times within minutes` : "has just failed"
   }, and has been healthy for only ${seconds(forMs)}`;
 
-/** The healthy voter whose vote this change takes away without another in its place. */
+/** The voter that may be working, and whose vote this change takes away without another in its place. */
 function stoppedBy(change: Change): Member | undefined {
   switch (change.case) {
     case "repairConfig":
@@ -105,7 +105,7 @@ function stoppedBy(change: Change): Member | undefined {
     case "task":
     case "rebuild":
     case "remove":
-      return disturbs(change) && change.member.role === "voter" && change.member.health === "healthy"
+      return disturbs(change) && change.member.role === "voter" && change.member.health !== "unhealthy"
         ? change.member
         : undefined;
     default:

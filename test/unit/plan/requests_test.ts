@@ -12,6 +12,8 @@ import { stepsFor } from "../../../src/plan/requests.ts";
 import { hostCases } from "../../../src/playbook/standard/host_cases.ts";
 import { needsLocks } from "../../../src/rules/quorum/s06_maintenance.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { needsRecovered } from "../../../src/rules/quorum/s06_recent_outage.ts";
+import { joinersOf } from "../../../src/rules/s28_network.ts";
 import { bound } from "../../../src/testing/subject.ts";
 import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
@@ -142,6 +144,20 @@ Deno.test("a member of unknown health keeps its data if the plugin would not let
   const forbids = (c: { case: string }) => c.case === "repairWiped" ? stop : undefined;
   assert.equal(requestedRebuild(i)?.kind, "change");
   assert.equal(requestedRebuild({ ...i, judge: { ...i.judge, forbids } })?.kind, "refusal");
+});
+
+Deno.test("the rebuild of a member of unknown health tests the network, and waits for a voter that has just recovered", () => {
+  const member = unsure.members.find((m) => m.node === "n2") ?? assert.fail();
+  const rebuild = { case: "rebuild", member, node: host("n2") } as const;
+  assert.equal(member.health, "unknown");
+  assert.deepEqual(joinersOf(rebuild), [host("n2")]);
+  const i = input(three, unsure), memory = { ...i.memory, outages: { n3: { count: 1, atMs: i.wallMs } } };
+  const history = { ...i, memory, target: { policy: { stabilizeMs: 5_000 } } };
+  assert.equal(needsRecovered(history, rebuild)?.reason?.kind, "justRecovered");
+  assert.equal(
+    needsRecovered(history, { ...rebuild, member: { ...member, health: "unhealthy" } }),
+    undefined,
+  );
 });
 
 Deno.test("the plan of a maintenance counts the member as down afterwards", () => {

@@ -20,14 +20,23 @@ function isRemovable(i: Input, member: Member): boolean {
   return isAllowed(i, { case: "remove", member, ...(node && { node }) });
 }
 
-/** Whether `apply` would replace this dead member. If the config has no free node to ask about, the operator has to add one. */
+/**
+ * Whether `apply` would replace this dead member. If the config has no free node, the operator has to add one. That does not help
+ * if the plugin objects to the state of the whole cluster, rather than to one node.
+ */
 function isReplaceable(i: Input, member: Member): boolean {
   const oldNode = hostNode(i, member.node);
   const others = i.target.nodes.filter((n) => memberOn(i.seen, n.name) === undefined);
-  return others.length === 0 ||
-    others.some((node) =>
-      isAllowed(i, { case: "replace", member, node, dead: true, ...(oldNode && { oldNode }) })
-    );
+  const by = (node: HostNode): Change => ({
+    case: "replace",
+    member,
+    node,
+    dead: true,
+    ...(oldNode && { oldNode }),
+  });
+  if (others.length > 0) return others.some((node) => isAllowed(i, by(node)));
+  const reason = oldNode && i.judge.forbids(by(oldNode), i.seen)?.reason;
+  return reason?.kind !== "unsupported" || reason.node === member.node;
 }
 
 /** The limit of the service that keeps every node from replacing this member, if there is one. */

@@ -73,6 +73,9 @@ export const growsAgain = (seen: Observation): boolean =>
  * the list was broken off, that may be too few servers of the new list while the leader works with the former one, or the leader is
  * no member any more, and the new list does not name it. Then the server joins with the leader's list, as an observer if that does
  * not name it, and gets the new one together with the others.
+ *
+ * The same applies if the leader's list is two changes behind the record, and lacks this server. No server may get the recorded
+ * list then, because the two share no quorum. The leader's list is in use already, and an observer adds no vote to it.
  */
 export function listToJoin(seen: Observation, m: Member): string {
   const recorded = listText(seen.members);
@@ -80,6 +83,8 @@ export function listToJoin(seen: Observation, m: Member): string {
   if (led === undefined) return recorded;
   if (formerLeader(seen) !== undefined) return led;
   const [ids, up] = [idsIn(recorded), serving(seen)];
+  const counted = new Set(idsIn(led));
+  if (!counted.has(m.id) && !shareQuorum(counted, new Set(ids))) return led;
   return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? led : recorded;
 }
 /** The list that the leader works with, also where it is no member any more. */

@@ -65,6 +65,8 @@ export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reac
     zk_servers: async ([, , servers = ""]) => {
       await w.time.sleep(w.random.int(2, 15));
       h.env.set(SERVERS, servers.split(" ").join("\n"));
+      const list = readList(servers);
+      judgeLists(zk, `${h.name} gets ${voterText(list)}`, list, list);
       return ok;
     },
     zk_note: async ([, version = "", text = ""]) => {
@@ -163,7 +165,8 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
     judgeId(zk, leader, come.id, come.peerUrls[0]);
   }
   judgeMemberChange(w, by, what, leader, before, next);
-  judgeLists(zk, what, before, next);
+  // The registration of a learner gives no server another list. `zk_servers` judges the list that the learner gets.
+  if (voterText(before) !== voterText(next)) judgeLists(zk, what, before, next);
   const done = zab.propose(leader, { note: `${(was?.version ?? -1) + 1}|${text}` });
   return done && leader.leads ? ok : failed("KeeperErrorCode = ConnectionLoss");
 }

@@ -6,6 +6,7 @@
  * @module
  */
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
+import type { Refusal } from "../model/refusal.ts";
 import type { Host } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, Peer } from "./peer.ts";
@@ -163,10 +164,18 @@ export abstract class Cluster<P extends Peer = Peer> {
   abstract form(nodes: readonly HostNode[]): void;
   /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
   advised?(h: Host, command: string): (() => void) | undefined;
+  /** The steps by hand that a refusal of the plugin describes; undefined if they are not simulated. */
+  manualTask?(refusal: Refusal): ManualTask | undefined;
   /** A person edits its settings on a host; false where there is nothing to edit. */
   abstract edit(h: Host): boolean;
   /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */
   abstract changeByHand(h: Host, mayLose: () => boolean): Promise<void>;
+}
+
+/** What an operator does about advice that is neither one command nor one edit of the config. */
+export interface ManualTask {
+  readonly name: string;
+  readonly work: () => unknown;
 }
 
 /** The view of a process that does not answer. */

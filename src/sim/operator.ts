@@ -11,6 +11,7 @@ import { simulatedCommands } from "./command_line.ts";
 import type { EditedConfig } from "./faults/config_edits.ts";
 import { erase, type Host } from "./host.ts";
 import { setFirewall } from "./faults/lasting_faults.ts";
+import type { ManualTask } from "./model.ts";
 import { type Disk, newer } from "./peer.ts";
 import { isLimit } from "./checks/refusal_reasons.ts";
 import type { World } from "./world.ts";
@@ -19,6 +20,8 @@ import type { World } from "./world.ts";
 export interface Result {
   readonly outcome: Outcome;
   readonly refusals: readonly Refusal[];
+  /** The host on which a step has failed. */
+  readonly failedOn?: string | undefined;
 }
 
 /** What an operator works with. Both functions return undefined once an invariant is violated. */
@@ -151,6 +154,9 @@ export class Operator {
     if (result?.outcome !== "refused") return "done";
     this.#isLimited ||= result.refusals.some(isLimit);
     if (this.#isLimited) return "done";
+    if (await this.#byHand(result.refusals.filter((r) => this.world.cluster.manualTask?.(r)))) {
+      return await this.terminal.wait() === undefined ? "done" : await this.#run(args, advising);
+    }
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
     // What `apply` refuses is read after the next run of the timer.
     if (args[0] === "apply") return "done";
@@ -188,8 +194,10 @@ export class Operator {
     return false;
   }
 
-  #taskFor({ reason }: Refusal): { readonly name: string; readonly work: () => unknown } | undefined {
-    const { world } = this;
+  #taskFor(refusal: Refusal): ManualTask | undefined {
+    const { world } = this, { reason } = refusal;
+    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal);
+    if (task !== undefined) return task;
     if (reason?.kind === "pathBlocked") {
       return { name: "opens a port", work: () => setFirewall(world, world.host(reason.to), false) };
     }
@@ -201,6 +209,24 @@ export class Operator {
       world.givenUp.has(volume?.disk?.realm ?? "");
     if (volume?.disk === undefined || !isFormer) return undefined;
     return { name: "moves unreadable data of a former member away", work: () => erase(volume) };
+  }
+
+  /** The node that is to replace a member on advice has a version that cannot join. It gets the version of the leader. */
+  #installation({ reason }: Refusal): ManualTask | undefined {
+    const { world } = this, { programs } = world.cluster;
+    const h = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
+    const [leader] = world.leaders();
+    if (h === undefined || leader === undefined || !this.#isMember(this.#leaving) || this.#isMember(h.name)) {
+      return undefined;
+    }
+    const version = programs.of(leader);
+    if (world.cluster.unsuited?.(h) === undefined || programs.on(h.name) === version) return undefined;
+    return { name: "installs the version of the members", work: () => programs.install(h.name, version) };
+  }
+
+  #isMember(node: string | undefined): boolean {
+    return node !== undefined &&
+      this.world.record()?.some((m) => this.world.nodeOf(m)?.name === node) === true;
   }
 
   /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
@@ -228,13 +254,7 @@ export class Operator {
   #judgeDeadEnd({ outcome, refusals }: Result): void {
     const { world } = this;
     const leaving = this.#leaving;
-    // The node that was to replace it may have a version that cannot join.
-    const isUnsuited = refusals.some(({ reason }) =>
-      reason?.kind === "unsupported" && reason.what === "olderThanMembers"
-    );
-    if (
-      leaving !== undefined && !isUnsuited && world.record()?.some((m) => world.nodeOf(m)?.name === leaving)
-    ) {
+    if (this.#isMember(leaving)) {
       world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
     }
     if (world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;

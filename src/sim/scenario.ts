@@ -289,7 +289,7 @@ class Played {
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
     this.#changes += end.changed;
-    this.#last = { outcome: end.outcome, refusals };
+    this.#last = { outcome: end.outcome, refusals, failedOn };
     this.#target = target;
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);

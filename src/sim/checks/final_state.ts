@@ -7,7 +7,7 @@ import type { Result } from "../operator.ts";
 import { isLimit, startable, type Truth, untrue } from "./refusal_reasons.ts";
 
 /** Judges the result of the last run. */
-export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
+export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result): void {
   const isKept = outcome === "steady" && truth.target.policy.readOnly === undefined;
   // What the config forbids stays undone. Each refusal must still be true.
   const isLimited = outcome !== "steady" && refusals.some(isLimit);
@@ -16,6 +16,7 @@ export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
     truth.world.violate("after the faults the config is reached, or a true reason told", undone);
   }
   if (outcome === "steady") return judgeSteady(truth);
+  if (outcome === "failed" && failsBootstrap(truth, failedOn)) return;
   const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
   // A blocked path may only be in the way of a restart in the middle of a change.
   const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");
@@ -26,6 +27,13 @@ export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
     "after the faults the config is reached, or a true reason told",
     `${outcome}${wrong === undefined ? ` ${which}` : `, and ${wrong} (${startable(truth) ?? which})`}`,
   );
+}
+
+/** An unfinished bootstrap has no quorum, and this host has damage that no error proves. Quorate can only quote the failed start. */
+function failsBootstrap({ world }: Truth, host = ""): boolean {
+  const h = world.hosts.get(host);
+  return world.record() === undefined && h?.own.disk?.damage?.proof === "none" && h.marks.has("intent") &&
+    [...world.hosts.values()].every(({ marks }) => !marks.has("latch"));
 }
 
 function judgeSteady({ world, target: { desired, spares = [], version, policy } }: Truth): void {

@@ -5,14 +5,15 @@
  * @module
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
-import { Cluster, type Commands, type Model } from "../model.ts";
+import { Cluster, type Commands, type ManualTask, type Model } from "../model.ts";
 import { type Disk, diskWith, drawFetchMs, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
-import { changeByHand, form } from "./operator.ts";
+import { changeByHand, finishingOfList, form } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, voterText, writeList } from "./list.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";
@@ -181,6 +182,9 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     if (!h.env.has("tickTime")) return false;
     h.env.set("tickTime", "9999");
     return true;
+  }
+  override manualTask({ unblock }: Refusal): ManualTask | undefined {
+    return finishingOfList(this, unblock);
   }
   changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
     return changeByHand(this, h, mayLose);

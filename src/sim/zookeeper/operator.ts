@@ -5,8 +5,9 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Host } from "../host.ts";
+import type { ManualTask } from "../model.ts";
 import { idOf } from "../random.ts";
-import { SERVERS, writeServer } from "./list.ts";
+import { SERVERS, writeList, writeServer } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 
@@ -72,4 +73,25 @@ export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolea
   } else if (!zk.started(own) || (voters.length > 2 && mayLose())) {
     await hand("removes a participant", { remove: own.id });
   }
+}
+
+/** Follows the advice to finish an interrupted change of a static list, on exactly the hosts that its text names. */
+export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | undefined {
+  const { world: w } = zk;
+  const [stopped, restarted] =
+    /Stop and disable ZooKeeper on (.+?)\. On (.+?), replace the server\.N lines/.exec(advice)
+      ?.slice(1).map((names) => names.split(", ").map((name) => w.host(name))) ?? [];
+  const list = w.record();
+  if (stopped === undefined || restarted === undefined || list === undefined) return undefined;
+  const work = (): void => {
+    for (const h of stopped) {
+      w.end(h, "success");
+      h.unit.enabled = false;
+    }
+    for (const h of restarted) {
+      h.env.set(SERVERS, writeList(list, 0));
+      w.end(h, "signal");
+    }
+  };
+  return { name: "finishes a change of the list", work };
 }

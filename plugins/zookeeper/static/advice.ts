@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { type Member, type Observation, type Refusal, voters } from "quorate";
+import { type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
 import { inShell, withConf, WORDS } from "../manual_advice.ts";
 import { detailsOf } from "../details.ts";
 import { serverLine, type ZooKeeperOptions } from "../options.ts";
 import { isLost, votersIn, withRestarts } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { hasNoneToSpare } from "./pause.ts";
-import { growsAgain } from "./server_list.ts";
+import { growsAgain, hasTheList, idsIn, runningLists, shareQuorum } from "./server_list.ts";
 
 type Advice = Pick<Refusal, "unblock" | "remedies">;
 
@@ -45,6 +45,29 @@ export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
     }. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${
       inShell(`enter \`set /quorate "${record}"\``)
     }. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
+}
+
+/**
+ * For the refused rebuild of a diverged member. S27 refuses all restarts and joins meanwhile, so Quorate cannot finish an interrupted
+ * change of the list. If the recorded list can spare that member, an operator can. It stops first, so that no server copies its data.
+ */
+export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Member): string | undefined {
+  const all = voters(seen), healthy = all.filter((m) => m.health === "healthy");
+  const recorded = new Set(all.map((m) => m.id));
+  const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
+  if (
+    !member.diverged || outdated.length === 0 || quorumOf(all.length, healthy.length).margin < 0 ||
+    runningLists(seen).some((list) => !shareQuorum(new Set(idsIn(list)), recorded))
+  ) return undefined;
+  return "if a server that still has its data is down, bring it back. Otherwise finish the interrupted change of the list by hand, " +
+    `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${
+      all.filter((m) => m.diverged).map(nameOf).join(", ")
+    }. On ${
+      outdated.map(nameOf).join(", ")
+    }, leave exactly these voters in zoo.cfg, each on a line of its own: ${
+      all.map((m) => `\`${serverLine(m, o)}\``).join(", ")
+    }. Keep each server's own line as it is. Restart ZooKeeper on these hosts. Once the ensemble serves again, ` +
+    "remove policy.paused, and repeat this command";
 }
 
 /** The latches prove which list a lost server had, but they name it by its node (`hasTheList`). */

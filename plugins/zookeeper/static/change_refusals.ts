@@ -32,7 +32,15 @@ import { isTrue } from "../check/member_list.ts";
 import { canVacate, hasTheList, isLate, listText, SERVERS, serving, unseen, vacated } from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
 import { detailsOf } from "../details.ts";
-import { allowConf, confByHand, nameOf, orPause, shrinkByHand, toLearnItsList } from "./advice.ts";
+import {
+  allowConf,
+  confByHand,
+  finishByHand,
+  nameOf,
+  orPause,
+  shrinkByHand,
+  toLearnItsList,
+} from "./advice.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import { atLarge, stillCounted } from "./reused_ids.ts";
 
@@ -60,9 +68,16 @@ function forbids(
   switch (change.case) {
     case "retire":
       return stillCounted(o, change.node, seen);
-    case "rebuild":
+    case "task":
+      // A requested stop or restart tests this on the node (`mustBeSpare`).
+      return change.disturbs && change.requested === undefined && seen.quorum.voters >= 3
+        ? missed(seen, change.member.id)
+        : undefined;
+    case "rebuild": {
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
-      return seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
+      const stop = seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
+      return stop && { ...stop, unblock: finishByHand(o, seen, change.member) ?? stop.unblock };
+    }
     case "repairConfig":
       if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(o, seen) : undefined;
       // Of fewer than three the engine's own rule has the better word.

@@ -9,7 +9,6 @@ import { inShell } from "../manual_advice.ts";
 import {
   freeIds,
   growsAgain,
-  hasTheList,
   idsIn,
   listText,
   serving,
@@ -17,7 +16,6 @@ import {
   strayLeader,
   toldLists,
 } from "./server_list.ts";
-import { nameOf } from "./advice.ts";
 import { detailsOf } from "../details.ts";
 
 export type Ids = ReadonlySet<string>;
@@ -171,7 +169,7 @@ export function missed(seen: Observation, id: string): Refusal | undefined {
     evidence: `server ${id} would have to stop. Then ${inBoth(short, up)} of the servers ${
       told(short)
     } would serve, and ${quorumOf(short.size, 0).needed} are needed`,
-    unblock: byHand(seen, id, short, up) ?? finishByHand(seen, id, up) ??
+    unblock: byHand(seen, id, short, up) ??
       "first repair other servers; `quorate status` names the unhealthy ones",
     reason: {
       kind: "serverNeeded",
@@ -199,25 +197,4 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const node = strayLeader(seen);
   return `the leader, server ${stray} on ${node}, is no longer a member, so ${names} cannot follow it. Check that their logs show no other problem. ` +
     `Then stop ZooKeeper on ${node}, and keep it stopped until another server is the leader. If none becomes the leader, start ZooKeeper on ${node} again`;
-}
-
-/**
- * S27 refuses all restarts and joins while a member has diverged data, so Quorate cannot finish an interrupted change of the list.
- * If the recorded list can spare that member, an operator can. The member stops first, so that no server copies its data.
- */
-function finishByHand(seen: Observation, id: string, up: Ids): string | undefined {
-  const diverged = voters(seen).filter((m) => m.diverged);
-  const healthy = voters(seen).filter((m) => m.health === "healthy" && up.has(m.id));
-  const recorded = voterIds(seen);
-  if (
-    !diverged.some((m) => m.id === id) || !isMajority(recorded, new Set(healthy.map((m) => m.id))) ||
-    [...workedLists(seen).values()].some((list) => !shareQuorum(list, recorded))
-  ) return undefined;
-  const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
-  return "if a server that still has its data is down, bring it back. Otherwise finish the interrupted change of the list by hand, " +
-    `during a short outage. First ${inShell("enter `get /quorate`")}. Stop and disable ZooKeeper on ${
-      diverged.map(nameOf).join(", ")
-    }. On ${
-      outdated.map(nameOf).join(", ")
-    }, replace the server.N lines in zoo.cfg with the entries of /quorate, and restart ZooKeeper. Once the ensemble serves again, repeat this command`;
 }

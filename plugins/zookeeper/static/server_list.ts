@@ -74,8 +74,8 @@ export const growsAgain = (seen: Observation): boolean =>
  * no member any more, and the new list does not name it. Then the server joins with the leader's list, as an observer if that does
  * not name it, and gets the new one together with the others.
  *
- * The same applies if the leader's list is two changes behind the record, and lacks this server. No server may get the recorded
- * list then, because the two share no quorum. The leader's list is in use already, and an observer adds no vote to it.
+ * The same applies if the leader's list is two changes behind the record, and lacks this server. The two lists share no quorum
+ * then. The leader's list is in use already, and an observer adds no vote to it.
  */
 export function listToJoin(seen: Observation, m: Member): string {
   const recorded = listText(seen.members);

@@ -7,7 +7,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { ManualTask } from "../model.ts";
 import { idOf } from "../random.ts";
-import { SERVERS, writeList, writeServer } from "./list.ts";
+import { SERVERS, writeServer } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 
@@ -75,22 +75,23 @@ export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolea
   }
 }
 
-/** Follows the advice to finish an interrupted change of a static list, on exactly the hosts that its text names. */
+/** Follows the advice to finish an interrupted change of a static list, with the hosts and the lines in its text. */
 export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | undefined {
   const { world: w } = zk;
   const [stopped, restarted] =
-    /Stop and disable ZooKeeper on (.+?)\. On (.+?), replace the server\.N lines/.exec(advice)
+    /Stop and disable ZooKeeper on (.+?)\. On (.+?), leave exactly these voters/.exec(advice)
       ?.slice(1).map((names) => names.split(", ").map((name) => w.host(name))) ?? [];
-  const list = w.record();
-  if (stopped === undefined || restarted === undefined || list === undefined) return undefined;
-  const work = (): void => {
+  const lines = advice.match(/server\.\d+=[^`]+/g);
+  if (stopped === undefined || restarted === undefined || lines === null) return undefined;
+  const work = async (): Promise<void> => {
     for (const h of stopped) {
       w.end(h, "success");
       h.unit.enabled = false;
     }
     for (const h of restarted) {
-      h.env.set(SERVERS, writeList(list, 0));
+      h.env.set(SERVERS, lines.join("\n"));
       w.end(h, "signal");
+      await w.settle(20_000);
     }
   };
   return { name: "finishes a change of the list", work };

@@ -165,3 +165,15 @@ Deno.test("an observer that is to vote stays in each zoo.cfg while those lists a
   assert.match(listOfN1(adopted), /server\.4=\S+:observer/);
   assert.doesNotMatch(listOfN1(recorded), /server\.4/);
 });
+
+Deno.test("no task disturbs a server that the running list needs, although the recorded list could spare it", () => {
+  const task = (seen: Observation, disturbs: boolean) =>
+    why(
+      { case: "task", task: "compact", member: memberOf(seen, 3), node: node("n3"), disturbs } as never,
+      seen,
+    );
+  const behind = seenOf([2, 3, 4], list(1, 2, 3));
+  assert.match(task(behind, true) ?? "", /^S6: serverNeeded/);
+  assert.equal(task(behind, false), undefined);
+  assert.equal(task(seenOf([2, 3, 4]), true), undefined);
+});

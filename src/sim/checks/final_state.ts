@@ -16,7 +16,7 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
     truth.world.violate("after the faults the config is reached, or a true reason told", undone);
   }
   if (outcome === "steady") return judgeSteady(truth);
-  if (outcome === "failed" && failsBootstrap(truth, failedOn)) return;
+  if (outcome === "failed" && refusals.length === 0 && failsBootstrap(truth, failedOn)) return;
   const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
   // A blocked path may only be in the way of a restart in the middle of a change.
   const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");

@@ -23,7 +23,7 @@ import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
 import { type Disk, diskWith, type Entry, following } from "../peer.ts";
 import { readNote, readServer, SERVERS, writeList, writeServer } from "./list.ts";
-import { lacksLog, listCommands, restart } from "./list_commands.ts";
+import { judgeWrittenList, lacksLog, listCommands, restart } from "./list_commands.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 import { type List, zxidOf } from "./zab.ts";
@@ -131,7 +131,11 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
       return ok;
     }),
     zk_configure: configure,
-    zk_configure_static: configure,
+    zk_configure_static: async (...args) => {
+      const said = await configure(...args);
+      if (said.code === 0 && w.record() !== undefined) judgeWrittenList(zk, h);
+      return said;
+    },
     zk_start: soon(async () => {
       const { disk } = h.volume;
       disk?.brings?.forEach((value, key) => h.env.set(key, value));

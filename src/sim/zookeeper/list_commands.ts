@@ -65,8 +65,7 @@ export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reac
     zk_servers: async ([, , servers = ""]) => {
       await w.time.sleep(w.random.int(2, 15));
       h.env.set(SERVERS, servers.split(" ").join("\n"));
-      const list = readList(servers);
-      judgeLists(zk, `${h.name} gets ${voterText(list)}`, list, list);
+      judgeWrittenList(zk, h);
       return ok;
     },
     zk_note: async ([, version = "", text = ""]) => {
@@ -165,10 +164,16 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
     judgeId(zk, leader, come.id, come.peerUrls[0]);
   }
   judgeMemberChange(w, by, what, leader, before, next);
-  // The registration of a learner gives no server another list. `zk_servers` judges the list that the learner gets.
+  // The registration of a learner gives no server another list. `judgeWrittenList` judges the list that the learner gets.
   if (voterText(before) !== voterText(next)) judgeLists(zk, what, before, next);
   const done = zab.propose(leader, { note: `${(was?.version ?? -1) + 1}|${text}` });
   return done && leader.leads ? ok : failed("KeeperErrorCode = ConnectionLoss");
+}
+
+/** The list that a host has just been given shares a quorum with each list in use. */
+export function judgeWrittenList(zk: ZooKeeper, h: Host): void {
+  const list = readList(h.env.get(SERVERS) ?? "");
+  judgeLists(zk, `${h.name} gets ${voterText(list)}`, list, list);
 }
 
 /** Any majorities of two lists that somebody works with share a server; who is fenced is in none. */

@@ -18,7 +18,8 @@ export function divergenceOf(
   members: readonly Pick<RecordedMember, "id" | "role">[],
   fingerprints: Fingerprints,
 ): Divergence | undefined {
-  const splits = splitsOf(members, fingerprints);
+  if (allAgree(fingerprints)) return undefined;
+  const points = pointsOf(members, fingerprints), splits = points.filter(({ groups }) => groups.length > 1);
   if (splits.length === 0) return undefined;
   const voters = new Set(members.filter((m) => m.role === "voter").map((m) => m.id));
   const { needed } = quorumOf(voters.size, 0);
@@ -27,28 +28,37 @@ export function divergenceOf(
   const minority = new Set(
     decided.flatMap(({ groups }) => groups.filter((g) => !isMajority(g.members)).flatMap((g) => g.members)),
   );
+  // Only voters are asked for hashes, so a learner may be comparable with a single voter. One of the majority then decides.
+  const trusted = new Set(
+    points.flatMap(({ groups }) => groups.filter((g) => isMajority(g.members)).flatMap((g) => g.members))
+      .filter((id) => voters.has(id) && !minority.has(id)),
+  );
+  for (const { groups } of splits) {
+    const others = groups.filter((g) => !g.members.some((id) => trusted.has(id)));
+    if (others.length === groups.length) continue;
+    for (const id of others.flatMap((g) => g.members)) if (!voters.has(id)) minority.add(id);
+  }
   // A difference without a majority is explained if the members that are not in the minority agree.
   const open = splits.find(({ groups }) =>
     groups.filter((g) => g.members.some((id) => !minority.has(id))).length > 1
   );
-  const [shown] = decided;
+  const shown = decided[0] ?? splits[0];
   if (open !== undefined) return { ...open, minority: [] };
   const rest = [...voters].filter((id) => !minority.has(id));
   return shown && { ...shown, minority: isMajority(rest) ? [...minority] : [] };
 }
 
-/** Each point of the history at which the members report more than one value. */
-function splitsOf(
+/** Each point of the history, with the members grouped by the value that they report. */
+function pointsOf(
   members: readonly Pick<RecordedMember, "id">[],
   fingerprints: Fingerprints,
 ): readonly Omit<Divergence, "minority">[] {
-  if (allAgree(fingerprints)) return [];
   const all = members.flatMap(({ id }) => (fingerprints[id] ?? []).map((print) => ({ id, ...print })));
-  return [...Map.groupBy(all, ({ at }) => at)].flatMap(([at, here]) => {
+  return [...Map.groupBy(all, ({ at }) => at)].map(([at, here]) => {
     const groups = [...Map.groupBy(here, ({ is }) => is)]
       .map(([is, same]) => ({ is, members: [...new Set(same.map(({ id }) => id))] }))
       .sort((a, b) => b.members.length - a.members.length);
-    return groups.length > 1 ? [{ at, groups }] : [];
+    return { at, groups };
   });
 }
 

@@ -21,6 +21,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["passwords", 2233, "the node that is to replace a member has a version that cannot join"],
   ["adopted", 241, "a server of an unnamed ensemble has lost its data, and no node is free"],
   ["adopted", 769488643, "one server never starts, and the data of another is damaged during the bootstrap"],
+  ["adopted", 8312, "an observer has copied the data of a diverged leader"],
   ["worst", 7596, "a leader's timeout ends at a moment that is rounded"],
   ["ceph-mon", 6641, "a monitor was removed by hand while it was off, and the quorum is then lost"],
   ["ceph-mon", 6783, "one run fails at two changes"],

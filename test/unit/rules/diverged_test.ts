@@ -36,6 +36,23 @@ Deno.test("without a majority no member is in the minority", () => {
   assert.deepEqual(minority({ a: "1=x", b: "1=x", c: "1=y", d: "1=y", e: "" }), []);
 });
 
+Deno.test("a learner that differs from a voter of the majority has diverged", () => {
+  const withLearner = (...all: string[]) =>
+    divergenceOf(
+      [...voters("a", "b", "c"), { id: "d", role: "learner" }],
+      Object.fromEntries(all.map((words, i) => ["abcd"[i], prints(words)])),
+    )?.minority;
+  assert.deepEqual(withLearner("32=22 h=1", "h=1", "h=1", "32=21"), ["d"]);
+  assert.deepEqual(withLearner("32=22 h=1", "h=1", "h=2", "32=21"), ["c", "d"]);
+  assert.deepEqual(withLearner("h=1", "h=1", "32=21 h=2", "32=22"), ["c"]);
+  assert.deepEqual(withLearner("32=22", "h=1", "h=1", "32=21"), [], "nothing shows that the voter is right");
+  assert.deepEqual(
+    withLearner("32=22 h=1", "h=1", "32=21", "32=21"),
+    [],
+    "a second voter agrees with the learner",
+  );
+});
+
 Deno.test("a majority at one point decides a difference at another, unless the majority differs there", () => {
   assert.deepEqual(minority({ a: "32=22 h=1", b: "33=23 h=1", c: "32=14 h=2" }), ["c"]);
   assert.deepEqual(minority({ a: "32=22 h=1", b: "32=21 h=1", c: "h=2" }), []);

@@ -211,16 +211,16 @@ export class Operator {
     return { name: "moves unreadable data of a former member away", work: () => erase(volume) };
   }
 
-  /** The node that is to replace a member on advice has a version that cannot join. It gets the version of the leader. */
+  /** The node that is to replace a member on advice has a version that cannot join. It gets the version of a member. */
   #installation({ reason }: Refusal): ManualTask | undefined {
     const { world } = this, { programs } = world.cluster;
     const h = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
-    const [leader] = world.leaders();
-    if (h === undefined || leader === undefined || !this.#isMember(this.#leaving) || this.#isMember(h.name)) {
-      return undefined;
-    }
-    const version = programs.of(leader);
-    if (world.cluster.unsuited?.(h) === undefined || programs.on(h.name) === version) return undefined;
+    if (h === undefined || !this.#isMember(this.#leaving) || this.#isMember(h.name)) return undefined;
+    const suits = (version: string): boolean => world.cluster.unsuited?.(h, version) === undefined;
+    const version = [...world.hosts.values()].flatMap(({ name, peer }) =>
+      peer && this.#isMember(name) ? programs.of(peer) : []
+    ).find(suits);
+    if (version === undefined || suits(programs.on(h.name))) return undefined;
     return { name: "installs the version of the members", work: () => programs.install(h.name, version) };
   }
 

@@ -163,7 +163,7 @@ export class Operator {
     return await this.#follow(result.refusals, args) ? "leadsOn" : "refused";
   }
 
-  /** `rebuild` compares the hashes and tests the network. It may only be refused for what these find. */
+  /** `rebuild` compares the hashes and tests the network. It may only be refused for what these find, or until the cluster is adopted. */
   async #afterRebuild(refusals: readonly Refusal[], advising: readonly Refusal[]): Promise<Progress> {
     const isDiverged = (all: readonly Refusal[]): boolean => all.some((r) => r.reason?.kind === "diverged");
     // The timer reports diverged data from now on.
@@ -171,6 +171,10 @@ export class Operator {
       (isDiverged(refusals) && !isDiverged(advising)) ||
       await this.#byHand(refusals.filter((r) => r.reason?.kind === "pathBlocked"))
     ) return "leadsOn";
+    const unnamed = refusals.filter(({ reason }) =>
+      reason?.kind === "unsupported" && reason.what === "unnamed"
+    );
+    if (await this.#follow(unnamed, ["apply"])) return "leadsOn";
     this.world.violate(HELPS, `rebuild was advised, and is refused: ${textOf(refusals)}`);
     return "done";
   }

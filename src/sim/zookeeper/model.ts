@@ -13,7 +13,7 @@ import { type Disk, diskWith, drawFetchMs, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
-import { changeByHand, finishingOfList, form } from "./operator.ts";
+import { changeByHand, finishingOfList, form, removalOfObserver } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, voterText, writeList } from "./list.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";
@@ -183,8 +183,8 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     h.env.set("tickTime", "9999");
     return true;
   }
-  override manualTask({ unblock }: Refusal): ManualTask | undefined {
-    return finishingOfList(this, unblock);
+  override manualTask(refusal: Refusal): ManualTask | undefined {
+    return finishingOfList(this, refusal.unblock) ?? removalOfObserver(this, refusal);
   }
   changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
     return changeByHand(this, h, mayLose);

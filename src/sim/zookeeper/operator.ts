@@ -4,6 +4,7 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import type { Host } from "../host.ts";
 import type { ManualTask } from "../model.ts";
 import { idOf } from "../random.ts";
@@ -95,4 +96,20 @@ export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | und
     }
   };
   return { name: "finishes a change of the list", work };
+}
+
+/** Follows the advice to remove an observer that does not run, and so keeps Quorate from naming the ensemble. */
+export function removalOfObserver(zk: ZooKeeper, { reason }: Refusal): ManualTask | undefined {
+  if (zk.fixed || reason?.kind !== "unsupported" || reason.what !== "unnamed") return undefined;
+  const { world: w } = zk, [leader] = w.leaders();
+  const stopped = reason.nodes?.filter((name) => w.hosts.get(name)?.process === false) ?? [];
+  const observer = w.record()?.find((m) => m.role !== "voter" && stopped.includes(w.nodeOf(m)?.name ?? ""));
+  return leader && observer && {
+    name: "removes an observer",
+    work: () =>
+      Promise.all([
+        reconfigure(zk, w.host(leader.host), { remove: observer.id }, undefined),
+        w.settle(20_000),
+      ]),
+  };
 }

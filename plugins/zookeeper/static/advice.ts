@@ -59,14 +59,13 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
     !member.diverged || outdated.length === 0 || quorumOf(all.length, healthy.length).margin < 0 ||
     runningLists(seen).some((list) => !shareQuorum(new Set(idsIn(list)), recorded))
   ) return undefined;
-  return "if a server that still has its data is down, bring it back. Otherwise finish the interrupted change of the list by hand, " +
-    `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${
-      all.filter((m) => m.diverged).map(nameOf).join(", ")
-    }. On ${
-      outdated.map(nameOf).join(", ")
-    }, leave exactly these voters in zoo.cfg, each on a line of its own: ${
-      all.map((m) => `\`${serverLine(m, o)}\``).join(", ")
-    }. Keep each server's own line as it is. Restart ZooKeeper on these hosts. Once the ensemble serves again, ` +
+  const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
+  const hosts = outdated.map(nameOf).join(", ");
+  const lines = all.map((m) => `\`${serverLine(m, o)}\``).join(", ");
+  return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
+    `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
+    `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
+    `Restart ZooKeeper on ${hosts}, in any order, and keep it stopped on ${diverged}. Once the ensemble serves again, ` +
     "remove policy.paused, and repeat this command";
 }
 

@@ -12,14 +12,15 @@ export type Fingerprints = Readonly<Record<string, readonly Fingerprint[]>>;
 
 /**
  * The difference between the members' data, or undefined if all comparable fingerprints agree. A member is only compared at
- * points of the history that another member reports too.
+ * points of the history that another member reports too. `hashes`: those of the fingerprints that cover all data, and were taken last.
  */
 export function divergenceOf(
   members: readonly Pick<RecordedMember, "id" | "role">[],
   fingerprints: Fingerprints,
+  hashes: Fingerprints = {},
 ): Divergence | undefined {
   if (allAgree(fingerprints)) return undefined;
-  const points = pointsOf(members, fingerprints), splits = points.filter(({ groups }) => groups.length > 1);
+  const splits = pointsOf(members, fingerprints).filter(({ groups }) => groups.length > 1);
   if (splits.length === 0) return undefined;
   const voters = new Set(members.filter((m) => m.role === "voter").map((m) => m.id));
   const { needed } = quorumOf(voters.size, 0);
@@ -28,15 +29,16 @@ export function divergenceOf(
   const minority = new Set(
     decided.flatMap(({ groups }) => groups.filter((g) => !isMajority(g.members)).flatMap((g) => g.members)),
   );
-  // Only voters are asked for hashes, so a learner may be comparable with a single voter. One of the majority then decides.
+  // Only voters are asked for hashes, so a learner may be comparable with a single voter. One with the majority's hash decides.
   const trusted = new Set(
-    points.flatMap(({ groups }) => groups.filter((g) => isMajority(g.members)).flatMap((g) => g.members))
+    pointsOf(members, hashes).flatMap(({ groups }) => groups.map((g) => g.members).filter(isMajority)).flat()
       .filter((id) => voters.has(id) && !minority.has(id)),
   );
+  const learners = new Set(members.filter((m) => m.role === "learner").map((m) => m.id));
   for (const { groups } of splits) {
     const others = groups.filter((g) => !g.members.some((id) => trusted.has(id)));
     if (others.length === groups.length) continue;
-    for (const id of others.flatMap((g) => g.members)) if (!voters.has(id)) minority.add(id);
+    for (const id of others.flatMap((g) => g.members)) if (learners.has(id)) minority.add(id);
   }
   // A difference without a majority is explained if the members that are not in the minority agree.
   const open = splits.find(({ groups }) =>

@@ -53,7 +53,7 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
     for (const [id, prints] of [hashes, reportedIn(seen)].flatMap((more) => Object.entries(more))) {
       found[id] = [...found[id] ?? [], ...prints];
     }
-    const divergence = divergenceOf(seen.members, found);
+    const divergence = divergenceOf(seen.members, found, hashes);
     const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
     if (alone.length === 0 || round === ROUNDS) {
       const left = voters(seen).filter((m) =>

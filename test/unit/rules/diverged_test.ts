@@ -41,10 +41,16 @@ Deno.test("a learner that differs from a voter of the majority has diverged", ()
     divergenceOf(
       [...voters("a", "b", "c"), { id: "d", role: "learner" }],
       Object.fromEntries(all.map((words, i) => ["abcd"[i], prints(words)])),
+      Object.fromEntries(all.map((words, i) => ["abcd"[i], prints(words).filter(({ at }) => at === "h")])),
     )?.minority;
   assert.deepEqual(withLearner("32=22 h=1", "h=1", "h=1", "32=21"), ["d"]);
   assert.deepEqual(withLearner("32=22 h=1", "h=1", "h=2", "32=21"), ["c", "d"]);
   assert.deepEqual(withLearner("h=1", "h=1", "32=21 h=2", "32=22"), ["c"]);
+  assert.deepEqual(
+    withLearner("31=20 32=21", "31=20", "31=20", "32=22"),
+    [],
+    "an equal count proves too little",
+  );
   assert.deepEqual(withLearner("32=22", "h=1", "h=1", "32=21"), [], "nothing shows that the voter is right");
   assert.deepEqual(
     withLearner("32=22 h=1", "h=1", "32=21", "32=21"),

@@ -223,7 +223,12 @@ function apart(change: Change, seen: Observation): Refusal | undefined {
     Object.values(seen.nodes).map((f) => detailsOf(f).downgrade).find((to) => to !== undefined),
   );
   const passwords = Object.values(seen.nodes).some((f) => detailsOf(f).passwords !== undefined);
+  // The restart of the last member with 3.4 ends the mix. A member of unknown version may have 3.4 too.
+  const others = seen.members.filter((m) => m.node !== node.name).map((m) => parseVersion(m.version));
+  const endsMix = how === "restart" && others.length > 0 &&
+    others.every((v) => v !== undefined && minorOf(v) === 305);
   const broken = versionRules.find((r) =>
+    !(endsMix && r.code === "passwords") &&
     r.when({ how, next, running: running(seen), downgrade, passwords })
   );
   if (broken === undefined) return undefined;

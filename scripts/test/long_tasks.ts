@@ -21,16 +21,31 @@ const RUN = "run -A --no-check", TEST = "test -A --no-check";
 const RECOVERED = "etcd-3.7 zookeeper zookeeper-static ceph-mon";
 const FORTY = "1-10 11-20 21-30 31-40";
 
+/** All cases of a static ensemble, in four parts: each change restarts every server, so together they take hours. */
+const staticKills = (service: string): Tasks =>
+  Object.fromEntries(
+    Object.entries({
+      repairs: "bootstrap,restart,repairCrashed,repairWiped,repairConfig",
+      "add-remove": "add,remove,prune",
+      "replace-healthy": "replaceHealthy",
+      "replace-dead": "replaceDead",
+    }).map((
+      [part, cases],
+    ) => [`crash/${service}/${part}`, `task crash --service ${service} --only ${cases}`]),
+  );
+
 export const onHosts: Tasks = {
   ...each("fleets", fleets.join(" "), (name) => `task fleets ${name}`),
   kubeadm: "task kubeadm",
   // test/lab/crash_test.ts has etcd 3.4.
   ...each(
     "crash",
-    "etcd-3.5 etcd-3.6 etcd-3.7 zookeeper zookeeper-static zookeeper-log zookeeper-log-static zookeeper-3.9 " +
-      "zookeeper-3.9-static ceph-mon",
+    "etcd-3.5 etcd-3.6 etcd-3.7 zookeeper zookeeper-log zookeeper-3.9 ceph-mon",
     (name) => `task crash --service ${name}`,
   ),
+  ...staticKills("zookeeper-static"),
+  ...staticKills("zookeeper-log-static"),
+  ...staticKills("zookeeper-3.9-static"),
   ...each(
     "crash",
     "kafka-kraft kafka-kraft-3.9",

@@ -25,6 +25,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["passwords", 4156, "the new node has the version of the leader, but needs that of another member"],
   ["adopted", 8445, "a stopped observer keeps an ensemble with a diverged server from being named"],
   ["passwords", 6075, "an operator has upgraded all members but one from 3.4"],
+  ["passwords", 8092, "a join fails while a voter that cannot write has an older member list"],
   ["worst", 7596, "a leader's timeout ends at a moment that is rounded"],
   ["ceph-mon", 6641, "a monitor was removed by hand while it was off, and the quorum is then lost"],
   ["ceph-mon", 6783, "one run fails at two changes"],

@@ -63,8 +63,11 @@ async function judge(
   scene.view.invalidate();
   await scene.view.see("all");
   const still = await scene.view.ask(how.if);
-  if (still === "no") return undefined;
-  if (still === "unknown") return { ok: false, detail: `it is unknown whether ${probeText(how.if)}` };
+  // While the members' lists differ, one that lacks the learner does not prove that it is gone.
+  const isDisputed = step.effect.does === "registersLearner" &&
+    scene.view.newest.conflicts.some((r) => r.rule === "S2");
+  if (still === "no" && !isDisputed) return undefined;
+  if (still !== "yes") return { ok: false, detail: `it is unknown whether ${probeText(how.if)}` };
   const seen = scene.view.newest;
   const stop = seen.conflicts[0] ?? forbidsEffect(seen, how.effect) ??
     scene.locks.lost(scene.run.target, seen, alive);

@@ -53,6 +53,8 @@ export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
  */
 export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Member): string | undefined {
   const all = voters(seen), healthy = all.filter((m) => m.health === "healthy");
+  // A host that does not answer may have a list that shares no quorum with the recorded one.
+  if (all.some((m) => seen.nodes[m.node ?? ""]?.reached !== true)) return undefined;
   const recorded = new Set(all.map((m) => m.id));
   const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
   if (

@@ -248,23 +248,36 @@ export async function membership(up: Up, options: CrashOptions): Promise<void> {
   });
 }
 
-/** All cases, on two labs at once: each of them waits a lot. */
+/** The cases of each lab. */
+const LABS = [
+  {
+    suffix: "a",
+    run: formationAndRepairs,
+    cases: ["bootstrap", "restart", "repairCrashed", "repairWiped", "repairConfig"],
+  },
+  {
+    suffix: "b",
+    run: membership,
+    cases: ["add", "remove", "prune", "replaceHealthy", "replaceDead", "retire"],
+  },
+] as const;
+
+/** Runs the selected cases, on two labs at once: each of them waits a lot. A lab without a selected case does not start. */
 export async function everyDeath(up: Up, options: CrashOptions): Promise<void> {
-  const ends = await Promise.allSettled([
-    formationAndRepairs(up, { ...options, name: `${options.name}-a` }),
-    membership(up, { ...options, name: `${options.name}-b` }),
-  ].map((half) =>
-    half.catch((error) => {
-      // The other lab may continue for an hour.
-      console.error(String(error));
-      throw error;
-    })
-  ));
+  const needed = LABS.filter(({ cases }) => cases.some((name) => options.only?.includes(name) ?? true));
+  const ends = await Promise.allSettled(
+    needed.map(({ suffix, run }) =>
+      run(up, { ...options, name: `${options.name}-${suffix}` }).catch((error) => {
+        // The other lab may continue for an hour.
+        console.error(String(error));
+        throw error;
+      })
+    ),
+  );
   for (const end of ends) if (end.status === "rejected") throw end.reason;
 }
 
-const CASES = ["bootstrap", "restart", "repairCrashed", "repairWiped", "repairConfig", "add", "remove"]
-  .concat("prune", "replaceHealthy", "replaceDead", "retire");
+const CASES: readonly string[] = LABS.flatMap(({ cases }) => cases);
 export const SERVICES: Readonly<Record<string, Up>> = {
   etcd: etcd("3.4"),
   "etcd-3.4": etcd("3.4"),

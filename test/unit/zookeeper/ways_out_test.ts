@@ -13,6 +13,7 @@ import { nodes } from "./options.ts";
 import {
   add,
   detail,
+  list,
   memberOf,
   node,
   options,
@@ -119,3 +120,18 @@ for (
     assert.deepEqual([drift(adopted), drift(needed), drift("other")], [{}, {}, { [key]: needed }]);
   });
 }
+
+Deno.test("a refused rebuild advises finishing the list by hand only if each voter's host answers", () => {
+  // Server 4 has left the record, but all servers still count it.
+  const halfway = unwell(seenOf([1, 2, 3], list(1, 2, 3, 4)), "3");
+  const member = { ...memberOf(halfway, 3), diverged: true } as const;
+  const seen = withNode(
+    { ...halfway, members: halfway.members.with(2, member) },
+    "n3",
+    { view: view("3") },
+  );
+  const advice = (s: Observation) =>
+    refusal({ case: "rebuild", member, node: node("n3") }, s)?.unblock ?? assert.fail("not refused");
+  assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, leave exactly these voters/);
+  assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /leave exactly these voters/);
+});

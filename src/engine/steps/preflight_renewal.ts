@@ -31,25 +31,30 @@ export class Trials {
   }
 
   /**
-   * For one step: what is called right before each try of it. It repeats the trials that are too old for the step, and says how
-   * one ended that proves nothing any more.
+   * For one step: what is called right before each try of it. If a trial is too old for the step, it repeats all trials, and
+   * returns the end of one that did not pass.
    */
   renewal({ does }: Effect): () => Promise<StepEnd | undefined> {
     let renewals = 0;
     return async () => {
       if (does !== "removes" && does !== "registersLearner") return undefined;
-      const old = [...this.#proofs.values()].filter(({ at }) => this.#now() - at > PROOF_MS);
-      if (old.length === 0 || renewals === RENEWALS) return undefined;
+      const proofs = [...this.#proofs.values()];
+      if (proofs.every(({ at }) => this.#now() - at <= PROOF_MS) || renewals === RENEWALS) return undefined;
       renewals++;
-      for (const { trial } of old) {
-        const { action } = trial.step;
-        if (!isActing(action)) continue;
-        const end = await act(this.scene, trial.step, action, trial.name);
-        if (end.kind !== "done" && end.kind !== "skipped") return end;
-        this.done(trial);
-      }
-      return undefined;
+      // Each is on another node. Repeated one after the other, they would make each other stale.
+      const ends = await Promise.all(proofs.map(({ trial }) => this.#repeat(trial)));
+      return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
     };
+  }
+
+  /** Returns how the trial ended, unless it passed. */
+  async #repeat(trial: Named): Promise<StepEnd | undefined> {
+    const { action } = trial.step;
+    if (!isActing(action)) return undefined;
+    const end = await act(this.scene, trial.step, action, trial.name);
+    if (end.kind !== "done" && end.kind !== "skipped") return end;
+    this.done(trial);
+    return undefined;
   }
 
   #now(): number {

@@ -55,6 +55,49 @@ Deno.test("S12: a node that cannot start any more takes no seat", async () => {
   assert.deepEqual([matter(w), w.names], [["try n4", "slow", "try n4"], "n1 n2 n3"]);
 });
 
+/** n1, n2 and n4 each run a trial of three seconds before n3 is replaced. Commands that overlap share their time. */
+function withSlowTrials() {
+  const trials = ["n1", "n2", "n4"].map(host).map((n) =>
+    step(`try:${n.name}`, run(sh`try ${n.name}`), { on: node(n), effect: tries(n), idempotent: true })
+  );
+  const steps: typeof fakeService.steps = (change, context) => [
+    ...(change.case === "replace" ? trials : []),
+    ...fakeService.steps(change, context),
+  ];
+  const w = new World(target("n1 n2 n4", hosts), "n1 n2 n3", { ...fakeService, steps });
+  w.kill("n3");
+  const { fleet } = w.run.outside;
+  const lock: typeof fleet.lock = async (name, path) => {
+    const locked = await fleet.lock(name, path);
+    if (locked.kind !== "held") return locked;
+    const slowly: typeof locked.session.run = async (script, options) => {
+      const end = w.now + (script.includes("try n") ? 3_000 : 0);
+      await new Promise((resolve) => setTimeout(resolve));
+      w.now = Math.max(w.now, end);
+      return await locked.session.run(script, options);
+    };
+    return { ...locked, session: { ...locked.session, run: slowly } };
+  };
+  return { w, apply: () => w.apply(w.runWith({ fleet: { ...fleet, lock } })) };
+}
+const ROUND = ["try n1", "try n2", "try n4"];
+
+Deno.test("S12: the trials of several nodes do not make each other stale", async () => {
+  const { w, apply } = withSlowTrials();
+  await apply();
+  assert.deepEqual(matter(w), [...ROUND, ...ROUND, "remove a3", "register n4"]);
+});
+
+Deno.test("S12: each of several repeated trials can stop the removal", async () => {
+  for (const failing of ROUND) {
+    const { w, apply } = withSlowTrials();
+    w.luck = (command, times) =>
+      command === failing && times > 1 ? { says: "quorate-refuses\nno key\ncorrect that" } : undefined;
+    await apply();
+    assert.deepEqual([matter(w), w.names], [[...ROUND, ...ROUND], "n1 n2 n3"]);
+  }
+});
+
 Deno.test("S13: what is taken back is judged anew after a lock that had to be waited for", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command) => (command === "start n4" ? { says: "no disk" } : undefined);

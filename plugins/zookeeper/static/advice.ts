@@ -11,7 +11,7 @@ import { serverLine, type ZooKeeperOptions } from "../options.ts";
 import { isLost, votersIn, withRestarts } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { hasNoneToSpare } from "./pause.ts";
-import { growsAgain, hasTheList, idsIn, runningLists, shareQuorum } from "./server_list.ts";
+import { growsAgain, hasTheList, idsIn, runningLists, shareQuorum, toldLists } from "./server_list.ts";
 
 type Advice = Pick<Refusal, "unblock" | "remedies">;
 
@@ -53,8 +53,14 @@ export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
  */
 export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Member): string | undefined {
   const all = voters(seen), healthy = all.filter((m) => m.health === "healthy");
-  // A host that does not answer may have a list that shares no quorum with the recorded one.
-  if (all.some((m) => seen.nodes[m.node ?? ""]?.reached !== true)) return undefined;
+  // An unknown list may share no quorum with the recorded one.
+  const isAccountedFor = (m: Member): boolean => {
+    const facts = seen.nodes[m.node ?? ""];
+    return facts?.reached === true &&
+      (m.diverged === true || toldLists(seen).has(m.id) ||
+        (facts.process === "no" && hasTheList(seen, m) === "yes"));
+  };
+  if (!all.every(isAccountedFor)) return undefined;
   const recorded = new Set(all.map((m) => m.id));
   const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
   if (

@@ -121,7 +121,7 @@ for (
   });
 }
 
-Deno.test("a refused rebuild advises finishing the list by hand only if each voter's host answers", () => {
+Deno.test("a refused rebuild advises finishing the list by hand only if each voter's list is known", () => {
   // Server 4 has left the record, but all servers still count it.
   const halfway = unwell(seenOf([1, 2, 3], list(1, 2, 3, 4)), "3");
   const member = { ...memberOf(halfway, 3), diverged: true } as const;
@@ -134,4 +134,5 @@ Deno.test("a refused rebuild advises finishing the list by hand only if each vot
     refusal({ case: "rebuild", member, node: node("n3") }, s)?.unblock ?? assert.fail("not refused");
   assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, leave exactly these voters/);
   assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /leave exactly these voters/);
+  assert.doesNotMatch(advice(withoutConf(seen)), /leave exactly these voters/);
 });

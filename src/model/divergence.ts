@@ -29,16 +29,15 @@ export function divergenceOf(
   const minority = new Set(
     decided.flatMap(({ groups }) => groups.filter((g) => !isMajority(g.members)).flatMap((g) => g.members)),
   );
-  // Only voters are asked for hashes, so a learner may be comparable with a single voter. One with the majority's hash decides.
+  // Only voters are asked for hashes, so another member may be comparable with a single voter. One with the majority's hash decides.
   const trusted = new Set(
     pointsOf(members, hashes).flatMap(({ groups }) => groups.map((g) => g.members).filter(isMajority)).flat()
       .filter((id) => voters.has(id) && !minority.has(id)),
   );
-  const learners = new Set(members.filter((m) => m.role === "learner").map((m) => m.id));
   for (const { groups } of splits) {
     const others = groups.filter((g) => !g.members.some((id) => trusted.has(id)));
     if (others.length === groups.length) continue;
-    for (const id of others.flatMap((g) => g.members)) if (learners.has(id)) minority.add(id);
+    for (const id of others.flatMap((g) => g.members)) if (!voters.has(id)) minority.add(id);
   }
   // A difference without a majority is explained if the members that are not in the minority agree.
   const open = splits.find(({ groups }) =>

@@ -42,7 +42,8 @@ export function diverged(seen: Observation): Refusal | undefined {
       reason,
     };
   }
-  const remedies = minority.flatMap((id): readonly Remedy[] => {
+  const observers = minority.filter((id) => memberById(seen, id)?.role === "observer");
+  const remedies = minority.filter((id) => !observers.includes(id)).flatMap((id): readonly Remedy[] => {
     const node = memberById(seen, id)?.node;
     return node === undefined ? [] : [quorate("rebuild", service, node)];
   });
@@ -50,9 +51,13 @@ export function diverged(seen: Observation): Refusal | undefined {
   return {
     rule: "S27",
     evidence: `the data of ${named(minority)} has diverged from the majority (${facts})`,
-    unblock: commands.length === 0
-      ? "add the member's host under `nodes:`, so that Quorate can remove the member"
-      : `replace the diverged data with a copy from the majority: ${commands.join(", then ")}`,
+    unblock: commands.length > 0
+      ? `replace the diverged data with a copy from the majority: ${commands.join(", then ")}`
+      : observers.length > 0
+      ? `Quorate does not manage observers. Stop ${
+        named(observers)
+      } by hand, and resynchronize that data from the voters`
+      : "add the member's host under `nodes:`, so that Quorate can remove the member",
     reason,
     ...(remedies.length === 0 ? {} : { remedies }),
   };

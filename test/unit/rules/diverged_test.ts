@@ -140,3 +140,18 @@ Deno.test("a replacement is refused before its first step if the new member woul
   assert.equal(joinsTooEarly(seen, [joins, leaves])?.rule, "S27");
   assert.equal(joinsTooEarly(seen, [leaves, joins]), undefined);
 });
+
+Deno.test("a diverged observer is no reason for a recovery, and its advice names no refused command", () => {
+  const four = cluster(target("n1 n2 n3", "n1 n2 n3 n4"), "n1 n2 n3 n4");
+  const members = four.members.map((m) => m.node === "n4" ? { ...m, role: "observer" as const } : m);
+  const byId = (...all: string[]) => Object.fromEntries(members.map((m, i) => [m.id, prints(all[i] ?? "")]));
+  const divergence = divergenceOf(
+    members,
+    byId("32=22 h=1", "h=1", "h=1", "32=21"),
+    byId("h=1", "h=1", "h=1"),
+  );
+  assert.ok(divergence);
+  const refusal = diverged({ ...four, members, divergence });
+  assert.match(refusal?.unblock ?? "", /^Quorate does not manage observers\. Stop .*n4/);
+  assert.equal(refusal?.remedies, undefined);
+});

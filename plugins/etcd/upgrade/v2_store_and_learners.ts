@@ -53,7 +53,8 @@ const checks = ({ seen, nodes, options }: Context) => {
     step(`check-data:${n.name}`, run(sh`etcd_check_data ${n.name} ${options.dataDir} ${ids}`), {
       title: `check that etcd 3.6 can start with the data of ${n.name}`,
       on: node(n),
-      effect: tries(n),
+      // It reads all data of a voter, so it must not run on all voters at the same time.
+      effect: tries(n, { once: true }),
       idempotent: true,
       timeoutMs: 600_000,
     })

@@ -24,7 +24,7 @@ export class Trials {
   /** A step has ended well. */
   done(one: Named): void {
     const { effect } = one.step;
-    const node = triedBy(effect);
+    const node = effect.does === "nothing" && effect.once ? undefined : triedBy(effect);
     if (node !== undefined) this.#proofs.set(node, { trial: one, at: this.#now() });
     // From then on the member itself shows whether it starts.
     if (effect.does === "registersLearner") this.#proofs.delete(effect.node);

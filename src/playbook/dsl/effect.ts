@@ -47,7 +47,7 @@ export interface JointRestart {
 
 export type Effect =
   /** `tries`: this node tests whether the service can start there, and refuses if it cannot (S12). */
-  | { readonly does: "nothing"; readonly tries?: string }
+  | { readonly does: "nothing"; readonly tries?: string; readonly once?: true }
   /** Writes the bootstrap intent, outside the data directory. */
   | { readonly does: "intends"; readonly node: string; readonly intent: Intent }
   /**
@@ -108,8 +108,15 @@ export type Effect =
   | { readonly does: "updatesPeerUrl"; readonly member: string; readonly peerUrl: string };
 
 export const nothing: Effect = { does: "nothing" };
-/** Changes nothing: a node that is to take a seat sees whether it can; see `tries`. */
-export const tries = (n: HostNode): Effect => ({ does: "nothing", tries: n.name });
+/**
+ * Changes nothing: the node tests whether the service can start there. An old result is renewed before the members change. Set
+ * `once` for a test that is too costly for that.
+ */
+export const tries = (n: HostNode, options: { readonly once?: true } = {}): Effect => ({
+  does: "nothing",
+  tries: n.name,
+  ...options,
+});
 /** The node that tries. */
 export const triedBy = (e: Effect): string | undefined => e.does === "nothing" ? e.tries : undefined;
 type Plain =

@@ -6,10 +6,10 @@ import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
 
 /** n3 is dead, and n4 takes its seat once it has proven that it can; `slowMs` pass between the two. */
-function replacing(slowMs: number): World {
+function replacing(slowMs: number, options = {}): World {
   const n4 = host("n4");
   const proves = [
-    step("try", run(sh`try n4`), { on: node(n4), effect: tries(n4), unless: recorded(n4) }),
+    step("try", run(sh`try n4`), { on: node(n4), effect: tries(n4, options), unless: recorded(n4) }),
     step("slow", run(sh`slow`), { on: node(host("n1")), effect: nothing, idempotent: true }),
   ];
   const steps: typeof fakeService.steps = (change, context) => [
@@ -32,6 +32,12 @@ Deno.test("S12: a node proves anew that it can start, where much time has passed
   const slow = replacing(30_000);
   await ends(slow, "converged");
   assert.deepEqual(matter(slow), ["try n4", "slow", "try n4", "remove a3", "register n4"]);
+});
+
+Deno.test("S12: a costly trial is not repeated", async () => {
+  const w = replacing(30_000, { once: true });
+  await ends(w, "converged");
+  assert.deepEqual(matter(w), ["try n4", "slow", "remove a3", "register n4"]);
 });
 
 Deno.test("S12: where trials and looks always take long, the last proof counts", async () => {

@@ -170,6 +170,28 @@ furtherTest("the leader is rebuilt while the other servers have different lists"
   assert.match(await site.shell(leader, "get /kept"), /from the start/);
 });
 
+furtherTest("a change of the list is finished although a voter runs as an observer", async () => {
+  await using site = await TheirZooKeeper.up("zkwayo", 4);
+  const { lab } = site;
+  const old = ["n1", "n2", "n3"], all = [...old, "n4"];
+  await adopt(site, 3, "srvr,conf");
+  await set(site, "members", all);
+  // Server 4 is promoted, but no other server gets the new list.
+  await using run = startTool(lab, ["apply", "-v"], lab.dir);
+  await run.says(/configure:n4 … started/, 240_000);
+  await lab.each(old, "mount --bind -o ro /etc/zk /etc/zk");
+  assert.equal((await run.exited).code, 1, run.stderr());
+  assert.match(run.stderr(), /list:n\d … started/);
+  await lab.each(old, "umount /etc/zk");
+  // A repair writes this list for a server that cannot find the leader with the recorded one.
+  await lab.must("n4", "sed -i 's/^server.4=.*/&:observer/' /etc/zk/zoo.cfg; systemctl restart zookeeper");
+  await zkServe(lab, "n4");
+  assert.equal(await zkMode(lab, "n4"), "observer");
+  await site.exits(0, "apply -v");
+  await site.mustBe(...all);
+  assert.notEqual(await zkMode(lab, "n4"), "observer");
+});
+
 furtherTest("a restored ensemble grows although its adopted whitelist lacks conf", async () => {
   await using site = await TheirZooKeeper.up("zkwayr", 3);
   await adopt(site, 3);

@@ -11,10 +11,11 @@ import {
   growsAgain,
   idsIn,
   listText,
-  serving,
+  restartRank,
   shareQuorum,
   strayLeader,
   toldLists,
+  voting,
 } from "./server_list.ts";
 import { detailsOf } from "../details.ts";
 
@@ -41,8 +42,7 @@ export function costs(
 ): Refusal | undefined {
   // One that takes the place over votes like any other, where it is counted.
   const gone = seen.members.some((m) => m.id === ghost && m.role !== "voter") ? undefined : ghost;
-  const order = (id: string): number =>
-    seen.members.some((m) => m.id === id && m.leader) ? 2 : serve.has(id) ? 1 : 0;
+  const order = (id: string): number => restartRank(seen, id, serve.has(id));
   const worked = workedLists(seen);
   // One that leads and is no member gives way before anything else (`yieldStray`).
   const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
@@ -159,7 +159,7 @@ function leadsUnseen(seen: Observation): Refusal | undefined {
 
 /** S6: without this server, which others count, each of those that serve finds a majority by its own list. */
 export function missed(seen: Observation, id: string): Refusal | undefined {
-  const up = without(serving(seen), id);
+  const up = without(voting(seen), id);
   const lists = [...toldLists(seen)].filter(([one]) => up.has(one)).map(([, list]): Ids =>
     new Set(idsIn(list))
   );

@@ -35,7 +35,7 @@ import { type Context, listFor, through } from "../context.ts";
 import { setKeys } from "../settings/steps.ts";
 import { keysOf } from "../settings/first_start.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
-import { formerLeader, isLate, strayLeader, vacated } from "./server_list.ts";
+import { formerLeader, isLate, restartRank, strayLeader, vacated } from "./server_list.ts";
 
 /**
  * The servers that stay are given the list that is recorded by then; who has just joined has it. Once a change, because
@@ -49,7 +49,7 @@ export function roll(
 ) {
   if (!isStatic(c.options)) return [];
   const stays = voters(c.seen).filter((m) => m.id !== leaving?.id)
-    .sort(inOrder);
+    .sort(inOrder(c));
   const nodes = stays.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
   if (withPause) {
     const all = joined === undefined ? nodes : [...nodes, joined];
@@ -82,7 +82,7 @@ export function finishRoll(c: Context, also?: HostNode) {
   }
   const late = voters(c.seen).filter((m) =>
     m.node !== undefined && (m.node === also?.name || isLate(c.seen, m))
-  ).sort(inOrder);
+  ).sort(inOrder(c));
   const nodes = late.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
   if (pauses(c)) {
     return nodes.length === 0 ? [] : [
@@ -102,11 +102,13 @@ export function finishRoll(c: Context, also?: HostNode) {
 }
 
 /**
- * Who serves nothing first, who leads last. Where the leader has given way another leads by then, of those that have all
- * writes the one with the highest id; if it was another one after all, its restart is refused on its node.
+ * The order of restarts. If the leader has yielded, the highest id among the up-to-date servers is likely to lead by then. If
+ * another server leads, its restart is refused on its node.
  */
-const inOrder = (a: Member, b: Member): number => order(a) - order(b) || Number(a.id) - Number(b.id);
-const order = (m: Member): number => m.leader ? 2 : m.health === "healthy" ? 1 : 0;
+function inOrder({ seen }: Context): (a: Member, b: Member) => number {
+  const rank = (m: Member): number => restartRank(seen, m.id, m.health === "healthy");
+  return (a, b) => rank(a) - rank(b) || Number(a.id) - Number(b.id);
+}
 
 /** Another restart, or an election, is not over yet. */
 const notSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };

@@ -82,7 +82,7 @@ export function listToJoin(seen: Observation, m: Member): string {
   const led = m.health === "healthy" ? undefined : ledBy(seen);
   if (led === undefined) return recorded;
   if (formerLeader(seen) !== undefined) return led;
-  const [ids, up] = [idsIn(recorded), serving(seen)];
+  const [ids, up] = [idsIn(recorded), voting(seen)];
   const counted = new Set(idsIn(led));
   if (!counted.has(m.id) && !shareQuorum(counted, new Set(ids))) return led;
   return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? led : recorded;
@@ -140,6 +140,23 @@ export const serving = (seen: Observation): ReadonlySet<string> =>
         : []
     ),
   ]);
+
+/** A recorded voter that is no voter in its own list (`listToJoin`). It serves clients, but counts toward no majority. */
+function runsAsObserver(seen: Observation, id: string): boolean {
+  const list = toldLists(seen).get(id);
+  return list !== undefined && !idsIn(list).includes(id);
+}
+
+/** The ids of the servers that serve and vote. */
+export const voting = (seen: Observation): ReadonlySet<string> =>
+  new Set([...serving(seen)].filter((id) => !runsAsObserver(seen, id)));
+
+/** Lower ranks restart first. Servers without a vote come first, because later restarts may need their votes. The leader is last. */
+export function restartRank(seen: Observation, id: string, serves: boolean): number {
+  if (seen.members.some((m) => m.id === id && m.leader)) return 3;
+  if (!serves) return 0;
+  return runsAsObserver(seen, id) ? 1 : 2;
+}
 
 /**
  * A voter that has not got the recorded list, and can be given it: one that serves, or one that runs and serves nothing,

@@ -122,7 +122,7 @@ function notSpared(zk: ZooKeeper, own: Server, id: string, next: List): string |
   const serves = (s: Server) =>
     s !== own && s.id !== id && zk.world.linked(own.host, s.host) && zk.leaderOf(s) !== undefined;
   const up = [...zk.peers].filter((s) =>
-    serves(s) &&
+    serves(s) && isVoter(s.list, s.id) &&
     [...own.list, ...next].some((m) => m.id === s.id && m.peerUrls.includes(zk.addressOf(s.host)))
   );
   const leaver = up.find((s) => s.reigns && !isVoter(next, s.id));

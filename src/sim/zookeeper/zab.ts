@@ -127,6 +127,10 @@ export class Zab extends Elections<Server, Medium> {
     if (this.fixed) return [s.list];
     return this.versionOf(config) > this.versionOf(s.list) ? [s.list, config] : [s.list];
   }
+  /** A static server that its own list makes an observer neither votes nor acknowledges, whatever other lists say. */
+  #holdsMajority(list: List, servers: readonly Server[]): boolean {
+    return majority(list, this.fixed ? servers.filter((s) => isVoter(s.list, s.id)) : servers);
+  }
   #counts(s: Server, id: string): boolean {
     return this.#views(s).some((list) => isVoter(list, id));
   }
@@ -171,7 +175,7 @@ export class Zab extends Elections<Server, Medium> {
     return near.find((l) => l === s.follows) ??
       near.find((l) =>
         this.#counts(s, l.id) && this.#reaches(s, l) && l.disk.term >= s.disk.term &&
-        majority(s.list, [...this.peers].filter((q) => q === l || q.follows === l))
+        this.#holdsMajority(s.list, [...this.peers].filter((q) => q === l || q.follows === l))
       );
   }
 
@@ -199,7 +203,7 @@ export class Zab extends Elections<Server, Medium> {
       s === leader || (!s.leads && s.follows === leader && this.linked(s, leader))
     );
     const views = this.#views(leader);
-    if (!views.every((list) => majority(list, group))) return this.givesUp(leader, now);
+    if (!views.every((list) => this.#holdsMajority(list, group))) return this.givesUp(leader, now);
     leader.lostSince = undefined;
     for (const s of group) {
       s.hearing = true;
@@ -217,7 +221,7 @@ export class Zab extends Elections<Server, Medium> {
       s.disk.log = disk.log;
     }
     const holders = group.filter((s) => s.disk.log === disk.log);
-    if (!views.every((list) => majority(list, holders))) return false;
+    if (!views.every((list) => this.#holdsMajority(list, holders))) return false;
     for (const s of holders) {
       s.disk.commit = disk.log;
       if (!s.ready) this.medium.synced(s);

@@ -1,0 +1,23 @@
+/** A recorded voter of a static ensemble that runs as an observer, because it joined with the leader's older list. */
+import assert from "node:assert/strict";
+import { missed } from "../../../plugins/zookeeper/static/quorum_cost.ts";
+import { listToJoin } from "../../../plugins/zookeeper/static/server_list.ts";
+import { detail, list, memberOf, remove, seenOf, stepsOf, unwell } from "./lists.ts";
+
+const seen = seenOf([1, 2, 3, 4], list(1, 2, 3));
+
+Deno.test("a voter that runs as an observer gets the recorded list first", () => {
+  const restarted = stepsOf(remove(seen, 3), seen).flatMap(({ id }) =>
+    /^finish-reload:(.*)/.exec(id)?.[1] ?? []
+  );
+  assert.deepEqual(restarted, ["n4", "n2", "n3", "n1"]);
+});
+
+Deno.test("a server gets the leader's list if the recorded list has a majority only with an observer", () => {
+  const stuck = unwell(seen, "2");
+  assert.equal(listToJoin(stuck, memberOf(stuck, 2)), list(1, 2, 3));
+});
+
+Deno.test("an observer does not make up for a voter that stops", () => {
+  assert.equal(missed(detail(seen, "n3", { running: list(1, 2, 3, 4) }), "2")?.rule, "S6");
+});

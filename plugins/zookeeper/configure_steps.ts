@@ -35,7 +35,7 @@ import {
 import { toJoin, usesTls } from "./settings/quorum_tls.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
-import { isCounted } from "./static/server_list.ts";
+import { mayReuseId } from "./static/reused_ids.ts";
 
 /** Sets the algorithm by which the servers compare digests, if that is not SHA-1. */
 function digestWord(o: ZooKeeperOptions): Command {
@@ -105,14 +105,9 @@ export function configureCommand(n: HostNode, c: Context, id: Arg, ensemble: Arg
   return sh`${defaults} && ${write} ${c.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
 }
 
-/**
- * The static list for a member that has lost its own. While a joining server votes under a reused id, the recorded voters lack
- * that id, and need not share a quorum with the lists in use. The leader's list is in use already, so it adds no new majority.
- */
+/** The static list for a member that has lost its own. */
 const listToRestore = (n: HostNode, { seen }: Context): Late =>
-  seen.members.some((m) => m.role === "learner" && isCounted(seen, m.id))
-    ? derived(`led:${n.name}`)
-    : listFor(n);
+  mayReuseId(seen) ? derived(`led:${n.name}`) : listFor(n);
 
 /** The command that configures a server from the live record, which names that server already. */
 export function configureRecorded(n: HostNode, c: Context, list = listToRestore(n, c)): Command {

@@ -25,6 +25,7 @@ import { takeBack } from "../settings/steps.ts";
 import { latch, snapshot } from "../shared_steps.ts";
 import { withElection } from "./leader_fence.ts";
 import { pauses } from "./pause.ts";
+import { needsLeadersList } from "./reused_ids.ts";
 import {
   finishRoll,
   followLeader,
@@ -97,8 +98,11 @@ export function repairStaticConfig(
   c: Context,
 ) {
   const list = settings[SERVERS];
+  const isWithoutList = member.health !== "healthy" && needsLeadersList(n, c.seen);
   // No latch before all servers have the recorded list (`hasTheList`).
-  if (list !== undefined && list !== listText(c.seen.members)) return followLeader(n, c);
+  if (isWithoutList || list !== undefined && list !== listText(c.seen.members)) {
+    return followLeader(n, c);
+  }
   return [
     // All servers without the recorded list get it, also those that will be removed: all must agree on who restarts last.
     ...list !== undefined ? finishRoll(c, n) : [

@@ -42,7 +42,7 @@ import {
   toLearnItsList,
 } from "./advice.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
-import { atLarge, stillCounted } from "./reused_ids.ts";
+import { atLarge, lacksLeadersList, stillCounted } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
@@ -64,6 +64,10 @@ function forbids(
   seen: Observation,
 ): Objection | undefined {
   if (seen.state !== "held") return undefined;
+  if (change.case === "repairCrashed" || change.case === "repairConfig" && !change.latchOnly) {
+    const stop = lacksLeadersList(change.node, seen);
+    if (stop !== undefined) return stop;
+  }
   const unread = listUnread.bind(undefined, o);
   switch (change.case) {
     case "retire":

@@ -1,11 +1,39 @@
 /**
- * Refuses changes after which two servers of a static ensemble could vote with one id.
+ * Guards the reuse of a server id in a static ensemble: no two servers may vote with it, and no new list may ignore its vote.
  *
  * @module
  */
 import { type HostNode, type Member, type Observation, type Refusal, voters } from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
-import { addressIn, hasTheList, isCounted, runningLists } from "./server_list.ts";
+import { detailsOf } from "../details.ts";
+import { addressIn, hasTheList, isCounted, ledBy, runningLists, toldLists } from "./server_list.ts";
+
+/**
+ * Whether a joining server may vote under a reused id. The recorded voters lack that id, and need not share a quorum with the
+ * lists in use. The leader's list is in use already, so it adds no new majority.
+ */
+export function mayReuseId(seen: Observation): boolean {
+  // Until `/quorate` has a list, Quorate has reused no id.
+  const isUnknown = toldLists(seen).size === 0 &&
+    Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
+  return seen.members.some((m) => m.role === "learner" && (isUnknown || isCounted(seen, m.id)));
+}
+
+export const needsLeadersList = (n: HostNode, seen: Observation): boolean =>
+  detailsOf(seen.nodes[n.name]).noConfig === true && mayReuseId(seen);
+
+/** Refuses the repair of a node that needs the leader's list while that list is unknown. */
+export function lacksLeadersList(n: HostNode, seen: Observation): Refusal | undefined {
+  if (!needsLeadersList(n, seen) || ledBy(seen) !== undefined) return undefined;
+  return {
+    rule: "S24",
+    evidence: `${n.name} has lost its zoo.cfg during a join, and the leader's list of servers is unknown. ` +
+      "With another list, it could help to elect a second leader",
+    unblock:
+      "make the leader's host reachable; its server must answer `conf`. Alternatively, remove the joining node from `members:`",
+    reason: { kind: "leaderNotSeen" },
+  };
+}
 
 /**
  * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server

@@ -60,13 +60,18 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
       (m.diverged === true || toldLists(seen).has(m.id) ||
         (facts.process === "no" && hasTheList(seen, m) === "yes"));
   };
-  if (!all.every(isAccountedFor)) return undefined;
   const recorded = new Set(all.map((m) => m.id));
   const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
   if (
     !member.diverged || outdated.length === 0 || quorumOf(all.length, healthy.length).margin < 0 ||
     runningLists(seen).some((list) => !shareQuorum(new Set(idsIn(list)), recorded))
   ) return undefined;
+  const unknown = all.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
+  if (unknown !== "") {
+    return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, start its ` +
+      "server if it is down, and repeat this command. A server reports its list only if it allows `conf`, but a restart " +
+      "for that setting causes an election, which the diverged server could win";
+  }
   const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
   const lines = all.map((m) => `\`${serverLine(m, o)}\``).join(", ");

@@ -134,5 +134,6 @@ Deno.test("a refused rebuild advises finishing the list by hand only if each vot
     refusal({ case: "rebuild", member, node: node("n3") }, s)?.unblock ?? assert.fail("not refused");
   assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, leave exactly these voters/);
   assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /leave exactly these voters/);
+  assert.match(advice(withNode(seen, "n2", { reached: false })), /list of servers on n2 must be known/);
   assert.doesNotMatch(advice(withoutConf(seen)), /leave exactly these voters/);
 });

@@ -131,12 +131,19 @@ export class StaticWorld extends SmallWorld {
     // Nor is it seen that one leads which is no member and cannot be asked.
     const leads = this.leader?.node;
     if (known.every((s) => s.node !== leads)) return false;
+    if (known.some((s) => this.#maySplit(s.list))) return false;
     // What was broken off is finished first, unless there is a place in it to take over.
     const now = this.#vacant === undefined ? rolled(known, this.recorded, leads) : known;
     const list = this.listOf(next);
     const come = next.filter((m) => !this.record.some((r) => r.id === m.id && r.node === m.node));
     return now !== undefined &&
       rolled([...now, ...come.map((m): Server => ({ ...m, list }))], list, leads) !== undefined;
+  }
+  /** This list and the recorded one have disjoint majorities, unless a former member is stopped, which its host cannot show. */
+  #maySplit(list: List): boolean {
+    const { recorded } = this, needed = ({ size }: List) => Math.floor(size / 2) + 1;
+    return needed(list) + needed(recorded) <= new Set([...list.keys(), ...recorded.keys()]).size &&
+      [...list].some(([id, node]) => !recorded.has(id) && !this.spot(node).scanned);
   }
   #tells(s: Spot): boolean {
     return s.answers && s.scanned;

@@ -40,7 +40,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
   if (data.state === "empty" || data.state === "pristine") return undefined;
   if (facts.process === "unknown") {
     return refuse(
-      { kind: "unreadable", node, what: "processes" },
+      { kind: "runs", node },
       `the processes on ${node} cannot be listed, so the service may still run there`,
       `find out why the processes on ${node} cannot be listed: \`quorate status\``,
     );

@@ -3,10 +3,20 @@
  *
  * @module
  */
-import { type HostNode, type Member, type Observation, type Refusal, voters } from "quorate";
+import { type HostNode, type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
-import { addressIn, hasTheList, isCounted, ledBy, runningLists, toldLists } from "./server_list.ts";
+import {
+  addressIn,
+  hasTheList,
+  idsIn,
+  isCounted,
+  ledBy,
+  runningLists,
+  serving,
+  toldLists,
+  voting,
+} from "./server_list.ts";
 
 /**
  * Whether a joining server may vote under a reused id. The recorded voters lack that id, and need not share a quorum with the
@@ -21,6 +31,18 @@ export function mayReuseId(seen: Observation): boolean {
 
 export const needsLeadersList = (n: HostNode, seen: Observation): boolean =>
   detailsOf(seen.nodes[n.name]).noConfig === true && mayReuseId(seen);
+
+/**
+ * Whether the server that takes this id over must join with the leader's list. A majority of the next list serves, but some of
+ * those servers run as observers, so too few would confirm the leader.
+ */
+export function joinsWithLeadersList(id: string | undefined, seen: Observation): boolean {
+  if (id === undefined || !idsIn(ledBy(seen) ?? "").includes(id)) return false;
+  const others = voters(seen).filter((m) => m.id !== id);
+  const isMajority = (ids: ReadonlySet<string>): boolean =>
+    quorumOf(others.length + 1, others.filter((m) => ids.has(m.id)).length).margin >= 0;
+  return isMajority(serving(seen)) && !isMajority(voting(seen));
+}
 
 /** Refuses the repair of a node that needs the leader's list while that list is unknown. */
 export function lacksLeadersList(n: HostNode, seen: Observation): Refusal | undefined {

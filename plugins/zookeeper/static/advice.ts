@@ -68,8 +68,8 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
   ) return undefined;
   const unknown = all.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
   if (unknown !== "") {
-    return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, start its ` +
-      "server if it is down, and repeat this command. A server reports its list only if it allows `conf`, but a restart " +
+    return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, ` +
+      "and repeat this command. A server reports its list only if it allows `conf`, but a restart " +
       "for that setting causes an election, which the diverged server could win";
   }
   const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");

@@ -51,8 +51,7 @@ export function lacksLeadersList(n: HostNode, seen: Observation): Refusal | unde
     rule: "S24",
     evidence: `${n.name} has lost its zoo.cfg during a join, and the leader's list of servers is unknown. ` +
       "With another list, it could help to elect a second leader",
-    unblock:
-      "make the leader's host reachable; its server must answer `conf`. Alternatively, remove the joining node from `members:`",
+    unblock: "make the leader's host reachable; its server must answer `conf`. The next run then continues",
     reason: { kind: "leaderNotSeen" },
   };
 }

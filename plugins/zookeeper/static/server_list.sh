@@ -179,8 +179,8 @@ zk_spared() (
 		case $up in *" $zk_id "*) continue ;; esac
 		[ "$zk_id" != "$own" ] && [ "$(zk_serving "$zk_host" "$zk_client")" = "$zk_id" ] || continue
 		report=$(zk_word "$zk_host" "$zk_client" srvr)
-		# An observer has no vote, even if these lists give it one.
-		case $report in *'Mode: observer'*) continue ;; esac
+		# An observer has no vote, even if these lists give it one. A server that does not answer may be an observer.
+		case $report in *'Mode: follower'* | *'Mode: leader'*) ;; *) continue ;; esac
 		up="$up$zk_id "
 		case " $* " in *" server.$zk_id="*) others="$others $line"; continue ;; esac
 		case $report in *'Mode: leader'*) quorate_fail "server $zk_id leads, but is no longer a member: not yet spared"; exit ;; esac

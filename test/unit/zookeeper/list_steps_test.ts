@@ -84,6 +84,8 @@ interface Told {
   readonly leads: number;
   /** The server that runs as an observer. */
   readonly observer?: number;
+  /** The server that does not report its mode. */
+  readonly silent?: number;
   /** Who leads once the server of this node has stopped. @default the same */
   readonly heir?: number;
   /** What the server of this node says of itself. @default its mode */
@@ -97,7 +99,8 @@ interface Told {
 }
 /** The servers of an ensemble tell this; the one of this node is 1. */
 async function spared(
-  { serve, leads, observer = 0, heir = leads, srvr, listens = false, lists = {}, config = {} }: Told,
+  { serve, leads, observer = 0, silent = 0, heir = leads, srvr, listens = false, lists = {}, config = {} }:
+    Told,
   own: number,
   next: string,
   command = `zk_reload kv kv.service ${own} '${next}'`,
@@ -129,7 +132,7 @@ conf) case $at in ${confs.join("\n")} esac ;;
 *) ${
     srvr === undefined ? "" : `[ "$1" != localhost ] || { ${srvr}; return; }; `
   }leads=${leads}; ! grep -qs stop ${host.root}/did || leads=${heir}
-case $at in 10.0.0.$leads) echo Mode: leader ;; 10.0.0.${observer}) echo Mode: observer ;; *) echo Mode: follower ;; esac ;; esac; }`;
+case $at in 10.0.0.$leads) echo Mode: leader ;; 10.0.0.${observer}) echo Mode: observer ;; 10.0.0.${silent}) return 1 ;; *) echo Mode: follower ;; esac ;; esac; }`;
   const ran = await run(host, `${fakes}\nzk_near kv 2181 java /zk.jar && ${command}`);
   return { ...ran, out: (await host.sh(`cat ${host.root}/did 2>/dev/null | xargs`)).out.trim() };
 }
@@ -150,6 +153,11 @@ Deno.test("a server that runs as an observer does not count toward the majority 
   const servers = { serve: [1, 2, 3, 4], leads: 2, observer: 4 };
   assert.match((await spared(servers, 1, list(1, 2, 3, 4))).err, /without it serve 2 3\s*$/m);
   assert.equal((await spared(servers, 4, list(1, 2, 3, 4))).out, "restart");
+});
+
+Deno.test("a server that does not report its mode does not count toward that majority", async () => {
+  const { err } = await spared({ serve: [1, 2, 3, 4], leads: 2, silent: 4 }, 1, list(1, 2, 3, 4));
+  assert.match(err, /without it serve 2 3\s*$/m);
 });
 
 Deno.test("each of the others has to find a majority by its own list; that of who restarts is nobody's then", async () => {

@@ -14,7 +14,15 @@ import {
   type ZooKeeperOptions,
 } from "./options.ts";
 import { withoutWildcards } from "./settings/wildcard_address.ts";
-import { addressIn, formerLeader, idsIn, ledBy, runningLists, vacated } from "./static/server_list.ts";
+import {
+  addressIn,
+  formerLeader,
+  hasRecordedList,
+  idsIn,
+  ledBy,
+  runningLists,
+  vacated,
+} from "./static/server_list.ts";
 import { lastId } from "./settings/first_start.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { detailsOf } from "./details.ts";
@@ -74,8 +82,7 @@ function ofList(
   if (verb === "servers" || verb === "joining") {
     // Until `/quorate` has a list, the servers' own lists are the record, and must stay equal (S2). A learner is then an
     // observer that they all list.
-    const isRecorded = Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
-    const all = seen.members.filter((m) => m.role !== "learner" || m === own || !isRecorded);
+    const all = seen.members.filter((m) => m.role !== "learner" || m === own || !hasRecordedList(seen));
     const list = verb === "joining" ? all : all.map(voting);
     return own === undefined ? undefined : list.map((m) => serverLine(m, o)).join(" ");
   }

@@ -20,6 +20,7 @@ import {
   apartOnceTaken,
   costs,
   type Ids,
+  mayBeMissed,
   missed,
   plus,
   type Roll,
@@ -76,8 +77,10 @@ function forbids(
         : undefined;
     case "rebuild": {
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
-      const stop = seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
-      return stop && { ...stop, unblock: finishByHand(o, seen, change.member) ?? stop.unblock };
+      if (seen.quorum.voters < 3) return undefined;
+      const stop = missed(seen, change.member.id);
+      if (stop === undefined) return mayBeMissed(o, seen, change.member);
+      return { ...stop, unblock: finishByHand(o, seen, change.member) ?? stop.unblock };
     }
     case "repairConfig":
       if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(o, seen) : undefined;
@@ -102,7 +105,8 @@ function forbids(
     case "replace":
       // Who does not vote yet is in nobody's list but its own, unless it takes an id over.
       if (change.case === "remove" && change.member.role !== "voter") {
-        return atLarge(change.member, seen) ?? missed(seen, change.member.id);
+        return atLarge(change.member, seen) ?? missed(seen, change.member.id) ??
+          mayBeMissed(o, seen, change.member);
       }
       return fixed(seen) ?? listUnread(o, change, seen) ?? unfinished(o, nodes, change, seen) ??
         isDown(change, seen) ?? rolls(o, nodes, change, seen) ?? cannotYield(o, nodes, change, seen);

@@ -19,7 +19,7 @@ import { detailsOf } from "../details.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { votersIn, withRestarts } from "../restart_advice.ts";
 import { allowConf, confByHand, shrinkByHand, toLearnItsList } from "./advice.ts";
-import { hasTheList, isLate, vacated } from "./server_list.ts";
+import { hasRecordedList, hasTheList, isLate, vacated, withholdsList } from "./server_list.ts";
 
 export type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
 const leaver = (change: Membership): Member | undefined => change.case === "add" ? undefined : change.member;
@@ -33,12 +33,8 @@ export function fencedFirst(change: Membership, seen: Observation): boolean {
 
 /** A latch with these voters says that all of them have had the list (`hasTheList`). */
 export function halfway(o: ZooKeeperOptions, seen: Observation): Refusal | undefined {
-  const changed = Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
   const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
-  if (late === undefined || !changed) return undefined;
-  const facts = seen.nodes[late.node ?? ""];
-  // No later run learns the list of a server that serves and does not answer `conf`.
-  const isSilent = facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
+  if (late === undefined || !hasRecordedList(seen)) return undefined;
   return {
     rule: "S7",
     evidence:
@@ -46,7 +42,7 @@ export function halfway(o: ZooKeeperOptions, seen: Observation): Refusal | undef
         late.node ?? `server ${late.id}`
       } uses the list of servers recorded in /quorate, ` +
       "so Quorate cannot write a latch yet",
-    unblock: isSilent
+    unblock: withholdsList(seen, late)
       ? confByHand(o, seen)
       : "the next run continues once that server uses the recorded list",
     reason: { kind: "listNotSeen", member: late.id },

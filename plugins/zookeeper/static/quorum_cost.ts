@@ -4,18 +4,23 @@
  *
  * @module
  */
-import { type Observation, quorumOf, type Refusal, voters } from "quorate";
+import { type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
 import { inShell } from "../manual_advice.ts";
+import type { ZooKeeperOptions } from "../options.ts";
+import { confByHand, nameOf, toLearnItsList } from "./advice.ts";
 import {
   freeIds,
   growsAgain,
+  hasRecordedList,
   idsIn,
   listText,
+  mayUseOlderList,
   restartRank,
   shareQuorum,
   strayLeader,
   toldLists,
   voting,
+  withholdsList,
 } from "./server_list.ts";
 import { detailsOf } from "../details.ts";
 
@@ -178,6 +183,25 @@ export function missed(seen: Observation, id: string): Refusal | undefined {
       healthy: inBoth(short, up),
       without: id,
     },
+  };
+}
+
+/**
+ * S24: `missed` judges only by the lists that are known. A restart is checked again on the node, but a fence is not. So no
+ * server that may run is fenced while another one may need its vote by an older list.
+ */
+export function mayBeMissed(o: ZooKeeperOptions, seen: Observation, m: Member): Refusal | undefined {
+  if (!hasRecordedList(seen) || seen.nodes[m.node ?? ""]?.process === "no") return undefined;
+  const silent = voters(seen).find((v) => v.id !== m.id && mayUseOlderList(seen, v));
+  return silent && {
+    rule: "S24",
+    evidence: `it is unknown which list of servers ${
+      nameOf(silent)
+    } uses, so the quorum may need the vote of server ${m.id}`,
+    unblock: withholdsList(seen, silent)
+      ? confByHand(o, seen)
+      : `${toLearnItsList(o, silent, seen)}; \`quorate status\` shows why it does not answer`,
+    reason: { kind: "listNotSeen", member: silent.id },
   };
 }
 

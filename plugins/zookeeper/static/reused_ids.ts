@@ -8,10 +8,11 @@ import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
 import {
   addressIn,
-  hasTheList,
+  hasRecordedList,
   idsIn,
   isCounted,
   ledBy,
+  mayUseOlderList,
   runningLists,
   serving,
   toldLists,
@@ -23,9 +24,7 @@ import {
  * lists in use. The leader's list is in use already, so it adds no new majority.
  */
 export function mayReuseId(seen: Observation): boolean {
-  // Until `/quorate` has a list, Quorate has reused no id.
-  const isUnknown = toldLists(seen).size === 0 &&
-    Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
+  const isUnknown = toldLists(seen).size === 0 && hasRecordedList(seen);
   return seen.members.some((m) => m.role === "learner" && (isUnknown || isCounted(seen, m.id)));
 }
 
@@ -82,7 +81,7 @@ export function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observat
     addressIn(list, id)?.split("|").includes(peerAddress(node, o))
   );
   // Of whom the others say nothing bad it may be the vote that holds the quorum.
-  const silent = voters(seen).find((m) => m.health !== "unhealthy" && hasTheList(seen, m) === "unknown");
+  const silent = voters(seen).find((m) => mayUseOlderList(seen, m));
   if (counts === undefined && silent !== undefined) {
     const who = silent.node ?? `server ${silent.id}`;
     return {

@@ -130,6 +130,20 @@ export function hasTheList(seen: Observation, m: Member): Tri {
   return all && latches.length > 0 ? "yes" : "unknown";
 }
 
+/** Whether `/quorate` has a list. Until then, Quorate has changed no list and reused no id. */
+export const hasRecordedList = (seen: Observation): boolean =>
+  Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
+
+/** Whether this voter may serve with a list that is neither known nor the recorded one. */
+export const mayUseOlderList = (seen: Observation, m: Member): boolean =>
+  m.health !== "unhealthy" && hasTheList(seen, m) === "unknown";
+
+/** Whether this server serves and does not answer `conf`. No later run learns its list then. */
+export function withholdsList(seen: Observation, m: Member): boolean {
+  const facts = seen.nodes[m.node ?? ""];
+  return facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
+}
+
 /** Servers, by id, that serve a read just now: those of the record, and those that run on after they were taken out. */
 export const serving = (seen: Observation): ReadonlySet<string> =>
   new Set([

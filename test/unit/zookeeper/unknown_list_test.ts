@@ -1,0 +1,56 @@
+/** No static server is fenced while another one may need its vote by a list that is unknown. */
+import assert from "node:assert/strict";
+import type { Observation } from "../../../src/model/observation.ts";
+import { recount } from "../../../src/rules/project.ts";
+import { detail, list, memberOf, node, remove, seenOf, unwell, why, withNode, withNodes } from "./lists.ts";
+
+const unreachable = (seen: Observation, name: string) =>
+  withNode(seen, name, { reached: false, details: undefined, process: "unknown" });
+
+function latchedWith(seen: Observation, voters: string[]) {
+  return withNodes(seen, (name) => {
+    const latch = seen.nodes[name]?.latch;
+    return typeof latch === "object" ? { latch: { ...latch, voters } } : {};
+  });
+}
+
+/** Server 3 joins, and all servers use this list. */
+function joining(running: string) {
+  const seen = seenOf([1, 2, 3, 4], running);
+  const members = seen.members.map((m) => m.id === "3" ? { ...m, role: "learner" as const } : m);
+  return ["n1", "n2", "n3", "n4"].reduce(
+    (all, name) => detail(all, name, { servers: list(1, 2, 4) }),
+    recount({ ...seen, members }),
+  );
+}
+
+/** The leader holds the quorum with server 3, which has a reused id. Servers 2 and 4 have lost their lists. */
+const needed = ["2", "4"].reduce(
+  (seen, id) => withNode(unwell(seen, id), `n${id}`, { process: "no", details: { noConfig: true } }),
+  latchedWith(joining(list(1, 2, 3)), ["n1", "n2", "n3"]),
+);
+
+Deno.test("a joining server is not removed while the leader's list is unknown", () => {
+  assert.match(why(remove(needed, 3), needed) ?? "", /^S6: serverNeeded/);
+  const blind = unreachable(needed, "n1");
+  assert.equal(why(remove(blind, 3), blind), "S24: listNotSeen member=1");
+});
+
+Deno.test("a joining server that is stopped is removed whatever the leader's list is", () => {
+  const seen = withNode(unwell(unreachable(needed, "n1"), "3"), "n3", { process: "no" });
+  assert.equal(why(remove(seen, 3), seen), undefined);
+});
+
+Deno.test("a joining server is removed if the latches show that the leader has the recorded list", () => {
+  const seen = unreachable(latchedWith(joining(list(1, 2, 4)), ["n1", "n2", "n4"]), "n1");
+  assert.equal(why(remove(seen, 3), seen), undefined);
+});
+
+Deno.test("a server is not rebuilt while the leader's list is unknown", () => {
+  const rebuild = (voters: string[]) => {
+    const seen = unreachable(latchedWith(seenOf([1, 2, 3]), voters), "n1");
+    return why({ case: "rebuild", member: memberOf(seen, 2), node: node("n2") }, seen);
+  };
+  assert.equal(rebuild(["n1", "n2", "n3", "n4"]), "S24: listNotSeen member=1");
+  assert.equal(rebuild(["n1", "n2", "n3"]), undefined);
+});

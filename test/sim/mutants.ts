@@ -205,8 +205,8 @@ const staticBugs: readonly Mutant[] = [
     edits: [
       zk("static/server_list")("const list = hasTheList(seen, m);", 'const list = "yes" as string;'),
       zk("static/change_refusals")(
-        "return fixed(seen) ?? unread(change, seen) ?? unfinished(o, nodes, change, seen) ??",
-        "return fixed(seen) ?? unread(change, seen) ??",
+        "return fixed(seen) ?? listUnread(o, change, seen) ?? unfinished(o, nodes, change, seen) ??",
+        "return fixed(seen) ?? listUnread(o, change, seen) ??",
       ),
       zk("static/change_refusals")("isDown(change, seen) ?? rolls(", "rolls("),
       zk("static/quorum_cost")(

@@ -144,6 +144,9 @@ export const lost = (t: Truth): boolean => startable(t) === undefined && t.world
 
 const serves = ({ world }: Truth, id: string): boolean =>
   [...world.cluster.peers].some((p) => p.id === id && world.cluster.leaderOf(p) !== undefined);
+/** Whether the server serves, and is a voter in its own list. */
+const votes = (t: Truth, id: string): boolean =>
+  serves(t, id) && [...t.world.cluster.peers].some((p) => p.id === id && isVoter(p.electorate, id));
 /** It serves, and no member has other data. */
 const isSound = (t: Truth, id: string): boolean =>
   serves(t, id) && hosts(t).every((h) => h.peer?.id !== id || !differs(t.world, h.peer));
@@ -237,8 +240,10 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "twoClusters":
       return new Set(t.world.leaders().map((l) => l.disk.realm)).size > 1;
     case "serverNeeded": {
-      const up = reason.members.filter((id) => id !== reason.without && serves(t, id)).length;
-      if (reason.without !== undefined) return up < reason.needed;
+      if (reason.without !== undefined) {
+        return reason.members.filter((id) => id !== reason.without && votes(t, id)).length < reason.needed;
+      }
+      const up = reason.members.filter((id) => serves(t, id)).length;
       // One that is to join is expected to serve, and one that has diverged may be stopped first.
       const sound = reason.members.filter((id) => isSound(t, id)).length;
       return reason.healthy - 1 < reason.needed && sound <= reason.healthy && up >= reason.healthy - 1;

@@ -241,7 +241,7 @@ function listShell(
     case "servers":
       return `${words} | sed 1,2d | ${votes} | ${line}`;
     case "led":
-      return `zk_running ${at} | ${line}`;
+      return `${words} | zk_leaders_list ${at} ${quote(address)}`;
     case "joining":
       return `${words} | sed 1,2d | ${line}`;
     case "promoting":

@@ -108,6 +108,27 @@ zk_registering() {
 	echo "$zk_name $zk_highest $* server.$zk_id=$zk_spec"
 }
 
+# HOST PORT ADDRESS: the voters of the leader at HOST, and the server of ADDRESS as an observer if it is none of them. Standard
+# input is from `zk_listed`. Its addresses take precedence, because another host may have taken an id over.
+zk_leaders_list() {
+	awk -F = -v own="$3:" -v running="$(zk_running "$1" "$2" </dev/null | grep -v :observer | tr '\n' ' ')" '
+		{ recorded[$1] = $0 }
+		index($2, own) == 1 { observer = $0 }
+		END {
+			count = split(running, lines, " ")
+			if (!NR || !count) exit 1
+			for (i = 1; i <= count; i++) {
+				split(lines[i], parts, "=")
+				line = (parts[1] in recorded) ? recorded[parts[1]] : lines[i]
+				if (line == observer) observer = ""
+				sub(/:observer/, ":participant", line)
+				printf "%s ", line
+			}
+			sub(/:participant/, ":observer", observer)
+			print observer
+		}'
+}
+
 # VERSION TEXT: writes what /quorate holds, unless somebody came first; what became of it is read back.
 zk_note() {
 	zk_said=$(printf 'set -v %s /quorate "%s"\n' "$1" "$2" | zk_cli)

@@ -136,7 +136,7 @@ Deno.test("where a former server leads, who cannot follow it by the recorded lis
   const told = service.lateShell({ late: "derived", key: "led:n3" }, seen, nodes);
   const ledByMember = { ...seen, members: seen.members.map((m) => ({ ...m, leader: m.id === "1" })) };
   assert.equal(listToJoin(ledByMember, memberOf(seen, 3)), list(1, 2, 3), "n4 leads another ensemble");
-  assert.match(told, /^zk_running '?10\.90\.132\.14/, "a runbook asks the leader, too");
+  assert.match(told, /zk_leaders_list '?10\.90\.132\.14/, "a runbook asks the leader, too");
 });
 
 // https://github.com/ClickHouse/ClickHouse/issues/3846

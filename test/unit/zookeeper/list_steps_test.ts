@@ -399,3 +399,19 @@ Deno.test("a runbook reads what /quorate is to hold out of what it holds", async
     "an id that a person gave",
   );
 });
+
+Deno.test("a runbook takes the voters from the leader, and their addresses from /quorate", async () => {
+  await using host = new Host();
+  const [first, former] = ["server.1=a:1:2:participant", "server.2=b:1:2:participant"];
+  const record = `abc 4 ${first} server.3=new:1:2:observer server.4=d:1:2:participant`;
+  const leaders = `${first} ${former} server.3=old:1:2:participant`;
+  const listFor = async (address: string, running = leaders) => {
+    const script =
+      `zk_running() { printf '%s\\n' ${running}; }\nprintf '%s\\n' ${record} | zk_leaders_list h 2181 ${address}`;
+    return (await run(host, script)).out.trim();
+  };
+  const voters = `${first} ${former} server.3=new:1:2:participant`;
+  assert.equal(await listFor("new:1:2"), voters);
+  assert.equal(await listFor("d:1:2"), `${voters} server.4=d:1:2:observer`);
+  assert.equal(await listFor("d:1:2", ""), "", "the leader does not answer");
+});

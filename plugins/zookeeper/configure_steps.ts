@@ -36,7 +36,6 @@ import { toJoin, usesTls } from "./settings/quorum_tls.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { joinsWithLeadersList, mayReuseId } from "./static/reused_ids.ts";
-import { takesOver } from "./static/server_list.ts";
 
 /** Sets the algorithm by which the servers compare digests, if that is not SHA-1. */
 function digestWord(o: ZooKeeperOptions): Command {
@@ -127,10 +126,7 @@ export function configureRecorded(n: HostNode, c: Context, list = listToRestore(
  * it is an observer until both are restarted (`roll`).
  */
 export function configure(n: HostNode, c: Context) {
-  const asVoter =
-    isStatic(c.options) && joinsWithLeadersList(takesOver(n, c.seen, c.nodes, c.options), c.seen)
-      ? derived(`led:${n.name}`)
-      : listFor(n);
+  const asVoter = isStatic(c.options) && joinsWithLeadersList(n, c) ? derived(`led:${n.name}`) : listFor(n);
   const list = voters(c.seen).length === 1 ? derived(`joining:${n.name}`) : asVoter;
   const title = `configure ${n.name} with the live list of servers`;
   // The record does not show whether a server has ever started.

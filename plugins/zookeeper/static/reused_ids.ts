@@ -5,6 +5,7 @@
  */
 import { type HostNode, type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import {
   addressIn,
@@ -15,6 +16,7 @@ import {
   mayUseOlderList,
   runningLists,
   serving,
+  takesOver,
   toldLists,
   voting,
 } from "./server_list.ts";
@@ -32,15 +34,25 @@ export const needsLeadersList = (n: HostNode, seen: Observation): boolean =>
   detailsOf(seen.nodes[n.name]).noConfig === true && mayReuseId(seen);
 
 /**
- * Whether the server that takes this id over must join with the leader's list. A majority of the next list serves, but some of
+ * Whether the server that takes an id over must join with the leader's list. A majority of the next list serves, but some of
  * those servers run as observers, so too few would confirm the leader.
  */
-export function joinsWithLeadersList(id: string | undefined, seen: Observation): boolean {
+export function joinsWithLeadersList(n: HostNode, { seen, nodes, options }: Context): boolean {
+  const id = takesOver(n, seen, nodes, options);
   if (id === undefined || !idsIn(ledBy(seen) ?? "").includes(id)) return false;
   const others = voters(seen).filter((m) => m.id !== id);
   const isMajority = (ids: ReadonlySet<string>): boolean =>
     quorumOf(others.length + 1, others.filter((m) => ids.has(m.id)).length).margin >= 0;
   return isMajority(serving(seen)) && !isMajority(voting(seen));
+}
+
+/** Whether a joining server gets the leader's list, or got such a list in an interrupted run. It needs a restart after its promotion. */
+export function joinsWithOlderList(n: HostNode, c: Context): boolean {
+  if (joinsWithLeadersList(n, c)) return true;
+  const { running, written = running } = detailsOf(c.seen.nodes[n.name]);
+  const isResumed = c.seen.nodes[n.name]?.process === "yes" &&
+    takesOver(n, c.seen, c.nodes, c.options) !== undefined;
+  return isResumed && written !== undefined && voters(c.seen).some((m) => !idsIn(written).includes(m.id));
 }
 
 /** Refuses the repair of a node that needs the leader's list while that list is unknown. */

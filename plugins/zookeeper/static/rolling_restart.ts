@@ -35,11 +35,12 @@ import { type Context, listFor, through } from "../context.ts";
 import { setKeys } from "../settings/steps.ts";
 import { keysOf } from "../settings/first_start.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
+import { joinsWithOlderList } from "./reused_ids.ts";
 import { formerLeader, isLate, restartRank, strayLeader, vacated } from "./server_list.ts";
 
 /**
- * The servers that stay are given the list that is recorded by then; who has just joined has it. Once a change, because
- * who leads is known only at its beginning. `withPause`: the service stops during the restarts.
+ * Gives the list that is recorded by then to the servers that stay, and to a joined one that lacks it. Once per change, because
+ * the leader is known only at its beginning. `withPause`: the service stops during the restarts.
  */
 export function roll(
   c: Context,
@@ -62,9 +63,13 @@ export function roll(
       }]),
     ];
   }
+  // The leader remains the last one.
+  const outdated = joined !== undefined && joinsWithOlderList(joined, c)
+    ? nodes.toSpliced(-1, 0, joined)
+    : nodes;
   return [
-    ...nodes.map((n) => writeList(`list:${n.name}`, n, c)),
-    ...nodes.flatMap((n) => [
+    ...outdated.map((n) => writeList(`list:${n.name}`, n, c)),
+    ...outdated.flatMap((n) => [
       reload(`reload:${n.name}`, n, c),
       waitSettled(`wait-reloaded:${n.name}`, [n], c.seen, leaving),
     ]),

@@ -125,3 +125,13 @@ export const commandsOf = (change: Change, seen: Observation, o?: ZooKeeperOptio
   stepsOf(change, seen, o).flatMap((s) =>
     s.action.do === "run" && (id ?? s.id) === s.id ? [renderCommand(s.action.command, () => "X")] : []
   ).join("\n");
+
+/** Server 3 joins the voters 1, 2 and 4, and all servers use this list. */
+export function joining(running: string) {
+  const seen = seenOf([1, 2, 3, 4], running);
+  const members = seen.members.map((m) => m.id === "3" ? { ...m, role: "learner" as const } : m);
+  return ["n1", "n2", "n3", "n4"].reduce(
+    (all, name) => detail(all, name, { servers: list(1, 2, 4) }),
+    recount({ ...seen, members }),
+  );
+}

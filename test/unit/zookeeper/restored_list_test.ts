@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { recount } from "../../../src/rules/project.ts";
-import { detail, list, memberOf, node, options, seenOf, stepsOf, unwell, why, withNode } from "./lists.ts";
+import { joining, list, memberOf, node, options, seenOf, stepsOf, unwell, why, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";
 
 type Repair = "repairCrashed" | "repairConfig";
@@ -41,13 +40,7 @@ Deno.test("a server without zoo.cfg gets the recorded list", () => {
 });
 
 /** Server 3 joins under a reused id. With the recorded voters, 2 and 4 could elect a second leader while 1 and 3 commit writes. */
-const takeover = ["n1", "n2", "n3", "n4"].reduce(
-  (all, name) => detail(all, name, { servers: list(1, 2, 4) }),
-  recount({
-    ...interrupted,
-    members: interrupted.members.map((m) => m.id === "3" ? { ...m, role: "learner" as const } : m),
-  }),
-);
+const takeover = joining(list(1, 2, 3));
 
 for (const kind of ["repairCrashed", "repairConfig"] as const) {
   Deno.test(`${kind} restores the leader's list while a joining server votes under a reused id`, () => {

@@ -1,8 +1,19 @@
 /** No static server is fenced while another one may need its vote by a list that is unknown. */
 import assert from "node:assert/strict";
 import type { Observation } from "../../../src/model/observation.ts";
-import { recount } from "../../../src/rules/project.ts";
-import { detail, list, memberOf, node, remove, seenOf, unwell, why, withNode, withNodes } from "./lists.ts";
+import {
+  detail,
+  joining,
+  list,
+  memberOf,
+  node,
+  remove,
+  seenOf,
+  unwell,
+  why,
+  withNode,
+  withNodes,
+} from "./lists.ts";
 
 const unreachable = (seen: Observation, name: string) =>
   withNode(seen, name, { reached: false, details: undefined, process: "unknown" });
@@ -12,16 +23,6 @@ function latchedWith(seen: Observation, voters: string[]) {
     const latch = seen.nodes[name]?.latch;
     return typeof latch === "object" ? { latch: { ...latch, voters } } : {};
   });
-}
-
-/** Server 3 joins, and all servers use this list. */
-function joining(running: string) {
-  const seen = seenOf([1, 2, 3, 4], running);
-  const members = seen.members.map((m) => m.id === "3" ? { ...m, role: "learner" as const } : m);
-  return ["n1", "n2", "n3", "n4"].reduce(
-    (all, name) => detail(all, name, { servers: list(1, 2, 4) }),
-    recount({ ...seen, members }),
-  );
 }
 
 /** The leader holds the quorum with server 3, which has a reused id. Servers 2 and 4 have lost their lists. */

@@ -11,7 +11,15 @@ import { serverLine, type ZooKeeperOptions } from "../options.ts";
 import { isLost, votersIn, withRestarts } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { hasNoneToSpare } from "./pause.ts";
-import { growsAgain, hasTheList, idsIn, runningLists, shareQuorum, toldLists } from "./server_list.ts";
+import {
+  growsAgain,
+  hasTheList,
+  idsIn,
+  runningLists,
+  shareQuorum,
+  toldLists,
+  withholdsList,
+} from "./server_list.ts";
 
 type Advice = Pick<Refusal, "unblock" | "remedies">;
 
@@ -74,7 +82,7 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
   }
   const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
-  const lines = all.map((m) => `\`${serverLine(m, o)}\``).join(", ");
+  const lines = voterLines(o, seen);
   return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
     `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
     `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
@@ -97,6 +105,23 @@ export function toLearnItsList(o: ZooKeeperOptions, m: Member, seen: Observation
     isLost(seen, m) ? `. If it is gone for good, ${shrinkByHand(o, seen)}` : ""
   }`;
 }
+
+/** For a server that cannot be fenced because the list of `silent` is unknown. */
+export function toSpare(o: ZooKeeperOptions, seen: Observation, member: Member, silent: Member): string {
+  if (seen.nodes[silent.node ?? ""]?.reached !== true) return toLearnItsList(o, silent, seen);
+  if (!withholdsList(seen, silent)) {
+    return `try again once \`quorate status\` shows no problem on ${nameOf(silent)}`;
+  }
+  if (!voters(seen).some((m) => m.diverged)) return confByHand(o, seen);
+  // A restart to allow `conf` causes an election, which a diverged server could win.
+  const hosts = seen.members.filter((m) => m.diverged || m.id === member.id).map(nameOf).join(", ");
+  return `choose a time when clients can wait. Set policy.paused: true. Stop and disable ZooKeeper on ${hosts}. If the ensemble ` +
+    `then stops serving, stop all servers, leave exactly these voters in each zoo.cfg, and start all except ${hosts}: ` +
+    `${voterLines(o, seen)}. Once the ensemble serves, remove policy.paused, and repeat this command`;
+}
+
+const voterLines = (o: ZooKeeperOptions, seen: Observation): string =>
+  voters(seen).map((m) => `\`${serverLine(m, o)}\``).join(", ");
 
 const wordsWithConf = (o: ZooKeeperOptions, seen: Observation): string =>
   withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)));

@@ -7,7 +7,7 @@
 import { type Member, type Observation, quorumOf, type Refusal, voters } from "quorate";
 import { inShell } from "../manual_advice.ts";
 import type { ZooKeeperOptions } from "../options.ts";
-import { confByHand, nameOf, toLearnItsList } from "./advice.ts";
+import { nameOf, toSpare } from "./advice.ts";
 import {
   freeIds,
   growsAgain,
@@ -20,7 +20,6 @@ import {
   strayLeader,
   toldLists,
   voting,
-  withholdsList,
 } from "./server_list.ts";
 import { detailsOf } from "../details.ts";
 
@@ -198,9 +197,7 @@ export function mayBeMissed(o: ZooKeeperOptions, seen: Observation, m: Member): 
     evidence: `it is unknown which list of servers ${
       nameOf(silent)
     } uses, so the quorum may need the vote of server ${m.id}`,
-    unblock: withholdsList(seen, silent)
-      ? confByHand(o, seen)
-      : `${toLearnItsList(o, silent, seen)}; \`quorate status\` shows why it does not answer`,
+    unblock: toSpare(o, seen, m, silent),
     reason: { kind: "listNotSeen", member: silent.id },
   };
 }

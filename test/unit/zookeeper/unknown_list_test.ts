@@ -1,5 +1,6 @@
 /** No static server is fenced while another one may need its vote by a list that is unknown. */
 import assert from "node:assert/strict";
+import { mayBeMissed } from "../../../plugins/zookeeper/static/quorum_cost.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import {
   detail,
@@ -7,6 +8,7 @@ import {
   list,
   memberOf,
   node,
+  options,
   remove,
   seenOf,
   unwell,
@@ -54,4 +56,18 @@ Deno.test("a server is not rebuilt while the leader's list is unknown", () => {
   };
   assert.equal(rebuild(["n1", "n2", "n3", "n4"]), "S24: listNotSeen member=1");
   assert.equal(rebuild(["n1", "n2", "n3"]), undefined);
+});
+
+Deno.test("the advice depends on why the list is unknown, and lets no diverged server win an election", () => {
+  const advice = (seen: Observation) => mayBeMissed(options, seen, memberOf(seen, 3))?.unblock ?? "";
+  const silent = detail(latchedWith(seenOf([1, 2, 3]), []), "n1", { running: undefined });
+  assert.match(advice(unreachable(silent, "n1")), /^make n1 reachable/);
+  assert.match(advice(silent), /^try again/);
+  const withoutConf = withNode(silent, "n1", { view: { linearizable: "yes" } });
+  assert.match(advice(withoutConf), /^write 4lw/);
+  const members = withoutConf.members.map((m) => ({ ...m, diverged: m.id === "3" }));
+  assert.match(
+    advice({ ...withoutConf, members }),
+    /Stop and disable ZooKeeper on n3\..*start all except n3/,
+  );
 });

@@ -28,5 +28,13 @@ export function zookeeperForecast(
   };
   const list = listText(after.members);
   const getsList = isStatic(o) && change.case === "repairConfig" && details.servers === list;
-  return { settings, details: { ...details, ...getsList && { written: list, running: list } } };
+  const keepsList = isStatic(o) && change.case === "repairCrashed" && details.written !== undefined;
+  return {
+    settings,
+    details: {
+      ...details,
+      ...keepsList && { running: details.written },
+      ...getsList && { written: list, running: list },
+    },
+  };
 }

@@ -1,5 +1,6 @@
 /** No static server is fenced while another one may need its vote by a list that is unknown. */
 import assert from "node:assert/strict";
+import { zookeeperForecast } from "../../../plugins/zookeeper/settings/forecast.ts";
 import { mayBeMissed } from "../../../plugins/zookeeper/static/quorum_cost.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import {
@@ -70,4 +71,13 @@ Deno.test("the advice depends on why the list is unknown, and lets no diverged s
     advice({ ...withoutConf, members }),
     /Stop and disable ZooKeeper on n3\..*start all except n3/,
   );
+});
+
+Deno.test("a plan knows the list of a server that it starts", () => {
+  const after = detail(joining(list(1, 2, 3)), "n2", { running: undefined });
+  assert.equal(why(remove(after, 3), after), "S24: listNotSeen member=2");
+  const change = { case: "repairCrashed", member: memberOf(after, 2), node: node("n2") };
+  const start = { node: node("n2"), facts: after.nodes.n2, change, before: unwell(after, "2"), after };
+  const planned = withNode(after, "n2", zookeeperForecast(options, start));
+  assert.equal(why(remove(planned, 3), planned), undefined);
 });

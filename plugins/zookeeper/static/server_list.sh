@@ -111,6 +111,9 @@ zk_registering() {
 # HOST PORT ADDRESS: the voters of the leader at HOST, and the server of ADDRESS as an observer if it is none of them. Standard
 # input is from `zk_listed`. Its addresses take precedence, because another host may have taken an id over.
 zk_leaders_list() {
+	# Without conf, a leader may report an old list.
+	zk_word "$1" "$2" conf </dev/null | grep '^server[.]' >/dev/null ||
+		{ quorate_fail "the leader at $1 does not answer conf, so its list of servers is unknown"; return; }
 	awk -F = -v own="$3:" -v running="$(zk_running "$1" "$2" </dev/null | grep -v :observer | tr '\n' ' ')" '
 		{ recorded[$1] = $0 }
 		index($2, own) == 1 { observer = $0 }

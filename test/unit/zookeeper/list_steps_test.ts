@@ -407,7 +407,7 @@ Deno.test("a runbook takes the voters from the leader, and their addresses from 
   const leaders = `${first} ${former} server.3=old:1:2:participant`;
   const listFor = async (address: string, running = leaders) => {
     const script =
-      `zk_running() { printf '%s\\n' ${running}; }\nprintf '%s\\n' ${record} | zk_leaders_list h 2181 ${address}`;
+      `zk_word() { printf '%s\\n' ${running}; }\nprintf '%s\\n' ${record} | zk_leaders_list h 2181 ${address}`;
     return (await run(host, script)).out.trim();
   };
   const voters = `${first} ${former} server.3=new:1:2:participant`;

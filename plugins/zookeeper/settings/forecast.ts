@@ -29,11 +29,13 @@ export function zookeeperForecast(
   const list = listText(after.members);
   const getsList = isStatic(o) && change.case === "repairConfig" && details.servers === list;
   const keepsList = isStatic(o) && change.case === "repairCrashed" && details.written !== undefined;
+  // A stopped server has not read `/quorate`.
+  const servers = Object.values(before.nodes).map((f) => detailsOf(f).servers).find((text) => text === list);
   return {
     settings,
     details: {
       ...details,
-      ...keepsList && { running: details.written },
+      ...keepsList && { running: details.written, ...servers !== undefined && { servers } },
       ...getsList && { written: list, running: list },
     },
   };

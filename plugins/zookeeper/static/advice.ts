@@ -23,6 +23,9 @@ import {
 
 type Advice = Pick<Refusal, "unblock" | "remedies">;
 
+const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`, but a restart " +
+  "for that setting causes an election, which the diverged server could win";
+
 export const nameOf = (m: Member): string => m.node ?? `the host of server ${m.id}`;
 
 /** Adds the pause to a refusal that `options.allowPause` would lift. */
@@ -77,12 +80,11 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
   const unknown = all.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
   if (unknown !== "") {
     return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, ` +
-      "and repeat this command. A server reports its list only if it allows `conf`, but a restart " +
-      "for that setting causes an election, which the diverged server could win";
+      `and repeat this command. ${CONF_WHILE_DIVERGED}`;
   }
   const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
-  const lines = voterLines(o, seen);
+  const lines = all.map((m) => `\`${serverLine(m, o)}\``).join(", ");
   return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
     `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
     `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
@@ -107,21 +109,15 @@ export function toLearnItsList(o: ZooKeeperOptions, m: Member, seen: Observation
 }
 
 /** For a server that cannot be fenced because the list of `silent` is unknown. */
-export function toSpare(o: ZooKeeperOptions, seen: Observation, member: Member, silent: Member): string {
+export function toSpare(o: ZooKeeperOptions, seen: Observation, silent: Member): string {
   if (seen.nodes[silent.node ?? ""]?.reached !== true) return toLearnItsList(o, silent, seen);
   if (!withholdsList(seen, silent)) {
     return `try again once \`quorate status\` shows no problem on ${nameOf(silent)}`;
   }
   if (!voters(seen).some((m) => m.diverged)) return confByHand(o, seen);
-  // A restart to allow `conf` causes an election, which a diverged server could win.
-  const hosts = seen.members.filter((m) => m.diverged || m.id === member.id).map(nameOf).join(", ");
-  return `choose a time when clients can wait. Set policy.paused: true. Stop and disable ZooKeeper on ${hosts}. If the ensemble ` +
-    `then stops serving, stop all servers, leave exactly these voters in each zoo.cfg, and start all except ${hosts}: ` +
-    `${voterLines(o, seen)}. Once the ensemble serves, remove policy.paused, and repeat this command`;
+  // No change of the list by hand is safe either, because an unknown list may share no quorum with the new one.
+  return `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}`;
 }
-
-const voterLines = (o: ZooKeeperOptions, seen: Observation): string =>
-  voters(seen).map((m) => `\`${serverLine(m, o)}\``).join(", ");
 
 const wordsWithConf = (o: ZooKeeperOptions, seen: Observation): string =>
   withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)));

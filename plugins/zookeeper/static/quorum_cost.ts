@@ -197,7 +197,7 @@ export function mayBeMissed(o: ZooKeeperOptions, seen: Observation, m: Member): 
     evidence: `it is unknown which list of servers ${
       nameOf(silent)
     } uses, so the quorum may need the vote of server ${m.id}`,
-    unblock: toSpare(o, seen, m, silent),
+    unblock: toSpare(o, seen, silent),
     reason: { kind: "listNotSeen", member: silent.id },
   };
 }

@@ -69,12 +69,12 @@ Deno.test("the advice depends on why the list is unknown, and lets no diverged s
   const members = withoutConf.members.map((m) => ({ ...m, diverged: m.id === "3" }));
   assert.match(
     advice({ ...withoutConf, members }),
-    /Stop and disable ZooKeeper on n3\..*start all except n3/,
+    /^the list of servers on n1 must be known first.*could win$/,
   );
 });
 
 Deno.test("a plan knows the list of a server that it starts", () => {
-  const after = detail(joining(list(1, 2, 3)), "n2", { running: undefined });
+  const after = detail(joining(list(1, 2, 3)), "n2", { running: undefined, servers: undefined });
   assert.equal(why(remove(after, 3), after), "S24: listNotSeen member=2");
   const change = { case: "repairCrashed", member: memberOf(after, 2), node: node("n2") };
   const start = { node: node("n2"), facts: after.nodes.n2, change, before: unwell(after, "2"), after };

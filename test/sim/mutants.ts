@@ -230,8 +230,8 @@ const staticBugs: readonly Mutant[] = [
         'return f?.reached === true || f?.data.state === "present" &&',
       ),
       zk("static/server_list")(
-        "return gone && !left && unseen(seen, nodes).length === 0 ? id : undefined;",
-        "return gone !== left ? id : id;",
+        "return gone && !left && unseen(seen, nodes).length === 0;",
+        "return gone || left || id !== undefined;",
       ),
     ],
   },

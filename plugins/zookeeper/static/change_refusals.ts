@@ -28,7 +28,7 @@ import {
   without,
 } from "./quorum_cost.ts";
 import type { ZooKeeperOptions } from "../options.ts";
-import { canVacate, isLate, listText, SERVERS, serving, unseen, vacated } from "./server_list.ts";
+import { canVacate, isLate, listText, retiredId, SERVERS, serving, unseen, vacated } from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
 import { finishByHand, nameOf, orPause } from "./advice.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
@@ -98,7 +98,7 @@ function forbids(
           pauses: pauses({ seen, nodes, options: o }),
         }],
         serving(seen),
-        vacated(seen, nodes, o),
+        retiredId(seen, nodes, o),
       );
     case "add":
     case "remove":

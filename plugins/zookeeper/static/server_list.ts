@@ -232,15 +232,29 @@ export function vacated(
   nodes: readonly HostNode[],
   o: ZooKeeperOptions,
 ): string | undefined {
-  const hostOf = (addresses: string | undefined) =>
-    nodes.find((n) => addresses?.split("|").includes(peerAddress(n, o)))?.name;
-  const lists = runningLists(seen);
   const [id, ...more] = freeIds(seen);
   if (id === undefined || more.length > 0) return undefined;
   // One that has begun to take it over was registered only because all this was seen.
-  if (seen.members.some((m) => m.id === id)) return id;
+  return seen.members.some((m) => m.id === id) || isRetired(id, seen, nodes, o) ? id : undefined;
+}
+
+/**
+ * An id that servers count, but that is in no majority. Beside a second former member it cannot be reused (`vacated`), but it
+ * still lets the old list share a quorum with the recorded one.
+ */
+export const retiredId = (
+  seen: Observation,
+  nodes: readonly HostNode[],
+  o: ZooKeeperOptions,
+): string | undefined =>
+  freeIds(seen).find((id) => seen.members.every((m) => m.id !== id) && isRetired(id, seen, nodes, o));
+
+/** Whether the server of this id is fenced and its data is set aside, and no other host can have data of that id. */
+function isRetired(id: string, seen: Observation, nodes: readonly HostNode[], o: ZooKeeperOptions): boolean {
+  const hostOf = (addresses: string | undefined) =>
+    nodes.find((n) => addresses?.split("|").includes(peerAddress(n, o)))?.name;
   // Some may have got a list without it before it was put away.
-  const homes = lists.flatMap((list) => addressIn(list, id) ?? []).map(hostOf);
+  const homes = runningLists(seen).flatMap((list) => addressIn(list, id) ?? []).map(hostOf);
   const gone = homes.every((home) => {
     const f = home === undefined ? undefined : seen.nodes[home];
     return f?.reached === true && f.process === "no" && f.data.state === "empty" &&
@@ -251,7 +265,7 @@ export function vacated(
     f.view?.identity?.memberId === id ||
     (typeof f.data.identity === "object" && f.data.identity.memberId === id)
   );
-  return gone && !left && unseen(seen, nodes).length === 0 ? id : undefined;
+  return gone && !left && unseen(seen, nodes).length === 0;
 }
 
 /**

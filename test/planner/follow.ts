@@ -268,8 +268,10 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     ) {
       return `remove ${m.node}`;
     }
+    // S15: damaged data stays unless the other members are a majority. The vote of a former member does not count for that.
+    const isExpendable = spot(m.node).damaged && world.voters.length >= 3;
     const wiped = known(m.node) &&
-      (spot(m.node).data === undefined || spot(m.node).blank || spot(m.node).damaged) &&
+      (spot(m.node).data === undefined || spot(m.node).blank || isExpendable) &&
       spot(m.node).latch === m.id;
     if (
       wanted(m.node) && m.voter && m.named && wiped && ill.every((x) => x === m) && margin(m.id) >= 0 &&

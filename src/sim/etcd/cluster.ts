@@ -46,7 +46,10 @@ export class Etcd extends RaftCluster {
     const leader = this.world.leaders()[0];
     if (leader === undefined) return undefined;
     const { disk } = h.volume;
-    const own = leader.members.some((m) => m.id === disk?.memberId) ? disk : undefined;
+    // A founder that formed an empty cluster has the same member id there.
+    const own = disk?.realm === leader.disk.realm && leader.members.some((m) => m.id === disk.memberId)
+      ? disk
+      : undefined;
     const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
       .map((p) => this.programs.of(p));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;

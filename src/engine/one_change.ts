@@ -16,6 +16,7 @@ import { badOrder } from "../rules/order.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
+import { keepsNobody } from "../rules/s10_move_all.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { unfound } from "./facts/dns_check.ts";
@@ -107,6 +108,8 @@ async function run(
     ...state.scene,
     skipped: await reusedSnapshot(state, change, steps),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
+    keptMember: (change.case === "remove" || change.case === "replace") &&
+      keepsNobody(run.target, seen) === undefined,
     knownStalls: Object.fromEntries(
       Object.entries(stored.now.stalled ?? {})
         .map(([node, one]) => [node, { ...one, sinceMs: one.sinceMs - clock.wall() + clock.now() }]),

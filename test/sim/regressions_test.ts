@@ -15,6 +15,8 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["static", 1726, "a bootstrap is resumed for a server that never started, while the others serve"],
   ["pausing", 549, "a dead server is removed with a pause while a former member leads"],
   ["pausing", 3269, "a server that could not start again misses the check before a rolling restart"],
+  ["pods", 8631, "the others are upgraded while the founder holds an empty cluster"],
+  ["ceph-mon", 4940, "an operator removes the only member that the config keeps during a replacement"],
   ["static", 7884, "a new server crashes while the leader's list is two changes behind the record"],
   ["pausing", 7884, "the same, and the host of the dead server then takes its id over"],
   ["pausing", 4026, "a diverged server is needed by the list from before an interrupted change"],

@@ -17,6 +17,7 @@ import {
 import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
+import { keepsNobody } from "../../rules/s10_move_all.ts";
 import { maySpare } from "../../rules/s15_set_aside.ts";
 import { type Source, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
@@ -100,7 +101,9 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
       waited = true;
       continue;
     }
-    if (isBack(scene, step.effect, seen)) return { kind: "outdated" };
+    if (isBack(scene, step.effect, seen) || lostKeptMember(scene, step.effect, seen)) {
+      return { kind: "outdated" };
+    }
     const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
     if (lost !== undefined) return { kind: "refused", refusal: lost };
     // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
@@ -163,6 +166,11 @@ function commandsOf(
     ? undefined
     : { text, filled, alongside };
 }
+
+/** S10: an operator may have removed the last member that the config keeps since the change was chosen. */
+const lostKeptMember = ({ keptMember, run }: Scene, effect: Effect, seen: Observation): boolean =>
+  keptMember === true && effect.does === "removes" && seen.state === "held" &&
+  keepsNobody(run.target, seen) !== undefined;
 
 /** S4: who was dead when the change was chosen may have restarted since. */
 const isBack = ({ dead }: Scene, effect: Effect, seen: Observation): boolean =>

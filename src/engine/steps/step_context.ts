@@ -31,6 +31,8 @@ export interface Scene {
   readonly deadlineAt: number;
   /** The member that the change takes for dead: one that is back is not removed before another has its place. */
   readonly dead?: string | undefined;
+  /** The config asks for this removal or replacement, and satisfied S10 when the change was chosen. */
+  readonly keptMember?: boolean;
   /** The members that made no progress before the change, with times by the monotonic clock. */
   readonly knownStalls?: Memory["stalled"];
   /** Why it is no use to wait any longer for the member that the change has started. */

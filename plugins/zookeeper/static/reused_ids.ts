@@ -49,10 +49,13 @@ export function joinsWithLeadersList(n: HostNode, { seen, nodes, options }: Cont
 /** Whether a joining server gets the leader's list, or got such a list in an interrupted run. It needs a restart after its promotion. */
 export function joinsWithOlderList(n: HostNode, c: Context): boolean {
   if (joinsWithLeadersList(n, c)) return true;
-  const { running, written = running } = detailsOf(c.seen.nodes[n.name]);
+  const { running, written } = detailsOf(c.seen.nodes[n.name]);
   const isResumed = c.seen.nodes[n.name]?.process === "yes" &&
     takesOver(n, c.seen, c.nodes, c.options) !== undefined;
-  return isResumed && written !== undefined && voters(c.seen).some((m) => !idsIn(written).includes(m.id));
+  return isResumed &&
+    [running, written].some((list) =>
+      list !== undefined && voters(c.seen).some((m) => !idsIn(list).includes(m.id))
+    );
 }
 
 /** Refuses the repair of a node that needs the leader's list while that list is unknown. */

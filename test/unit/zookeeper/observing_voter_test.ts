@@ -30,5 +30,6 @@ Deno.test("a server that joins with the leader's list gets the recorded one befo
   const next = { running: list(1, 2, 3, 4), written: list(1, 2, 3, 4) };
   const resumed = detail(observed, "n4", next);
   assert.equal(restarted(resumed), "n2,n4,n3,n1");
+  assert.equal(restarted(detail(resumed, "n3", { written: next.written })), "n2,n4,n3,n1");
   assert.equal(restarted(detail(resumed, "n3", next)), "n2,n4,n1");
 });

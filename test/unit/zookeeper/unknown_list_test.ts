@@ -64,9 +64,9 @@ Deno.test("the advice depends on why the list is unknown, and lets no diverged s
   const silent = detail(latchedWith(seenOf([1, 2, 3]), []), "n1", { running: undefined });
   assert.match(advice(unreachable(silent, "n1")), /^make n1 reachable/);
   assert.match(advice(silent), /^try again/);
-  const withoutConf = withNode(silent, "n1", { view: { linearizable: "yes" } });
+  const withoutConf = withNode(silent, "n1", { view: { ...silent.nodes.n1!.view!, linearizable: "yes" } });
   assert.match(advice(withoutConf), /^write 4lw/);
-  const members = withoutConf.members.map((m) => ({ ...m, diverged: m.id === "3" }));
+  const members = withoutConf.members.map((m) => m.id === "3" ? { ...m, diverged: true as const } : m);
   assert.match(
     advice({ ...withoutConf, members }),
     /^the list of servers on n1 must be known first.*could win$/,
@@ -76,8 +76,8 @@ Deno.test("the advice depends on why the list is unknown, and lets no diverged s
 Deno.test("a plan knows the list of a server that it starts", () => {
   const after = detail(joining(list(1, 2, 3)), "n2", { running: undefined, servers: undefined });
   assert.equal(why(remove(after, 3), after), "S24: listNotSeen member=2");
-  const change = { case: "repairCrashed", member: memberOf(after, 2), node: node("n2") };
-  const start = { node: node("n2"), facts: after.nodes.n2, change, before: unwell(after, "2"), after };
+  const change = { case: "repairCrashed", member: memberOf(after, 2), node: node("n2") } as const;
+  const start = { node: node("n2"), facts: after.nodes.n2!, change, before: unwell(after, "2"), after };
   const planned = withNode(after, "n2", zookeeperForecast(options, start));
   assert.equal(why(remove(planned, 3), planned), undefined);
 });

@@ -95,7 +95,8 @@ export function findMembership(i: Input): readonly Finding[] {
   const lone = found.slice(fit.length + seats);
   const deadFirst = lone.filter((_, at) => at + fit.length + seats < gone.length);
   // A join that keeps failing is tried after all other changes, so its place in this list holds no removal back.
-  const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name)));
+  const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name))) ||
+    (lone.length > 0 && paired.some((f) => hasUnsuitableNode(i, f)));
   return [
     ...paired,
     ...deadFirst,
@@ -103,6 +104,13 @@ export function findMembership(i: Input): readonly Finding[] {
     ...refused,
     ...(isJoinStuck ? [] : lone.filter((f) => !deadFirst.includes(f))),
   ];
+}
+
+/** The plugin objects to the new node of a replacement. Its other objections hold no removal back, because a removal may end them. */
+function hasUnsuitableNode(i: Input, f: Finding): boolean {
+  if (f.kind !== "change" || f.change.case !== "replace") return false;
+  const reason = i.judge.forbids(f.change, i.seen)?.reason;
+  return reason !== undefined && "node" in reason && reason.node === f.change.node.name;
 }
 
 /** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */

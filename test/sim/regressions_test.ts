@@ -33,6 +33,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 6783, "one run fails at two changes"],
   ["ceph-mon", 6500, "a monitor without a latch is rebuilt"],
   ["ceph-mon", 8023, "the first of two new nodes is too old to replace a dead monitor"],
+  ["ceph-mon", 8719, "a dead and a healthy monitor leave, and the only new node is four releases too old"],
   ["kafka-kraft", 5126, "the removal of a voter times out and is repeated"],
   ["pods", 840, "a learner starts in the last second of its join time"],
   ["pods", 1427, "the first node never starts, and later forms an empty cluster"],

@@ -39,7 +39,9 @@ export class Releases extends Programs {
   }
 
   unsuited(h: Host, version: string): string | undefined {
-    return this.cannotRead(h, version, this.on(h.name)) ??
+    // An empty node that is not a member may skip releases.
+    const isMember = this.ceph.world.record()?.some((m) => m.id === h.name) !== false;
+    return this.cannotRead(h, version, isMember ? this.on(h.name) : version) ??
       (releaseOf(version) < this.least ? `the monitors take none older than ${this.least}` : undefined);
   }
 }

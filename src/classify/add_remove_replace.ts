@@ -96,7 +96,7 @@ export function findMembership(i: Input): readonly Finding[] {
   const deadFirst = lone.filter((_, at) => at + fit.length + seats < gone.length);
   // A join that keeps failing is tried after all other changes, so its place in this list holds no removal back.
   const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name))) ||
-    (lone.length > 0 && paired.some((f) => hasUnsuitableNode(i, f)));
+    (lone.length > 0 && paired.some((f) => hasUnsuitableNode(i, f, lone)));
   return [
     ...paired,
     ...deadFirst,
@@ -106,11 +106,20 @@ export function findMembership(i: Input): readonly Finding[] {
   ];
 }
 
-/** The plugin objects to the new node of a replacement. Its other objections hold no removal back, because a removal may end them. */
-function hasUnsuitableNode(i: Input, f: Finding): boolean {
+/**
+ * The plugin objects to the new node of a replacement, and would still do so after these removals. A removal can end an
+ * objection: the member may hold the id that the node needs, or run a version that the node cannot join.
+ */
+function hasUnsuitableNode({ judge, seen }: Input, f: Finding, removals: readonly Finding[]): boolean {
   if (f.kind !== "change" || f.change.case !== "replace") return false;
-  const reason = i.judge.forbids(f.change, i.seen)?.reason;
-  return reason !== undefined && "node" in reason && reason.node === f.change.node.name;
+  const { change } = f;
+  const members = seen.members.filter((m) =>
+    !removals.some((r) => r.kind === "change" && r.change.case === "remove" && r.change.member.id === m.id)
+  );
+  return [seen, { ...seen, members }].every((state) => {
+    const reason = judge.forbids(change, state)?.reason;
+    return reason !== undefined && "node" in reason && reason.node === change.node.name;
+  });
 }
 
 /** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */

@@ -291,15 +291,17 @@ Deno.test("who is ill and is to go is replaced rather than mended, unless it can
 });
 
 Deno.test("a healthy member stays while the plugin refuses the node that is to join", () => {
-  const refusing = (node: string) => {
+  const refusing = (node: string, cause = "n1") => {
     const reason = { kind: "unsupported", what: "olderThanMembers", node } as const;
     const stop = { rule: "S22", evidence: "too old", unblock: "upgrade", reason } as const;
-    const forbids = (c: Change) => c.case === "replace" ? stop : undefined;
+    const forbids: Input["judge"]["forbids"] = (c, { members }) =>
+      c.case === "replace" && members.some((m) => m.node === cause) ? stop : undefined;
     return { judge: { drift: () => ({ settings: {} }), forbids } };
   };
   assert.equal(judge("n1 n2 n5", four, {}, refusing("n5")), "refused S22");
   assert.equal(judge("n1 n2 n5", four, gone, refusing("n5")), "refused S22");
-  assert.equal(judge("n1 n2 n5", four, {}, refusing("n4")), "remove n4", "its removal ends the objection");
+  assert.equal(judge("n1 n2 n5", four, {}, refusing("n4")), "remove n4");
+  assert.equal(judge("n1 n2 n5", four, {}, refusing("n5", "n4")), "remove n4", "this ends the objection");
 });
 
 Deno.test("S23: a paused service changes nothing, and says that something differs", () => {

@@ -200,13 +200,14 @@ function faulty(change: Change, seen: Observation): Refusal | undefined {
     const found = etcdFaults.of(version).find((a) => a.how === "refused");
     if (found === undefined) continue;
     const fixed = etcdFaults.mendedIn(version, [found]);
+    const joining = !upgrades && next.includes(version) ? start?.node : undefined;
     return {
       rule: "S22",
       evidence: `etcd ${versionText(version)} ${found.what} (${found.source})`,
       unblock: `upgrade etcd to ${
         fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
       } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
-      reason: { kind: "unsupported", what: found.code },
+      reason: { kind: "unsupported", what: found.code, ...(joining && { node: joining.name }) },
     };
   }
   return undefined;

@@ -87,6 +87,7 @@ Deno.test("on a version on which that does harm no member is added, removed or r
   assert.equal(faulty("3.6.1", crashed), undefined, "what runs it is started again");
   const joining = etcdForbids(add, seen("3.6.2", member("3.6.17")));
   assert.match(joining?.unblock ?? "", /upgrade etcd to 3\.6\.4 or later/);
+  assert.deepEqual(joining?.reason, { kind: "unsupported", what: "removedLearnerPanic", node: "n1" });
 });
 
 Deno.test("a program that was exchanged under a member is judged before its next start", () => {

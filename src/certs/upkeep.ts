@@ -5,7 +5,7 @@
  * @module
  */
 import { loopOver } from "../engine/apply.ts";
-import type { RecoveryMethod } from "../engine/recover_and_restore.ts";
+import type { RecoveryMethod } from "../engine/recovery_proposal.ts";
 import { type Applied, begin, type End } from "../engine/run_lock.ts";
 import { approving } from "../model/allowed_work.ts";
 import type { Happening } from "../model/event.ts";

@@ -4,12 +4,8 @@
  *
  * @module
  */
-import {
-  type Proposal,
-  proposeRecovery,
-  type RecoveryMethod,
-  runRecovery,
-} from "../engine/recover_and_restore.ts";
+import { runRecovery } from "../engine/recover_and_restore.ts";
+import { type Proposal, proposeRecovery, type RecoveryMethod } from "../engine/recovery_proposal.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { signals } from "../alerts/notifier.ts";
 import { isRecovery } from "../alerts/headline.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ServiceRun } from "../engine/outside.ts";
-import type { Begins } from "../engine/recover_and_restore.ts";
+import type { Begins } from "../engine/recovery_proposal.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Begins } from "../engine/recover_and_restore.ts";
+import type { Begins } from "../engine/recovery_proposal.ts";
 import type { FromDisk } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Survivor } from "../rules/recovery/s19_survivors.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { recoverBy, type RecoveryMethod, runRecovery } from "../engine/recover_and_restore.ts";
+import { runRecovery } from "../engine/recover_and_restore.ts";
+import { recoverBy, type RecoveryMethod } from "../engine/recovery_proposal.ts";
 import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";

@@ -8,12 +8,8 @@
  * @module
  */
 import { applyService } from "../../src/engine/apply.ts";
-import {
-  recoverBy,
-  type RecoveryMethod,
-  restoreBy,
-  runRecovery,
-} from "../../src/engine/recover_and_restore.ts";
+import { runRecovery } from "../../src/engine/recover_and_restore.ts";
+import { recoverBy, type RecoveryMethod, restoreBy } from "../../src/engine/recovery_proposal.ts";
 import type { Applied } from "../../src/engine/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { recoverBy, type RecoveryMethod } from "../../engine/recover_and_restore.ts";
+import { recoverBy, type RecoveryMethod } from "../../engine/recovery_proposal.ts";
 import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 import { type Cli, EXIT, Exit } from "../cli.ts";

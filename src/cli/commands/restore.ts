@@ -4,7 +4,7 @@
  * @module
  */
 import { basename, resolve } from "node:path";
-import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
+import { type RecoveryMethod, restoreBy } from "../../engine/recovery_proposal.ts";
 import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { isFuture } from "../../backup/retention.ts";
 import { revisionOf } from "../../backup/rebuilt_cluster.ts";

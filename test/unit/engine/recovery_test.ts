@@ -1,13 +1,13 @@
 /** A service begins again: after a person's yes, under the locks of all that can be reached, and never beside one that serves. */
 import assert from "node:assert/strict";
 import { effect, fenced, node, nothing, run, type Service, sh, type Step, step } from "../../../mod.ts";
+import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import {
   type Proposal,
   proposeRecovery,
   recoverBy,
   type RecoveryMethod,
-  runRecovery,
-} from "../../../src/engine/recover_and_restore.ts";
+} from "../../../src/engine/recovery_proposal.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { clusterId, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

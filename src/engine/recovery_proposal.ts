@@ -1,0 +1,197 @@
+/**
+ * Works out what `recover` or `restore` would do (S19), without locks or changes.
+ *
+ * @module
+ */
+import type { Change, KeptSnapshot } from "../model/change.ts";
+import type { Happening } from "../model/event.ts";
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { PlannedChange, PlannedStep } from "../model/plan.ts";
+import { plain, type Refusal } from "../model/refusal.ts";
+import { planChange } from "../plan/steps.ts";
+import type { Surveyed } from "../playbook/contract/plugin.ts";
+import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
+import type { Restore } from "../rules/recovery/s19_restore.ts";
+import type { End, Held } from "./run_lock.ts";
+import type { ServiceRun } from "./outside.ts";
+import { type View, viewOf } from "./facts/view.ts";
+
+export type Begins = Recovery | Restore;
+
+/** What the operator is asked to confirm. */
+export interface Proposal {
+  readonly begins: Begins;
+  readonly change: Change;
+  readonly seen: Observation;
+  /** Where the log of each disk ends, as `NODE=INDEX`. */
+  readonly logs: readonly string[];
+  readonly planned: PlannedChange;
+  /** The TLS files that are written first, one line each. */
+  readonly certificates: readonly string[];
+  readonly certificateSteps: readonly PlannedStep[];
+}
+
+/** What differs between `recover` and `restore`, and how a run talks to the operator. */
+export interface RecoveryMethod {
+  readonly judge: (
+    seen: Observation,
+    surveyed: Readonly<Record<string, Surveyed>>,
+  ) => Begins | readonly Refusal[];
+  readonly change: (begins: Begins, token: string) => Change;
+  /** Tests the tools, paths and permissions on these nodes. */
+  readonly obstacles?: (
+    seen: Observation,
+    on: Pick<Begins, "node" | "others">,
+  ) => Promise<readonly Refusal[]>;
+  /** Left out: Quorate does not issue this service's certificates. */
+  readonly certificates?: {
+    /** The files that would be written, and why others cannot be. */
+    due(
+      seen: Observation,
+    ): Promise<Pick<Proposal, "certificates" | "certificateSteps"> & { refusals: readonly Refusal[] }>;
+    /** Writes them on the nodes that were reached. Returns the end of the run if that has failed. */
+    install(
+      seen: Observation,
+      held: Held,
+      emit: (h: Happening) => void,
+      stop: AbortSignal,
+    ): Promise<Omit<End, "changed"> | undefined>;
+  } | undefined;
+  /** Reports how long the run will check that the quorum stays lost. */
+  readonly watching: (ms: number) => void;
+  /** Reports that the run waits for this other run. */
+  readonly waiting?: (other: string) => void;
+  /** Asks the operator for confirmation. */
+  readonly confirm: (proposal: Proposal) => Promise<boolean>;
+}
+
+export const POLL_MS = 1_000;
+
+/** What it would do, without locks or changes. */
+export async function proposeRecovery(
+  run: ServiceRun,
+  how: RecoveryMethod,
+): Promise<Proposal | readonly Refusal[]> {
+  const view = viewOf(run);
+  return await propose(run, how, view, "<token>");
+}
+
+/** `isFirst`: no certificate has been issued and no data has been prepared yet. */
+export async function propose(
+  run: ServiceRun,
+  how: RecoveryMethod,
+  view: View,
+  token: string,
+  isFirst = true,
+): Promise<Proposal | readonly Refusal[]> {
+  const seen = await betweenRestarts(run, view);
+  const surveyed = await survey(run, seen);
+  const begins = how.judge(seen, surveyed);
+  if (isRefused(begins)) {
+    // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
+    const [node] = run.target.desired, isHeld = begins[0]?.reason?.kind === "quorumHeld";
+    return [...isHeld && node && await how.obstacles?.(seen, { node, others: [] }) || [], ...begins];
+  }
+  const change = how.change(begins, token);
+  const stop = run.service.forbids(change, seen);
+  const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
+  const lacksCertificate = stop?.reason?.kind === "unsupported" && stop.reason.what === "certificate";
+  if (
+    stop !== undefined && !(lacksCertificate && isFirst && certificates.length > 0 && refusals.length === 0)
+  ) {
+    return [...lacksCertificate ? refusals : [], plain(stop)];
+  }
+  const obstacles = isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [];
+  if (obstacles.length > 0) return obstacles;
+  const { planned } = planChange(run.service, run.target, seen, change, true);
+  return {
+    begins,
+    change,
+    seen,
+    logs: logsOf(begins, seen, surveyed),
+    planned,
+    certificates,
+    certificateSteps,
+  };
+}
+
+/** A process that rejects its data exits within this time. */
+const YOUNG_MS = 5_000;
+const MOST_LOOKS = 10;
+
+/** Only a process that has exited proves damage. So while systemd tries a member again, its disk looks usable for a moment. */
+async function betweenRestarts({ outside: { clock } }: ServiceRun, view: View): Promise<Observation> {
+  for (let looks = 1;; looks++) {
+    const seen = await view.observe();
+    if (looks === MOST_LOOKS || !Object.values(seen.nodes).some(isTriedAgain)) return seen;
+    await clock.sleep(POLL_MS);
+    view.forget();
+  }
+}
+
+const isTriedAgain = ({ unit, activity, process, lastError }: NodeFacts): boolean =>
+  (unit.restarts ?? 0) > 0 &&
+  (process === "yes"
+    ? (activity?.ageMs ?? Infinity) < YOUNG_MS
+    : unit.active === "activating" && unit.mainPid !== undefined && lastError === undefined);
+
+/** Damaged data counts too: while its service is being restarted, a check finds no proof of the damage, although nothing has changed. */
+function logsOf(
+  begins: Begins,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+): readonly string[] {
+  return begins.kind === "decided"
+    ? []
+    : Object.entries(surveyed).flatMap(([node, { log }]) =>
+      typeof log === "object" &&
+        (seen.nodes[node]?.data.state === "damaged" || begins.survivors.some((s) => s.node.name === node))
+        ? `${node}=${log.index}`
+        : []
+    );
+}
+
+/** Each reachable node reports on its disk, and on the unreachable hosts. */
+async function survey(
+  { service, target, outside }: ServiceRun,
+  seen: Observation,
+): Promise<Readonly<Record<string, Surveyed>>> {
+  const reached = target.nodes.filter((n) => seen.nodes[n.name]?.reached === true);
+  const silent = target.nodes.filter((n) => !reached.includes(n));
+  const unasked = { log: "unknown", why: "it could not be asked", answering: [], ready: "unknown" } as const;
+  const said = reached.map(async (n) =>
+    [n.name, await outside.checks.survey(service, n, silent) ?? unasked] as const
+  );
+  return Object.fromEntries(await Promise.all(said));
+}
+
+export const isRefused = (found: Begins | Proposal | readonly Refusal[]): found is readonly Refusal[] =>
+  Array.isArray(found);
+
+/** The change of a recovery. */
+export const recoverBy = (b: Recovery, token: string): Change => ({
+  case: "recover",
+  node: b.node,
+  others: b.others,
+  former: b.former,
+  memberId: b.memberId,
+  token,
+  decided: b.kind === "decided",
+});
+
+/** The change of a restore. */
+export const restoreBy = (
+  { node, others, former, memberId }: Restore,
+  token: string,
+  snapshot: KeptSnapshot,
+): Change => ({
+  case: "restore",
+  node,
+  others,
+  former,
+  ...(memberId === undefined ? {} : { memberId }),
+  token,
+  decided: false,
+  snapshot,
+});

@@ -1,6 +1,6 @@
 /**
- * The commands that steps run on a simulated host: systemctl, and the shell functions that are sent along; the service's
- * own ones are told by its model. What is not known here does what its step declares to do, or nothing.
+ * Quorate's shell functions on a simulated host. The service's model adds its own commands. An unknown command has the
+ * effect that its step declares, or none.
  *
  * @module
  */
@@ -9,16 +9,14 @@ import { erase, type Host, placeOf } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import * as judge from "./checks/node_changes.ts";
 import type { Disk } from "./peer.ts";
-import type { Program, Said } from "./shell.ts";
+import { failed, ok, type Program, type Said } from "./shell.ts";
+import { heldNow, lengthen, startAndWait, stop, stopToRestart, systemctl, up, waited } from "./systemd.ts";
 import type { World } from "./world.ts";
 import { powerOff } from "./faults/random_faults.ts";
 import type { Commands } from "./model.ts";
 
 /** The hash of each simulated snapshot: its download has no bytes. */
 export const EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-
-export const ok: Said = { code: 0 };
-export const failed = (err: string, code = 1): Said => ({ code, err });
 
 /** Makes commands that take some milliseconds before they act. */
 export const delayed =
@@ -241,99 +239,6 @@ export async function startNew(w: World, h: Host): Promise<Said> {
 export const pairs = (lines: readonly string[]): Map<string, string> =>
   new Map(lines.map((l) => [l.slice(0, l.indexOf("=")), l.slice(l.indexOf("=") + 1)]));
 const place = (h: Host): Map<string, string> => new Map(Object.entries(placeOf(h.volume)));
-
-export async function systemctl(w: World, h: Host, words: readonly string[]): Promise<Said> {
-  const [verb = "", flag = ""] = words;
-  switch (verb) {
-    case "enable":
-      h.unit.enabled = true;
-      return ok;
-    case "disable":
-      h.unit.enabled = false;
-      return ok;
-    case "reset-failed":
-      if (h.unit.active === "failed") h.unit.active = "inactive";
-      return ok;
-    case "stop":
-      stop(w, h, "stopping");
-      return ok;
-    case "restart":
-      await stopToRestart(w, h);
-      return await startAndWait(w, h);
-    case "start":
-      if (flag === "--no-block") judge.starts(w, h);
-      if (flag === "--no-block") return w.start(h) ? ok : failed("assertion failed");
-      return await startAndWait(w, h);
-    default:
-      return ok;
-  }
-}
-
-/** Why a restart of ours leaves a unit alone: a person has stopped and disabled it since the last look. */
-export const heldNow = (h: Host): Said | undefined =>
-  h.unit.active === "inactive" && !h.unit.enabled ? failed("an operator disabled it") : undefined;
-
-const waited = (env: ReadonlyMap<string, string>): number => Number(env.get("quorate_waited") ?? 0);
-
-const patienceMs = (env: ReadonlyMap<string, string>): number => Number(env.get("quorate_patience")) * 1000;
-
-/** `quorate_limit`: once for each start, and never shorter than it was. */
-function lengthen(w: World, h: Host, env: ReadonlyMap<string, string>): void {
-  if (h.lifted === h.turn) return;
-  h.lifted = h.turn;
-  h.limitMs = Math.max(h.limitMs, w.time.now - h.startedAt + patienceMs(env));
-}
-
-/** `quorate_up`: a start that goes on gets its time, and is asked after again; only systemd ends it. */
-async function up(w: World, h: Host, env: ReadonlyMap<string, string>): Promise<Said> {
-  let said = failed("the start has ended");
-  if (waited(env) === 0) {
-    h.restarts = 0;
-    said = await startAndWait(w, h, 3_000);
-    if (said.code === 0) return said;
-  }
-  for (const until = w.time.now + 10_000; h.process && h.restarts === 0;) {
-    lengthen(w, h, env);
-    if (isUp(w, h)) return ok;
-    if (w.time.now >= until) return { code: 75 };
-    await w.time.sleep(500);
-  }
-  return { ...said, code: 1 };
-}
-
-/** `Type=notify`: once the member has heard of a leader. Else it is up at once. */
-function isUp(w: World, h: Host): boolean {
-  w.cluster.catchUp(); // also where nobody writes, heartbeats reach it
-  if (w.cluster.notifies && !h.peer?.ready) return false;
-  if (h.peer?.ready) h.unit = { ...h.unit, active: "active" };
-  return true;
-}
-
-/** `timeout` ends the wait, not the start. */
-async function startAndWait(w: World, h: Host, forMs = 45_000): Promise<Said> {
-  judge.starts(w, h);
-  if (!w.start(h)) return failed("Assertion failed on job for the unit.");
-  if (!w.cluster.notifies) return ok;
-  for (const until = w.time.now + forMs; w.time.now < until;) {
-    await w.time.sleep(100);
-    if (isUp(w, h)) return ok;
-    if (!h.process) {
-      return failed("Job for the unit failed because the control process exited with error code.");
-    }
-  }
-  return failed("", 124);
-}
-
-function stop(w: World, h: Host, what: string): void {
-  judge.stops(w, h, what);
-  w.end(h, "success");
-}
-
-async function stopToRestart(w: World, h: Host): Promise<void> {
-  judge.restarts(w, h);
-  stop(w, h, "restarting");
-  await w.time.sleep(w.random.int(50, 300));
-}
 
 function setAside(w: World, h: Host, by: RunHistory): Said {
   const { disk } = h.volume;

@@ -10,6 +10,10 @@ export interface Said {
   readonly out?: string;
   readonly err?: string;
 }
+
+export const ok: Said = { code: 0 };
+export const failed = (err: string, code = 1): Said => ({ code, err });
+
 /** One command: its words, and the variables that stand before it. */
 export type Program = (words: readonly string[], env: ReadonlyMap<string, string>) => Said | Promise<Said>;
 

@@ -5,13 +5,13 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
+import { delayed, pairs, stage, startNew, tried } from "../commands.ts";
+import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
-import type { Said } from "../shell.ts";
 import type { Ceph } from "./model.ts";
 import { type Mon, monitorAt } from "./monitor.ts";
 import { type MonMap, names, Store, storeOf } from "./store.ts";

@@ -3,23 +3,12 @@
  *
  * @module
  */
-import {
-  delayed,
-  failed,
-  heldNow,
-  loadUnit,
-  ok,
-  programs,
-  setKeys,
-  stage,
-  startNew,
-  systemctl,
-  tried,
-} from "../commands.ts";
+import { delayed, loadUnit, programs, setKeys, stage, startNew, tried } from "../commands.ts";
+import { heldNow, systemctl } from "../systemd.ts";
+import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
-import type { Said } from "../shell.ts";
 import { etcdctl } from "./ctl.ts";
 import type { Etcd } from "./cluster.ts";
 import { successorOf } from "../raft/cluster.ts";

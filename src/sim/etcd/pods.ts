@@ -8,7 +8,9 @@
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 import type { Manifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
 import type { HostNode, Identity, NodeFacts } from "../../model/node.ts";
-import { delayed, failed, heldNow, ok, systemctl } from "../commands.ts";
+import { delayed } from "../commands.ts";
+import { heldNow, systemctl } from "../systemd.ts";
+import { failed, ok } from "../shell.ts";
 import { later, wipe } from "../faults/random_faults.ts";
 import { erase, type Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";

@@ -9,13 +9,13 @@ import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { addsVoter } from "../checks/member_changes.ts";
-import { failed, ok, tried } from "../commands.ts";
+import { tried } from "../commands.ts";
+import { failed, ok, type Program, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
 import { type Disk, diskWith, emptyLog, type Entry, type Peer, votersOf } from "../peer.ts";
 import { Programs } from "../programs.ts";
 import { idOf } from "../random.ts";
-import type { Program, Said } from "../shell.ts";
 import type { World } from "../world.ts";
 import { newVoter, RaftCluster, realmOf, successorOf } from "./cluster.ts";
 

@@ -4,23 +4,12 @@
  *
  * @module
  */
-import {
-  delayed,
-  failed,
-  heldNow,
-  loadUnit,
-  ok,
-  pairs,
-  setKeys,
-  stage,
-  startNew,
-  systemctl,
-  tried,
-} from "../commands.ts";
+import { delayed, loadUnit, pairs, setKeys, stage, startNew, tried } from "../commands.ts";
+import { heldNow, systemctl } from "../systemd.ts";
+import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
-import type { Said } from "../shell.ts";
 import { type Disk, diskWith, type Entry, following } from "../peer.ts";
 import { readNote, readServer, SERVERS, writeList, writeServer } from "./list.ts";
 import { judgeWrittenList, lacksLog, listCommands, restart } from "./list_commands.ts";

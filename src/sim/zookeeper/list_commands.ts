@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { failed, heldNow, ok, systemctl } from "../commands.ts";
+import { heldNow, systemctl } from "../systemd.ts";
+import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
 import { restarts } from "../checks/node_changes.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
-import type { Said } from "../shell.ts";
 import { readList, readNote, SERVERS, voterText } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { judgeId } from "./reconfig.ts";

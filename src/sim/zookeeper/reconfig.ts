@@ -7,8 +7,7 @@
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";
-import type { Said } from "../shell.ts";
-import { failed } from "../commands.ts";
+import { failed, type Said } from "../shell.ts";
 import type { ZooKeeper } from "./model.ts";
 import { readServer, writeServer } from "./list.ts";
 import type { List, Server } from "./zab.ts";

@@ -6,7 +6,8 @@
 import type { Outside } from "../../../src/engine/outside.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { CERTIFICATES, filesOf } from "../../../src/playbook/certificates.ts";
-import { failed, ok, pairs } from "../../../src/sim/commands.ts";
+import { pairs } from "../../../src/sim/commands.ts";
+import { failed, ok } from "../../../src/sim/shell.ts";
 import type { Host } from "../../../src/sim/host.ts";
 import type { RunHistory } from "../../../src/sim/checks/invariants.ts";
 import type { Run } from "../../../src/sim/manager.ts";

@@ -200,6 +200,7 @@ function faulty(change: Change, seen: Observation): Refusal | undefined {
     const found = etcdFaults.of(version).find((a) => a.how === "refused");
     if (found === undefined) continue;
     const fixed = etcdFaults.mendedIn(version, [found]);
+    // Compared by identity: if a member has the same version, it is found first, and the new node is not named.
     const joining = !upgrades && next.includes(version) ? start?.node : undefined;
     return {
       rule: "S22",

@@ -8,7 +8,7 @@ import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
+import { full, heldByPerson, inMaintenance, noRoomFor, unfit } from "../rules/node_fit.ts";
 import { dead } from "../rules/s05_health.ts";
 import { capped } from "../rules/s09_removal_limit.ts";
 import { graceIsOver } from "../rules/s08_learner_first.ts";
@@ -177,7 +177,9 @@ function replacement(i: Input, member: Member, node: HostNode): Finding {
 /** Why a node must not join now: it is not fit, a person holds it, or something lies or runs there (S3, S15). */
 export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
   const f = i.seen.nodes[n.name];
-  const held = f === undefined ? undefined : heldByPerson(n, f, "masked") ?? full(n, f);
+  const held = f === undefined
+    ? undefined
+    : heldByPerson(n, f, "masked") ?? full(n, f) ?? noRoomFor({ case: "add", node: n }, f);
   const not = unfit(n, f) ?? held ?? i.judge.unable?.(n) ?? tooOften(i, n);
   if (not?.reason?.kind === "unreachable") {
     return {

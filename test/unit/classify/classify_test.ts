@@ -304,6 +304,10 @@ Deno.test("a healthy member stays while the plugin refuses the node that is to j
   assert.equal(judge("n1 n2 n5", four, {}, refusing("n5", "n4")), "remove n4", "this ends the objection");
 });
 
+Deno.test("a healthy member stays while the system disk of the new node is full", () => {
+  assert.equal(judge("n1 n2 n5", four, { nodes: { n5: { noRoomIn: "/var/lib" } } }), "refused node");
+});
+
 Deno.test("S23: a paused service changes nothing, and says that something differs", () => {
   const t = target(four, hosts, { paused: true });
   assert.equal(text(classify(input(t, cluster(t, three)))), "refused S23");

@@ -35,8 +35,10 @@ look() {
 		looked_at=$quorate_near
 		quorate_mounted "$looked_at"
 		looked_mount=$quorate_mounted
+		own_dir=/var/lib/quorate
+		[ -d "$own_dir" ] || own_dir=/var/lib
 		# Nobody waits for a disk that hangs; one that does not has answered long before systemd has.
-		stat -f -c '%i %S %b %a %f %c %d' -- "$quorate_near" /var/lib /etc >.free 2>/dev/null &
+		stat -f -c '%i %S %b %a %f %c %d' -- "$quorate_near" "$own_dir" /etc >.free 2>/dev/null &
 		free=$!
 		if look_writable "$quorate_near" "$looked_mount"; then tell mount rw; else tell mount ro; fi
 		ask aside 0 quorate_asides "$quorate_path"
@@ -85,7 +87,7 @@ look() {
 
 # Reads the free space of the disks with Quorate's own files. Root may use their reserved blocks. A read-only image is always full.
 look_own_room() {
-	for own in /var/lib /etc; do
+	for own in "$own_dir" /etc; do
 		read -r _ _ blocks _ unused inodes spare || break
 		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || [ ! -w "$own" ] || tell no-room "$own"
 	done

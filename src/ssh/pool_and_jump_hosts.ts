@@ -33,7 +33,9 @@ export class Line<C extends Connection = Connection> {
 
   /** The open connection, or the one that is being opened, or a new one. */
   connection(): Promise<C | Trouble> {
-    if (this.current !== undefined) return Promise.resolve(this.current);
+    // Read once: the system's `ssh` can end between two reads.
+    const { current } = this;
+    if (current !== undefined) return Promise.resolve(current);
     this.#opening ??= this.#reopen().finally(() => this.#opening = undefined);
     return this.#opening;
   }

@@ -175,7 +175,8 @@ export class OpenSsh implements Connection {
   }
 
   async exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel> {
-    if (this.gone !== undefined) throw new Error(this.gone);
+    const { gone } = this;
+    if (gone !== undefined) throw new Error(gone);
     if (this.#mux?.over !== false) this.#mux = new Mux(this.place.socket, () => this.#whyGone());
     this.#seats.take();
     const channel = this.#mux.exec(command, taker);

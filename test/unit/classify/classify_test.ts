@@ -227,11 +227,6 @@ for (const [what, desired, recorded, seen, verdict] of [...cases, ...refusals]) 
   Deno.test(`${what}: ${verdict}`, () => assert.equal(judge(desired, recorded, seen), verdict));
 }
 
-Deno.test("what cannot be repaired does not hold back the replacement of it", () => {
-  assert.equal(judge("n1 n2 n4", three, gone), "replace n3→n4 dead");
-  assert.equal(judge(four, three, gone), "add n4");
-});
-
 Deno.test("what the others go by, too, is brought also to one that is to leave, which is not latched any more", () => {
   const of = (shared: { readonly shared?: true }): Input["judge"] => ({
     drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, ...shared } : { settings: {} },
@@ -270,44 +265,6 @@ Deno.test("a member that ended is told what the config corrects, where its addre
   assert.equal(judge(three, three, seen, { judge: moved, memory: failed }), "repairCrashed n3");
 });
 
-Deno.test("a drift whose restart would cost the quorum does not hold back the replacement that would help", () => {
-  const drift = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined };
-  assert.equal(judge("n1 n2 n4", three, gone, { judge: drift }), "replace n3→n4 dead");
-  assert.equal(judge(three, three, {}, { judge: drift }), "repairConfig n2", "the leader last");
-});
-
-Deno.test("who is ill and is to go is replaced rather than mended, unless it cannot be replaced", () => {
-  const ill = over(["n3"], { process: "yes" });
-  const of = (forbids: Input["judge"]["forbids"]): Input["judge"] => ({
-    drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, shared: true } : { settings: {} },
-    forbids,
-  });
-  const stop = { rule: "S6", evidence: "nobody can be spared", unblock: "wait" } as const;
-  assert.equal(judge("n1 n2 n4", three, ill, { judge: of(() => undefined) }), "replace n3→n4 dead");
-  assert.equal(
-    judge("n1 n2 n4", three, ill, { judge: of((c) => c.case === "replace" ? stop : undefined) }),
-    "repairConfig n3",
-  );
-});
-
-Deno.test("a healthy member stays while the plugin refuses the node that is to join", () => {
-  const refusing = (node: string, cause = "n1") => {
-    const reason = { kind: "unsupported", what: "olderThanMembers", node } as const;
-    const stop = { rule: "S22", evidence: "too old", unblock: "upgrade", reason } as const;
-    const forbids: Input["judge"]["forbids"] = (c, { members }) =>
-      c.case === "replace" && members.some((m) => m.node === cause) ? stop : undefined;
-    return { judge: { drift: () => ({ settings: {} }), forbids } };
-  };
-  assert.equal(judge("n1 n2 n5", four, {}, refusing("n5")), "refused S22");
-  assert.equal(judge("n1 n2 n5", four, gone, refusing("n5")), "refused S22");
-  assert.equal(judge("n1 n2 n5", four, {}, refusing("n4")), "remove n4");
-  assert.equal(judge("n1 n2 n5", four, {}, refusing("n5", "n4")), "remove n4", "this ends the objection");
-});
-
-Deno.test("a healthy member stays while the system disk of the new node is full", () => {
-  assert.equal(judge("n1 n2 n5", four, { nodes: { n5: { noRoomIn: "/var/lib" } } }), "refused node");
-});
-
 Deno.test("S23: a paused service changes nothing, and says that something differs", () => {
   const t = target(four, hosts, { paused: true });
   assert.equal(text(classify(input(t, cluster(t, three)))), "refused S23");
@@ -327,17 +284,6 @@ Deno.test("S22: what the service's version forbids gives way to what it does not
   const drift = { drift: () => ({ settings: { A: "b" } }), forbids };
   assert.equal(judge(four, three, {}, { judge: drift }), "add n4");
   assert.equal(judge(three, three, {}, { judge: drift }), "refused S22", "the same of each is said once");
-});
-
-Deno.test("S9: a run that has removed its share removes no more, but goes on replacing what has joined", () => {
-  const done = { removals: { done: 1, votersAtStart: 3 } };
-  assert.equal(judge("n1", three, {}, done), "refused S9 S9");
-  assert.equal(judge("n1 n2 n3", four, joins(unstarted), done), "remove n4", "a learner has no vote");
-});
-
-Deno.test("S10: with moveAll a service moves one by one", () => {
-  const t = target("n4 n5 n6", hosts, { moveAll: true });
-  assert.equal(text(classify(input(t, cluster(t, three)))), "replace n2→n4");
 });
 
 Deno.test("no healthy member is restarted beside one that has still loaded an expired certificate", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Memory } from "../../../src/model/observation.ts";
 import { Random } from "../../../src/sim/random.ts";
-import { afterEarlySnapshot, nextDue, withDowntime } from "../../../src/spares/downtime.ts";
+import { afterEarlySnapshot, isDown, nextDue, withDowntime } from "../../../src/spares/downtime.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, down, input, sick, target } from "../core_samples.ts";
 
@@ -80,4 +80,12 @@ Deno.test("a state file with the former list of long gaps opens", () => {
     '{"attempts":{},"down":{"n3":{"forMs":0,"sinceMs":0,"seenMs":0,"longGaps":[81185]}}}',
   )!;
   assert.equal(checks.at(1), 1);
+});
+
+Deno.test("a full system disk counts as down on a node that must join, but not on a healthy member", () => {
+  const t = target("n1 n2 n3", "n1 n2 n3"), full = { nodes: { n3: { noRoomIn: "/var/lib" } } };
+  const isN3Down = (members: string, over = {}) => isDown(input(t, cluster(t, members, over)), t.desired[2]!);
+  assert.equal(isN3Down("n1 n2", full), true);
+  assert.equal(isN3Down("n1 n2"), false);
+  assert.equal(isN3Down("n1 n2 n3", full), false);
 });

@@ -1,0 +1,72 @@
+/** The order of additions, removals and replacements. */
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import type { Input } from "../../../src/classify/input.ts";
+import { cluster, input, target, unreachable } from "../core_samples.ts";
+import { hosts, judge, over, text, three } from "./judge.ts";
+
+const gone = over(["n3"], unreachable);
+const four = "n1 n2 n3 n4";
+
+Deno.test("what cannot be repaired does not hold back the replacement of it", () => {
+  assert.equal(judge("n1 n2 n4", three, gone), "replace n3→n4 dead");
+  assert.equal(judge(four, three, gone), "add n4");
+});
+
+Deno.test("a drift whose restart would cost the quorum does not hold back the replacement that would help", () => {
+  const drift = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined };
+  assert.equal(judge("n1 n2 n4", three, gone, { judge: drift }), "replace n3→n4 dead");
+  assert.equal(judge(three, three, {}, { judge: drift }), "repairConfig n2", "the leader last");
+});
+
+Deno.test("an unhealthy member that leaves is replaced rather than repaired, unless it cannot be replaced", () => {
+  const ill = over(["n3"], { process: "yes" });
+  const of = (forbids: Input["judge"]["forbids"]): Input["judge"] => ({
+    drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, shared: true } : { settings: {} },
+    forbids,
+  });
+  const stop = { rule: "S6", evidence: "nobody can be spared", unblock: "wait" } as const;
+  assert.equal(judge("n1 n2 n4", three, ill, { judge: of(() => undefined) }), "replace n3→n4 dead");
+  assert.equal(
+    judge("n1 n2 n4", three, ill, { judge: of((c) => c.case === "replace" ? stop : undefined) }),
+    "repairConfig n3",
+  );
+});
+
+Deno.test("a healthy member stays while the plugin refuses the node that is to join", () => {
+  const refusing = (node: string, cause = "n1") => {
+    const reason = { kind: "unsupported", what: "olderThanMembers", node } as const;
+    const stop = { rule: "S22", evidence: "too old", unblock: "upgrade", reason } as const;
+    const forbids: Input["judge"]["forbids"] = (c, { members }) =>
+      c.case === "replace" && members.some((m) => m.node === cause) ? stop : undefined;
+    return { judge: { drift: () => ({ settings: {} }), forbids } };
+  };
+  assert.equal(judge("n1 n2 n5", four, {}, refusing("n5")), "refused S22");
+  assert.equal(judge("n1 n2 n5", four, gone, refusing("n5")), "refused S22");
+  assert.equal(judge("n1 n2 n5", four, {}, refusing("n4")), "remove n4");
+  assert.equal(judge("n1 n2 n5", four, {}, refusing("n5", "n4")), "remove n4", "this ends the objection");
+});
+
+Deno.test("a healthy member stays while the system disk of the new node is full", () => {
+  assert.equal(judge("n1 n2 n5", four, { nodes: { n5: { noRoomIn: "/var/lib" } } }), "refused node");
+});
+
+Deno.test("S9: a run that has removed its share removes no more, but goes on replacing what has joined", () => {
+  const done = { removals: { done: 1, votersAtStart: 3 } };
+  assert.equal(judge("n1", three, {}, done), "refused S9 S9");
+  const unstarted = { members: { n4: { role: "learner", name: "", health: "unhealthy" } } } as const;
+  assert.equal(judge("n1 n2 n3", four, unstarted, done), "remove n4", "a learner has no vote");
+});
+
+Deno.test("S10: with moveAll a service moves one by one", () => {
+  const t = target("n4 n5 n6", hosts, { moveAll: true });
+  assert.equal(text(classify(input(t, cluster(t, three)))), "replace n2→n4");
+});
+
+Deno.test("a dead member is removed without waiting for a successor that is unreachable or has a full system disk", () => {
+  for (const n4 of [unreachable, { noRoomIn: "/var/lib" }]) {
+    const seen = { ...gone, nodes: { ...gone.nodes, n4 } };
+    assert.equal(judge("n1 n2 n4", three, seen), "remove n3");
+    assert.equal(judge("n1 n2 n4 n5", three, seen), "replace n3→n5 dead");
+  }
+});

@@ -97,12 +97,13 @@ export function findMembership(i: Input): readonly Finding[] {
   // A join that keeps failing is tried after all other changes, so its place in this list holds no removal back.
   const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name))) ||
     (lone.length > 0 && paired.some((f) => hasUnsuitableNode(i, f, lone)));
+  const isJoinUnfinished = i.seen.members.some((m) => m.role === "learner" && isDesired(i, m.node));
   return [
     ...paired,
     ...deadFirst,
     ...adds,
     ...refused,
-    ...(isJoinStuck ? [] : lone.filter((f) => !deadFirst.includes(f))),
+    ...(isJoinStuck || isJoinUnfinished ? [] : lone.filter((f) => !deadFirst.includes(f))),
   ];
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
-import { cluster, input, target, unreachable } from "../core_samples.ts";
+import { cluster, input, type Over, target, unreachable } from "../core_samples.ts";
 import { hosts, judge, over, text, three } from "./judge.ts";
 
 const gone = over(["n3"], unreachable);
@@ -69,4 +69,18 @@ Deno.test("a dead member is removed without waiting for a successor that is unre
     assert.equal(judge("n1 n2 n4", three, seen), "remove n3");
     assert.equal(judge("n1 n2 n4 n5", three, seen), "replace n3→n5 dead");
   }
+});
+
+Deno.test("a healthy member stays while its successor is a learner that cannot finish its join", () => {
+  const t = target("n1 n2 n4", hosts), before = cluster(t, three);
+  const n4 = { role: "learner", name: "", health: "unhealthy" } as const;
+  const verdict = (fault = {}, other: Over = {}) => {
+    const { members } = cluster(t, four, { members: { ...other.members, n4 } });
+    const { nodes } = cluster(t, three, { nodes: { ...other.nodes, n4: fault } });
+    return text(classify(input(t, { ...before, members, nodes })));
+  };
+  assert.equal(verdict(), "add n4");
+  assert.equal(verdict(unreachable), "refused S4");
+  assert.equal(verdict({ noRoomIn: "/var/lib" }), "refused node");
+  assert.equal(verdict(unreachable, gone), "remove n3", "a dead member does not wait");
 });

@@ -128,7 +128,7 @@ function carryOut(
   });
   const bad = badOrder(steps, false);
   if (bad !== undefined) return { kind: "refused", refusal: bad };
-  const tried: Step[] = [];
+  const tried: Step[] = [], latest = { seen: first };
   for (const step of steps) {
     tried.push(step);
     const gone = change.case === "replace" && change.dead && step.effect.does === "removes";
@@ -142,15 +142,16 @@ function carryOut(
         what: `a member gives its seat up for ${change.node.name}, which cannot start`,
       };
     }
-    const ended = one(world, step, story);
+    const ended = one(world, step, story, latest);
     if (ended.kind === "failed") undo(world, tried, story);
     if (ended.kind !== "done") return ended;
   }
   return { kind: "done" };
 }
 
-function one(world: SmallWorld, step: Step, story: string[]): Ended {
-  const seen = world.look();
+/** Only an effect changes the world, so `latest` is observed again only after one. */
+function one(world: SmallWorld, step: Step, story: string[], latest: { seen: Observation }): Ended {
+  const { seen } = latest;
   const { action } = step;
   switch (action.do) {
     case "refuse":
@@ -185,7 +186,8 @@ function one(world: SmallWorld, step: Step, story: string[]): Ended {
   story.push(`  ${step.id}`);
   const outcome = world.apply(step.effect, texts);
   if (outcome.kind !== "done") return outcome;
-  if (step.verify !== undefined && evaluate(step.verify, world.look()) !== "yes") {
+  latest.seen = world.look();
+  if (step.verify !== undefined && evaluate(step.verify, latest.seen) !== "yes") {
     return { kind: "failed", why: step.id };
   }
   return { kind: "done" };

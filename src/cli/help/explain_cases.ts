@@ -33,7 +33,7 @@ export const cases: Readonly<Record<Case, CaseDescription>> = {
   replace: {
     when: "one member must be removed and one node must be added",
     does:
-      "replaces the old member. A dead member is removed before the new node joins. A healthy member is removed afterwards",
+      "replaces the old member. A dead member is removed before the new node joins. A healthy member is removed only after the new node has become a voter. If the new node is unreachable or one of its disks is full, a dead member is removed without waiting for it",
   },
   retire: {
     when: "a node is no longer a member, but still has this cluster's data or an enabled unit",

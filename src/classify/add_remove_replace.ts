@@ -29,9 +29,11 @@ import {
   wait,
 } from "./input.ts";
 
+const isJoining = (m: Member): boolean => m.role === "learner" || neverStarted(m);
+
 /** Members that have joined and are not voters yet, or never started (S8, S25): finish them, or evict them by id. */
 export function findUnfinishedJoins(i: Input): readonly Finding[] {
-  return i.seen.members.filter((m) => m.role === "learner" || neverStarted(m)).map((m) => {
+  return i.seen.members.filter(isJoining).map((m) => {
     const n = hostNode(i, m.node);
     if (n === undefined || !isDesired(i, m.node)) return removal(i, m);
     const f = i.seen.nodes[n.name];
@@ -97,7 +99,7 @@ export function findMembership(i: Input): readonly Finding[] {
   // A join that keeps failing is tried after all other changes, so its place in this list holds no removal back.
   const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name))) ||
     (lone.length > 0 && paired.some((f) => hasUnsuitableNode(i, f, lone)));
-  const isJoinUnfinished = i.seen.members.some((m) => m.role === "learner" && isDesired(i, m.node));
+  const isJoinUnfinished = i.seen.members.some((m) => isJoining(m) && isDesired(i, m.node));
   return [
     ...paired,
     ...deadFirst,

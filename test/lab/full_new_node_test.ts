@@ -17,6 +17,15 @@ furtherTest("no healthy member leaves while a disk of the new node is full", asy
   assert.match(err, /the disk with \/var\/lib\/quorate on n5 is full/);
   assert.equal((await site.members("n1")).length, 4);
 
+  // An interrupted replacement leaves the new node registered as a learner.
+  const peerUrl = `http://${site.address("n5")}:2380`;
+  await site.lab.awaits(
+    "n1",
+    `ETCDCTL_API=3 etcdctl --endpoints=${site.url("n1")} member add n5 --learner --peer-urls=${peerUrl}`,
+  );
+  await site.apply(site.config(three), 3);
+  assert.equal((await site.members("n1")).filter((m) => !m.learner).length, 4);
+
   await site.lab.must("n5", `rm ${OWN}/filler`);
   await site.converges(site.config(three), ...three);
 });

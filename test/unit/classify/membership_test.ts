@@ -84,3 +84,8 @@ Deno.test("a healthy member stays while its successor is a learner that cannot f
   assert.equal(verdict({ noRoomIn: "/var/lib" }), "refused node");
   assert.equal(verdict(unreachable, gone), "remove n3", "a dead member does not wait");
 });
+
+Deno.test("a healthy member stays while its successor is a voter that never started", () => {
+  const n4 = { name: "", health: "unhealthy" } as const;
+  assert.equal(judge("n1 n2 n4", four, { members: { n4 }, nodes: { n4: unreachable } }), "refused S4");
+});

@@ -124,6 +124,14 @@ export async function startSshd(
     stdout: "null",
     stderr: "null",
   }).spawn();
+  // Another test can take the port first, and its server would answer in place of this one.
+  const log = () => exists(`${directory}/log`) ? Deno.readTextFileSync(`${directory}/log`) : "";
+  await until(`sshd binds port ${port}`, () => /Server listening|Address already in use/.test(log()));
+  if (!log().includes("Server listening")) {
+    await server.status;
+    await Deno.remove(directory, { recursive: true });
+    return await startSshd({ client, hostKeys, config, ...before && { before } });
+  }
   await until(`sshd answers on ${port}`, () => greets(port));
   const ssh: SshSettings = {
     client,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { SECRET_WORD } from "../model/settings.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /**
@@ -23,7 +24,7 @@ export const withoutSecrets = (text: string): string =>
 
 const HIDDEN = "HIDDEN";
 /** Names of settings and variables whose values are secrets. */
-const SECRET = "(?:passw(?:or)?d|passphrase|secret|token|digest|api[_-]?key)";
+const SECRET = `(?:${SECRET_WORD})`;
 const SECRET_KEY = new RegExp(`${SECRET}$`, "i");
 const ASSIGNMENT = new RegExp(`(${SECRET}=)(?:"[^"]*"|'[^']*'|\\S+)`, "gi");
 

@@ -25,6 +25,7 @@ import { inputOf } from "./read_only_check.ts";
 import type { Ending, Preparation } from "./run_end.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { RunState } from "./run_state.ts";
+import { reviewSettings } from "./settings_review.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
 import { atRest, completedKey, failedOnce, remember, withoutFailures } from "./stored_memory.ts";
@@ -101,6 +102,7 @@ class Loop {
   /** The end of the run, or undefined if the nodes must be checked again. */
   async #follow(verdict: Verdict, seen: Observation): Promise<Ending | undefined> {
     const { state } = this, { end, stored } = state;
+    await reviewSettings(state, seen, verdict.kind !== "steady" && verdict.kind !== "refused");
     switch (verdict.kind) {
       case "steady": {
         await stored.write(atRest(stored.now));

@@ -20,9 +20,11 @@ import { keepsNobody } from "../rules/s10_move_all.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { unfound } from "./facts/dns_check.ts";
+import { causeInConfig, refuseWherever, testSettings } from "./facts/settings_test.ts";
 import { publishingFirst } from "./publish.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
+import { awaitSettings } from "./settings_review.ts";
 import { reusedSnapshot } from "./spares.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
@@ -34,6 +36,7 @@ type Made = "done" | Ending & { readonly timedOut?: boolean } | undefined;
 export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
   const steps = await prepare(state, change, seen);
   if (steps === undefined || "outcome" in steps) return steps;
+  await awaitSettings(state, change, steps, seen);
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
   const end = await run(state, change, seen, steps);
@@ -42,8 +45,12 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   switch (end.kind) {
     case "outdated":
       return undefined;
-    case "refused":
-      return refuse(state, change, end.refusal);
+    case "refused": {
+      const inConfig = await causeInConfig(state.run, change, seen, end.refusal);
+      return inConfig === undefined
+        ? refuse(state, change, end.refusal)
+        : refuseSettings(state, change, inConfig);
+    }
     case "yielded":
       return state.end.yielded(end.holder);
     case "interrupted":
@@ -64,6 +71,11 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
 /** The run continues if another change can be made instead. */
 const refuse = ({ unable, end }: RunState, change: Change, refusal: Refusal): Promise<Ending> | undefined =>
   unable.note(change, refusal) ? undefined : end.refused([refusal]);
+
+/** The run continues with the changes that do not write these settings. */
+function refuseSettings({ unable, run }: RunState, change: Change, refusal: Refusal): undefined {
+  refuseWherever(unable, run, change, refusal);
+}
 
 /** Takes the locks, and makes the checks that come before the first step. */
 async function prepare(
@@ -87,6 +99,9 @@ async function prepare(
   if (forbidden !== undefined) return state.end.refused([forbidden]);
   const lost = await unfound(run, change, seen);
   if (lost !== undefined) return refuse(state, change, lost);
+  const { refusal, warning } = await testSettings(run, change, seen);
+  if (refusal !== undefined) return refuseSettings(state, change, refusal);
+  if (warning !== undefined) state.emit({ event: "warned", text: warning });
   const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
   return await state.findings.inspect(run, change, seen, joiners) ? undefined : steps;
 }

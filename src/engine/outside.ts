@@ -6,9 +6,10 @@
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
+import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
 import type { Member, Memory, Observation, Target } from "../model/observation.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
+import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { SnapshotBytes } from "../playbook/contract/snapshot.ts";
 import type { ExistingBackups } from "../rules/s01_backups.ts";
 import type { Leases } from "./lease.ts";
@@ -91,6 +92,8 @@ export interface Outside {
   readonly dataBytes?: (node: string) => Promise<number | undefined>;
   /** Searches the management node and the copy targets. Left out: there can be no backups. */
   existingBackups?(): Promise<ExistingBackups>;
+  /** Runs lines of `ask` on a node, for questions about settings. Left out: the hosts are simulated, and have no answers. */
+  ask?(service: Service, node: HostNode, text: string, timeoutMs: number): Promise<Asks | undefined>;
   /** Gets each observation that the loop decides by. */
   onObserved?(seen: Observation): void;
   /** A fresh one-time token: 128 random bits in hex. */

@@ -15,12 +15,14 @@ import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { backupsForbid, backupStatusOf } from "./facts/backups_check.ts";
 import { checkNetwork, compareData, isInDoubt, together } from "./facts/data_and_network_checks.ts";
+import { refuseWherever, testSettings } from "./facts/settings_test.ts";
 import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
 import { Unable } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
+import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
 
@@ -92,6 +94,10 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   }
   const backedUp = change && await backupsForbid(run, change, checked);
   if (change !== undefined && backedUp !== undefined) unable.refuse(change, "", backedUp);
+  const tested = change && await testSettings(run, change, checked);
+  if (change !== undefined && tested?.refusal !== undefined) {
+    refuseWherever(unable, run, change, tested.refusal);
+  }
   const input = inputOf(run, seen, memory, false);
   const { input: final, notices: ofSpares, explained } = withSpares(
     { ...input, judge: unable.judge(input.judge) },
@@ -101,6 +107,8 @@ async function checkService(run: ServiceRun): Promise<Looked> {
       hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) } as const]
     ),
     ...flappingNotices(final),
+    ...changedSettingsNotices(memory, seen, wallMs),
+    ...tested?.warning === undefined ? [] : [{ code: "tool", text: tested.warning } as const],
     ...ofSpares,
     ...warnings.map((text) => ({ code: "spare", text } as const)),
     ...zoneNotices(final.target, seen),

@@ -128,7 +128,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     });
     return { ...hooks, ...Object.fromEntries(guarded) };
   };
-  const { comparison, diagnostics, supervisor, survey, unit, dataDir } = service;
+  const { comparison, diagnostics, effective, settingsTest, supervisor, survey, unit, dataDir } = service;
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
@@ -147,6 +147,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     drift: () => ({ settings: {} }),
     outdated: () => false,
     forecast: () => undefined,
+    writes: () => ({}),
+    leaderPorts: () => [],
     sampleSettings: () => ({}),
     sampleDetails: () => ({}),
     ports: () => [],
@@ -168,6 +170,14 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
     ...(diagnostics &&
       { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
+    ...(effective && { effective: guard(effective, { ask: () => "", read: () => undefined }, "effective.") }),
+    ...(settingsTest && {
+      settingsTest: guard(
+        settingsTest,
+        { ask: () => "", read: () => ({ untested: "the plugin threw" }) },
+        "settingsTest.",
+      ),
+    }),
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard(survey, {
       ask: () => "",

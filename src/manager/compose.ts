@@ -6,7 +6,7 @@
 import { targetIn } from "../config/targets.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
 import type { Request } from "../model/request.ts";
-import { nodeChecks } from "../engine/facts/node_checks.ts";
+import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore, snapshotsDir } from "../state/store.ts";
 import type { Told } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
@@ -86,6 +86,7 @@ export function compose(
           fleet,
           dataBytes,
           checks,
+          ask: askOn.bind(undefined, fleet),
           here,
           clock,
           token,

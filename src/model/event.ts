@@ -70,8 +70,8 @@ export type Happening =
     readonly latchOnly?: true;
     readonly ms: number;
   }
-  /** The change continues, but an operator should know this. */
-  | { readonly event: "warned"; readonly text: string }
+  /** The change continues, but an operator should know this. `unplanned`: a change has altered a member's settings, so its alert says so. */
+  | { readonly event: "warned"; readonly text: string; readonly unplanned?: true }
   | { readonly event: "stabilizing"; readonly ms: number }
   | { readonly event: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly event: "quorumLost"; readonly refusal: Refusal }

@@ -292,6 +292,11 @@ export interface NodeFacts {
   readonly lastError?: string;
   /** What the running process does. */
   readonly activity?: Activity;
+  /**
+   * The IP addresses of the host without loopback, and those of them that the node's address resolves to if it is a name. Not read
+   * beside a latched member that serves.
+   */
+  readonly addresses?: { readonly all: readonly string[]; readonly named: readonly string[] };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
   /**

@@ -11,6 +11,7 @@ import type { BlockedPath } from "./network.ts";
 import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
+import type { SettingsRecord } from "./settings.ts";
 import type { Tri } from "./tri.ts";
 import type { Maintenance } from "./maintenance.ts";
 
@@ -163,6 +164,8 @@ export interface Memory {
   >;
   /** By node: the recent outages of its voter that no stop or start explains (S6). */
   readonly outages?: Readonly<Record<string, Outage>>;
+  /** By node: what its member last ran with. */
+  readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */

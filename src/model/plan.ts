@@ -7,6 +7,7 @@ import type { Change, Verdict } from "./change.ts";
 import type { Memory, Observation, Target } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
+import type { SettingChange } from "./settings.ts";
 
 /** What a look gave. */
 export interface Looked {
@@ -49,6 +50,8 @@ export interface PlannedChange {
   /** The state that is expected when it begins. */
   readonly before?: Observation;
   readonly steps: readonly PlannedStep[];
+  /** The settings that it writes for an existing member. Left out: none. */
+  readonly settings?: readonly SettingChange[];
   readonly quorumAfter: Quorum;
 }
 

@@ -12,9 +12,12 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
-import checkShell from "./check.sh" with { type: "text" };
+import lookShell from "./check.sh" with { type: "text" };
+import settingsShell from "./settings.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";
 import { withTaskChecks } from "./task_checks.ts";
+
+const checkShell = `${lookShell}\n${settingsShell}`;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -30,7 +33,9 @@ export const checkScript = (services: readonly Service[], node: HostNode): strin
   script(
     services.map((s) => ({
       service: placedOn(s, node),
-      text: `look\n${withTaskChecks(s, node, s.check(node))}\nlook_place`,
+      text: `look\n${withTaskChecks(s, node, s.check(node))}\nlook_place\nlook_addresses ${
+        quote(node.address)
+      }`,
     })),
     [
       ...tools,
@@ -99,6 +104,7 @@ ${variablesFor(common(), s)}${functionsFor(s, text)}${text}
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
   // The script comes in on standard input: it is read to its end first, and nothing in it may read on.
+  // After a signal, a service's part may still create a file while the folder is deleted.
   return `check() {
 umask 077
 missing=
@@ -108,7 +114,7 @@ done >/dev/null 2>&1
 read -r begun _ </proc/uptime
 tmp=$(mktemp -d /run/quorate.XXXXXX 2>/dev/null) || tmp=$(mktemp -d /dev/shm/quorate.XXXXXX 2>/dev/null) ||
 tmp=$(mktemp -d) || exit
-trap 'rm -rf -- "$tmp"' EXIT
+trap 'for _ in 1 2 3 4 5; do rm -rf -- "$tmp" 2>/dev/null && break; done' EXIT
 trap 'exit 143' HUP INT TERM
 ${folders}${blocks.join("")}wait
 read -r ended _ </proc/uptime

@@ -18,6 +18,7 @@ import { dataOf, placeOf } from "./data_state.ts";
 import { readAsides } from "./set_aside_data.ts";
 import { type Document, readDocument } from "./document.ts";
 import { guardNotices, lacksGuard } from "./guard.ts";
+import { readHostAddresses } from "./host_addresses.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
@@ -70,6 +71,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...(process === "yes" && readActivity(asks, service, document)),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
+    ...readHostAddresses(asks),
     ...sight.impostor && { impostor: sight.impostor },
     ...sight.volatile && { volatile: sight.volatile },
     ...sight.otherTool && { otherTool: sight.otherTool },

@@ -25,6 +25,7 @@ import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
 import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 import { afterMarks } from "./forecast.ts";
+import { plannedSettings } from "./setting_changes.ts";
 import { outcome } from "./step_expectations.ts";
 import { stepsFor } from "./requests.ts";
 
@@ -51,14 +52,23 @@ export function planChange(
   });
   // The effect of a stop does not show that the member stays down for its maintenance.
   const quorumAfter = dependableQuorum(change.case === "task" ? afterMarks(now, change.requested) : now);
+  const settings = plannedSettings(service, change, seen);
   return {
-    planned: { change, exact, before: seen, steps: planned, quorumAfter },
+    planned: {
+      change,
+      exact,
+      before: seen,
+      steps: planned,
+      ...settings.length > 0 && { settings },
+      quorumAfter,
+    },
     after: now,
     started: target.nodes.filter(({ name }) => started.has(name)),
   };
 }
 
-const startedBy = (e: Effect): string | undefined =>
+/** The node on which an effect starts a new process. */
+export const startedBy = (e: Effect): string | undefined =>
   e.does === "starts" || e.does === "restarts" || e.does === "reboots" ? e.node : undefined;
 
 const isDone = (step: Step, seen: Observation): boolean =>

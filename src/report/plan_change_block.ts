@@ -8,6 +8,7 @@ import { type Change, changeTitle, namedChange } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
+import { settingChangeText } from "../model/settings.ts";
 import { count, failures, placeText } from "./format.ts";
 import type { Impact } from "./impact.ts";
 import { hang, type Line, type Span, type Style } from "./lines.ts";
@@ -66,7 +67,6 @@ function whyOf(change: Change): string {
     case "rebuild":
       return `the data on ${change.node.name} is set aside, and copied again from the other members`;
     case "repairConfig": {
-      // Values may be secrets.
       const keys = [
         ...Object.keys(change.settings),
         ...(change.peerUrl === undefined ? [] : ["the peer URL"]),
@@ -126,7 +126,7 @@ export function changeText(
   impact: Impact | undefined,
   verbose: boolean,
 ): readonly Line[] {
-  const { change, exact, steps, quorumAfter } = planned;
+  const { change, exact, steps, settings = [], quorumAfter } = planned;
   const [style, sign] = signOf(change);
   const named = namedChange(change);
   const stops = [...new Set(steps.flatMap((step) => step.stops ?? []))];
@@ -138,6 +138,7 @@ export function changeText(
       ["dim", verbose && !exact ? "  (expected steps)" : ""],
     ],
     ...field("why", whyOf(change)),
+    ...settings.flatMap((one, at) => field(at === 0 ? "settings" : "", settingChangeText(one))),
     ...(restarted.length === 0 ? [] : field("restarts", restarted.join(", "))),
     ...field("tolerates", toleranceOf(quorumAfter, impact)),
     ...(impact === undefined ? [] : field("clients", clientsOf(impact, quorumAfter))),

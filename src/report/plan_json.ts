@@ -9,6 +9,7 @@ import type { PlannedStep } from "../model/plan.ts";
 import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { SettingChange } from "../model/settings.ts";
 import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
 
 export interface PlanDocument {
@@ -38,6 +39,8 @@ export interface PlanDocument {
         /** Only on a step that is done already. */
         readonly skip?: true;
       }[];
+      /** The settings that it writes for an existing member, with their old and new values. */
+      readonly settings?: readonly SettingChange[];
       readonly quorumAfter: Quorum;
     }[];
     readonly refusals: readonly Refusal[];
@@ -68,6 +71,7 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
       ...about(c.change),
       exact: c.exact,
       steps: steps(c.steps),
+      ...(c.settings && { settings: c.settings }),
       quorumAfter: quorum(c.quorumAfter),
     })),
     refusals: p.refusals.map(({ rule, evidence, unblock, reason, remedies, actionable }) => ({

@@ -20,9 +20,10 @@ function isMemory(value: unknown): value is Memory {
   if (!isRecord(value) || !isRecord(value["attempts"])) return false;
   const id = value["clusterId"];
   const former = value["former"];
-  const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {} } = value;
+  const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {}, settings = {} } =
+    value;
   return Array.isArray(replaced) && isRecord(down) &&
-    isRecord(stalled) &&
+    isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
     Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
     isRecord(outages) &&
     Object.values(outages).every((one) => isRecord(one) && isNumbers({ ...one, isDown: 0 })) &&
@@ -36,5 +37,12 @@ function isMemory(value: unknown): value is Memory {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isNumbers = (value: unknown): boolean => isRecord(value) && Object.values(value).every(Number.isFinite);
+function isSettingsRecord(value: unknown): boolean {
+  if (!isRecord(value)) return false;
+  const { effective = { sockets: [], advertised: [] }, awaited = { shown: [] } } = value;
+  return isRecord(effective) && Array.isArray(effective["sockets"]) &&
+    Array.isArray(effective["advertised"]) &&
+    isRecord(awaited) && Array.isArray(awaited["shown"]);
+}
 /** Some versions also wrote the list `longGaps`, which is no longer used. */
 const isDowntime = (value: unknown): boolean => isRecord(value) && isNumbers({ ...value, longGaps: 0 });

@@ -41,7 +41,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     const node = subjectOf(change);
     return node === undefined ? common : on(node);
   };
-  const { comparison, diagnostics, survey, ports } = common;
+  const { comparison, diagnostics, survey, ports, effective, settingsTest } = common;
   return {
     ...common,
     placeOn(node) {
@@ -65,6 +65,15 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),
     forecast: (start) => on(start.node.name).forecast?.(start),
+    ...common.writes && { writes: (change, node, seen) => on(node.name).writes?.(change, node, seen) ?? {} },
+    leaderPorts: (node) => on(node.name).leaderPorts?.(node) ?? [],
+    ...effective && { effective: { ...effective, ask: (node) => on(node.name).effective?.ask(node) ?? "" } },
+    ...settingsTest && {
+      settingsTest: {
+        ...settingsTest,
+        ask: (node, settings) => on(node.name).settingsTest?.ask(node, settings) ?? "",
+      },
+    },
     forbids: (change, seen) => about(change).forbids(change, seen),
     memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
     spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],

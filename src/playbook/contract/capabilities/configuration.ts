@@ -1,6 +1,8 @@
 import type { Change } from "../../../model/change.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Member, Observation } from "../../../model/observation.ts";
+import type { Settings } from "../../../model/settings.ts";
+import type { Asks } from "../plugin.ts";
 
 /** Keeps the settings of members in line with the config. */
 export interface ConfigurationCapability {
@@ -16,11 +18,51 @@ export interface ConfigurationCapability {
    * change in several rounds. Left out, or undefined: the plan expects no further drift on that node.
    */
   forecast?(start: PlannedStart): Forecast | undefined;
+  /**
+   * The settings that a change writes on this node, for `plan` to show those that differ from `NodeFacts.settings`. Left out: those
+   * of `drift`.
+   */
+  writes?(change: Change, node: HostNode, seen: Observation): Settings;
+  /** Left out: after a change, only the sockets and the advertised addresses of a member are compared with those before. */
+  readonly effective?: EffectiveSettingsReader;
+  /** Ports on which only a leader listens, which that comparison leaves out. */
+  leaderPorts?(node: HostNode): readonly number[];
+  /** It needs `writes`. Left out: the config has no free-form settings, or the service cannot be asked about them. */
+  readonly settingsTest?: SettingsTest;
   /** The `settings` of a healthy member on the invented hosts of `FakeFleet`, if `forbids` or `derived` need any. */
   sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
   /** The same for `details`. */
   sampleDetails?(members: readonly RecordedMember[]): object;
 }
+
+/** Reads all settings of a running member, except those that differ after every join. */
+export interface EffectiveSettingsReader {
+  /** Lines of `ask`, which may use `$pid`. `askSettings` keeps secrets on the node. */
+  ask(node: HostNode): string;
+  read(asks: Asks): Settings | undefined;
+}
+
+/** Asks the installed service about settings of the config, before they are written. */
+export interface SettingsTest {
+  /** Where the config has them, such as `options.env`. */
+  readonly option: string;
+  readonly keys: readonly string[];
+  /** Lines of `ask` that change nothing. */
+  ask(node: HostNode, settings: Settings): string;
+  read(asks: Asks, settings: Settings): SettingsAnswer;
+}
+
+export type SettingsAnswer =
+  | {
+    /** The keys that the service does not read. */
+    readonly ignored: readonly string[];
+    /** Keys that it reads, for a suggestion. */
+    readonly known: readonly string[];
+    /** Its own error about a value. */
+    readonly rejected?: string | undefined;
+  }
+  /** Why the service could not be asked. */
+  | { readonly untested: string };
 
 /** A change of a plan that starts the process on a node. */
 export interface PlannedStart {

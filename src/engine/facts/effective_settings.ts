@@ -1,0 +1,37 @@
+/**
+ * Asks a running member what it works with: its sockets, and the settings that its plugin reads.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { EffectiveSettings } from "../../model/settings.ts";
+import { portOf, readSockets } from "../../node/listening_sockets.ts";
+import type { ServiceRun } from "../outside.ts";
+
+/** A report must not delay a repair for long. */
+const TIMEOUT_MS = 5_000;
+
+/** Undefined if the process that `seen` shows gave no answer. */
+export async function readEffectiveSettings(
+  { service, outside }: ServiceRun,
+  node: HostNode,
+  seen: Observation,
+): Promise<EffectiveSettings | undefined> {
+  const facts = seen.nodes[node.name], member = memberOn(seen, node.name);
+  const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
+  if (pid === undefined || member === undefined) return undefined;
+  const { effective } = service;
+  const text = `pid=${pid}\n${effective?.ask(node) ?? ""}\nask sockets 0 look_sockets "$pid"\n`;
+  const asks = await outside.ask?.(service, node, text, TIMEOUT_MS) ?? {};
+  const own = service.ports?.(node).map(({ port }) => port) ?? [];
+  const sockets = readSockets(asks.sockets, own), values = effective?.read(asks);
+  // The other work of a shared process, such as a Kafka broker, opens its ports long after the member serves.
+  const counts = (port: number): boolean =>
+    !service.leaderPorts?.(node).includes(port) && (!facts?.sharesProcess || own.includes(port));
+  return sockets && {
+    ...values && { values },
+    sockets: sockets.filter((socket) => counts(portOf(socket))),
+    advertised: [...new Set([...member.peerUrls, ...member.clientUrls])].sort(),
+  };
+}

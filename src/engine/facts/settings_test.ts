@@ -1,0 +1,164 @@
+/**
+ * Asks the service about the free-form settings of the config before a change writes them. A setting that the service ignores would
+ * restart every member for nothing. If the service rejects a value, the refusal names the config, not the node.
+ *
+ * @module
+ */
+import { nearest } from "../../config/did_you_mean.ts";
+import type { Change } from "../../model/change.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { isSecret, type Settings } from "../../model/settings.ts";
+import { preambleFor } from "../../node/shell.ts";
+import { startCheckCommand } from "../../plan/start_check.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import { renderCommand } from "../../playbook/dsl/render.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { Unable } from "../steps/failed_preflight.ts";
+
+const TIMEOUT_MS = 120_000;
+
+interface Finding {
+  readonly refusal?: Refusal;
+  readonly warning?: string;
+}
+
+/** The settings of the config that a change writes on a node, and that the node does not have yet. */
+interface Written {
+  readonly node: HostNode;
+  readonly settings: Settings;
+}
+
+function writtenBy(
+  { service, target, outside }: ServiceRun,
+  change: Change,
+  seen: Observation,
+): Written | undefined {
+  const node = change.case === "bootstrap" ? change.nodes[0] : "node" in change ? change.node : undefined;
+  const test = service.settingsTest;
+  if (!node || !test || !outside.ask || target.policy.skipStartCheck) return undefined;
+  const there = seen.nodes[node.name]?.settings ?? {};
+  const fresh = Object.entries(service.writes?.(change, node, seen) ?? {})
+    .filter(([key, value]) => test.keys.includes(key) && there[key] !== value);
+  return fresh.length === 0 ? undefined : { node, settings: Object.fromEntries(fresh) };
+}
+
+/** Before the first step. A repair is not delayed for this, and a node may join with a setting that does nothing. */
+export async function testSettings(run: ServiceRun, change: Change, seen: Observation): Promise<Finding> {
+  const isTested = change.case === "add" || (change.case === "bootstrap" && seen.state !== "held") ||
+    (change.case === "repairConfig" && !change.latchOnly);
+  const written = isTested ? writtenBy(run, change, seen) : undefined;
+  if (written === undefined) return {};
+  const { rejected, ignored, warning } = await ask(run, written);
+  if (rejected !== undefined) return { refusal: rejected };
+  if (ignored === undefined) return warning === undefined ? {} : { warning };
+  return change.case === "add"
+    ? { warning: `${ignored.evidence}: ${ignored.unblock}` }
+    : { refusal: ignored };
+}
+
+async function ask(
+  { service, outside }: ServiceRun,
+  { node, settings }: Written,
+): Promise<{ readonly rejected?: Refusal; readonly ignored?: Refusal; readonly warning?: string }> {
+  const test = service.settingsTest, keys = Object.keys(settings);
+  if (test === undefined) return {};
+  const asks = await outside.ask?.(service, node, test.ask(node, settings), TIMEOUT_MS);
+  const answer = asks === undefined ? { untested: "the node did not answer" } : test.read(asks, settings);
+  if ("untested" in answer) {
+    return {
+      warning: `whether ${service.plugin} knows ${
+        keys.join(", ")
+      } was not checked on ${node.name}: ${answer.untested}`,
+    };
+  }
+  const { ignored, known, rejected } = answer, [first] = ignored;
+  const renames = ignored.flatMap((key) => {
+    const meant = nearest(key, known) ??
+      known.find((one) => one.endsWith(`.${key}`) || key.endsWith(`.${one}`));
+    return meant === undefined ? [] : `did you mean ${meant}${ignored.length > 1 ? ` for ${key}` : ""}? `;
+  });
+  return {
+    ...rejected !== undefined && {
+      rejected: inConfig(
+        keys,
+        `${service.plugin} rejects a value in ${test.option}: ${withoutSecrets(rejected, settings)}`,
+        `correct that value under ${test.option} in the config; no member was touched`,
+      ),
+    },
+    ...first !== undefined && {
+      ignored: inConfig(
+        ignored,
+        `${service.plugin} has no setting ${ignored.join(", ")}, and would ignore ${
+          ignored.length > 1 ? "them" : "it"
+        }`,
+        `${renames.join("")}${
+          renames.length > 0 ? "Correct" : "correct"
+        } or delete that name under ${test.option} in the config. ` +
+          "If an extension of the service reads it, apply once with policy.skipStartCheck: true",
+      ),
+    },
+  };
+}
+
+/** Refuses this change, and the same reconfiguration of every other member. */
+export function refuseWherever(
+  unable: Unable,
+  { target }: ServiceRun,
+  change: Change,
+  refusal: Refusal,
+): void {
+  const all = change.case === "repairConfig" ? target.nodes.map((node) => ({ ...change, node })) : [change];
+  for (const one of all) unable.refuse(one, "node" in one ? one.node?.name ?? "" : "", refusal);
+}
+
+const withoutSecrets = (text: string, settings: Settings): string =>
+  Object.entries(settings).reduce(
+    (all, [key, value]) => isSecret(key, value) ? all.replaceAll(value, "…") : all,
+    text,
+  );
+
+/** It names no node, so it is reported once for all members. */
+const inConfig = (keys: readonly string[], evidence: string, unblock: string): Refusal => ({
+  rule: "S12",
+  evidence,
+  unblock,
+  reason: { kind: "unsupported", what: "configuredSetting", setting: keys.join(",") },
+});
+
+/**
+ * After a node has refused to start the service: the refusal that names the config, if that is the cause. A running member proves it
+ * by passing the same test without the new settings.
+ */
+export async function causeInConfig(
+  run: ServiceRun,
+  change: Change,
+  seen: Observation,
+  { rule, reason, evidence }: Refusal,
+): Promise<Refusal | undefined> {
+  const isOfStart = rule === "S12" && reason?.kind === "unsupported" && reason.what === "start";
+  const written = isOfStart ? writtenBy(run, change, seen) : undefined;
+  if (written === undefined) return undefined;
+  const { node, settings } = written, keys = Object.keys(settings);
+  if (change.case !== "repairConfig") return (await ask(run, written)).rejected;
+  if (memberOn(seen, node.name)?.health !== "healthy") return undefined;
+  const placed = placedOn(run.service, node);
+  const test = (to: Settings): string =>
+    renderCommand(startCheckCommand(placed, node, seen, { settings: to }), () => "");
+  const others = Object.fromEntries(Object.entries(change.settings).filter(([key]) => !(key in settings)));
+  // Without a test start, the settings were not the reason.
+  if (test(others) === test(change.settings)) return undefined;
+  const reply = await run.outside.fleet.run(node.name, preambleFor(test(others), placed) + test(others), {
+    timeoutMs: TIMEOUT_MS,
+  });
+  return reply.kind !== "exited" || reply.code !== 0 ? undefined : inConfig(
+    keys,
+    withoutSecrets(evidence, settings),
+    `correct ${keys.join(", ")} under ${run.service.settingsTest?.option} in the config${
+      Object.values(settings).some((value) => value.includes("/"))
+        ? `, or the file that it names on ${node.name}`
+        : ""
+    }. The member passes the same test with its present settings; no member was touched`,
+  );
+}

@@ -1,0 +1,50 @@
+/**
+ * IP addresses as text, as the kernel lists them, and as bits.
+ *
+ * @module
+ */
+
+/** One spelling for each IP address, without brackets; undefined for a name. `/proc/net/if_inet6` has 32 hexadecimal digits. */
+export function canonicalIp(host: string): string | undefined {
+  if (/^\d+(\.\d+){3}$/.test(host)) return host;
+  const six = /^[0-9a-f]{32}$/i.test(host)
+    ? host.replace(/(.{4})(?!$)/g, "$1:")
+    : host.replace(/^\[|\]$/g, "");
+  const short = six.includes(":") ? URL.parse(`http://[${six}]`)?.hostname.slice(1, -1) : undefined;
+  const mapped = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(short ?? "")?.slice(1).map((word) =>
+    parseInt(word, 16)
+  );
+  return mapped?.flatMap((word) => [word >> 8, word & 255]).join(".") ?? short;
+}
+
+/** An address as `/proc/net/tcp` and `tcp6` write it: words of 32 bits, each with its lowest byte first. */
+export function readKernelAddress(hex: string): string | undefined {
+  if (!/^([0-9A-F]{8}|[0-9A-F]{32})$/.test(hex)) return undefined;
+  const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => word.match(/../g)?.toReversed() ?? []);
+  return canonicalIp(bytes.length === 4 ? bytes.map((byte) => parseInt(byte, 16)).join(".") : bytes.join(""));
+}
+
+/** A listener on this host accepts connections at every address. */
+export const isAnyAddress = (host: string): boolean =>
+  host === "" || ["0.0.0.0", "::"].includes(canonicalIp(host) ?? "");
+
+export const isLoopbackAddress = (host: string): boolean =>
+  host === "localhost" || /^(127\.|::1$)/.test(canonicalIp(host) ?? "");
+
+function bitsOf(ip: string): string {
+  const binary = (words: readonly string[], radix: number, width: number): string =>
+    words.map((word) => parseInt(word, radix).toString(2).padStart(width, "0")).join("");
+  if (!ip.includes(":")) return binary(ip.split("."), 10, 8);
+  const [head = "", tail = ""] = ip.split("::").map((part) =>
+    part === "" ? "" : binary(part.split(":"), 16, 16)
+  );
+  return head.padEnd(128 - tail.length, "0") + tail;
+}
+
+/** The length of the prefix that two canonical addresses share; -1 if only one is IPv6. */
+export function commonBits(one: string, other: string): number {
+  const [a, b] = [bitsOf(one), bitsOf(other)];
+  if (a.length !== b.length) return -1;
+  const at = [...a].findIndex((bit, at) => bit !== b[at]);
+  return at < 0 ? a.length : at;
+}

@@ -1,0 +1,68 @@
+/**
+ * The settings of a member: those that it runs with, those that a change writes, and which of them are secrets.
+ *
+ * @module
+ */
+
+export type Settings = Readonly<Record<string, string>>;
+
+/** One setting before and after. A side is left out if the setting is not set there; both are left out for a secret. */
+export interface SettingChange {
+  readonly key: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly secret?: true;
+}
+
+/** What a running member works with. */
+export interface EffectiveSettings {
+  /** Secrets are {@linkcode HIDDEN_VALUE}. Left out: the plugin cannot read them. */
+  readonly values?: Settings;
+  /** Its listening TCP sockets, as `ADDRESS:PORT`. `*` stands for all addresses. */
+  readonly sockets: readonly string[];
+  /** Its peer URLs and client URLs in the member list. */
+  readonly advertised: readonly string[];
+}
+
+/** What a manager remembers of the last process that it saw healthy on a node. It is only used for reports. */
+export interface SettingsRecord {
+  /** `Activity.run` of that process. Left out with `effective`: the node has had no member yet. */
+  readonly run?: string;
+  readonly effective?: EffectiveSettings;
+  /** The process was young, and may have opened more sockets since. */
+  readonly isEarly?: true;
+  /** A change starts another process. `shown` is what its plan showed. */
+  readonly awaited?: { readonly change: string; readonly shown: readonly SettingChange[] };
+  /** The report about this process, and its wall clock. */
+  readonly reported?: { readonly text: string; readonly atMs: number };
+}
+
+export const HIDDEN_VALUE = "(secret)";
+
+/** The last word in the name of a secret. This and the two patterns below are also valid for `sed -E`. */
+export const SECRET_WORD = "passwd|password|passphrase|secret|token|digest|api[_-]?key";
+/** Keys of services add Kafka's PEM keys and JAAS lines, and licenses. */
+export const SECRET_KEY = `(${SECRET_WORD}|credentials?|license|jaas[.]config|[._-]key)`;
+/** A value that contains an assignment of a secret, or a URL with a login. */
+export const SECRET_VALUE = `(${SECRET_WORD}) *=|://[^/ ]*@`;
+
+export const isSecret = (key: string, value = ""): boolean =>
+  value === HIDDEN_VALUE || new RegExp(`${SECRET_KEY}$`, "i").test(key) ||
+  new RegExp(SECRET_VALUE, "i").test(value);
+
+/** Those of `keys` whose values differ. */
+export const settingChanges = (
+  from: Settings,
+  to: Settings,
+  keys: Iterable<string>,
+): readonly SettingChange[] =>
+  [...keys].filter((key) => (from[key] ?? "") !== (to[key] ?? "")).map((key) =>
+    isSecret(key, from[key]) || isSecret(key, to[key])
+      ? { key, secret: true }
+      : { key, ...from[key] && { from: from[key] }, ...to[key] && { to: to[key] } }
+  );
+
+/** "tickTime: 2000 → 3000". */
+export const settingChangeText = (
+  { key, from = "(not set)", to = "(not set)", secret }: SettingChange,
+): string => `${key}: ${secret ? HIDDEN_VALUE : `${from} → ${to}`}`;

@@ -1,0 +1,19 @@
+/**
+ * Reads the IP addresses of a host from a node check (`look_addresses` in settings.sh).
+ *
+ * @module
+ */
+import { canonicalIp, isLoopbackAddress } from "../formats/ip_address.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { outputOf } from "../playbook/checks/answers.ts";
+import type { Asks } from "../playbook/contract/plugin.ts";
+
+export function readHostAddresses(asks: Asks): Pick<NodeFacts, "addresses"> {
+  const listed = (name: string): readonly string[] => [
+    ...new Set((outputOf(asks[name])?.match(/^\S+/gm) ?? []).flatMap((word) => canonicalIp(word) ?? [])),
+  ];
+  const all = listed("host-addresses").filter((ip) => !isLoopbackAddress(ip) && !ip.startsWith("fe80:"));
+  return all.length === 0
+    ? {}
+    : { addresses: { all, named: listed("own-name").filter((ip) => all.includes(ip)) } };
+}

@@ -1,6 +1,6 @@
 /**
  * Chooses the SSH client for a host. The built-in client needs a seventh of the CPU; the system's `ssh` supports
- * certificates, security keys and other sources of host keys. Where possible, files and the agent decide before any
+ * certificates, security keys, other sources of host keys, and more algorithms. Where possible, files and the agent decide before any
  * connection.
  *
  * @module
@@ -10,6 +10,7 @@ import { type AgentKey, agentKeys } from "./builtin/agent.ts";
 import { type Endpoint, passesConnection, variable } from "./config/endpoint.ts";
 import type { HostKeys } from "./builtin/host_keys.ts";
 import { isSet } from "./config/ssh_config.ts";
+import { NO_COMMON_ALGORITHM } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** A client, and why it is not simply the built-in one. */
@@ -56,7 +57,19 @@ export class Chooser {
       }
       if (login !== undefined) second.push({ why: login.why + of, after: ["authRefused", "keyUnusable"] });
     }
-    return { client: "built-in", second: second.length > 0 && await this.#isInstalled() ? second : [] };
+    return { client: "built-in", second };
+  }
+
+  /** Why to try `ssh` after the built-in client has failed with this trouble; undefined if that cannot help. */
+  async fallback(
+    endpoint: Endpoint,
+    second: readonly Second[],
+    trouble: Trouble,
+  ): Promise<string | undefined> {
+    const why = trouble.unblock === NO_COMMON_ALGORITHM && endpoint.given.client !== "built-in"
+      ? "sshd offers none of the built-in client's algorithms"
+      : second.find(({ after }) => after.includes(trouble.code))?.why;
+    return why !== undefined && await this.#isInstalled() ? why : undefined;
   }
 
   /** `plain`: whether a plain key of the host is known as well. */

@@ -5,7 +5,7 @@
  */
 import { type Choice, Chooser } from "./client_choice.ts";
 import { HostKeys } from "./builtin/host_keys.ts";
-import { isTrouble } from "./trouble.ts";
+import { isTrouble, NO_COMMON_ALGORITHM } from "./trouble.ts";
 import { Warden } from "./kill_children.ts";
 import type { BuiltIn, Means } from "./builtin/client.ts";
 import type { Connection, Life } from "./client.ts";
@@ -162,13 +162,14 @@ export class Lines {
       return await this.#openSsh.open(endpoint);
     }
     const opened = await this.#builtIn.open(endpoint);
-    const second = isTrouble(opened) && choice.second.find(({ after }) => after.includes(opened.code));
-    if (!isTrouble(opened) || !second) return opened;
+    if (!isTrouble(opened)) return opened;
+    const why = await this.#chooser.fallback(endpoint, choice.second, opened);
+    if (why === undefined) return opened;
     // Also if that fails: a server that counts refused logins should see no more than one each time.
-    this.#choices.set(id, Promise.resolve({ client: "openssh", why: second.why }));
-    this.#told(endpoint.name, second.why);
+    this.#choices.set(id, Promise.resolve({ client: "openssh", why }));
+    this.#told(endpoint.name, why);
     const other = await this.#openSsh.open(endpoint);
-    return isTrouble(other)
+    return isTrouble(other) && opened.unblock !== NO_COMMON_ALGORITHM
       ? {
         ...other,
         detail: `${other.detail}. The built-in SSH client reported: ${opened.detail}`,

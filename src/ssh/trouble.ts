@@ -33,6 +33,10 @@ export const UNLOCK = "unlock the agent (`ssh-add -X`) or add a key to it (`ssh-
 export const SLOW =
   "check that the host is up and its SSH port is not filtered; if the host is only slow, raise `ssh.connectTimeout`";
 
+/** What helps if sshd offers none of the built-in client's algorithms, as with only a post-quantum key exchange. */
+export const NO_COMMON_ALGORITHM =
+  "use the system's `ssh`: install the OpenSSH client on this machine, and leave ssh.client out or set it to openssh";
+
 /** Where a host refuses to be gone through. */
 export const allowForwarding = (hop: string): string =>
   `let ${hop} forward connections: AllowTcpForwarding and PermitOpen in its sshd_config, no-port-forwarding in its authorized_keys`;

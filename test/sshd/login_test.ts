@@ -150,11 +150,11 @@ builtIn.test("no key at all, and a key file that is not there, are reported", as
 });
 
 builtIn.test(
-  "a server with which nothing can be agreed on is unreachable, with a word on Deno",
+  "a server with which nothing can be agreed on is unreachable, and the other client is named",
   async ({ sshd }) => {
     const trouble = await meets(sshd, {});
     assert.equal(trouble?.code, "unreachable");
-    assert.match(trouble.unblock, /ecdh-sha2-nistp521 is not supported on Deno/);
+    assert.match(trouble.unblock, /use the system's `ssh`/);
   },
   { config: () => ["KexAlgorithms ecdh-sha2-nistp521"] },
 );

@@ -185,6 +185,21 @@ Deno.test("one line for a host CA accepts every host, one that was set up anew a
   assert.equal((await ours.tries("db")).reply.kind, "exited");
 });
 
+builtIn.test(
+  "a server with only a post-quantum key exchange is reached with the system's client",
+  async ({ sshd }) => {
+    const ours = await manager(
+      sshd,
+      db(sshd, `IdentityFile ${sshd.key}`, `UserKnownHostsFile ${sshd.knownHosts}`),
+    );
+    const { reply, why } = await ours.tries("db");
+    assert.equal(reply.kind, "exited", JSON.stringify(reply));
+    assert.deepEqual(why, ["sshd offers none of the built-in client's algorithms"]);
+    assert.match(troubleOf((await ours.tries("db", { client: "built-in" })).reply).unblock, /ssh\.client/);
+  },
+  { config: () => ["KexAlgorithms sntrup761x25519-sha512@openssh.com"] },
+);
+
 builtIn.test("a host key that RevokedHostKeys names is refused, though known_hosts has it", async ({ sshd }) => {
   const lines = [`IdentityFile ${sshd.key}`, `UserKnownHostsFile ${sshd.knownHosts}`];
   const revoked = `${sshd.directory}/host_ed25519.pub`;

@@ -13,7 +13,7 @@ import { hostKeyAlgorithms, type HostKeys } from "./host_keys.ts";
 import { login } from "./login.ts";
 import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { ProxySocket, startProxy } from "./proxy_socket.ts";
-import { allowForwarding, codeOf, messageOf, SLOW } from "../trouble.ts";
+import { allowForwarding, codeOf, messageOf, NO_COMMON_ALGORITHM, SLOW } from "../trouble.ts";
 import type { Channel, Connection, Life, Taker } from "../client.ts";
 import type { Endpoint } from "../config/endpoint.ts";
 import { KeyFiles } from "./private_keys.ts";
@@ -33,7 +33,7 @@ export function newMeans(life: Life, warden: Warden, hosts: HostKeys): Means {
   return { ...life, keys: new KeyFiles(), hosts, warden };
 }
 
-/** The algorithms that OpenSSH 9 offers and Deno supports. Deno 2.9 negotiates ecdh-sha2-nistp521, but then fails. */
+/** The algorithms that OpenSSH 9 offers and both ssh2 and Deno support. Deno 2.9 negotiates ecdh-sha2-nistp521, but then fails. */
 const KEY_EXCHANGES: KexAlgorithm[] = [
   "curve25519-sha256",
   "curve25519-sha256@libssh.org",
@@ -305,10 +305,7 @@ function describeError(thrown: unknown, phase: Phase): readonly [said: string, u
       return ["no route to the host", "check that the host is up and reachable over the network"];
   }
   if (/no matching/i.test(message)) {
-    return [
-      message,
-      "configure sshd on the host to offer OpenSSH's default algorithms (ecdh-sha2-nistp521 is not supported on Deno)",
-    ];
+    return [`the built-in SSH client failed: ${message}`, NO_COMMON_ALGORITHM];
   }
   if (phase === "connecting" || /^no answer within/.test(message)) return [message, SLOW];
   const wasRejected = phase === "agreeing on keys" && /ECONNRESET|lost before handshake/.test(message);

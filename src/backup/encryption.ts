@@ -69,6 +69,14 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
   } catch {
     throw new WrongIdentity("the identity file has no valid line that starts with AGE-SECRET-KEY-");
   }
+  // The library tries the identities in order, so it reaches this one only if the header is readable and no key fits.
+  let isForOthers = false;
+  decrypter.addIdentity({
+    unwrapFileKey() {
+      isForOthers = true;
+      return null;
+    },
+  });
   let key: Uint8Array | undefined, index = 0;
   async function* payload(): AsyncGenerator<Uint8Array> {
     let start = Buffer.alloc(0);
@@ -82,6 +90,7 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
       const end = found === null ? Infinity : found.index + found[0].length;
       if (start.length >= end + NONCE) {
         const fileKey = await decrypter.decryptHeader(new Uint8Array(start.subarray(0, end))).catch(() => {
+          if (!isForOthers) throw new Error("its encryption header is damaged");
           throw new WrongIdentity(
             "no key in the identity file decrypts the copy: use the key of a recipient in encryptTo",
           );

@@ -59,6 +59,14 @@ Deno.test("an encrypted file that was altered, cut at a chunk, extended or reord
   await assert.rejects(joined(decrypted([randomBytes(99)], identity)), /header of an age file/);
 });
 
+Deno.test("a damaged header is not blamed on the key", async () => {
+  const file = Buffer.from(await joined(encrypted([randomBytes(9)], [recipient])));
+  for (const at of [file.indexOf("\n--- ") + 9, "age-".length]) {
+    const damaged = Uint8Array.from(file).with(at, file[at] === 65 ? 66 : 65);
+    await assert.rejects(joined(decrypted([damaged], identity)), /its encryption header is damaged/);
+  }
+});
+
 Deno.test("data of any entropy survives compression, and is decompressed in small chunks", async () => {
   for (
     const plain of [

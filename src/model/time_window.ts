@@ -34,6 +34,29 @@ export function inTimeWindow(window: string | undefined, nowMs: number): boolean
 /** The window with its time zone, also if that is the default. */
 export const windowText = (window: string): string => WINDOW.exec(window)?.[4] ? window : `${window} UTC`;
 
+/** For how long the window stays open, in milliseconds. A window of whole days may stay open longer. */
+export function windowLengthMs(window: string): number {
+  const [from = 0, to = 0] = WINDOW.exec(window)?.slice(2, 4).map(minutesIn) ?? [];
+  return (to > from ? to - from : to + DAY_MINUTES - from) * 60_000;
+}
+
+/** The window's time zone and its offset as `date +%z` prints it, by the runtime's own data. Undefined for UTC. */
+export function zoneOffset(
+  window: string,
+  nowMs: number,
+): { readonly zone: string; readonly offset: string } | undefined {
+  const zone = WINDOW.exec(window)?.[4];
+  if (zone === undefined || zone === "UTC") return undefined;
+  const [local, utc] = [localTime(nowMs, zone), localTime(nowMs)];
+  const minutes = ((local.day - utc.day + 8) % 7 - 1) * DAY_MINUTES + minutesIn(local.time) -
+    minutesIn(utc.time);
+  const digits = Math.floor(Math.abs(minutes) / 60) * 100 + Math.abs(minutes) % 60;
+  return { zone, offset: `${minutes < 0 ? "-" : "+"}${`${digits}`.padStart(4, "0")}` };
+}
+
+const DAY_MINUTES = 1440;
+const minutesIn = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
+
 /** False if the window names a time zone that the runtime does not know. */
 export function hasKnownZone(window: string): boolean {
   try {

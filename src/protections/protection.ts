@@ -15,6 +15,7 @@ export type ProtectionName =
   | "copies"
   | "drill"
   | "reboots"
+  | "defrag"
   | "metrics"
   | "alerts"
   | "scheduler";

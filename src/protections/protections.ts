@@ -8,10 +8,11 @@ import { alertsState, metricsState } from "./alerts_and_metrics.ts";
 import { caState, clientCertificatesState } from "./certificates.ts";
 import { type Protection, type ProtectionName, type ProtectionState, unknown } from "./protection.ts";
 import { readinessState } from "./readiness.ts";
-import { backupsState, copiesState, drillState, rebootsState } from "./scheduled_work.ts";
+import { backupsState, copiesState, drillState } from "./scheduled_work.ts";
 import { schedulerState } from "./scheduler.ts";
 import type { ProtectedRun, Sources } from "./sources.ts";
 import { sparesState } from "./spares.ts";
+import { defragState, rebootsInWindowState } from "./windows.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
 
@@ -23,7 +24,8 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["backups", backupsState],
   ["copies", copiesState],
   ["drill", drillState],
-  ["reboots", rebootsState],
+  ["reboots", rebootsInWindowState],
+  ["defrag", defragState],
   ["metrics", metricsState],
   ["alerts", alertsState],
   ["scheduler", schedulerState],

@@ -19,6 +19,7 @@ const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
   clientCertificates: "clients",
   drill: "drill",
   reboots: "reboots",
+  defrag: "defrag",
   metrics: "metrics",
 };
 

@@ -55,6 +55,15 @@ export function command(schedule: Schedule): string {
 const pause = (seconds: number): string =>
   seconds === 0 ? "" : `sleep $(($(od -An -N2 -tu2 /dev/urandom)*${seconds}/65536)); `;
 
+/** When cron starts the runs of the next days, without the random pause. It counts from midnight in the machine's time zone. */
+export function cronStarts(everyMs: number, fromMs: number, days: number): readonly number[] {
+  const from = new Date(fromMs), minutes = everyMs / 60_000;
+  return Array.from(
+    { length: days * 1440 / minutes },
+    (_, at) => new Date(from.getFullYear(), from.getMonth(), from.getDate(), 0, at * minutes).getTime(),
+  );
+}
+
 function timesOf(everyMs: number): string | undefined {
   const minutes = everyMs / 60_000;
   if (minutes === 1) return "* * * * *";

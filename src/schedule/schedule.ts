@@ -52,7 +52,7 @@ export const words = ({ program, config, state }: Schedule, command = "apply"): 
  * Managers that were installed at the same time, from the same image say, must not ask all nodes at the same moment:
  * each run begins up to a tenth of the interval later.
  */
-export const jitterS = ({ everyMs }: Schedule): number => Math.floor(everyMs / 10_000);
+export const jitterS = ({ everyMs }: Pick<Schedule, "everyMs">): number => Math.floor(everyMs / 10_000);
 
 /** What was asked for, as a file of ours tells it in its second line. */
 export interface Asked {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { hostAndPort } from "./endpoint.ts";
 import type { Member } from "./observation.ts";
 import { type Quorum, quorumOf } from "./quorum.ts";
 
@@ -13,6 +14,8 @@ export interface Path {
   readonly address: string;
   readonly port: number;
   readonly use: "peer" | "client";
+  /** Set if `address` and `port` are from the member list, and are not the node's: its address in the config. */
+  readonly configured?: string;
 }
 
 /** A path on which no connection can be opened. */
@@ -27,8 +30,24 @@ export interface BlockedPath extends Path {
 export const pathText = ({ from, to, address, port, use, why }: BlockedPath): string =>
   `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
 
+/** What opens these paths. */
+export function pathAdvice(blocked: readonly Path[]): string {
+  const own = blocked.filter((p) => p.configured === undefined);
+  const recorded = Map.groupBy(blocked.filter((p) => p.configured !== undefined), (p) => p.to);
+  return [
+    ...[...recorded].map(([to, paths]) => {
+      const each = (of: (p: Path) => string | undefined): string => [...new Set(paths.map(of))].join(", ");
+      return `make ${each((p) => hostAndPort(p.address, p.port))} lead to ${to} from ${
+        each((p) => p.from)
+      }, ` +
+        `or let ${to} advertise ${each((p) => p.configured)}`;
+    }),
+    ...own.length === 0 ? [] : [openPorts(own)],
+  ].join("; ");
+}
+
 /** "open TCP port 2380 and 2379 of n4 for n1, n2". */
-export function openPorts(blocked: readonly Path[]): string {
+function openPorts(blocked: readonly Path[]): string {
   const targets = [...Map.groupBy(blocked, (p) => p.to)].map(([to, paths]) => {
     const [ports, sources] = [new Set(paths.map((p) => p.port)), new Set(paths.map((p) => p.from))];
     return `TCP port ${[...ports].join(" and ")} of ${to} for ${[...sources].join(", ")}`;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
+import { type BlockedPath, pathAdvice, pathText } from "../model/network.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { diskNotices } from "../node/disk_and_clock.ts";
@@ -113,7 +113,7 @@ function noticesOf(
 const networkProblem = (blocked: readonly BlockedPath[]): readonly HostProblem[] =>
   blocked.length === 0
     ? []
-    : [{ code: "network", detail: blocked.map(pathText).join("; "), unblock: openPorts(blocked) }];
+    : [{ code: "network", detail: blocked.map(pathText).join("; "), unblock: pathAdvice(blocked) }];
 
 const distinct = (all: readonly HostProblem[]): readonly HostProblem[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),

@@ -26,7 +26,7 @@ import { onlyOlder } from "./s14_prune.ts";
 import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
-import { cutInTheWay } from "./s28_network.ts";
+import { cannotFindLeader, cutInTheWay } from "./s28_network.ts";
 import { otherToolRuns } from "./quorum/s06_other_tool.ts";
 import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
 import { reliesOnUntested } from "./quorum/s06_untested_voters.ts";
@@ -149,7 +149,8 @@ function quorum(
   if (stop === undefined) {
     return effect.does === "promotes"
       ? undefined
-      : reliesOnUntested(seen, during(seen, effect), what, touched);
+      : (effect.does === "removes" ? undefined : cannotFindLeader(seen, touched, what)) ??
+        reliesOnUntested(seen, during(seen, effect), what, touched);
   }
   const { blocked, ...open } = seen;
   // If only the network is in the way, the advice to repair members would lead nowhere.

@@ -1,15 +1,17 @@
 /**
  * S28 the network works in both directions. Before a node gets a vote, every voter must reach its ports, and it must reach
  * theirs. A node that only opens connections can follow a leader and look healthy, but two such nodes cannot elect one of
- * themselves. Blocked paths between voters lower the margin (`src/model/network.ts`).
+ * themselves. Blocked paths between voters lower the margin (`src/model/network.ts`). A voter is tested at the endpoint
+ * in the member list, because that is where the others connect.
  *
  * Source: etcd-io/etcd#8377 and #5609. Reproduced on 3.5.30, where the loss of one member of three then ended the quorum.
  *
  * @module
  */
 import type { Change } from "../model/change.ts";
-import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
+import { type BlockedPath, pathAdvice, pathText } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
+import type { Member, Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership } from "../playbook/dsl/effect_traits.ts";
@@ -57,6 +59,25 @@ export function joinBlocked(
 export const cutInTheWay = (blocked: readonly BlockedPath[], what: string): Refusal | undefined =>
   refusalFor(blocked.filter((p) => p.use === "peer"), `${what} would put the quorum at risk`);
 
+/**
+ * A follower may still use a connection from before the leader's recorded endpoint changed. After a stop it would need that
+ * endpoint (seen on Kafka 4.4.0).
+ */
+export function cannotFindLeader(
+  { blocked = [], members }: Observation,
+  stopped: Member | undefined,
+  what: string,
+): Refusal | undefined {
+  if (stopped?.health !== "healthy") return undefined;
+  const leader = members.find((m) => m.leader)?.node;
+  return refusalFor(
+    blocked.filter((p) =>
+      p.from === stopped.node && p.to === leader && p.use === "peer" && p.configured !== undefined
+    ),
+    `after ${what}, that member might not find the leader again`,
+  );
+}
+
 const SHOWN = 4;
 
 function refusalFor(found: readonly BlockedPath[], situation: string): Refusal | undefined {
@@ -66,7 +87,9 @@ function refusalFor(found: readonly BlockedPath[], situation: string): Refusal |
   return {
     rule: "S28",
     evidence: `${situation}: ${found.slice(0, SHOWN).map(pathText).join("; ")}${more}`,
-    unblock: `${openPorts(found)}, or correct \`address\` in the config; the next run continues`,
+    unblock: `${pathAdvice(found)}${
+      found.some((p) => p.configured === undefined) ? ", or correct `address` in the config" : ""
+    }; the next run continues`,
     reason: { kind: "pathBlocked", from: first.from, to: first.to, port: first.port },
   };
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
+import { furtherStep } from "./scope.ts";
 
 const DEPENDENT = (needs: string) =>
   `[Unit]\nAfter=${needs}\nRequires=${needs}\n[Service]\nExecStart=/bin/sleep infinity\n`;
@@ -41,6 +42,40 @@ Deno.test("blocked ports and dependent units", async (t) => {
     assert.match((await site.quorate(config, "hosts")).out, /open TCP port 2380 of n3 for n2/);
     await firewall("n3", "-F INPUT");
   });
+
+  await furtherStep(
+    t,
+    "a voter is tested at its recorded endpoint, also if that is not the config's",
+    async () => {
+      const config = site.config(["n1", "n2", "n3"], { options: { configureMembers: false } });
+      const moved = await site.follower(), other = ["n1", "n2", "n3"].find((host) => host !== moved) ?? "";
+      const record = async (host: string) =>
+        await lab.must(
+          other,
+          `etcdctl member update ${await site.memberId(moved)} --peer-urls http://${host}:2380`,
+        );
+      for (
+        const [host, why] of [["elsewhere.invalid", "unknown name"], [
+          "localhost",
+          "a loopback address",
+        ]] as const
+      ) {
+        await record(host);
+        const { out } = await site.quorate(config, "status");
+        assert.match(out, /tolerates no failure/);
+        assert.match(out, new RegExp(`the member list has ${moved} at http://${host}:2380`));
+        assert.match(
+          out,
+          new RegExp(`${other} cannot reach ${moved} at ${host}, peer port 2380 \\(${why}\\)`),
+        );
+      }
+      await record(moved);
+      assert.match((await site.quorate(config, "status")).out, /tolerates 1 failure[^]*the member list has/);
+      await record("elsewhere.invalid");
+      await site.apply(site.config(["n1", "n2", "n3"]));
+      assert.doesNotMatch((await site.quorate(config, "status")).out, /the member list has|cannot reach/);
+    },
+  );
 
   await t.step("a removal that stops other units is refused, and a rebuild starts them again", async () => {
     await lab.must("n3", "cat >/etc/systemd/system/patroni.service", { stdin: DEPENDENT("etcd.service") });

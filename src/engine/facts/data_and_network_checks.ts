@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { BlockedPath, Path } from "../../model/network.ts";
+import type { BlockedPath } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -12,6 +12,7 @@ import { divergenceOf, type Fingerprints } from "../../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
+import { pathsBetween, withoutAlternatives, wrongEndpoints } from "./network_paths.ts";
 import type { View } from "./view.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
@@ -96,25 +97,15 @@ export async function checkNetwork(
 ): Promise<NetworkFindings> {
   const { service, target, outside } = run;
   const joining = joiners.map((n) => n.name);
-  // A member that is recorded with another address than the config's is about to move.
-  const members = serving(run, seen)
-    .filter(({ member, node }) => !joining.includes(node.name) && service.claims(member, node));
-  const nodes = [...members.map(({ node }) => node), ...joiners];
-  const paths = nodes.flatMap((to) =>
-    (service.ports?.(to) ?? []).flatMap((port) =>
-      nodes.filter((from) => from !== to).map((from): Path => ({
-        from: from.name,
-        to: to.name,
-        address: to.address,
-        ...port,
-      }))
-    )
-  );
-  if (paths.length === 0) return {};
+  const members = serving(run, seen).filter(({ node }) => !joining.includes(node.name));
+  const paths = pathsBetween(service, [...members, ...joiners.map((node) => ({ node }))]);
+  const recorded = wrongEndpoints(service, target.nodes, seen);
+  if (paths.length === 0) return recorded.length === 0 ? {} : { notices: recorded };
   const running = joining.filter((name) => seen.nodes[name]?.process !== "no");
   const result = await outside.checks.paths(service, { paths, joiners, listen, running });
+  const all = withoutAlternatives(paths, result.blocked);
   const leader = seen.members.find((m) => m.leader)?.node;
-  const blocked = result.blocked.filter((p) => !joining.includes(p.from) && !joining.includes(p.to))
+  const blocked = all.filter((p) => !joining.includes(p.from) && !joining.includes(p.to))
     .map((p): BlockedPath => p.from === leader || p.to === leader ? { ...p, bridged: true } : p);
   const notices: readonly Notice[] = [
     ...result.untested.map((node) =>
@@ -124,10 +115,10 @@ export async function checkNetwork(
       `the address of ${node.name}, ${node.address}, is outside ${subnet}, the subnet that all members share; if the node has an ` +
       `address in that subnet, set it as \`address\` in the config`
     ),
-  ].map((text) => ({ code: "network", text }));
-  const refusal = joinBlocked(result.blocked, joining, target.desired.map((n) => n.name));
+  ].map((text): Notice => ({ code: "network", text })).concat(recorded);
+  const refusal = joinBlocked(all, joining, target.desired.map((n) => n.name));
   return {
-    all: result.blocked,
+    all,
     ...(blocked.length > 0 && { blocked }),
     ...(notices.length > 0 && { notices }),
     ...(refusal && { refusal }),

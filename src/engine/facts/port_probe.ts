@@ -79,7 +79,7 @@ async function attempt(
     ask,
     paths,
     "from",
-    (p) => `quorate_connect ${quote(p.address)} ${p.port} ${seconds}`,
+    (p) => `quorate_connect${p.configured ? "_remote" : ""} ${quote(p.address)} ${p.port} ${seconds}`,
   );
   const failed = paths.flatMap((path, i) => {
     const why = results[i];
@@ -87,7 +87,12 @@ async function attempt(
   });
   // A refusal proves a firewall only if a process listens on the port.
   const refused = failed.filter((p) => p.why === "refused");
-  const accepts = await onEach(ask, refused, "to", (p) => `quorate_accepts ${quote(p.address)} ${p.port}`);
+  const accepts = await onEach(
+    ask,
+    refused,
+    "to",
+    (p) => `quorate_accepts ${quote(p.configured ?? p.address)} ${p.port}`,
+  );
   return {
     blocked: failed.filter((p) => p.why !== "refused" || accepts[refused.indexOf(p)] !== undefined),
     untested: [...new Set(paths.filter((_, i) => results[i] === undefined).map((p) => p.from))],
@@ -115,7 +120,7 @@ async function onEach(
 
 /** Asks one voter for its subnets and for the addresses of all nodes. */
 async function outsideSubnet(ask: Ask, { paths, joiners }: PathQuery): Promise<PathResult["outside"]> {
-  const voters = [...new Map(paths.map((p) => [p.to, p.address]))]
+  const voters = [...new Map(paths.map((p) => [p.to, p.configured ?? p.address]))]
     .filter(([name]) => joiners.every((n) => n.name !== name));
   const [first] = voters;
   if (first === undefined || voters.length < 2 || joiners.length === 0) return [];

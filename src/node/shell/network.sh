@@ -92,10 +92,19 @@ quorate_connect() {
 	0/*) echo open ;;
 	124/*) echo 'timed out' ;;
 	*'Connection refused'*) echo refused ;;
+	# bash adds "Invalid argument" to these.
+	*'Name or service not known'* | *'failure in name resolution'* | *'No address associated'*) echo 'unknown name' ;;
 	*'No route to host'* | *'Network is unreachable'* | *'Invalid argument'*) echo 'no route to host' ;;
 	*'Permission denied'*) echo prohibited ;;
-	*'Name or service not known'*) echo 'unknown name' ;;
 	*) return 2 ;;
+	esac
+}
+
+# HOST PORT SECONDS: the same for the endpoint of another node. At a loopback address, this node's own member would answer.
+quorate_connect_remote() {
+	case $(quorate_address "$1") in
+	127.* | ::1) echo 'a loopback address' ;;
+	*) quorate_connect "$@" ;;
 	esac
 }
 

@@ -1,6 +1,8 @@
 /** S28: blocked paths lower the margin, and keep a node from joining. */
 import assert from "node:assert/strict";
+import { pathsBetween, withoutAlternatives } from "../../../src/engine/facts/network_paths.ts";
 import { sharedSubnet } from "../../../src/engine/facts/port_probe.ts";
+import { endpointIn } from "../../../src/model/endpoint.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { recount } from "../../../src/rules/project.ts";
@@ -69,4 +71,51 @@ Deno.test("a voter behind a firewall may still vote, so it is not removed while 
   };
   assert.equal(removal(), undefined);
   assert.equal(removal(crashed("n5")), "S7");
+});
+
+Deno.test("the endpoints of all services are read, and a wildcard is none", () => {
+  const urls = [
+    "https://a.example:2380",
+    "[fd00::1]:2888:3888",
+    "v2:10.0.0.1:3300/0",
+    "0.0.0.0:2888:3888",
+    "x://n1",
+  ];
+  assert.deepEqual(urls.map(endpointIn), [
+    { host: "a.example", ports: [2380] },
+    { host: "fd00::1", ports: [2888, 3888] },
+    { host: "10.0.0.1", ports: [3300] },
+    undefined,
+    undefined,
+  ]);
+});
+
+Deno.test("a voter is tested at its recorded hosts, of which one has to be reachable", () => {
+  const { nodes: [a, b] } = target("n1 n2"), [first, second] = seen("n1 n2", []).members;
+  assert.ok(a && b && first && second);
+  const service = {
+    ports: () => [{ port: 1, use: "peer" } as const],
+    claims: ({ id }: { id: string }) => id === first.id,
+  };
+  const paths = pathsBetween(service, [
+    { node: a, member: first },
+    { node: b, member: { ...second, peerUrls: ["x:2", "y:2"] } },
+  ]);
+  assert.deepEqual(paths.map((p) => [p.to, p.address, p.port, p.configured]), [
+    ["n1", a.address, 1, undefined],
+    ["n2", "x", 2, b.address],
+    ["n2", "y", 2, b.address],
+  ]);
+  const failed = paths.slice(1).map((p) => ({ ...p, why: "timed out" }));
+  assert.deepEqual([withoutAlternatives(paths, failed.slice(1)), withoutAlternatives(paths, failed)], [
+    [],
+    failed,
+  ]);
+});
+
+Deno.test("a follower that cannot reach the leader's recorded endpoint is not stopped, but that leader is", () => {
+  const now = seen("n1 n2 n3", blocked("n2>n1 n3>n1").map((p) => ({ ...p, configured: "10.0.0.1" })));
+  const stop = forbidsEffect(now, { does: "restarts", node: "n2" });
+  assert.match(stop?.unblock ?? "", /^make n1:2380 lead to n1 from n2, or let n1 advertise 10\.0\.0\.1;/);
+  assert.equal(forbidsEffect(now, { does: "restarts", node: "n1", elects: true }), undefined);
 });

@@ -1,0 +1,83 @@
+/**
+ * Chooses the paths that the network check tests (S28).
+ *
+ * @module
+ */
+import { endpointIn } from "../../model/endpoint.ts";
+import type { BlockedPath, Path } from "../../model/network.ts";
+import type { HostNode, Notice } from "../../model/node.ts";
+import { type Member, type Observation, voters } from "../../model/observation.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+
+/** A voter, or a node that is about to join. */
+interface End {
+  readonly node: HostNode;
+  readonly member?: Member;
+}
+
+/** From each node to each port of the others. */
+export const pathsBetween = (
+  service: Pick<Service, "ports" | "claims">,
+  ends: readonly End[],
+): readonly Path[] =>
+  ends.flatMap((to) =>
+    portsOf(service, to).flatMap((port) =>
+      ends.filter((from) => from !== to).map((from): Path => ({
+        from: from.node.name,
+        to: to.node.name,
+        ...port,
+      }))
+    )
+  );
+
+/** The others connect to a member's recorded endpoint, whatever the config says. */
+function portsOf(
+  service: Pick<Service, "ports" | "claims">,
+  { node, member }: End,
+): readonly Omit<Path, "from" | "to">[] {
+  const own = service.ports?.(node);
+  if (own === undefined) return [];
+  const recorded = member?.peerUrls.flatMap((url) => endpointIn(url) ?? []) ?? [];
+  // A plugin may also accept the node's SSH name as its recorded address.
+  const isAtSshName = node.host !== node.address && recorded.some(({ host }) => host === node.host);
+  const isOwn = member === undefined || (service.claims(member, node) && !isAtSshName);
+  if (isOwn) return own.map((port) => ({ address: node.address, ...port }));
+  return recorded.flatMap(({ host, ports }) =>
+    ports.map((port) => ({
+      address: host,
+      port,
+      use: own.find((one) => one.port === port)?.use ?? "peer",
+      configured: node.address,
+    }))
+  );
+}
+
+/** A member with several recorded hosts is reached if one of them is. */
+export function withoutAlternatives(
+  paths: readonly Path[],
+  blocked: readonly BlockedPath[],
+): readonly BlockedPath[] {
+  const isSameWay = (a: Path, b: Path): boolean => a.from === b.from && a.to === b.to;
+  const isOpen = (path: Path): boolean =>
+    !blocked.some((p) => isSameWay(p, path) && p.address === path.address);
+  return blocked.filter((p) => !paths.some((other) => isSameWay(p, other) && isOpen(other)));
+}
+
+/** Reports the voters whose recorded endpoint is not their node's, unless `apply` is going to correct that. */
+export function wrongEndpoints(
+  service: Pick<Service, "claims" | "drift">,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): readonly Notice[] {
+  return voters(seen).flatMap((member): readonly Notice[] => {
+    const node = nodes.find(({ name }) => name === member.node), facts = seen.nodes[member.node ?? ""];
+    if (node === undefined || facts?.reached !== true || seen.state !== "held") return [];
+    const urls = member.peerUrls.filter((url) => endpointIn(url) !== undefined);
+    if (urls.length === 0 || service.claims(member, node)) return [];
+    if (service.drift(facts, node, member, seen).peerUrl !== undefined) return [];
+    const text =
+      `the member list has ${node.name} at ${urls.join(", ")}, which is not its endpoint in the config ` +
+      `(address ${node.address}). The other members connect to the recorded one`;
+    return [{ code: "network", text }];
+  });
+}

@@ -185,7 +185,7 @@ kafka_topic_dirs() (
 	action=$1 unit=$2 cluster=$3 id=$4
 	shift 4
 	for dir; do
-		grep -qsxF "cluster.id=$cluster" "$dir/meta.properties" && grep -qxF "node.id=$id" "$dir/meta.properties" && continue
+		grep -qsxF "cluster.id=$cluster" "$dir/meta.properties" && grep -qxF -e "node.id=$id" -e "broker.id=$id" "$dir/meta.properties" && continue
 		quorate_is_bare "$dir" ||
 			{ quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or move that data away"; exit; }
 		[ ! -e /etc/fstab ] || while read -r device mount _; do
@@ -207,7 +207,7 @@ kafka_topic_dirs() (
 # edit is made in the open file, where it cannot overwrite a newer vote.
 kafka_drop_own_vote() (
 	file=$2/__cluster_metadata-0/quorum-state
-	[ -s "$file" ] && id=$(sed -n 's/^node\.id=//p' -- "$2/meta.properties") || exit 0
+	[ -s "$file" ] && id=$(sed -nE 's/^(node|broker)\.id=//p' -- "$2/meta.properties") || exit 0
 	kafka_find_user "$1" && cd / && kafka_as_user sh -ec '
 		exec 3<>"$1"
 		state=$(cat /dev/fd/3) vote=\"votedId\":$2,

@@ -1,6 +1,7 @@
 # Reads a controller's disk, settings and process for the node check.
 
 # DIR: prints `CLUSTER NODE_ID:DIRECTORY_ID`, followed by `blank` if the log is missing or empty. 1: no data. 2: unknown.
+# A broker that was migrated from ZooKeeper keeps `version=0` and `broker.id` in meta.properties.
 # 3: meta.properties is damaged. After a recovery, CLUSTER is Kafka's cluster id, a dot, and the epoch of that recovery.
 kafka_ids() {
 	[ -e "$1" ] || return 1
@@ -19,7 +20,7 @@ kafka_ids() {
 	[ -r "$1/meta.properties" ] && while IFS='=' read -r kafka_key kafka_value || [ -n "$kafka_key" ]; do
 		case $kafka_key in
 		cluster.id) kafka_cluster=$kafka_value ;;
-		node.id) kafka_node=$kafka_value ;;
+		node.id | broker.id) kafka_node=$kafka_value ;;
 		directory.id) kafka_directory=$kafka_value ;;
 		esac
 	done <"$1/meta.properties"

@@ -32,6 +32,10 @@ interface Own {
   readonly staticQuorum: true;
   /** The level of metadata.version that is in force. Only the leader is asked. */
   readonly metadataLevel: number;
+  /** By node id, the `HOST:PORT` that each controller's present process advertises. Only the leader is asked. */
+  readonly registered: Readonly<Record<string, string>>;
+  /** Its command line overrides advertised.listeners. */
+  readonly overridesAdvertised: true;
 }
 export type ControllerDetails = PluginDetails<Own>;
 

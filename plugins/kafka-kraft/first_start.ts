@@ -9,6 +9,7 @@
 import * as q from "quorate";
 import { type Arg, type HostNode, node, run, sh, step, text } from "quorate";
 import { withoutAutoJoin } from "./adopt/auto_join.ts";
+import { advertising } from "./advertised.ts";
 import { combinedOn, logDirsIn } from "./broker/broker.ts";
 import { hasBrokerData, markBroker, topicDirs, unlessStarted } from "./broker/steps.ts";
 import { type Context, layout } from "./context.ts";
@@ -69,7 +70,12 @@ function properties(n: HostNode, c: Context, bootstrapServers: string | q.Late):
   ];
   // The operator has written the file of a broker.
   if (combinedOn(n, c.seen)) {
-    return logDirsIn(c.seen.nodes[n.name]?.settings).length > 0 ? always : [...always, `log.dirs=${dataDir}`];
+    const facts = c.seen.nodes[n.name];
+    return [
+      ...always,
+      ...logDirsIn(facts?.settings).length > 0 ? [] : [`log.dirs=${dataDir}`],
+      ...advertising(endpointOf(n, c.options), facts, c.options),
+    ];
   }
   return [
     "process.roles=controller",

@@ -17,6 +17,7 @@ import { configure, configureNew, nodeIdOf, preflight, startNew, writeUnit } fro
 import { recover } from "./recovery/recovery.ts";
 import { addBootstrapServers, reconfigure, resume, withBootstrapServers } from "./settings/steps.ts";
 import { testLogin } from "./security/security.ts";
+import { advertise } from "./static/advertise.ts";
 import { conversion } from "./static/conversion.ts";
 import { unregister } from "./upgrade/features.ts";
 import { endInterruptedUpgrade, upgradeSteps } from "./upgrade/steps.ts";
@@ -138,7 +139,7 @@ export const kafkaKraftPlaybook = q.playbook<Bound>()({
       : [...addBootstrapServers(f, contextOf(f)), ...standard.repairConfig(f)],
   upgrade: (f) => upgradeSteps(f, contextOf(f), operations.snapshot(contextOf(f), undefined)),
   downgrade: (f) => upgradeSteps(f, contextOf(f), operations.snapshot(contextOf(f), undefined)),
-  tasks: [conversion],
+  tasks: [advertise, conversion],
   recover: (f) => recover(f, contextOf(f)),
   // A unit that runs `format` before each start has given the wiped disk new ids, before the start guard stopped it.
   repairWiped: (f) => {

@@ -26,21 +26,45 @@ export const logDirsIn = (settings: Settings): readonly string[] =>
 export const metadataDirIn = (settings: Settings): string | undefined =>
   settings?.["metadata.log.dir"] ?? logDirsIn(settings)[0];
 
+/** An entry of `listeners` or `advertised.listeners`. `host` is undefined for a wildcard. */
+interface Listener {
+  readonly name: string;
+  readonly host: string | undefined;
+  readonly port: number;
+}
+
+export const listenersIn = (value: string | undefined): readonly Listener[] =>
+  listIn(value).flatMap((entry) => {
+    const [, name, host = "", port] = /^(.+):\/\/\[?(.*?)\]?:(\d+)$/.exec(entry) ?? [];
+    return name === undefined
+      ? []
+      : [{ name: name.toUpperCase(), host: /^[0.:]*$/.test(host) ? undefined : host, port: Number(port) }];
+  });
+
+/** A listener of a broker, with two `HOST:PORT`. */
+interface BrokerListener {
+  readonly name: string;
+  readonly bound: string;
+  /** Other nodes use this one, and the broker's certificate has its name. */
+  readonly advertised: string;
+}
+
 /** The broker's listeners that other nodes can connect to. The inter-broker one comes first, because the node has credentials for it. */
-export function brokerListeners(
-  n: HostNode,
-  settings: Settings,
-): readonly { readonly name: string; readonly address: string }[] {
+export function brokerListeners(n: HostNode, settings: Settings): readonly BrokerListener[] {
   const controllers = listIn(settings?.["controller.listener.names"]?.toUpperCase());
   const inner = settings?.["inter.broker.listener.name"] ?? settings?.["security.inter.broker.protocol"];
   const isInner = (name: string): boolean => name === (inner?.toUpperCase() ?? "PLAINTEXT");
-  return listIn(settings?.listeners ?? "PLAINTEXT://:9092").flatMap((listener) => {
-    const [, given = "", host = "", port] = /^(.+):\/\/\[?(.*?)\]?:(\d+)$/.exec(listener) ?? [];
-    const name = given.toUpperCase(), isLocal = /^(localhost$|127\.|::1$)/.test(host) && host !== n.address;
-    if (port === undefined || controllers.includes(name) || isLocal) return [];
-    return [{
-      name,
-      address: endpoint(["", "0.0.0.0", "::"].includes(host) ? n.address : host, Number(port)),
-    }];
+  const advertised = listenersIn(settings?.["advertised.listeners"]);
+  const isLocal = ({ host = "" }: Listener): boolean =>
+    /^(localhost$|127\.|::1$)/.test(host) && host !== n.address;
+  return listenersIn(settings?.listeners ?? "PLAINTEXT://:9092").flatMap((bound) => {
+    const { name } = bound;
+    if (controllers.includes(name) || isLocal(bound)) return [];
+    // A host from a config provider or a variable is unknown.
+    const named = advertised.find((one) =>
+      one.name === name && /^[\w.:-]+$/.test(one.host ?? "") && !isLocal(one)
+    );
+    const address = ({ host = n.address, port }: Listener): string => endpoint(host, port);
+    return [{ name, bound: address(bound), advertised: address(named ?? bound) }];
   }).toSorted((a, b) => Number(isInner(b.name)) - Number(isInner(a.name)));
 }

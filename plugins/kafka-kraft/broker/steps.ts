@@ -18,9 +18,11 @@ import {
   type Step,
   step,
 } from "quorate";
+import { advertising } from "../advertised.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
-import { brokerListeners, combinedOn, isBroker, logDirsIn } from "./broker.ts";
+import { endpointOf } from "../options.ts";
+import { brokerListeners, combinedOn, isBroker, isCombined, logDirsIn } from "./broker.ts";
 
 /** `purpose` is that of `kafka_check_replicas`. The node's own broker is asked first. */
 function checkReplicas(
@@ -33,7 +35,12 @@ function checkReplicas(
   const running = [n, ...nodes.filter(({ name }) => name !== n.name)]
     .map((one) => ({ one, facts: seen.nodes[one.name] }))
     .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
-  const offered = running.flatMap(({ one, facts }) => brokerListeners(one, facts?.settings));
+  // A node may not reach a public address, least of all its own.
+  const offered = running.flatMap(({ one, facts }) =>
+    brokerListeners(one, facts?.settings).flatMap(({ name, bound, advertised }) =>
+      [...new Set(one === n ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
+    )
+  );
   const addresses = brokerListeners(n, seen.nodes[n.name]?.settings)
     .flatMap((own) => offered.filter(({ name }) => name === own.name))
     .map(({ name, address }) => `${name}://${address}`).join(" ");
@@ -59,7 +66,7 @@ export function stopCheck(n: HostNode, nodes: readonly HostNode[], seen: Observa
 /** Kafka starts the controller first. The broker may still fail on new properties or a new release, and then ends the process. */
 export function waitBroker(n: HostNode, c: Context) {
   const addresses = brokerListeners(n, c.seen.nodes[n.name]?.settings)
-    .map(({ name, address }) => `${name}://${address}`);
+    .map(({ name, bound }) => `${name}://${bound}`);
   return q.given(combinedOn(n, c.seen) && addresses.length > 0, () => [
     step(`wait-broker:${n.name}`, run(sh`kafka_broker_serves ${c.options.unit} ${addresses}`), {
       title: `wait until the broker on ${n.name} serves`,
@@ -128,7 +135,10 @@ export const dropOwnVote = ({ options: o }: Context): Command =>
 export function markBroker(n: HostNode, c: Context) {
   const servers = sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("endpoints")}`;
   const mark = sh`kafka_mark_joining ${c.service} ${c.options.dataDir}`;
-  return q.configureStep(n, layout(c), sh`${dropOwnVote(c)} && ${servers} && ${mark}`, {
+  const facts = c.seen.nodes[n.name];
+  const lines = isCombined(facts?.settings) ? advertising(endpointOf(n, c.options), facts, c.options) : [];
+  const advertise = lines.length === 0 ? sh`` : sh`kafka_configure ${c.options.config} ${lines} && `;
+  return q.configureStep(n, layout(c), sh`${dropOwnVote(c)} && ${servers} && ${advertise}${mark}`, {
     title: `mark the broker on ${n.name} as joining`,
   });
 }

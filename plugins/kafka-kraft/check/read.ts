@@ -15,7 +15,8 @@ import {
   type ServiceView,
   upgradeMarksIn,
 } from "quorate";
-import { formatIn } from "../adopt/start.ts";
+import { formatIn, overridesIn } from "../adopt/start.ts";
+import { advertisingAdvice } from "../advertised.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
 import type { ControllerDetails } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
@@ -58,6 +59,8 @@ export function readController(asks: Asks, n: HostNode, o: KafkaKraftOptions): N
     : withoutData(asks, o);
   const trouble = view?.linearizable === "yes" ? undefined : unsupported?.evidence ?? view?.trouble;
   const joining = asks.joining?.code === 0, { log } = logOf(asks["log-end"]);
+  const own = typeof disk === "object" ? view?.members?.find(({ id }) => id === disk.memberId) : undefined;
+  const advice = advertisingAdvice(n, own?.peerUrls[0], settings, o);
   return {
     view: view &&
       { ...view, trouble, version: versionIn(asks.arguments) ?? versionIn(asks.jar) },
@@ -78,12 +81,16 @@ export function readController(asks: Asks, n: HostNode, o: KafkaKraftOptions): N
       joining: joining || undefined,
       staticQuorum: isStatic,
       metadataLevel: features.metadataLevel,
+      registered: features.registered,
+      overridesAdvertised: overridesIn(asks).has("advertised.listeners") || undefined,
       ...upgradeMarksIn(asks),
       restartDue: asks.restartDue === undefined ? undefined : true,
     } satisfies ControllerDetails,
     installed: versionIn(asks.program),
     logEnd: typeof log === "object" ? log : undefined,
-    notices: unsupported === undefined ? features.notices : [{ code: "unit", text: unsupported.evidence }],
+    notices: unsupported === undefined
+      ? [...features.notices, ...advice]
+      : [{ code: "unit", text: unsupported.evidence }],
   };
 }
 

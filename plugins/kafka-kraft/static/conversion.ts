@@ -7,6 +7,7 @@ import * as q from "quorate";
 import { node, run, sh, step } from "quorate";
 import type { Bound } from "../context.ts";
 import { detailsOf } from "../details.ts";
+import { endpointChecks, unadvertised } from "./advertise.ts";
 import { isStatic, staticRefusal, tooOldToConvert } from "./refusals.ts";
 
 /** kraft.version=1 needs metadata.version 3.9-IV0. */
@@ -16,7 +17,7 @@ export const conversion: q.Task<Bound> = {
   name: "convert-quorum",
   every: "1s",
   once: true,
-  due({ options, seen, member, host }) {
+  due({ options, seen, member, host, isPlanned }) {
     if (!options.kafka.convertStaticQuorum || !member.leader || !isStatic(seen)) return undefined;
     const cannot = (why: string, unblock: string) =>
       staticRefusal(`the static quorum cannot be made dynamic: ${why}`, unblock);
@@ -29,25 +30,31 @@ export const conversion: q.Task<Bound> = {
         "upgrade to 4.1 or later with `version:`",
       );
     }
-    return (detailsOf(host).metadataLevel ?? LEAST_LEVEL) < LEAST_LEVEL
-      ? cannot("metadata.version is below 3.9", "raise it with `kafka-features.sh upgrade`")
+    if ((detailsOf(host).metadataLevel ?? LEAST_LEVEL) < LEAST_LEVEL) {
+      return cannot("metadata.version is below 3.9", "raise it with `kafka-features.sh upgrade`");
+    }
+    const lacking = unadvertised(seen, options.kafka, isPlanned);
+    return lacking
+      ? cannot(lacking.why, lacking.fix)
       : "the quorum is static, and the config asks for a dynamic one; this cannot be undone";
   },
-  steps: ({ node: n, options }) => [
-    step("wait-reported", run(sh`kafka_wait_for_reports ${options.kafka.config}`), {
-      title: "wait until every voter has reported its present directory id to the leader",
-      on: node(n),
-      effect: q.tries(n),
-      idempotent: true,
-      timeoutMs: 300_000,
-    }),
-    step("convert", run(sh`kafka_make_dynamic ${q.derived("leader")}`), {
-      title: "make the quorum dynamic (kraft.version=1); this cannot be undone",
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
-      idempotent: true,
-      // A new leader refuses until every voter has reported its directory id.
-      retry: { forMs: 30_000, everyMs: 1_000 },
-    }),
-  ],
+  steps: (f) => [...endpointChecks(f), ...convert(f)],
 };
+
+const convert = ({ node: n, options }: q.Facts<"task", Bound>): readonly q.Step[] => [
+  step("wait-reported", run(sh`kafka_wait_for_reports ${options.kafka.config}`), {
+    title: "wait until every voter has reported its present directory id to the leader",
+    on: node(n),
+    effect: q.tries(n),
+    idempotent: true,
+    timeoutMs: 300_000,
+  }),
+  step("convert", run(sh`kafka_make_dynamic ${q.derived("leader")}`), {
+    title: "make the quorum dynamic (kraft.version=1); this cannot be undone",
+    on: node(n),
+    effect: q.configures(n, "unchanged"),
+    idempotent: true,
+    // A new leader refuses until every voter has reported its directory id.
+    retry: { forMs: 30_000, everyMs: 1_000 },
+  }),
+];

@@ -9,9 +9,11 @@ import { run, sh, step } from "quorate";
 import { decode, type Quorum, type Reader } from "../check/answers.ts";
 import { fetchingObservers } from "../check/progress.ts";
 import type { Context } from "../context.ts";
-import { detailsOf } from "../details.ts";
-import { nodeIdIn } from "../options.ts";
+import { type ControllerDetails, detailsOf } from "../details.ts";
+import { endpoint, nodeIdIn } from "../options.ts";
 
+/** The level of metadata.version 3.7-IV0. Below it, controllers do not register, and Kafka's tools reject `--bootstrap-controller`. */
+const REGISTERS = 15;
 /** The level of metadata.version 4.4-IV2. */
 const UNREGISTERS = 33;
 
@@ -29,27 +31,32 @@ function levels(r: Reader) {
   return { supported, finalized };
 }
 
-/** DescribeClusterResponse v1: the node ids. */
-function registered(r: Reader): readonly number[] {
+/** DescribeClusterResponse v1: the endpoints by node id. */
+function registrations(r: Reader): Readonly<Record<string, string>> {
   r.bytes(6), r.string(), r.bytes(1), r.string(), r.int32(); // up to the leader's id
-  const ids = r.structs(() => {
-    const id = r.int32();
-    r.string(), r.int32(), r.string(); // host, port and rack
-    return id;
+  const entries = r.structs(() => {
+    const entry = [`${r.int32()}`, endpoint(r.string(), r.int32())] as const;
+    r.string(); // rack
+    return entry;
   });
   r.int32(), r.tags();
-  return ids;
+  return Object.fromEntries(entries);
+}
+
+interface Features extends Pick<ControllerDetails, "metadataLevel" | "registered"> {
+  readonly notices: readonly q.Notice[];
 }
 
 /** Reads the last two answers of `kafka_quorum`. `address` is that of the controller that answered. */
-export function featuresIn(asks: q.Asks, quorum: Quorum | undefined, address: string) {
+export function featuresIn(asks: q.Asks, quorum: Quorum | undefined, address: string): Features {
   const [versions = "", cluster] = asks.quorum?.out.split("\n").slice(3) ?? [];
   // Only this answer has no tags in its header.
   const { supported = 0, finalized } = decode(`${versions.slice(0, 8)}00${versions.slice(8)}`, levels) ?? {};
-  if (quorum === undefined || finalized === undefined) return { metadataLevel: undefined, notices: [] };
+  if (quorum === undefined || finalized === undefined) return { notices: [] };
   const inUse = [...quorum.voters.map(({ id }) => id), ...fetchingObservers(quorum)].map(nodeIdIn);
-  const removed = decode(cluster, registered)?.filter((id) => !inUse.includes(`${id}`)) ?? [];
-  const at = `--bootstrap-controller ${address}`;
+  const registered = decode(cluster, registrations);
+  const removed = Object.keys(registered ?? {}).filter((id) => !inUse.includes(id));
+  const at = finalized >= REGISTERS ? `--bootstrap-controller ${address}` : "--bootstrap-server BROKER:PORT";
   const texts = [
     ...finalized >= supported ? [] : [
       `metadata.version is at level ${finalized}, and the leader supports ${supported}. When all controllers and brokers run its ` +
@@ -62,7 +69,11 @@ export function featuresIn(asks: q.Asks, quorum: Quorum | undefined, address: st
         : "Kafka can unregister it only from metadata.version 4.4 on. If it blocks the rise, run an observer with that node.id and the new release once")
     ),
   ];
-  return { metadataLevel: finalized, notices: texts.map((text): q.Notice => ({ code: "version", text })) };
+  return {
+    metadataLevel: finalized,
+    registered,
+    notices: texts.map((text): q.Notice => ({ code: "version", text })),
+  };
 }
 
 /** It follows the fence, because a running controller registers again. A failure leaves the removal complete, and `status` reports it. */

@@ -262,3 +262,16 @@ Deno.test("the answers of a controller that exits during the check do not make i
   const { members } = observed({ n1: { ...captured.follower, exited: ok("yes\n") } });
   assert.notEqual(members.find(({ id }) => id === N1)?.health, "healthy");
 });
+
+Deno.test("a metadata.version below 3.7 is raised through a broker", () => {
+  const feature = (level: string) =>
+    `170211${new TextEncoder().encode("metadata.version").toHex()}${level}${level}00`;
+  const advice = (level: string): string => {
+    // ApiVersionsResponse v4 without requests, with the supported and the finalized feature.
+    const versions = `00000001000001000000000200${feature("0021")}02${feature(level)}`;
+    const quorum = ok(`${captured.leader.quorum.out}${versions}\n`);
+    return service.read({ ...captured.leader, quorum }, n2).notices?.[0]?.text ?? "";
+  };
+  assert.match(advice("000e"), /level 14,.*--bootstrap-server BROKER:PORT upgrade/);
+  assert.match(advice("000f"), /level 15,.*--bootstrap-controller 10\.90\.186\.12:9093 upgrade/);
+});

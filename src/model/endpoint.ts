@@ -4,7 +4,7 @@
  * @module
  */
 
-export interface Endpoint {
+interface Endpoint {
   /** An IPv6 address has no brackets. */
   readonly host: string;
   readonly ports: readonly number[];

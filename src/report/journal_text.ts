@@ -10,9 +10,10 @@ import { lasting } from "../alerts/problems.ts";
 import { labelOf } from "../alerts/headline.ts";
 import { needsPerson } from "../model/refusal.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
-import { blank, columns, cut, type Line, type Span } from "./lines.ts";
+import { blank, columns, type Line, type Span, widthOf } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
 import { duration } from "./format.ts";
+import { wrap } from "./wrap.ts";
 
 const clock = (time: string): string => time.replace("T", " ").replace(/\.\d+Z$/, "Z");
 const timeOf = (event: Event): string => clock(event.time);
@@ -66,9 +67,21 @@ const repeats = ({ events, since, count }: Listed): string =>
     ? `${count} backups since ${clock(since)}, the last: `
     : `since ${clock(since)} or longer: `;
 
-/** A line a run: when, the beginning of its id, the service, how it ended, how long it took, what it was about. */
-export const journalList = (runs: readonly Listed[]): readonly Line[] =>
-  columns(journalRows(runs)).map((line) => cut(line, WIDTH));
+/**
+ * A line for each run: its time, the start of its id, the service, the result, the duration, and what it was about. With a `width`,
+ * the last cell is wrapped: in its column, or on lines of its own if that column is narrow.
+ */
+export function journalList(runs: readonly Listed[], width = Infinity): readonly Line[] {
+  return columns(journalRows(runs)).flatMap((line) => {
+    const head = line.slice(0, -1), last = line.at(-1), left = widthOf(head);
+    if (widthOf(line) <= width || typeof last !== "string") return [line];
+    if (width - left < NARROWEST) {
+      return [head.slice(0, -1), ...wrap(last, width - INDENT.length).map((text) => [INDENT, text])];
+    }
+    return wrap(last, width - left).map((text, at) => [...at === 0 ? head : [" ".repeat(left)], text]);
+  });
+}
+const NARROWEST = 40, INDENT = "    ";
 
 /** The cells of those lines. */
 export const journalRows = (
@@ -90,7 +103,6 @@ export const journalRows = (
       repeats(run) + about(events),
     ]];
   });
-const WIDTH = 160;
 const colours: Readonly<Record<string, "green" | "red">> = {
   steady: "green",
   converged: "green",

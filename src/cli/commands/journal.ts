@@ -67,7 +67,8 @@ async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<nu
   if (flags.output === "json") {
     runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
   } else {
-    print(cli, flags, lists ? journalList(runs) : runs.flatMap(text));
+    const width = cli.out.terminal ? cli.out.size().columns : Infinity;
+    print(cli, flags, lists ? journalList(runs, width) : runs.flatMap(text));
   }
   if (flags.follow) return await follow(cli, flags, dir, filter);
   if (flags.quiet) return EXIT.ok;

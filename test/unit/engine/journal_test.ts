@@ -76,6 +76,13 @@ Deno.test("a refusal that each run repeats does not bury the run that led to it"
       ["r60", "b", true],
     ]);
     assert.match(ink(journalList(read), false), / since 2026-01-02 03:04:00Z or longer: S9: /);
+    const words = (text: string) => text.split(/\s+/);
+    for (const width of [80, 120]) {
+      const text = ink(journalList(read, width), false);
+      assert.ok(text.split("\n").every((line) => line.length <= width), text);
+      assert.ok(text.split("\n").length > read.length + 1, "it is wrapped");
+      assert.deepEqual(words(text), words(ink(journalList(read), false)), "no word is cut or lost");
+    }
   }));
 
 Deno.test("no journal is an empty one", () =>

@@ -44,7 +44,7 @@ table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
 th { font-size: .75rem; text-align: left; }
 th, td { border-bottom: 1px solid var(--line); padding: .25rem 1.2rem .25rem 0; vertical-align: top; }
 th, td { white-space: nowrap; }
-.timeline td:last-child { white-space: normal; }
+.timeline td:last-child { white-space: normal; overflow-wrap: anywhere; min-width: 10rem; padding-right: 0; }
 .problem { border-left: 4px solid #d98e04; background: #d98e041a; margin: .6rem 0; padding: .2rem .7rem; }
 .progress { border-left-color: #3a9dc0; background: #3a9dc01a; }
 h3 { font-size: 1rem; margin: 1.4rem 0 0; }
@@ -60,7 +60,7 @@ code { font: .9em ui-monospace, monospace; }
   .timeline tr { display: flex; flex-wrap: wrap; border-bottom: 1px solid var(--line); padding: .25rem 0; }
   .timeline tr:first-child { display: none; }
   .timeline td { border: 0; padding: 0 .6rem 0 0; }
-  .timeline td:last-child { flex-basis: 100%; overflow-wrap: anywhere; }
+  .timeline td:last-child { flex-basis: 100%; }
 }
 .quorum, .bold { font-weight: 600; }
 .green { color: light-dark(#176f2c, #5dd07a); }

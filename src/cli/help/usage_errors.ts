@@ -18,6 +18,8 @@ const flagsElsewhere: Readonly<Record<string, string>> = {
 };
 
 const MEMBERS = "change `members:` in the config (`quorate edit`), then run `quorate apply`";
+const PAUSES =
+  "`policy.paused: true` in the config (`quorate edit`) pauses all changes; `quorate maintain` takes one host out of service";
 const SERVES = "`quorate apply` starts and repairs members";
 
 /** Commands of other tools, and their equivalent in Quorate. `remove` must not be corrected to `recover`. */
@@ -27,6 +29,10 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
   ),
   ...Object.fromEntries(["start", "repair", "fix"].map((c) => [c, SERVES])),
   upgrade: "set `version:` in the config, then run `quorate apply`",
+  ...Object.fromEntries(
+    ["history", "log", "logs", "events"].map((c) => [c, "`quorate journal` shows past runs"]),
+  ),
+  ...Object.fromEntries(["pause", "suspend", "resume", "unpause"].map((c) => [c, PAUSES])),
   members: "`quorate status` lists the members",
   snapshot: "`quorate backup` takes a snapshot, and `quorate snapshots` lists them",
 };

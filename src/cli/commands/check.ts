@@ -126,8 +126,9 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
     const { planned } = planChange(bound, target, seen, change, false);
     return [
       [["bold", `${kind} ${subjectOf(change)}`]],
-      ...planned.steps.map((step, i): Line => {
-        const made = steps[i];
+      ...planned.steps.map((step): Line => {
+        // A plan has the steps in the order in which they run.
+        const made = steps.find(({ id }) => id === step.id);
         const mine = made !== undefined && placeOfStep(made) !== undefined;
         const where = ` on ${step.on === "management" ? "this host" : step.on}`;
         const line = step.command === undefined ? "" : `  $ ${step.command}`;

@@ -31,6 +31,9 @@ const typeError =
 const author = new Author({
   "playbook.ts": good,
   "other.ts": good,
+  "hook.ts": `${head.replace("extend", "withHooks")}export default withHooks(etcdPlaybook, {
+    afterJoin: () => [step("tell", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })],
+  });`,
   "example.ts": Deno.readTextFileSync(new URL("../../../examples/playbook.ts", import.meta.url)),
   "q.yaml": configOf("./playbook.ts"),
   "r.yaml": configOf("./other.ts"),
@@ -44,6 +47,11 @@ Deno.test("check runs every case, shows the steps and marks the author's own", a
   assert.match(err, /\nplaybook.ts is correct: \d+ cases checked in \d+ variants, and its types\n$/);
   assert.match(out, /\nadd n4\n(?: {4}.*\n)+ {2}\+ tell on this host {2}\$ logger n4\n/);
   assert.equal(out.match(/^ {2}\+/gm)?.length, 1, "nothing else is the author's");
+});
+
+Deno.test("a built-in step that runs later than it is listed is not marked as the author's", async () => {
+  const { out, err } = await author.says((cli, flags) => check(cli, flags, "hook.ts"));
+  assert.deepEqual(new Set(out.match(/(?<=^ {2}\+ )[^: ]+/gm)), new Set(["tell"]), err);
 });
 
 Deno.test("the example that `types` writes is correct, and check names it where there is no file yet", async () => {

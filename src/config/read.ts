@@ -36,6 +36,7 @@ import type {
 } from "./config.ts";
 import { alertWarnings, policyWarnings } from "./doubtful_policy.ts";
 import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
+import { outdentedKey } from "./outdented_key.ts";
 import { isMap, keyProblems, labelOf } from "./unknown_keys.ts";
 import {
   fileSchema,
@@ -146,7 +147,14 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
   const folder = dirname(path);
   const ssh = withFilesIn(folder, top?.ssh ?? {});
 
-  const nodes = entries(written.nodes).flatMap(([name, value]): readonly NodeConfig[] => {
+  const inPlace = (key: "nodes" | "services", schema: v.GenericSchema) =>
+    entries(written[key]).filter((entry) => {
+      const finding = outdentedKey(schema, entry, [key], key.slice(0, -1));
+      if (finding !== undefined) findings.push(finding);
+      return finding === undefined;
+    });
+
+  const nodes = inPlace("nodes", nodeSchema).flatMap(([name, value]): readonly NodeConfig[] => {
     const node = read(nodeSchema, value, ["nodes", name]);
     return node === undefined ? [] : [{
       name,
@@ -162,60 +170,64 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
 
   /** By the text of `plugin:`. To make a schema costs more than to read a service with it. */
   const schemas = new Map<unknown, ReturnType<typeof serviceSchema>>();
-  const services = entries(written.services).flatMap(([name, value]): readonly ServiceConfig[] => {
-    const place = ["services", name];
-    const raw = isMap(value) ? value : {};
-    const loaded = typeof raw.plugin === "string" ? named.plugins.get(raw.plugin) : undefined;
-    const own = loaded === undefined || isProblem(loaded) ? undefined : loaded;
-    const plugin = own?.plugin ?? plugins.find((p) => p.name === raw.plugin);
-    const schema = schemas.get(raw.plugin) ?? serviceSchema(plugin, own && String(raw.plugin));
-    schemas.set(raw.plugin, schema);
-    const service = read(schema, value, place);
-    note(
-      bucketProblems(raw.policy, [...place, "policy"]),
-      pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
-      nodeNames.size === 0 ? [] : memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),
-      nodeNames.size === 0
-        ? []
-        : memberProblems(raw.spares, nodeNames, unknownNode, [...place, "spares"], raw.members),
-    );
-    const playbook = service?.playbook === undefined ? undefined : named.playbooks.get(service.playbook);
-    if (typeof raw.plugin === "string" && isFile(raw.plugin) && loaded === undefined) {
-      findings.push({ place: [...place, "plugin"], said: NOT_LOADED });
-    }
-    if (service?.playbook !== undefined && playbook === undefined) {
-      findings.push({ place: [...place, "playbook"], said: NOT_LOADED });
-    }
-    if (service === undefined || plugin === undefined || (playbook !== undefined && isProblem(playbook))) {
-      return [];
-    }
-    const one: ServiceConfig = {
-      name,
-      plugin,
-      ...(own === undefined ? {} : { own }),
-      ...(playbook === undefined ? {} : { playbook }),
-      members: [...new Set(service.members)].flatMap((m) => byName.get(m) ?? []),
-      ...(service.spares?.length
-        ? { spares: [...new Set(service.spares)].flatMap((n) => byName.get(n) ?? []) }
-        : {}),
-      ...(service.publish?.length ? { publish: service.publish } : {}),
-      ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
-      options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
-      ...(service.nodeOptions === undefined ? {} : { nodeOptions: service.nodeOptions }),
-      policy: policyOf(service.policy, folder),
-    };
-    note(
-      one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
-      optionProblems(plugin.options, one.options, [...place, "options"]),
-      nodeOptionProblems(one, nodeNames, place),
-      publishProblems(service.publish ?? [], [...place, "publish"]),
-      versionsTwice(service.options, [...place, "options"]),
-      maintenanceProblems(one, [...place, "policy"]),
-      warnings(name, service.members.length, one.policy, place),
-      policyWarnings(one, raw.policy, [...place, "policy"]),
-    );
-    return [one];
-  });
+  const services = inPlace("services", serviceSchema(undefined, undefined)).flatMap(
+    ([name, value]): readonly ServiceConfig[] => {
+      const place = ["services", name];
+      const raw = isMap(value) ? value : {};
+      const loaded = typeof raw.plugin === "string" ? named.plugins.get(raw.plugin) : undefined;
+      const own = loaded === undefined || isProblem(loaded) ? undefined : loaded;
+      const plugin = own?.plugin ?? plugins.find((p) => p.name === raw.plugin);
+      const schema = schemas.get(raw.plugin) ?? serviceSchema(plugin, own && String(raw.plugin));
+      schemas.set(raw.plugin, schema);
+      const service = read(schema, value, place);
+      note(
+        bucketProblems(raw.policy, [...place, "policy"]),
+        pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
+        nodeNames.size === 0
+          ? []
+          : memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),
+        nodeNames.size === 0
+          ? []
+          : memberProblems(raw.spares, nodeNames, unknownNode, [...place, "spares"], raw.members),
+      );
+      const playbook = service?.playbook === undefined ? undefined : named.playbooks.get(service.playbook);
+      if (typeof raw.plugin === "string" && isFile(raw.plugin) && loaded === undefined) {
+        findings.push({ place: [...place, "plugin"], said: NOT_LOADED });
+      }
+      if (service?.playbook !== undefined && playbook === undefined) {
+        findings.push({ place: [...place, "playbook"], said: NOT_LOADED });
+      }
+      if (service === undefined || plugin === undefined || (playbook !== undefined && isProblem(playbook))) {
+        return [];
+      }
+      const one: ServiceConfig = {
+        name,
+        plugin,
+        ...(own === undefined ? {} : { own }),
+        ...(playbook === undefined ? {} : { playbook }),
+        members: [...new Set(service.members)].flatMap((m) => byName.get(m) ?? []),
+        ...(service.spares?.length
+          ? { spares: [...new Set(service.spares)].flatMap((n) => byName.get(n) ?? []) }
+          : {}),
+        ...(service.publish?.length ? { publish: service.publish } : {}),
+        ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
+        options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
+        ...(service.nodeOptions === undefined ? {} : { nodeOptions: service.nodeOptions }),
+        policy: policyOf(service.policy, folder),
+      };
+      note(
+        one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
+        optionProblems(plugin.options, one.options, [...place, "options"]),
+        nodeOptionProblems(one, nodeNames, place),
+        publishProblems(service.publish ?? [], [...place, "publish"]),
+        versionsTwice(service.options, [...place, "options"]),
+        maintenanceProblems(one, [...place, "policy"]),
+        warnings(name, service.members.length, one.policy, place),
+        policyWarnings(one, raw.policy, [...place, "policy"]),
+      );
+      return [one];
+    },
+  );
   note(sameHosts(nodes), ownAddresses(services), sharedOnNodes(services));
 
   note(alertProblems(top?.alerts), alertWarnings(top?.alerts));

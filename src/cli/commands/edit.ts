@@ -22,7 +22,7 @@ import {
 import { DraftError, draftOf } from "../config_draft.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
 import { diffLines } from "../../report/diff.ts";
-import { blank } from "../../report/lines.ts";
+import { blank, type Line } from "../../report/lines.ts";
 import { changesTimer, timerOf } from "../installed_timer.ts";
 import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
@@ -103,6 +103,7 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
       }
       const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
       await showPlans(cli, { ...flags, output: "text" }, servicesIn([config]), undefined, [...diff, blank]);
+      say(cli, flags, movedToSpares(edited.config, config));
       // `p` and `g` are the letters of earlier releases.
       const answer = choice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",
@@ -131,6 +132,19 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
   } finally {
     silent();
   }
+}
+
+/** `apply` cannot distinguish a member that was made a spare from a spare in use, so its plan may have no change. */
+function movedToSpares(before: Config | undefined, after: Config): readonly Line[] {
+  return after.services.flatMap(({ name, members, spares = [] }) => {
+    const former = before?.services.find((one) => one.name === name)?.members.map((n) => n.name) ?? [];
+    const moved = spares.filter((n) => former.includes(n.name)).map((n) => n.name).join(", ");
+    const added = members.filter((n) => !former.includes(n.name)).map((n) => n.name).join(", ");
+    return moved === "" || added === "" ? [] : [[
+      ["yellow", `${name}: \`apply\` does not replace ${moved} with ${added}`],
+      `, because a spare that is a member stays one. After saving, run \`quorate failback ${name}\``,
+    ]];
+  });
 }
 
 /** Opens a file in the editor, on this terminal. The exit code is the editor's; 127 says that there is none. */

@@ -61,6 +61,16 @@ emptyFolder.test("an edit is put in place whole after its plan was shown; links 
   assert.deepEqual([copies(dir), copies(`${dir}/real`)], [[], []]);
 });
 
+emptyFolder.test("an edit that swaps a member and a spare names the command that makes the swap", async (folder) => {
+  await folder.write("quorate.yaml", config.replace("n3],", "n3], spares: [n4],"));
+  const editors = [`sed -i 's/n3], spares: .n4/n4], spares: [n3/' "$1"`, append("# more")];
+  assert.match(
+    (await edit(folder, editors, ["s"])).err,
+    /does not replace n3 with n4.*`quorate failback metadata`/,
+  );
+  assert.doesNotMatch((await edit(folder, editors, ["s"])).err, /failback/);
+});
+
 withConfig.test("errors are reported with line and column, and the edit goes on or is kept", async (folder) => {
   const { dir } = folder;
   const editors = [append("wrong: 1"), 'sed -i /wrong/d "$1"; echo "# right" >>"$1"', append("wrong: 2")];

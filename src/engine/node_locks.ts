@@ -11,7 +11,7 @@
  * @module
  */
 import type { Session } from "../model/fleet.ts";
-import type { Observation, Target } from "../model/observation.ts";
+import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
@@ -100,13 +100,12 @@ export function nodeLocks(
       const held = new Set([...sessions].filter(([, s]) => s.held).map(([n]) => n));
       const short = votes.find((v) => !enough(v, held));
       if (short === undefined) return undefined;
-      const silent = nodes.find((n) => !seenNow.includes(n));
-      return replies.find((r) => r.kind === "refused") ?? {
-        kind: "refused",
-        refusal: silent === undefined
-          ? tooFew(short, held)
-          : cannotLock(silent, seen.nodes[silent]?.trouble?.detail ?? "it was not seen"),
-      };
+      const silent = short.nodes.filter((n) => !seenNow.includes(n));
+      return replies.find((r) => r.kind === "refused") ??
+        {
+          kind: "refused",
+          refusal: unreached(silent, seen, (only ?? every) === undefined) ?? tooFew(short, held),
+        };
     },
     quietSince(seen) {
       const tookMs = outside.clock.now() - seen.at;
@@ -172,3 +171,21 @@ const cannotLock = (node: string, why: string): Refusal => ({
     `check that ${node} is reachable and that its /run/quorate is writable. Quorate must lock a majority of the nodes`,
   reason: { kind: "notLocked", node },
 });
+
+/** A node that is under `members:` without being a member may be one that a recovery has given up, so it is not asked back. */
+function unreached(silent: readonly string[], seen: Observation, isMajority: boolean): Refusal | undefined {
+  const [first] = silent;
+  if (first === undefined) return undefined;
+  const refusal = cannotLock(first, seen.nodes[first]?.trouble?.detail ?? "it was not seen");
+  if (!isMajority || seen.state !== "held" || silent.some((n) => memberOn(seen, n) !== undefined)) {
+    return refusal;
+  }
+  return {
+    ...refusal,
+    unblock:
+      `a majority of the nodes under \`members:\` must be reachable, and ${silent.join(", ")} ${
+        silent.length === 1 ? "is" : "are"
+      } not. ` +
+      "Replace hosts that are gone for good: put new ones under `nodes:` and `members:` (`quorate edit`), and run `quorate apply`",
+  };
+}

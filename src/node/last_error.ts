@@ -15,10 +15,24 @@ export function shortened(text: string): string {
     : `${line.slice(0, LONGEST / 2 - 2)} … ${line.slice(-(LONGEST / 2 - 1))}`;
 }
 
-/** The plugin's choice from the end of a log, or else the last line; undefined for an empty log. */
+/** The plugin's choice from the end of a log, or else its last message; undefined for an empty log. */
 export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): FatalLine | undefined {
-  const last = log.split("\n").findLast((line) => line.trim() !== "");
+  const lines = log.split("\n").filter((line) => line.trim() !== "");
+  const last = lines.findLast(isMessage) ?? lines.at(-1);
   if (last === undefined) return undefined;
   const { line, damaged } = service.fatalLine?.(log) ?? { line: last, damaged: false };
   return { line: shortened(line), damaged };
+}
+
+/** A crash prints its cause first, and details after it. A detail is indented, or has values and symbols but no word. */
+const isMessage = (line: string): boolean =>
+  line.startsWith("{") || (!/^\s/.test(line) && /(?:^|\s)[("']?\p{L}{3,}[)"':,.!]*(?:\s|$)/u.test(line));
+
+/** Entries below the level of a warning, as zap, capnslog and log4j write them. */
+const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG)\b| [IDN] \| /;
+
+/** The last error of a process, and how it has exited. A process that was killed ends its log with an entry that explains nothing. */
+export function withExit(line: string | undefined, exit: string | undefined): string | undefined {
+  if (exit === undefined) return line;
+  return line === undefined || ROUTINE.test(line) ? exit : `${line} (${exit})`;
 }

@@ -14,6 +14,8 @@ export interface UnitReading {
   readonly id: string | undefined;
   /** The supervisor has loaded the unit without a fence, so a fence on the disk has no effect yet. */
   readonly ignoresFence: boolean;
+  /** How the process of a failed unit has exited, such as `exit code 2`. Left out: unknown. */
+  readonly exit?: string | undefined;
 }
 
 /** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */

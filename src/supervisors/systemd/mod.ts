@@ -6,6 +6,7 @@
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import boot from "./boot.sh" with { type: "text" };
+import { exitText } from "./exit.ts";
 import guard from "./guard.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };
@@ -34,6 +35,8 @@ function read({ unit, dependents: needing, boot: atBoot }: Asks): UnitReading {
     id: get("Id"),
     ignoresFence: get("LoadState") === "loaded" &&
       get("DropInPaths")?.includes("/quorate-fence.conf") === false,
+    ...["failed", "activating"].includes(get("ActiveState") ?? "") &&
+      { exit: exitText(count("ExecMainCode"), count("ExecMainStatus"), get("Result")) },
     facts: {
       load: oneOf(loads, get("LoadState")),
       // "reloading" and "maintenance" are states in which systemd has a process.

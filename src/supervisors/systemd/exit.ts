@@ -1,0 +1,29 @@
+/**
+ * Describes how the main process of a unit has exited.
+ *
+ * @module
+ */
+
+/** From signal 1 on. These numbers are the same on x86_64 and arm64. */
+const SIGNALS =
+  "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ"
+    .split(" ");
+
+/** The values of `Result=` that explain a signal. */
+const REASONS: Readonly<Record<string, string>> = {
+  "oom-kill": " for lack of memory",
+  timeout: " after a timeout of systemd",
+  watchdog: " by systemd's watchdog",
+};
+
+/** `code` is `ExecMainCode`, an `si_code` of waitid(2). Undefined if the process has not exited, or has exited with 0. */
+export function exitText(
+  code: number | undefined,
+  status: number | undefined,
+  result = "",
+): string | undefined {
+  if (!code || !status) return undefined;
+  if (code === 1) return `exit code ${status}`;
+  const name = SIGNALS[status - 1];
+  return `killed with ${name === undefined ? `signal ${status}` : `SIG${name}`}${REASONS[result] ?? ""}`;
+}

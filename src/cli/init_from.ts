@@ -57,8 +57,12 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
     : await plain(cli, file, { ...adoption, text: withHints(adoption.text, plugin) });
   const empty = onlyLatches(adopted.plan);
   if (!flags.quiet || !empty) say(cli, flags, [...told(adopted, file, known), ...closing]);
-  return empty ? EXIT.ok : exitCode([adopted.plan], true);
+  return empty ? EXIT.ok : exitCode([{ ...adopted.plan, changes: beyondLatches(adopted.plan) }], true);
 }
+
+/** Latches are expected, so they do not hide a refusal behind the exit code for pending changes. */
+const beyondLatches = ({ changes }: ServicePlan): ServicePlan["changes"] =>
+  changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
 
 type Adopted = Extract<Adoption, { kind: "config" }>;
 
@@ -135,7 +139,7 @@ function told(
   known: string | undefined,
 ): readonly Line[] {
   const written = file === "-" ? "the config" : `${file} is written: it`;
-  const more = plan.changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
+  const more = beyondLatches(plan);
   return [
     [`${written} keeps ${count(plan.seen.members.length, "member")} of cluster ${plan.seen.clusterId ?? ""}`],
     ...[...remarks, ...namesakes(plan, known), ...disabled(plan)].flatMap(remarkLines),

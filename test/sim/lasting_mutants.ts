@@ -24,9 +24,9 @@ const everywhere: readonly Mutant[] = [
     name: "only the paths from a new node are tested, not those to it",
     invariant: "no node gets a vote over a blocked path",
     edits: [edit(
-      "src/engine/facts/data_and_network_checks.ts",
-      "nodes.filter((from) => from !== to)",
-      "nodes.filter((from) => from !== to && !joiners.includes(to))",
+      "src/engine/facts/network_paths.ts",
+      "ends.filter((from) => from !== to)",
+      "ends.filter((from) => from !== to && to.member !== undefined)",
     )],
   },
 ];

@@ -102,7 +102,7 @@ def from_pkcs12(path, password):
     import subprocess
     for flags in [], ["-legacy"]:
         command = ["openssl", "pkcs12", "-in", path, "-nodes", "-passin", "stdin"] + flags
-        ran = subprocess.run(command, input=(password + "\n").encode(), capture_output=True)
+        ran = subprocess.run(command, input=(password + "\n").encode(), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         if ran.returncode == 0:
             bags = sorted(ran.stdout.decode("latin-1").split("Bag Attributes"), key=lambda bag: "localKeyID" not in bag)
             trusted = r"(?s)(localKeyID|2\.16\.840\.1\.113894\.746875\.1\.1|Trusted key usage).*BEGIN CERTIFICATE"
@@ -134,6 +134,13 @@ def store(client, name, *inline):
     return "".join("\n".join([begin, *body.split(), end, ""]) for begin, body, end in blocks)
 
 
+def file_in_memory():
+    """The descriptor of a file without a name. RHEL 8 has Python 3.6, and memfd_create came with 3.8."""
+    if hasattr(os, "memfd_create"):
+        return os.memfd_create("keystore")
+    return os.open("/dev/shm", os.O_TMPFILE | os.O_RDWR, 0o600)
+
+
 def tls_of(client):
     if not client["security.protocol"].endswith("SSL"):
         return None
@@ -144,7 +151,7 @@ def tls_of(client):
     try:
         context.load_verify_locations(cadata=trusted) if trusted else context.load_default_certs()
         if own:
-            memory = os.memfd_create("keystore")
+            memory = file_in_memory()
             os.write(memory, own.encode())
             context.load_cert_chain("/proc/self/fd/%d" % memory, password=client.get("ssl.key.password", ""))
     except ssl.SSLError:
@@ -195,7 +202,7 @@ def log_in(stream, peer, mechanism, user, password):
 def scram(exchange, digest, user, password):
     """RFC 5802. False if the server is not authentic."""
     base64 = lambda data: binascii.b2a_base64(data, newline=False).decode()
-    sign = lambda key, text: hmac.digest(key, text.encode(), digest)
+    sign = lambda key, text: hmac.new(key, text.encode(), digest).digest()
     nonce = os.urandom(16).hex()
     first = "n=%s,r=%s" % (user.replace("=", "=3D").replace(",", "=2C"), nonce)
     challenge = exchange("n,," + first)
@@ -209,18 +216,27 @@ def scram(exchange, digest, user, password):
     return exchange(final + ",p=" + base64(proof)) == "v=" + base64(sign(sign(salted, "Server Key"), signed))
 
 
+def own_host(server, listener):
+    """The host that the settings give this listener. Kafka treats a wildcard address like none (KAFKA-18281)."""
+    url = entry(server, "advertised.listeners", listener) or entry(server, "listeners", listener) or ""
+    host = url[2:].rpartition(":")[0]
+    return None if re.fullmatch(r"0\.0\.0\.0|\[[0:]+\]", host) else host
+
+
 def connect(server, peer, listener, tls, login):
     host, _, port = peer.rpartition(":")
     connection = socket.create_connection((host.strip("[]"), int(port)))
     if tls:
         # The node's own certificate is for the name under which the other nodes reach it.
         if connection.getsockname()[0] == connection.getpeername()[0]:
-            url = entry(server, "advertised.listeners", listener) or entry(server, "listeners", listener) or ""
-            host = url[2:].rpartition(":")[0] or host
+            host = own_host(server, listener) or host
         try:
             connection = tls.wrap_socket(connection, server_hostname=host.strip("[]"))
-        except ssl.SSLCertVerificationError as error:
-            raise Refused("the certificate of %s is not accepted: %s" % (peer, error.verify_message))
+        except (ssl.CertificateError, ssl.SSLError) as error:
+            # Python 3.6 has no class for these errors.
+            if not isinstance(error, ssl.CertificateError) and error.reason != "CERTIFICATE_VERIFY_FAILED":
+                raise
+            raise Refused("the certificate of %s is not accepted: %s" % (peer, getattr(error, "verify_message", error)))
     stream = connection.makefile("rwb")
     if login:
         log_in(stream, peer, *login)
@@ -248,7 +264,12 @@ def relay(server):
 
 
 def main(path, mode, listener=None):
-    server = properties_in(path)
+    if sys.version_info < (3, 6):
+        raise Refused("TLS and SASL need Python 3.6 or later, and python3 is %d.%d" % sys.version_info[:2])
+    try:
+        server = properties_in(path)
+    except OSError as error:
+        raise Refused("%s: %s" % (path, error.strerror))
     if mode == "relay":
         return relay(server)
     client = client_of(server, listener)

@@ -141,9 +141,7 @@ export function withoutAnswer(
     return {
       code: "becomeRefused",
       detail: said,
-      unblock:
-        "let this user run sh as root without a password, or log in as root. To allow passwordless sudo, run this command in a shell " +
-        'of this user there: echo "$USER ALL=(ALL) NOPASSWD: ALL" | sudo tee /etc/sudoers.d/quorate',
+      unblock: sudoAdvice(said),
     };
   }
   if (heard.begun !== false) {
@@ -158,6 +156,18 @@ export function withoutAnswer(
       "specify a user that has a login shell in `ssh.user`, and set `ssh.become: sudo` if that user is not root. If the " +
       "user already has a login shell, check that its shell startup files do not exit or read standard input",
   };
+}
+
+/** With I/O logging, sudo would store every snapshot and script that passes through it, unencrypted (sudoers(5)). */
+function sudoAdvice(said: string): string {
+  const write = (lines: string): string => `printf '%s\\n' ${lines} | sudo tee -a /etc/sudoers.d/quorate`;
+  // In double quotes, an interactive bash would expand the exclamation marks.
+  const line = `"Defaults:$USER "'!requiretty, !log_input, !log_output'`;
+  return /must have a tty/.test(said)
+    ? "let this user run sudo without a terminal, or log in as root. Run this command in a shell of this user there: " +
+      write(line)
+    : "let this user run sh as root without a password, or log in as root. To allow passwordless sudo, run this command in a shell " +
+      `of this user there: ${write(`"$USER ALL=(ALL) NOPASSWD: ALL" ${line}`)}`;
 }
 
 /** The message of a forced command or nologin(8). A shell may print a greeting before it. */

@@ -10,10 +10,11 @@ ceph_trace() (
 	done
 )
 
-# FILE
-ceph_new_key() {
-	ceph-authtool --create-keyring "$1" --gen-key -n mon. --cap mon 'allow *' >/dev/null
-}
+# FILE: creates a key that belongs to the user ceph.
+ceph_new_key() (
+	ceph_work && ceph-authtool --create-keyring "$ceph_work/new" --gen-key -n mon. --cap mon 'allow *' >/dev/null &&
+		ceph_put "$1" <"$ceph_work/new"
+)
 
 # SERVICE NAME ADDRESSES…: makes the key and the first map of a new storage cluster, as `ceph_hand` prints them. Nobody has begun
 # with former ones.

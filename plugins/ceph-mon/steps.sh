@@ -62,8 +62,8 @@ ceph_rejoin() (
 	# Once it has copied the data it goes by the list in that. Before it hears of its own join it is not in there, and finds no address.
 	last=$(ceph_number monmap last_committed) || { [ $? = 1 ]; exit; }
 	ceph_key monmap "$last" && ! monmaptool --print "$ceph_work/value" | ceph_lists "$1" || exit 0
-	why=$(monmaptool "$ceph_work/value" --addv "$1" "$3" 2>&1) && chown ceph:ceph -- "$ceph_work" "$ceph_work/value" &&
-		why=$(ceph-mon -i "$1" --inject-monmap "$ceph_work/value" --setuser ceph --setgroup ceph 2>&1) ||
+	why=$(monmaptool "$ceph_work/value" --addv "$1" "$3" 2>&1) && ceph_lend_conf /etc/ceph/ceph.conf && ceph_share value &&
+		why=$(ceph_as_user ceph-mon -c "$ceph_conf" -i "$1" --inject-monmap "$ceph_work/value" 2>&1) ||
 		quorate_fail "the store in $dir takes no list with $1: $(printf '%s\n' "$why" | tail -n 1)"
 )
 
@@ -72,7 +72,7 @@ ceph_rejoin() (
 # still answer as the quorum of before.
 ceph_hand() (
 	umask 077
-	ceph_work || exit
+	ceph_work && ceph_user && ceph_share map || exit
 	[ $# -lt 2 ] || {
 		ceph_names=$(ceph_do "$1" quorum_status -f json 2>"$ceph_work/said" | sed -n 's/.*"quorum_names": *\[\([^]]*\)\].*/\1/p')
 		case ,$ceph_names, in
@@ -91,7 +91,7 @@ ceph_hand() (
 	}
 	base64 -w 0 "$ceph_work/map" && echo || exit
 	# The monitors have just answered this host, so they take its key or need none.
-	if [ -s "$ceph_keyring" ]; then base64 -w 0 "$ceph_keyring" && echo; else echo -; fi
+	if [ -s "$ceph_keyring" ]; then quorate_open "$ceph_keyring" && base64 -w 0 <&8 && echo; else echo -; fi
 )
 
 # SERVICE ID: sees that a monitor could run here, and lifts a fence of ours.
@@ -100,14 +100,14 @@ ceph_stage() {
 	id -u ceph >/dev/null 2>&1 || { quorate_fail "there is no user ceph here: install ceph-mon"; return; }
 	# The daemon loads plugins of this package, and Debian 13's does not depend on it.
 	command -v monmaptool >/dev/null || { quorate_fail "monmaptool is missing: install ceph-base"; return; }
-	ceph_home && quorate_check_links "$ceph_dir" && { [ -d "$ceph_dir" ] || install -d -o ceph -g ceph -m 750 "$ceph_dir"; } &&
-		chown ceph:ceph -- "$ceph_dir" && ceph_bare "$ceph_dir" && quorate_stage "$1" "$ceph_unit" "$ceph_dir" &&
+	ceph_home && { [ -d "$ceph_dir" ] || quorate_make_dir "$ceph_dir" 750 ceph:ceph; } &&
+		(quorate_enter "$ceph_dir" && chown ceph:ceph .) && ceph_bare "$ceph_dir" && quorate_stage "$1" "$ceph_unit" "$ceph_dir" &&
 		quorate_enable ceph-mon.target
 }
 
 # The package of the daemon makes these when it is installed.
 ceph_home() {
-	quorate_check_links /var/lib/ceph/mon && install -d -o ceph -g ceph -m 750 /var/lib/ceph/mon && install -d -o ceph -g ceph -m 2770 /var/log/ceph
+	quorate_make_dir /var/lib/ceph/mon 750 ceph:ceph && quorate_make_dir /var/log/ceph 2770 ceph:ceph
 }
 
 # DIR: its store was made, and has never been in a quorum.
@@ -125,8 +125,9 @@ ceph_bare() {
 	esac
 	ceph_names=$(ceph_strangers "$1" | tr '\n' ' ')
 	[ -z "$ceph_names" ] || { quorate_fail "$1 holds files that are not Ceph's: ${ceph_names% }. Move them away"; return; }
-	rm -rf -- "$1/store.db" && rm -f -- "$1/keyring" "$1/kv_backend" "$1/created_at" "$1/ceph_version_when_created" \
-		"$1/min_mon_release" "$1/external_log_to"
+	[ ! -e "$1" ] || (
+		quorate_enter "$1" && rm -rf store.db && rm -f keyring kv_backend created_at ceph_version_when_created min_mon_release external_log_to
+	)
 }
 
 # SERVICE DIR: the latch of a member names its new store at once, so that this never counts as another one.
@@ -155,18 +156,18 @@ ceph_make() (
 	[ "$key" = - ] || { auth=cephx && printf %s "$key" | base64 -d >"$ceph_work/keyring"; } || exit
 	monmaptool --print "$ceph_work/map" | ceph_lists "$1" ||
 		why=$(monmaptool "$ceph_work/map" --addv "$1" "$2" 2>&1) || { quorate_fail "monmaptool: $why"; exit 1; }
-	# It gives up root's rights before it reads them.
-	chown -R ceph:ceph -- "$ceph_work" || exit
+	ceph_user
+	quorate_give "$ceph_work" || exit
 	# It does nothing in a folder that holds anything, as a disk of its own does (lost+found), and ends well then. A ceph.conf that names
 	# another fsid, as an old one does, would give that to the store: the others would never answer it.
 	made=$dir/.quorate-made
-	rm -rf -- "$made" && install -d -o ceph -g ceph -m 750 "$made" || exit
-	why=$(ceph-mon -c /dev/null --mkfs -i "$1" --mon-data "$made" --monmap "$ceph_work/map" --keyring "$ceph_work/keyring" \
-		--auth-cluster-required "$auth" --auth-service-required "$auth" --setuser ceph --setgroup ceph 2>&1)
+	rm -rf -- "$made" && quorate_make_dir "$made" 750 ceph:ceph || exit
+	why=$(ceph_as_user ceph-mon -c /dev/null --mkfs -i "$1" --mon-data "$made" --monmap "$ceph_work/map" --keyring "$ceph_work/keyring" \
+		--auth-cluster-required "$auth" --auth-service-required "$auth" 2>&1)
 	[ -e "$made/store.db/CURRENT" ] && { [ "$key" = - ] || [ -s "$made/keyring" ]; } ||
 		{ quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$why" | tail -n 1)"; exit 1; }
-	for file in "$made"/*; do [ -d "$file" ] || mv -- "$file" "$dir/" || exit; done
-	mv -- "$made/store.db" "$dir/" && rm -rf -- "$made" || exit
+	for file in "$made"/*; do [ -d "$file" ] || ceph_as_user mv -- "$file" "$dir/" || exit; done
+	ceph_as_user mv -- "$made/store.db" "$dir/" && rm -rf -- "$made" || exit
 	quorate_sync "$dir"/* "$dir"
 )
 
@@ -185,16 +186,23 @@ ceph_entries() {
 	sed -nE 's/%2[fF]/\//g;s/^mon_config_key[[:blank:]]//p' "$ceph_work/keys" | grep -cvE '^(config-history|device|mgr/crash)/' || :
 }
 
-# FROM TO: a table never changes, so a second name is a copy of it.
-ceph_clone() {
-	for file in "$1"/* "$1"/store.db/*; do
-		to=$2${file#"$1"}
-		case $file in
-		*.sst) ln -- "$file" "$to" 2>/dev/null || cp -p -- "$file" "$to" ;;
-		*/LOCK) ;;
-		*) [ -d "$file" ] || cp -p -- "$file" "$to" ;;
-		esac || return
+# FROM TO: copies a data directory into one that only root can write to. A table never changes, so a second name is a copy of it.
+ceph_clone() (
+	mkdir -p -- "$2/store.db" || exit
+	for part in '' /store.db; do
+		quorate_open "$1$part" || exit
+		for file in /proc/self/fd/8/*; do
+			[ ! -d "$file" ] && [ "${file##*/}" != LOCK ] || continue
+			case $file in *.sst) [ ! -L "$file" ] && ln -P -- "$file" "$2$part/" 2>/dev/null ;; *) false ;; esac ||
+				ceph_copy_file "$1$part" "$file" "$2$part" || exit
+			[ ! -L "$2$part/${file##*/}" ] || { quorate_fail "$1$part/${file##*/} has just been replaced"; exit; }
+		done
 	done
+)
+
+# Gives the data directory in /proc/self/fd/6 to the user ceph.
+ceph_give_store() {
+	chmod 750 /proc/self/fd/6/ /proc/self/fd/6/store.db && chown -R ceph:ceph /proc/self/fd/6/.
 }
 
 # DATA DIR COPIES: DIR has room for so many copies of a store. None may take the last 5 % of a disk, with which no monitor starts. Sets
@@ -211,6 +219,7 @@ ceph_backup() (
 	umask 077
 	store=/var/lib/ceph/mon/ceph-$1 to=${2%/*} part=$2.part
 	mkdir -p -- "$to" || exit
+	for file in "$store"/* "$store"/store.db/*; do [ ! -L "$file" ] || quorate_real_path "$file" read >/dev/null || exit; done
 	ceph_has_room "$store" "$to" 2 || {
 		quorate_fail "a snapshot of the store needs $ceph_need MB in $to, and $ceph_free MB are free: free some space there, or set" \
 			"\`policy.backup: false\`"

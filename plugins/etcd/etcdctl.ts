@@ -43,7 +43,7 @@ export const withOneScheme = (urls: readonly string[]): readonly string[] =>
 
 /**
  * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node and never leave it; then all goes
- * by environment, because etcdctl refuses a flag for what a variable says.
+ * by environment, because etcdctl refuses a flag for what a variable says. In a step, `etcdctl` is the function of tools.sh.
  */
 export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "json"): Command {
   const urls = "late" in to ? to : to.join(",");
@@ -62,9 +62,9 @@ export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "
     return sh`${api} etcdctl --endpoints=${urls}${flags}`;
   }
   const first = known
-    ? sh`ETCDCTL_CACERT=${known.ca} && ETCDCTL_CERT=${known.cert} && ETCDCTL_KEY=${known.key} && `
+    ? sh`set -a && ETCDCTL_CACERT=${known.ca} && ETCDCTL_CERT=${known.cert} && ETCDCTL_KEY=${known.key} && set +a && `
     : sh``;
-  return sh`set -a && ${first}. ${o.ctlEnv} && set +a && ${api} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
+  return sh`${first}quorate_load_variables ${o.ctlEnv} ETCDCTL_ && ${api} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
 }
 
 /** Where the leader of now serves clients. */

@@ -15,7 +15,8 @@ import again from "./recovery/recovery.sh" with { type: "text" };
 import revision from "./recovery/revision.sh" with { type: "text" };
 import learner from "./learner_start.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
+import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}`;
+  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}\n${tools}`;

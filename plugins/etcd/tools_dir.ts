@@ -6,9 +6,9 @@
 import { type Adopt, type Binding, type Described, isPath, outputOf, quote } from "quorate";
 import type { EtcdOptions } from "./options.ts";
 
-/** A line of shell text that puts the tools on the PATH; empty without the option. */
+/** A line of shell text that names the folder for `quorate_find_tool`; empty without the option. */
 export const toolsPath = ({ toolsDir }: EtcdOptions): string =>
-  toolsDir === undefined ? "" : `PATH=$PATH:${quote(toolsDir)}\n`;
+  toolsDir === undefined ? "" : `quorate_tools=${quote(toolsDir)}\n`;
 
 /** Extends the plugin's description by the option. */
 export const withToolsDir =
@@ -26,14 +26,13 @@ export const withToolsDir =
   };
 
 /**
- * It runs first, so that the rest of the probe finds the tools. Any user can call a process `etcd`, so root trusts the tool only if it
- * is root's, or if that process is the main one of a system unit.
+ * Any user can call a process `etcd`, so the tool counts only if it is root's, or if that process is the main one of a system unit.
  */
 const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do
 \towner=$(quorate_processes etcd | sed -n "s|^$id host ||p")
 \tfor binary in "$(quorate_started_as "$id")" "$(readlink -- "/proc/$id/exe")"; do
 \t\t{ [ -O "\${binary%/*}/etcdctl" ] && [ -O "\${binary%/*}" ]; } || [ "$(sv_value "$owner" MainPID 2>/dev/null)" = "$id" ] || continue
-\t\t[ -x "\${binary%/*}/etcdctl" ] && tell tools "$(quorate_unversioned "\${binary%/*}")" && PATH=$PATH:\${binary%/*} && break
+\t\t[ -x "\${binary%/*}/etcdctl" ] && tell tools "$(quorate_unversioned "\${binary%/*}")" && break
 \tdone
 done
 `;
@@ -44,9 +43,11 @@ export const findingTools = (usual: Adopt): Adopt => ({
   probe: `${PROBE}${usual.probe}`,
   read(found, wishes, yaml) {
     const named = { etcdctl: { code: 0, out: "", err: "" } };
-    const hosts = wishes.toolsDir === undefined
-      ? found
-      : found.map((h) => ({ ...h, asks: h.asks && { ...h.asks, ...named } }));
+    const hosts = found.map((h) =>
+      wishes.toolsDir === undefined && h.asks?.tools === undefined
+        ? h
+        : { ...h, asks: h.asks && { ...h.asks, ...named } }
+    );
     const adopted = usual.read(hosts, wishes, yaml);
     const toolsDir = found.map((h) => outputOf(h.asks?.tools)).find(isPath);
     return toolsDir === undefined

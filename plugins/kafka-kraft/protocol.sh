@@ -15,7 +15,9 @@ kafka_bash() {
 	kafka_seconds=$1 kafka_script=$2
 	shift 2
 	kafka_site
-	kafka_config=$kafka_config kafka_listener=$kafka_listener kafka_relay=$kafka_relay timeout -k 1 "$kafka_seconds" bash --norc -c '
+	# The properties name the keys, so Kafka's user opens them.
+	kafka_become=$(quorate_service_unit=$kafka_unit && quorate_unit_user && echo "$quorate_become")
+	kafka_become=$kafka_become kafka_config=$kafka_config kafka_listener=$kafka_listener kafka_relay=$kafka_relay timeout -k 1 "$kafka_seconds" bash --norc -c '
 		LC_ALL=C
 		fail() { printf "%s\n" "$*" >&2; exit 1; }
 		secured() {
@@ -30,7 +32,7 @@ kafka_bash() {
 		}
 		python() {
 			hash python3 2>/dev/null || fail "cannot authenticate: TLS and SASL need python3, which is not installed"
-			exec python3 -IS -c "$kafka_relay" "$kafka_config" "$@"
+			exec $kafka_become python3 -IS -c "$kafka_relay" "$kafka_config" "$@"
 		}
 		relay() {
 			local status

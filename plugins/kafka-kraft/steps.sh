@@ -13,28 +13,60 @@ kafka_write_unit() {
 	[ "$(sv_value "$1" LoadState)" != not-found ] || systemd_write_unit "$1" "$2" "$3" /nonexistent
 }
 
-# UNIT: sets kafka_user and kafka_group to the ids of its user.
+# UNIT: chooses its user, and sets kafka_user to the id. Fails if that user does not exist.
 kafka_find_user() {
-	kafka_user=$(sv_value "$1" User) && kafka_group=$(id -g -- "${kafka_user:-root}") && kafka_user=$(id -u -- "${kafka_user:-root}")
+	quorate_service_unit=$1
+	kafka_user=$(sv_value "$1" User) && kafka_user=$(id -u -- "${kafka_user:-root}") || return
+	quorate_unit_user || [ "$kafka_user" = "$(id -u)" ] || quorate_fail "cannot change to the user of $1"
 }
 
-# COMMAND…: runs it as that user, who may own Kafka's scripts and directories.
+# COMMAND…: runs it as that user, who may own Kafka's directories.
 kafka_as_user() {
-	setpriv --reuid "$kafka_user" --regid "$kafka_group" --init-groups "$@"
+	# shellcheck disable=SC2086
+	$quorate_become "$@"
+}
+
+# UNIT HOME: chooses the user that runs Kafka's tools, and sets kafka_java to their JAVA_HOME, if the unit has one.
+kafka_tool_user() {
+	quorate_service_unit=$1 kafka_java=$(kafka_java_home "$1")
+	quorate_find_tool "${kafka_java:+$kafka_java/bin/}java"
+	kafka_runtime=$(readlink -m -- "$quorate_tool")
+	quorate_service_user "$2/bin" "$2/libs" "$2/config" "$2/share/java" "$2/etc/kafka" "$quorate_tool" "${kafka_runtime%/*/*}/lib"
+}
+
+# WORK COMMAND…: runs a tool as that user. WORK is a folder in one of root's, which that user gets for its log.
+kafka_run_tool() {
+	kafka_work=$1
+	shift
+	quorate_give "$kafka_work" && kafka_as_user env ${kafka_java:+"JAVA_HOME=$kafka_java"} "LOG_DIR=$kafka_work" "$@" </dev/null
+}
+
+# UNIT DIR: after kafka_find_user, creates a directory that the properties name. A user that can edit them could name any path, so root
+# creates it for that user only on an empty disk.
+kafka_topic_dir() {
+	kafka_site
+	quorate_near "$2" || return
+	if [ -z "$quorate_become" ] || [ -z "$(quorate_replacers "$kafka_config")" ] ||
+		{ mountpoint -q -- "$quorate_near" && quorate_is_bare "$quorate_near"; }; then
+		quorate_data_dir "$1" "$2"
+	else
+		kafka_as_user mkdir -p -- "$2" 2>/dev/null && kafka_as_user test -w "$2" ||
+			quorate_refuse "Kafka's user cannot write to $2, which $kafka_config names" "if that path is correct, run \`install -d -m 700 -o $kafka_user $2\`"
+	fi
 }
 
 # FILE KEY=VALUE…: prints a properties file with these keys replaced. FILE may be missing.
 kafka_properties() (
 	file=$1 keys='' dropped='' continues='' cr=$(printf '\r')
 	shift
-	[ -e "$file" ] || file=/dev/null
+	if [ -e "$file" ]; then quorate_open "$file" || exit; else exec 8</dev/null; fi
 	for pair; do keys="$keys ${pair%%=*} "; done
 	while IFS= read -r line || [ -n "$line" ]; do
 		key=${line#"${line%%[![:space:]]*}"} key=${key%%[[:space:]=:]*}
 		[ -n "$continues" ] || case $keys in *" ${key:-#} "*) dropped=yes ;; *) dropped='' ;; esac
 		case $continues$key/${line%"$cr"} in [#!]* | *[!\\]\\\\) continues='' ;; *\\) continues=yes ;; *) continues='' ;; esac
 		[ -n "$dropped" ] || printf '%s\n' "$line"
-	done <"$file" || exit
+	done <&8 || exit
 	printf '%s\n' ${continues:+""} "$@"
 )
 
@@ -50,16 +82,15 @@ kafka_format() (
 	shift 6
 	kafka_find_user "$unit" || { quorate_refuse "the user of $unit does not exist" "create that user"; exit; }
 	tool=$(kafka_find_tool "$home" kafka-storage) && kafka_needs_no_plain_format "$unit" || exit
-	java_home=$(kafka_java_home "$unit")
 	rm -rf -- "$work" && mkdir -m 700 -- "$work" && cd -- "$work" &&
-		kafka_properties "$file" "$@" "log.dirs=$work/data" "metadata.log.dir=$work/data" >properties &&
-		chown -R "$kafka_user:$kafka_group" -- "$work" || exit
+		kafka_properties "$file" "$@" "log.dirs=$work/data" "metadata.log.dir=$work/data" >properties || exit
 	if [ -n "$voters" ]; then set -- --initial-controllers "$voters"; else set -- --no-initial-controllers; fi
-	why=$(kafka_as_user env ${java_home:+"JAVA_HOME=$java_home"} "LOG_DIR=$work" \
-		timeout 150 "$tool" format --config "$work/properties" "--cluster-id=${cluster%.*}" "$@" 2>&1 </dev/null)
+	why=$(kafka_tool_user "$unit" "$home" &&
+		kafka_run_tool "$work" timeout 150 "$tool" format --config "$work/properties" "--cluster-id=${cluster%.*}" "$@" 2>&1)
 	code=$?
 	rm -f -- "$work/properties"
 	if [ "$code" = 0 ]; then
+		quorate_reclaim "$work" && quorate_give "$work" || exit
 		case $cluster in *.*) kafka_mark_recovery "$work/data" "${cluster#*.}" ;; esac
 		exit
 	fi
@@ -77,7 +108,7 @@ kafka_activate() (
 	[ -z "${5-}" ] || [ "$(sv_value "$2" ActiveState)" != activating ] || sv_stop "$2" 30 || exit
 	if [ -n "${5-}" ]; then ids=$(kafka_ids "$dir"); else ids=$(kafka_disk_id "$dir"); fi
 	case $?/${5-}/$ids in
-	"0/blank/$4 "*" blank") quorate_stopped "$2" java "$dir" && rm -rf -- "$dir/__cluster_metadata-0" || exit ;;
+	"0/blank/$4 "*" blank") quorate_stopped "$2" java "$dir" && quorate_enter "$dir" && rm -rf ./__cluster_metadata-0 || exit ;;
 	0/*) quorate_fail "$dir holds data"; exit ;;
 	1/*) ;;
 	*) exit 1 ;;
@@ -116,7 +147,7 @@ kafka_start_new() {
 # DIR FILE: archives the newest snapshot, and the log. The log grows meanwhile, which tar reports with 1; Kafka drops a torn last batch.
 kafka_archive() (
 	file=$2
-	mkdir -p -- "${file%/*}" && cd -- "$1" || exit
+	mkdir -p -- "${file%/*}" && quorate_check_links "$1/__cluster_metadata-0" && quorate_enter "$1" || exit
 	umask 077
 	set --
 	for snapshot in __cluster_metadata-0/*.checkpoint; do [ ! -e "$snapshot" ] || set -- "$snapshot"; done

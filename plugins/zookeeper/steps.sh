@@ -40,7 +40,7 @@ zk_has_server() {
 # The credentials as ZooKeeper's shell has to be told them: JLine 3, which Apache's releases have from 3.8.6 and 3.9.5 on, takes
 # a backslash away.
 zk_credentials() {
-	if zk_find_jar "$zk_classes" 'jline-3*.jar' >/dev/null; then sed 's/\\/&&/g' "$zk_auth"; else cat -- "$zk_auth"; fi
+	if zk_find_jar "$zk_classes" 'jline-3*.jar' >/dev/null; then quorate_read "$zk_auth" | sed 's/\\/&&/g'; else quorate_read "$zk_auth"; fi
 }
 
 # UNIT DIR: a folder of the unit's user, in which the server writes its lists. One that is there and is somebody else's is
@@ -52,7 +52,31 @@ zk_owned() {
 		zk_may_write "$zk_user" "$2" || quorate_fail "$2 does not belong to $zk_user, and ZooKeeper has to write there: set options.config to a file in a folder of its own, or change the owner"
 		return
 	fi
-	zk_group=$(id -gn "$zk_user") && mkdir -p -- "${2%/*}" && install -d -m 755 -o "$zk_user" -g "$zk_group" -- "$2"
+	zk_group=$(id -gn "$zk_user") && quorate_make_dir "$2" 755 "$zk_user:$zk_group"
+}
+
+# DIR NAME…: gives these files to the owner of their directory.
+zk_give() (
+	quorate_enter "$1/" && shift && chown -h --reference=. -- "$@"
+)
+
+# JAVA CLASSPATH [WORD…]: chooses the user that runs Java. The class path usually begins with the folder of zoo.cfg, which the server
+# writes. The words are flags or files from which Java loads more.
+zk_java_user() {
+	quorate_unit_user && return
+	quorate_find_tool "$1"
+	zk_runtime=$(readlink -m -- "$quorate_tool") zk_places=$2:
+	shift 2
+	for zk_loaded; do
+		shift
+		case $zk_loaded in /*) ;; -javaagent:/* | -agentpath:/* | -Xbootclasspath*:/*) zk_loaded=${zk_loaded#*:} ;; *) continue ;; esac
+		set -- "$@" "${zk_loaded%%=*}"
+	done
+	while [ -n "$zk_places" ]; do
+		zk_loaded=${zk_places%%:*} zk_places=${zk_places#*:}
+		case $zk_loaded in /*) set -- "$@" "${zk_loaded%/\*}" ;; esac
+	done
+	quorate_user_for "$quorate_tool" "${zk_runtime%/*/*}/lib" "$@"
 }
 
 # SERVICE [AUTH]: a super user of this node's own server: the one that AUTH names, or else one of its own. Its password
@@ -61,7 +85,7 @@ zk_owned() {
 zk_super() (
 	dir=/var/lib/quorate/$1
 	if [ -n "$2" ]; then
-		{ read -r scheme who || [ -n "$who" ]; } <"$2" || { quorate_fail "cannot read $2, the credentials for changing members: copy that file from a member"; exit; }
+		quorate_open "$2" 2>/dev/null && { read -r scheme who || [ -n "$who" ]; } <&8 || { quorate_fail "cannot read $2, the credentials for changing members: copy that file from a member"; exit; }
 		# Another scheme is for the unit's own settings to know.
 		[ "$scheme" = digest ] || exit 0
 	else
@@ -111,7 +135,7 @@ zk_configure() (
 	# The list goes first: a zoo.cfg that names dataDir counts as complete.
 	list=$config.dynamic${zk_versioned:+.$zk_versioned}
 	zk_with_wildcard "$myid" "${zk_wildcard-}" $servers | quorate_write "$list" 644 &&
-		chown -h --reference="${config%/*}" -- "$list" &&
+		zk_give "${config%/*}" "${list##*/}" &&
 		zk_set_keys "$config" "$@" ${zk_client:+"$zk_client"} "dynamicConfigFile=$list" &&
 		zk_is "$dir" "$myid" "$ensemble"
 )
@@ -120,13 +144,13 @@ zk_configure() (
 # servers, or another port for clients. A server that runs has done so itself, but a zoo.cfg may lie ready on a new host.
 zk_without_list() {
 	zk_listed='^[[:blank:]]*((server|group|weight)\.|clientPort(Address)?[[:blank:]=:])'
-	! grep -qsE "$zk_listed" -- "$1" || sed -E "/$zk_listed/d" <"$1" | quorate_write "$1" 644
+	! grep -qsE "$zk_listed" -- "$1" || quorate_edit "$1" sed -E "/$zk_listed/d"
 }
 
 # CONFIG KEY=VALUE…: a file that is there keeps its owner and its mode; a new one is its folder's owner's.
 zk_set_keys() {
 	[ ! -e "$1" ] || { zk_respell "$@" && quorate_set_keys "$@"; return; }
-	quorate_set_keys "$@" && chown -h --reference="${1%/*}" -- "$1"
+	quorate_set_keys "$@" && zk_give "${1%/*}" "${1##*/}"
 }
 
 # CONFIG KEY=VALUE…: writes these keys as `KEY=` wherever they stand as `KEY = `, `KEY: ` or `KEY `. Of two lines with one key
@@ -137,7 +161,7 @@ zk_respell() {
 	for zk_pair; do
 		zk_script="$zk_script;s/^[[:blank:]]*${zk_pair%%=*}([[:blank:]]*[=:]|[[:blank:]])[[:blank:]]*/${zk_pair%%=*}=/"
 	done
-	sed -E "$zk_script" <"$zk_file" | quorate_write "$zk_file" 644
+	quorate_edit "$zk_file" sed -E "$zk_script"
 }
 
 # CONFIG KEY=VALUE…: of these the ones about which zoo.cfg says nothing.
@@ -162,22 +186,23 @@ zk_drop_lists() {
 
 # DIR MYID ENSEMBLE: whose data it is that comes to lie there, if any does.
 zk_is() {
+	quorate_check_links "$1" && quorate_check_links "${quorate_log_dir:-$1}" || return
 	rm -f -- "$1/initialize" "$1/quorate-begin" ${quorate_log_dir:+"$quorate_log_dir/initialize" "$quorate_log_dir/quorate-first"}
 	printf '%s\n' "$3" | quorate_replace "$1/quorate-ensemble" 644 &&
 		printf '%s\n' "$2" | quorate_replace "$1/myid" 644 &&
-		chown -h --reference="$1" -- "$1/quorate-ensemble" "$1/myid" || return
+		zk_give "$1" quorate-ensemble myid || return
 	[ -z "${quorate_log_dir-}" ] || { zk_version_2 "$1" && zk_log_is "$quorate_log_dir" "$3" "$2"; }
 }
 
 # DIR ENSEMBLE MYID: whose log comes to lie there.
 zk_log_is() {
 	zk_version_2 "$1" && printf '%s %s\n' "$2" "$3" | quorate_replace "$1/quorate-log" 644 &&
-		chown -h --reference="$1" -- "$1/quorate-log"
+		zk_give "$1" quorate-log
 }
 
 # DIR: a server that may not make this folder itself (datadir.autocreate) does not start on a disk that was wiped.
 zk_version_2() {
-	[ -d "$1/version-2" ] || { mkdir -m 755 -- "$1/version-2" && chown -h --reference="$1" -- "$1/version-2"; }
+	[ -d "$1/version-2" ] || (quorate_enter "$1" && mkdir -m 755 version-2 && chown -h --reference=. version-2)
 }
 
 # SERVICE UNIT DIR: the server takes `initialize` away; without it an empty one has no vote (db.autocreate).
@@ -185,7 +210,7 @@ zk_start_new() {
 	# FileTxnSnapLog looks for it where the log is.
 	zk_first=${quorate_log_dir:-$3}
 	[ -z "${quorate_log_dir-}" ] || quorate_create "$quorate_log_dir/quorate-first" : || return
-	quorate_create "$zk_first/initialize" : && chown -h --reference="$zk_first" -- "$zk_first/initialize" || return
+	quorate_create "$zk_first/initialize" : && zk_give "$zk_first" initialize || return
 	quorate_start_new "$1" "$2" "$3" zk_disk_id java && return
 	rm -f -- "$zk_first/initialize"
 	return 1
@@ -241,7 +266,7 @@ zk_take_back() (
 		*) added="$added;/^$(printf %s "$word" | sed 's/[.]/[.]/g')=/d" ;;
 		esac
 	done
-	kept=$(sed "$added" <"$config") && printf '%s\n' "$kept" | quorate_write "$config" 644 || exit
+	quorate_edit "$config" sed "$added" || exit
 	[ $# -eq 0 ] || zk_set_keys "$config" "$@"
 )
 
@@ -281,20 +306,28 @@ zk_with() {
 }
 
 # ZooKeeper's shell takes commands, and the credentials, on its standard input; its exit code says nothing.
-zk_cli() {
+zk_cli() (
+	exec 2>&1
 	set --
 	case $zk_host in *:*) zk_address=[$zk_host] ;; *) zk_address=$zk_host ;; esac
-	# From 3.9.4 on Java logs in with a password only outside of FIPS mode (ZOOKEEPER-4889).
-	! zk_by_login || set -- "-Djava.security.auth.login.config=$zk_jaas" -Dzookeeper.fips-mode=false
-	! zk_by_tls || zk_credentials_for_tls
-	{ [ ! -r "$zk_auth" ] || printf 'addauth %s\n' "$(zk_credentials)"; cat; printf 'quit\n'; } | zk_with_trusted timeout -k 1 40 "$zk_java" -Xmx64m \
-		-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off $(zk_tls_flags) "$@" -cp "$zk_classes" \
-		org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_address:$zk_port" 2>&1
-}
+	if zk_by_login; then
+		zk_java_user "$zk_java" "$zk_classes" "$zk_jaas"
+		quorate_lend 5 "$zk_jaas" || exit
+		# From 3.9.4 on Java logs in with a password only outside of FIPS mode (ZOOKEEPER-4889).
+		set -- "-Djava.security.auth.login.config=$quorate_lent" -Dzookeeper.fips-mode=false
+	else
+		zk_java_user "$zk_java" "$zk_classes"
+	fi
+	! zk_by_tls || { zk_credentials_for_tls && zk_lend_stores && set -- $(zk_tls_flags) "$@"; } || exit
+	[ -z "$quorate_become" ] || cd / || exit
+	{ [ ! -r "$zk_auth" ] || printf 'addauth %s\n' "$(zk_credentials)"; cat; printf 'quit\n'; } | zk_with_trusted timeout -k 1 40 \
+		$quorate_become "$zk_java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off "$@" \
+		-cp "$zk_classes" org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_address:$zk_port"
+)
 
 # Java's flags for a client that needs TLS. The server is this node's own, by whatever name its certificate has.
 zk_tls_flags() {
-	zk_by_tls && zk_credentials_for_tls || return 0
+	zk_by_tls && { [ -n "${zk_ca-}" ] || zk_credentials_for_tls; } || return 0
 	printf -- '-Dzookeeper.%s ' client.secure=true clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty ssl.hostnameVerification=false \
 		${zk_key:+"ssl.keyStore.location=$zk_key" ssl.keyStore.type=PEM} "ssl.trustStore.location=$zk_ca" ssl.trustStore.type=PEM
 }
@@ -448,7 +481,7 @@ zk_backup() (
 		zk_word "$zk_host" "$zk_port" srvr | sed -n 's/^Zookeeper version: \([0-9.]*\).*/zookeeper=\1/p'
 		printf '%s\n' "$zk_text" | zk_lines
 	} >"${2%/*}/quorate-snapshot" || exit
-	needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
+	quorate_check_links "$1/version-2" && quorate_check_links "${quorate_log_dir:-$1}/version-2" && needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
 	# 1: a log grew meanwhile. The default format depends on how tar was built.
 	tar --format=gnu -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
 		-C "$logs" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null

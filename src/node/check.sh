@@ -44,6 +44,7 @@ look() {
 		ask aside 0 quorate_asides "$quorate_path"
 	fi
 	sv_check "$unit"
+	[ ! -s unit.out ] || quorate_note_unit_user "$unit" <unit.out
 	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
 	[ ! -e "/var/lib/quorate/$service/maintenance" ] || ask maintenance 0 look_mark "/var/lib/quorate/$service/maintenance"
 	pid='' name=''

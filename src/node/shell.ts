@@ -22,6 +22,7 @@ import dependents from "./shell/dependents.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
 import guard from "./shell/guard.sh" with { type: "text" };
 import lifecycle from "./shell/lifecycle.sh" with { type: "text" };
+import links from "./shell/links.sh" with { type: "text" };
 import marks from "./shell/marks.sh" with { type: "text" };
 import mounts from "./shell/mounts.sh" with { type: "text" };
 import network from "./shell/network.sh" with { type: "text" };
@@ -29,6 +30,23 @@ import paths from "./shell/paths.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
+import users from "./shell/users.sh" with { type: "text" };
+import workDirs from "./shell/work_dirs.sh" with { type: "text" };
+
+/** A function begins with `name() {` or `name() (` and ends with `}` or `)`, each alone at the start of a line. */
+const definedIn = (shell: string): readonly (readonly [string, string])[] =>
+  [...shell.matchAll(/^([a-z_][a-z0-9_]*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
+
+const namesIn = (shell: string, texts: Functions["texts"]): readonly string[] => [
+  ...new Set(shell.match(/[a-z_][a-z0-9_]*/g)?.filter((word) => texts.has(word))),
+];
+
+/** Defines `quorate_print_writer`, which prints `quorate_write` and what it calls, for a script that systemd runs later. */
+function writerPrinter(): string {
+  const texts = new Map(definedIn([base, files, links].join("\n")));
+  const text = textOf(["quorate_write"], { texts, names: new Map() }).trimEnd().replace(/^/gm, "\t");
+  return `quorate_print_writer() {\n\tcat <<-'quorate_end'\n${text}\n\tquorate_end\n}\n`;
+}
 
 const core = [
   backupScratch,
@@ -41,6 +59,7 @@ const core = [
   files,
   guard,
   lifecycle,
+  links,
   marks,
   mounts,
   network,
@@ -48,6 +67,9 @@ const core = [
   processes,
   quoting,
   readiness,
+  users,
+  workDirs,
+  writerPrinter(),
 ].join("\n");
 
 /** All functions of a service that systemd runs, as shell text. */
@@ -57,13 +79,14 @@ type Layout =
   & Pick<Service, "logDir" | "supervisor" | "dataFiles">
   & Partial<Pick<Service, "unit" | "dataDir">>;
 
-/** Sets the variables that these functions read: the directory of the log, and what the start guard needs. */
+/** Sets the variables that these functions read: the unit, the directory of the log, and what the start guard needs. */
 export function variablesFor(functions: string, layout: Layout): string {
   const { unit, dataDir, logDir, supervisor, dataFiles } = layout;
   const set = (name: string, value: string | undefined): string =>
     value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
   const guarded = (supervisor ?? systemd).shell.includes("\nsv_guard() ") ? dataFiles : undefined;
-  return set("quorate_log_dir", logDir) + set("quorate_guarded", guarded && unit) +
+  return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
+    set("quorate_guarded", guarded && unit) +
     set("quorate_guarded_dir", guarded && dataDir) +
     set("quorate_data_files", dataFiles?.data) + set("quorate_log_files", dataFiles?.log);
 }
@@ -94,10 +117,6 @@ interface Functions {
 /** By supervisor and plugin's shell text: a process knows few of them, and asks for each step of each service on each node. */
 const known = new WeakMap<Supervisor, Map<string, Functions>>();
 
-/** A function begins with `name() {` or `name() (` and ends with `}` or `)`, each alone at the start of a line. */
-const definedIn = (shell: string): readonly (readonly [string, string])[] =>
-  [...shell.matchAll(/^([a-z_][a-z0-9_]*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
-
 /** Preflights, installation, replays and start guards fail with a reason under a supervisor that does not define them. */
 const onlySystemd = (): string =>
   definedIn(systemd.shell).map(([name]) => `${name}() {\n\tquorate_fail "${name} needs systemd"\n}\n`).join(
@@ -114,10 +133,6 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   known.set(supervisor, byPlugin.set(pluginShell, functions));
   return functions;
 }
-
-const namesIn = (shell: string, texts: Functions["texts"]): readonly string[] => [
-  ...new Set(shell.match(/[a-z_][a-z0-9_]*/g)?.filter((word) => texts.has(word))),
-];
 
 /**
  * The functions that a command calls, and those that they call, from the node's and the plugin's shell text. A name
@@ -137,7 +152,7 @@ export function shellFor(commandText: string, pluginShell: string, supervisor: S
   return text;
 }
 
-function textOf(named: readonly string[], { texts, names }: Functions): string {
+function textOf(named: readonly string[], { texts, names }: Pick<Functions, "texts" | "names">): string {
   const needed = new Set<string>(named);
   // The loop also visits the names that it adds.
   for (const name of needed) {

@@ -9,9 +9,12 @@ certs_with() {
 	certs_files=$(printf '%s\n' "$@")
 }
 
-# FUNCTION: calls it for each file, until it fails.
+# FUNCTION: calls it for each file, in the folder of that file, until it fails.
 certs_each() {
-	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do quorate_check_links "$certs_path" && "$1" "$(readlink -m -- "$certs_path")" || exit; done
+	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do
+		certs_path=$(quorate_real_path "$certs_path") || exit
+		[ ! -d "${certs_path%/*}/" ] || { quorate_enter "${certs_path%/*}/" && "$1" "./${certs_path##*/}"; } || exit
+	done
 }
 
 # FILE: it may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
@@ -24,8 +27,7 @@ certs_writable() {
 certs_request() (
 	umask 077
 	command -v openssl >/dev/null || { quorate_fail "openssl is not installed"; exit; }
-	key=$(readlink -m -- "$1")
-	quorate_check_links "$1" && certs_writable "$key" || exit
+	key=$(quorate_real_path "$1") && certs_writable "$key" || exit
 	if ! grep -qs -e 'PRIVATE KEY-----' -- "$key"; then
 		key=$key.quorate-key
 		case $2 in rsa) option=rsa_keygen_bits:2048 ;; *) option=ec_paramgen_curve:P-256 ;; esac
@@ -51,9 +53,8 @@ certs_begin() {
 # its owner and mode. A full disk fails here, before any file is replaced.
 certs_stage() (
 	umask 077
-	path=$(readlink -m -- "$1")
-	next=$path.quorate-next
-	quorate_check_links "$1" && certs_writable "$path" || exit
+	path=$(quorate_real_path "$1") && certs_writable "$path" && quorate_enter "${path%/*}/" || exit
+	next=./${path##*/}.quorate-next
 	why=$({ quorate_create "$next" certs_fill "$2" "${3-}" && quorate_sync "$next"; } 2>&1) && exit 0
 	certs_each certs_unstage
 	quorate_fail "cannot write $path: ${why##*: }"
@@ -63,11 +64,12 @@ certs_stage() (
 certs_fill() {
 	new=/proc/self/fd/9
 	if [ -e "$path" ]; then
-		quorate_fill_like "$path" </dev/null && sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' -- "$path" >"$new"
+		quorate_open "$path" && quorate_fill_like /proc/self/fd/8 </dev/null &&
+			sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' <&8 >"$new"
 	else
 		chown -- "$certs_owner:" "$new" && chmod -- "$1" "$new"
 	fi &&
-		{ [ -s "$new" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$new" && dd if="$path.quorate-key" iflag=nofollow status=none >"$new"; }; } &&
+		{ [ -s "$new" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$new" && dd if="./${path##*/}.quorate-key" iflag=nofollow status=none >"$new"; }; } &&
 		{ [ -z "$2" ] || printf '%s\n' "$2" >>"$new"; }
 }
 
@@ -115,7 +117,7 @@ certs_keep() {
 }
 
 certs_swap() {
-	[ ! -e "$1.quorate-next" ] || { mv -f -- "$1.quorate-next" "$1" && quorate_sync "${1%/*}/" && rm -f -- "$1.quorate-key"; }
+	[ ! -e "$1.quorate-next" ] || { mv -fT -- "$1.quorate-next" "$1" && quorate_sync "${1%/*}/" && rm -f -- "$1.quorate-key"; }
 }
 
 # Deletes the previous files, unless a restart has yet to prove the new ones.
@@ -147,7 +149,7 @@ certs_restore() {
 	if [ ! -s "$1.quorate-previous" ]; then
 		rm -f -- "$1"
 	elif [ "$(stat -c %i -- "$1")" != "$(stat -c %i -- "$1.quorate-previous")" ]; then
-		mv -f -- "$1.quorate-previous" "$1"
+		mv -fT -- "$1.quorate-previous" "$1"
 	fi && certs_forget "$1" && quorate_sync "${1%/*}/"
 }
 

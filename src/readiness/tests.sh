@@ -18,9 +18,8 @@ quorate_needs_renaming() {
 quorate_needs_scratch() {
 	quorate_otherwise="or set policy.backup.verify to false"
 	quorate_needs_programs "$quorate_otherwise" systemd-run nsenter || return
-	quorate_version=$(systemd-run --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
-	[ "${quorate_version:-0}" -ge 240 ] ||
-		{ quorate_refuse "the host has systemd $quorate_version, and the temporary unit needs 240" "upgrade systemd, $quorate_otherwise"; return; }
+	quorate_can_isolate ||
+		{ quorate_refuse "systemd $quorate_version cannot run the temporary unit, which needs the features of 240" "upgrade systemd, $quorate_otherwise"; return; }
 	quorate_scratch_network 2>/dev/null ||
 		{ quorate_refuse "the host cannot create a private network" "install unshare and ip, and allow user namespaces; $quorate_otherwise"; return; }
 	[ -z "$quorate_holder" ] || kill "$quorate_holder"

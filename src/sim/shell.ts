@@ -51,7 +51,9 @@ export async function runShell(script: string, program: Program, stop: () => boo
     if (stop()) throw new Exit({ code: 143 });
     if (words.length === 0) env.forEach((value, key) => exported.set(key, value));
     if (words[0] === "exit") throw new Exit({ code: Number(words[1] ?? 0) });
-    if (words.length === 0 || words[0] === "set" || words[0] === ".") return { code: 0 };
+    if (words.length === 0 || ["set", ".", "quorate_load_variables"].includes(words[0] ?? "")) {
+      return { code: 0 };
+    }
     const said = await program(words[0] === "timeout" ? words.slice(2) : words, env);
     return join(silent ? { code: said.code } : said);
   };

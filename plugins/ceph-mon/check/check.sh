@@ -23,14 +23,37 @@ ceph_socket() {
 		print "[", join(",", @said), "]\n"' "$@"
 }
 
+# Chooses the user ceph. Ceph's programs write logs and load plugins where their settings say, and those come from ceph.conf, which
+# that user may own, and from the monitors.
+ceph_user() {
+	quorate_set_user ceph || :
+}
+
+# COMMAND…: runs it as that user.
+ceph_as_user() (
+	ceph_user
+	# shellcheck disable=SC2086
+	exec $quorate_become "$@"
+)
+
+# FILE: chooses that user, and sets ceph_conf to a path at which it can read this config file. Ceph's programs need some file, and take
+# what is missing in it from their arguments.
+ceph_lend_conf() {
+	ceph_user
+	ceph_conf=/dev/null
+	[ ! -e "$1" ] || { quorate_lend 4 "$1" && ceph_conf=$quorate_lent; }
+}
+
 # ID MONITORS SECONDS WORD…: a command through the cluster, which hangs where there is no quorum. The key that all monitors share
 # may do everything. 13: the monitors reject that key.
 ceph_ask() {
-	ceph_at=$2 ceph_limit=$3 ceph_conf=/etc/ceph/ceph.conf ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
+	ceph_at=$2 ceph_limit=$3 ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
 	shift 3
-	# It needs some file, and takes what is missing in it from its arguments.
-	[ -e "$ceph_conf" ] || ceph_conf=/dev/null
-	timeout -k 1 "$ceph_limit" ceph -c "$ceph_conf" --name mon. --keyring "$ceph_keyring" -m "$ceph_at" "$@"
+	(
+		ceph_lend_conf /etc/ceph/ceph.conf && quorate_lend 5 "$ceph_keyring" && cd / || exit
+		# shellcheck disable=SC2086
+		quorate_exec_timeout -k 1 "$ceph_limit" $quorate_become ceph -c "$ceph_conf" --name mon. --keyring "$quorate_lent" -m "$ceph_at" "$@"
+	)
 	ceph_code=$?
 	# After `ceph auth rotate mon.` the key in the monitors' database is the valid one, and Ceph leaves these files as they are.
 	[ "$ceph_code" != 13 ] || echo "its key is rejected, as after \`ceph auth rotate mon.\`; update it on that host, without a restart:" \

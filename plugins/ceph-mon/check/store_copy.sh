@@ -7,24 +7,47 @@ ceph_work() {
 	ceph_work=$(mktemp -d /run/quorate-ceph.XXXXXX) && trap 'rm -rf -- "$ceph_work"' EXIT && trap 'exit 143' HUP INT TERM
 }
 
+# NAME…: lets the chosen user write to these files and folders of ceph_work. Files are created. It cannot add others, so root may
+# still write to the rest.
+ceph_share() {
+	for ceph_shared; do
+		[ -e "$ceph_work/$ceph_shared" ] || : >"$ceph_work/$ceph_shared" || return
+		quorate_give "$ceph_work/$ceph_shared" || return
+	done
+	[ -z "$quorate_become" ] || { chgrp -- "$quorate_gid" "$ceph_work" && chmod 710 -- "$ceph_work"; }
+}
+
 # DIR: copies the store to where it can be opened without a trace in it: Ceph's tools write into what they open. Tables never
-# change, so links will do for them.
+# change, so links will do for them. The tool follows those as the owner of the store, whose directory stays open as /proc/self/fd/8.
 ceph_copy() {
 	ceph_from=$1 ceph_files=$(ceph_files_of "$1")
-	ceph_work && mkdir "$ceph_work/store.db" || return
+	ceph_work && mkdir "$ceph_work/store.db" && quorate_open "$1/store.db" || return
+	quorate_set_user "$(stat -L -c %u /proc/self/fd/8)"
+	ceph_store_user=$quorate_become
 	# shellcheck disable=SC3045
 	ulimit -S -f "$(ulimit -H -f)"
-	for ceph_file in "$1"/store.db/*; do
+	for ceph_file in /proc/self/fd/8/*; do
 		case ${ceph_file##*/} in
+		LOCK | LOG*) continue ;;
 		*.sst)
 			# A link to a disk that is not mounted would pass for a lost table.
-			[ -e "$ceph_file" ] || { quorate_fail "$ceph_file cannot be found"; return; }
-			ln -s -- "$ceph_file" "$ceph_work/store.db/"
+			[ -e "$ceph_file" ] || { quorate_fail "$1/store.db/${ceph_file##*/} cannot be found"; return; }
+			# A tool that was run as root may have left tables that only root can read.
+			# shellcheck disable=SC2086
+			if [ -z "$quorate_become" ] || [ ! -O "$ceph_file" ] || $quorate_become test -r "$ceph_file"; then
+				ln -s -- "$ceph_file" "$ceph_work/store.db/" || return
+				continue
+			fi
 			;;
-		LOCK | LOG*) ;;
-		*) [ -d "$ceph_file" ] || cp -- "$ceph_file" "$ceph_work/store.db/" ;;
-		esac || return
+		esac
+		[ -d "$ceph_file" ] || ceph_copy_file "$1/store.db" "$ceph_file" "$ceph_work/store.db" || return
 	done
+	ceph_share store.db value
+}
+
+# DIR FILE TO: copies FILE, which is in DIR, into the directory TO. It follows a link only if root may.
+ceph_copy_file() {
+	if [ -L "$2" ]; then quorate_copy "$1/${2##*/}" "$3/${2##*/}"; else cp -pP -- "$2" "$3/"; fi
 }
 
 # DIR: the names, sizes and times of the files of a store.
@@ -34,7 +57,8 @@ ceph_files_of() {
 
 # WORD…: runs Ceph's tool on the copy. Without the flush it often exits before it has printed RocksDB's error.
 ceph_tool() {
-	CEPH_ARGS=--log-flush-on-exit=true timeout -k 1 "${ceph_patience:-60}" ceph-kvstore-tool rocksdb "$ceph_work/store.db" "$@"
+	# shellcheck disable=SC2086
+	CEPH_ARGS=--log-flush-on-exit=true timeout -k 1 "${ceph_patience:-60}" $ceph_store_user ceph-kvstore-tool rocksdb "$ceph_work/store.db" "$@"
 }
 
 # PREFIX KEY: the value in the copy goes to its file `value`. 1: there is no such key, or its block is corrupt (see ceph_scan). A

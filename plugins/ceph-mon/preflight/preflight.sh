@@ -11,15 +11,16 @@ ceph_try() (
 	ceph_end "$next" || exit
 	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
 	rm -rf -- "$next" "$next".*
-	install -d -o ceph -g ceph -m 750 "$next" && ceph_new_key "$next.keyring" && chown ceph:ceph -- "$next.keyring" &&
+	quorate_make_dir "$next" 750 ceph:ceph && ceph_new_key "$next.keyring" &&
 		read -r fsid </proc/sys/kernel/random/uuid && printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13302]' || exit
 	why=$( (ceph_program "$id" "$next" --mkfs --monmap "$next.map" --keyring "$next.keyring") 2>&1) || { ceph_refuses; exit 1; }
-	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >"$next.said" 2>&1 &
+	ceph_says_to=$next.said
+	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >/dev/null 2>&1 &
 	own=$! tries=0
 	ceph_guard "$own"
 	while [ "$tries" -lt 120 ]; do
 		! ceph_socket "$next.asok" mon_status 2>/dev/null | grep -q '"state": *"leader"' || exit 0
-		kill -0 "$own" 2>/dev/null || { why=$(cat "$next.said"); ceph_refuses; exit 1; }
+		kill -0 "$own" 2>/dev/null || { why=$(ceph_as_user cat "$next.said"); ceph_refuses; exit 1; }
 		tries=$((tries + 1))
 		sleep 0.25
 	done

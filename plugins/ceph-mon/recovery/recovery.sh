@@ -26,16 +26,17 @@ ceph_log_end() (
 ceph_ready() (
 	umask 077
 	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
-	[ -d "$dir" ] || { quorate_check_links "$dir" && install -d -o ceph -g ceph -m 750 "$dir"; } || exit
+	[ -d "$dir" ] || quorate_make_dir "$dir" 750 ceph:ceph || exit
 	quorate_stopped "ceph-mon@$id.service" ceph-mon "$dir" && quorate_next "$dir" || exit
 	# A later run puts in place whatever lies ready: so only a whole store gets that name.
 	next=${quorate_next%next}half from=$dir
 	ceph_end "$next" "$next.helper" || exit
 	trap 'kill -9 $ceph_guard $own $other 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
-	rm -rf -- "$quorate_next" "$next" "$next".* && install -d -o ceph -g ceph -m 750 "$next" "$next/store.db" "$next.helper" || exit
+	rm -rf -- "$quorate_next" "$next" "$next".* && quorate_make_dir "$next.helper" 750 ceph:ceph || exit
 	if [ $# -gt 2 ]; then
 		from=$next.from/store
-		mkdir "$next.from" && why=$(tar -C "$next.from" -xzf "$3" store 2>&1) || { quorate_fail "$3 cannot be unpacked: $why"; exit 1; }
+		quorate_private_dir "$next.from" && why=$({ tar -C /proc/self/fd/6/ -xzf "$3" store && quorate_reclaim /proc/self/fd/6/store; } 2>&1) ||
+			{ quorate_fail "$3 cannot be unpacked: $why"; exit 1; }
 	fi
 	before=$(ceph_log_end "$from") || exit
 	# The monitors that join would copy it up to the corrupt block, and no further.
@@ -52,7 +53,7 @@ ceph_ready() (
 		exit 1
 	}
 	# RocksDB does not flush the tables that it finds, and neither tar nor cp has flushed them.
-	ceph_clone "$from" "$next" && chown -R ceph:ceph -- "$next" && ceph_give_key "$next" && ceph_agree && ceph_alone &&
+	quorate_private_dir "$next" && ceph_clone "$from" /proc/self/fd/6 && ceph_give_store && ceph_give_key "$next" && ceph_agree && ceph_alone &&
 		sync -f -- "$next" && mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
 )
 
@@ -66,7 +67,7 @@ ceph_agree() {
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13300]' quorate-helper '[v2:127.0.0.1:13301]' &&
 		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 &&
 		(ceph_program quorate-helper "$next.helper" --mkfs --monmap "$next.map" --keyring "$next/keyring") >/dev/null 2>&1 ||
-		{ quorate_fail "the copy of the store takes no other map: $(tail -n 1 "$next.log")"; return; }
+		{ quorate_fail "the copy of the store takes no other map: $(ceph_last_line "$next.log")"; return; }
 	# After a rotation the valid key is in the store, and the helper has only the one in the file.
 	flag=$(ceph-mon --help 2>&1 | grep -o -m 1 -e --use-mon-keyring)
 	ceph_program "$id" "$next" -f ${flag:+"$flag"} --public-addrv '[v2:127.0.0.1:13300]' --admin-socket "$next.asok" >/dev/null 2>&1 &
@@ -80,7 +81,7 @@ ceph_agree() {
 		[ "$now" = "$size" ] || size=$now tries=0
 		tries=$((tries + 1))
 		[ "$tries" -le 600 ] && kill -0 "$own" "$other" 2>/dev/null ||
-			{ quorate_fail "a copy of the store does not serve: $(tail -n 1 "$next.log")"; return; }
+			{ quorate_fail "a copy of the store does not serve: $(ceph_last_line "$next.log")"; return; }
 		sleep 0.5
 	done
 	# What was accepted is committed before anything else is.
@@ -96,13 +97,13 @@ ceph_agree() {
 # one was lost, or may themselves come from a recovery. So the epoch comes from the clock: newer than any of theirs,
 # and than any that a client has seen.
 ceph_alone() {
-	ceph-kvstore-tool rocksdb "$next/store.db" get monmap last_committed out "$next.epoch" >"$next.said" 2>&1 &&
-		epoch=$(od -An -t u8 "$next.epoch") && seconds=$(quorate_clock) &&
-		ceph-kvstore-tool rocksdb "$next/store.db" set monmap last_committed ver "$((seconds > epoch ? seconds : epoch + 1000))" >"$next.said" 2>&1 &&
-		chown -R ceph:ceph -- "$next" || { quorate_fail "the epoch of its map cannot be raised: $(tail -n 1 "$next.said")"; return; }
+	said=$(ceph_as_user ceph-kvstore-tool rocksdb "$next/store.db" get monmap last_committed out "$next.epoch" 2>&1) &&
+		epoch=$(quorate_read "$next.epoch" | od -An -N 8 -t u8) && seconds=$(quorate_clock) &&
+		said=$(ceph_as_user ceph-kvstore-tool rocksdb "$next/store.db" set monmap last_committed ver "$((seconds > epoch ? seconds : epoch + 1000))" 2>&1) ||
+		{ quorate_fail "the epoch of its map cannot be raised: $(printf '%s\n' "$said" | tail -n 1)"; return; }
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" "$at" &&
 		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 && quorate_sync "$next/store.db" "$next" ||
-		quorate_fail "the store takes no map of one: $(tail -n 1 "$next.log")"
+		quorate_fail "the store takes no map of one: $(ceph_last_line "$next.log")"
 }
 
 # DIR: the fsid of a store that nobody uses.

@@ -4,8 +4,12 @@
 # ceph.conf, with the flags that the unit would pass.
 ceph_settings() (
 	set -f
-	# shellcheck disable=SC2046
-	all=$(timeout -k 1 4 ceph-conf --name "mon.$1" $(ceph_flags "$2") --show-config) || exit
+	flags=$(ceph_flags "$2")
+	conf=$(printf '%s\n' "$flags" | sed -nE 's/^(-c|--conf) //p' | tail -n 1)
+	ceph_lend_conf "${conf:-/etc/ceph/ceph.conf}" || exit
+	case $ceph_conf in /proc/*) flags="$flags --conf $ceph_conf" ;; esac
+	# shellcheck disable=SC2086
+	all=$(cd / && timeout -k 1 4 $quorate_become ceph-conf --name "mon.$1" $flags --show-config) || exit
 	printf '%s\n' "$all" | grep -E '^(public_(network|addrv?|bind_addr)|auth_(supported|(cluster|service)_required)|mon_data_avail_crit) = '
 )
 

@@ -61,11 +61,12 @@ ceph_serves_copy() (
 	}
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13302]' || exit 2
 	why=$( (ceph_program "$id" "$next" --inject-monmap "$next.map") 2>&1) || { ceph_cannot_serve "$why"; exit 1; }
-	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >"$next.said" 2>&1 &
+	ceph_says_to=$next.said
+	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >/dev/null 2>&1 &
 	own=$! tries=0
 	ceph_guard "$own"
 	until ceph_socket "$next.asok" mon_status 2>/dev/null | grep -q '"state": *"leader"'; do
-		kill -0 "$own" 2>/dev/null || { ceph_cannot_serve "$(cat "$next.said")"; exit 1; }
+		kill -0 "$own" 2>/dev/null || { ceph_cannot_serve "$(ceph_as_user cat "$next.said")"; exit 1; }
 		tries=$((tries + 1))
 		[ "$tries" -le 600 ] || { quorate_fail "Ceph $(ceph_installed) does not serve a copy of the store in time"; exit 2; }
 		sleep 0.5
@@ -75,8 +76,8 @@ ceph_serves_copy() (
 # A copy of the store of a running monitor is whole if that has the same files before and after it.
 ceph_copy_whole() {
 	for try in 1 2 3 4 5 6 7 8; do
-		rm -rf -- "$next" && install -d -o ceph -g ceph -m 750 "$next" "$next/store.db" && before=$(ls "$dir/store.db") || return
-		ceph_clone "$dir" "$next" 2>/dev/null && [ "$(ls "$dir/store.db")" = "$before" ] && return
+		rm -rf -- "$next" && quorate_private_dir "$next" && before=$(ls "$dir/store.db") || return
+		ceph_clone "$dir" /proc/self/fd/6 2>/dev/null && [ "$(ls "$dir/store.db")" = "$before" ] && { ceph_give_store; return; }
 		sleep 0.2
 	done
 	return 1

@@ -23,7 +23,7 @@ export function etcdCertificates(o: EtcdOptions): Certificates | undefined {
       : [server, peer, client],
     otherClient: o.ctlEnv === undefined || o.tls.only === "peers"
       ? undefined
-      : sh`. ${o.ctlEnv} >/dev/null && printf %s "$ETCDCTL_CERT"`,
+      : sh`quorate_load_variables ${o.ctlEnv} ETCDCTL_ >/dev/null && printf %s "$ETCDCTL_CERT"`,
     ports: [
       ...o.tls.only === "peers"
         ? []

@@ -57,7 +57,9 @@ const atEach = (command: string): string =>
 
 function cureOf(name: string, node: HostNode, options: EtcdOptions, service: string): string {
   const command = renderCommand(etcdctl(options, [clientUrl(node, options)]), () => "")
-    .replace(/(ETCDCTL_ENDPOINTS|--endpoints)=(\S+)/, "$1=${at:-$2}");
+    .replace(/(ETCDCTL_ENDPOINTS|--endpoints)=(\S+)/, "$1=${at:-$2}")
+    // An operator's shell lacks Quorate's functions.
+    .replace(/quorate_load_variables (.*?) ETCDCTL_ /, "set -a && . $1 && set +a ");
   const ctl = `ctl() { ${command} "$@"; }`;
   switch (name) {
     case "NOSPACE":

@@ -14,7 +14,7 @@ etcd_ctl() (
 	# Before TLS is on, the node may not have these files yet.
 	[ -z "${etcd_is_plain-}" ] || unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 	unset ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT
-	seconds=$2
+	seconds=$2 quorate_credentials='ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY'
 	shift 2
 	sv_exec $((seconds + 1)) etcdctl --dial-timeout="${seconds}s" --command-timeout="${seconds}s" "$@"
 )
@@ -46,12 +46,34 @@ etcd_listens() {
 	*https:*) ;;
 	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} etcd_is_plain=yes ;;
 	esac
+	! etcd_listens_as_advertised "$1" || return 0
 	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac
 	# A config file may have been edited since the process was started.
 	if [ -n "$etcd_config" ]; then
 		[ -n "$etcd_urls" ] && ! quorate_listens "$pid" "$1" "$2" || return 0
 	fi
 	etcd_endpoint=${etcd_urls%%,*} etcd_endpoint=${etcd_endpoint:-http://localhost:2379}
+}
+
+# ADDRESS: sets etcd_endpoint to an https URL that the member advertises and serves on this host, unless the node's address is one.
+# Its certificate need not name any other host. A URL of another host, such as a load balancer, could reach another member.
+etcd_listens_as_advertised() {
+	case ,$etcd_advertised in *,https://*) ;; *) return 1 ;; esac
+	case ,$etcd_advertised in *",https://$1:"* | *",https://[$1]:"*)
+		case $etcd_urls in *"//$1:"* | *"//[$1]:"* | *//0.0.0.0:* | *'//[::]:'*) return 1 ;; esac
+		;;
+	esac
+	for etcd_url in $(printf '%s\n' "$etcd_advertised" | tr , ' '); do
+		case $etcd_url in https://*) quorate_endpoint "$etcd_url" ;; *) continue ;; esac
+		etcd_at=$(quorate_address "$quorate_host")
+		case $etcd_at in
+		'') continue ;;
+		127.* | *:*) ;;
+		*) etcd_addresses | grep -qxF -- "$etcd_at" || continue ;;
+		esac
+		! quorate_listens "$pid" "$etcd_at" "$quorate_port" || { etcd_endpoint=${etcd_url%/} && return 0; }
+	done
+	return 1
 }
 
 # ENVFILE PID: as etcd_told_process; the same program writes the settings of the environment file to env.out. In that file no
@@ -110,7 +132,7 @@ etcd_look() {
 		ask former 0 etcd_version 3 "$5.quorate-former"
 		[ -e "$5.quorate-works" ] || etcd_unproven "$pid" "$5.quorate-former"
 	fi
-	[ ! -e "$5.quorate-failed" ] || ask failed 0 cat -- "$5.quorate-failed"
+	[ ! -e "$5.quorate-failed" ] || ask failed 0 quorate_read "$5.quorate-failed"
 }
 
 # Sets etcd_listed to how many members the process has listed: none, one or several.
@@ -135,12 +157,13 @@ etcd_check_alone() {
 
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
 etcd_effective() {
-	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log=''
+	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
 	while IFS='=' read -r key value; do
 		case $key in
 		ETCD_DATA_DIR) used=$value ;;
 		ETCD_WAL_DIR) wal=$value ;;
 		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		ETCD_ADVERTISE_CLIENT_URLS) etcd_advertised=$value ;;
 		# A member that joins reads an amended copy of its file from this descriptor (settings/join_wrapper.sh).
 		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
 		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
@@ -207,8 +230,15 @@ etcd_is_first_crl_version() {
 etcd_without_leader() {
 	ask addresses 0 etcd_addresses
 	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
-	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 1 tail -n 1 -- "$etcd_log" ;; esac
+	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 0 etcd_last_line "$etcd_log" ;; esac
 }
+
+# FILE: the settings name it, so the service's user reads it.
+etcd_last_line() (
+	quorate_service_user "$1"
+	# shellcheck disable=SC2086
+	quorate_exec_timeout -k 1 1 $quorate_become tail -n 1 -- "$1"
+)
 
 # Prints the addresses of this host: IPv4 with dots, IPv6 as 32 hexadecimal digits. `nonlocal`: a process may bind to any address.
 etcd_addresses() {

@@ -23,9 +23,10 @@ export const diskLatency = (options: EtcdOptions): Diagnostics => ({
     );
     const url = quote(`${clientUrl(node, options)}/metrics`);
     const curl = `curl -fsSg${isSelfSigned(options, "clients") ? "k" : ""} --noproxy '*'`;
-    const script = `${known.join("")}${ctlEnv === undefined ? "" : `. ${quote(ctlEnv)}; `}` +
-      `${curl} ${flags.join(" ")} ${url} | grep '^etcd_disk_.*_bucket'`;
-    return `ask latency 3 sh -c ${quote(script)}`;
+    const load = ctlEnv === undefined ? "" : `quorate_load_variables ${quote(ctlEnv)} ETCDCTL_ || exit; `;
+    const script = `(${known.join("")}${load}` +
+      `timeout -k 1 3 ${curl} ${flags.join(" ")} ${url} | grep '^etcd_disk_.*_bucket')`;
+    return `ask latency 0 eval ${quote(script)}`;
   },
   read({ latency }) {
     const text = outputOf(latency);

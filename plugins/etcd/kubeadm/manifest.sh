@@ -69,8 +69,7 @@ etcd_pod_try() (
 # Without a bump of the revision, kube-apiserver keeps serving objects from its cache that the new cluster does not have.
 etcd_pod_can_bump() {
 	etcd_restorer || return
-	# shellcheck disable=SC2154
-	case $("$etcd_tool" snapshot restore --help 2>&1) in
+	case $(etcd_restore_flags) in
 	*--mark-compacted*) ;;
 	*) quorate_fail "this etcd cannot raise the revision of restored data, which kube-apiserver needs: use an image of etcd 3.5.10 or later" ;;
 	esac

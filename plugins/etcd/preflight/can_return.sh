@@ -12,7 +12,7 @@ etcd_can_return() (
 	'') exit 0 ;;
 	container) etcd_untried "it runs in a container, so its settings were not tested"; exit ;;
 	esac
-	said=$(timeout 10 "$binary" --version 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
+	said=$(etcd_version 10 "$binary" 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
 	quorate_unit_show && quorate_unit_fits || exit
 	etcd_shown=$trial_shown
 	etcd_read_unit

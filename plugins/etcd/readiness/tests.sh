@@ -25,10 +25,6 @@ etcd_client_user() (
 		[ -z "${ETCDCTL_USER-}" ] || { printf '%s\n' "${ETCDCTL_USER%%:*}"; return; }
 		quorate_x509 -noout -subject -nameopt multiline -in "${ETCDCTL_CERT-}" | sed -n 's/^ *commonName *= //p'
 	}
-	env() {
-		while [ "$1" = -u ]; do shift 2; done
-		"$@"
-	}
 	eval "$1" 2>/dev/null
 )
 

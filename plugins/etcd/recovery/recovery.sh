@@ -38,9 +38,9 @@ etcd_encoded() {
 # UNIT DIR BINARY NODE URL TOKEN: beside the data of this member lies then, ready to take its place, all that its log holds,
 # as a cluster of this node alone with ids of its own.
 etcd_ready_disk() (
-	dir=$(readlink -m -- "$2") && quorate_next "$dir" && quorate_stopped "$1" etcd "$dir" || exit
+	dir=$(quorate_real_path "$2") && quorate_next "$dir" && quorate_stopped "$1" etcd "$dir" || exit
 	if [ -e "$quorate_next/.made-of" ] && etcd_made_of "$dir" "$@" | cmp -s - "$quorate_next/.made-of"; then
-		rm -- "$quorate_next/.made-of" && quorate_sync "$quorate_next"
+		quorate_enter "$quorate_next" && rm ./.made-of && quorate_sync .
 		exit
 	fi
 	etcd_make_ready "$@"
@@ -49,11 +49,11 @@ etcd_ready_disk() (
 # UNIT DIR BINARY NODE URL TOKEN: the same before anything is fenced, so that it is known to work. Its member may still run:
 # without a quorum it applies nothing, so its database can be copied; what it writes when it is stopped is made ready again.
 etcd_rehearse() (
-	dir=$(readlink -m -- "$2") && quorate_next "$dir" || exit
+	dir=$(quorate_real_path "$2") && quorate_next "$dir" || exit
 	made_of=''
 	! quorate_stopped "$1" etcd "$dir" 2>/dev/null || made_of=$(etcd_made_of "$dir" "$@") || exit
 	etcd_make_ready "$@" || { rm -rf --one-file-system -- "$quorate_next"; exit 1; }
-	[ -z "$made_of" ] || printf '%s\n' "$made_of" >"$quorate_next/.made-of"
+	[ -z "$made_of" ] || quorate_replace "$quorate_next/.made-of" 600 "$made_of"
 )
 
 # DIR WORD…: what a cluster is made of: these words, and the data as it is on the disk now.
@@ -65,21 +65,25 @@ etcd_made_of() {
 # UNIT DIR BINARY NODE URL TOKEN: the data itself is only read: etcd replays a copy of it, where nobody can reach it and it can
 # reach nobody.
 etcd_make_ready() (
-	dir=$(readlink -m -- "$2") && quorate_next "$dir" || exit
+	dir=$(quorate_real_path "$2") && quorate_next "$dir" || exit
 	etcd_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
-	etcd_restorer && etcd_next_empty && mkdir -- "$quorate_next/replay" || exit
-	why=$(etcd_copy_data "$dir" "$quorate_next/replay" 2>&1) ||
-		{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
-	rm -f -- "$quorate_next"/replay/member/wal/*.broken
-	etcd_commit_all "$quorate_next/replay" && chown -R --reference="$dir" -- "$quorate_next" &&
-		etcd_replay "$1" "$quorate_next/replay" "$3" && etcd_whole "$quorate_next/replay" "$1" || exit
-	etcd_ready "$dir" "$quorate_next/replay/member/snap/db" "$4" "$5" "$6" --skip-hash-check
+	copy=/proc/self/fd/6/replay
+	etcd_restorer && etcd_next_empty || exit
+	why=$(etcd_copy_data "$dir" "$copy" 2>&1) || case $why in
+	*'through the link'*) quorate_fail "$why"; exit ;;
+	*) quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit ;;
+	esac
+	(quorate_log_dir='' && etcd_commit_all "$copy") && etcd_replay "$1" "$copy" "$3" && quorate_reclaim "$copy" && etcd_whole "$copy" "$1" || exit
+	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
 
-# DIR COPY: the copy has its log inside.
+# DIR COPY: copies the files that etcd reads at its start. The copy has its log inside.
 etcd_copy_data() {
-	cp -a --reflink=auto -- "$1/member" "$2/" && etcd_find_log "$1" || return
-	[ "$etcd_wal" = "$1/member/wal" ] || { rm -rf -- "$2/member/wal" && cp -aT --reflink=auto -- "$etcd_wal/." "$2/member/wal"; }
+	mkdir -p -- "$2/member/snap" "$2/member/wal" && etcd_find_log "$1" || return
+	for etcd_file in "$1"/member/snap/db "$1"/member/snap/*.snap "$1"/member/snap/*.snap.db "$etcd_wal"/*.wal; do
+		case $etcd_file in *.wal) etcd_copy=$2/member/wal ;; *) etcd_copy=$2/member/snap ;; esac
+		[ ! -e "$etcd_file" ] || quorate_copy "$etcd_file" "$etcd_copy/${etcd_file##*/}" || return
+	done
 }
 
 # DIR UNIT: etcd took nothing off the log. A record that a power failure left torn, it takes off with all that follows: with
@@ -95,36 +99,33 @@ etcd_whole() {
 # UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot.
 etcd_ready_snapshot() (
 	etcd_bump=${7-}
-	quorate_data_dir "$1" "$2" && dir=$(readlink -m -- "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
+	quorate_data_dir "$1" "$2" && dir=$(quorate_real_path "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
 	file=$3
 	set -- "$dir" "$3" "$4" "$5" "$6"
 	# A copy of a member's database has no checksum at its end, so all its pages are checked.
 	if [ $(($(stat -c %s -- "$file") % 512)) = 0 ]; then
-		why=$("$etcd_tool" snapshot status "$file" 2>&1) ||
-			{ quorate_fail "the database is damaged: $(echo "$why" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)"; exit; }
+		why=$(etcd_test_database 0 "$file" 2>&1) || case $? in
+		125) quorate_fail "$why"; exit ;;
+		*) quorate_fail "the database is damaged: $(echo "$why" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)"; exit ;;
+		esac
 		set -- "$@" --skip-hash-check
 	fi
 	etcd_ready "$@" && rm -f -- "$file"
 )
 
-# Sets etcd_tool: etcdctl cannot restore any more since 3.6.
-etcd_restorer() {
-	unset ETCDCTL_API
-	for etcd_tool in etcdutl etcdctl; do
-		case $("$etcd_tool" snapshot restore --help 2>&1) in *--data-dir*) return 0 ;; esac
-	done
-	quorate_fail "there is no etcdutl here, and this etcdctl cannot restore a snapshot: install the etcdutl of this etcd"
-}
-
+# Creates quorate_next as the private directory /proc/self/fd/6.
 etcd_next_empty() {
-	rm -rf --one-file-system -- "$quorate_next" && mkdir -m 700 -- "$quorate_next" || quorate_fail "cannot make $quorate_next"
+	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" || quorate_fail "cannot make $quorate_next"
 }
 
 # UNIT DIR BINARY: what the log holds goes into the database, in a network of its own. READY comes when all is applied.
 etcd_replay() {
-	here=http://127.83.79.83
+	here=http://127.83.79.83 quorate_service_unit=$1
+	quorate_service_user "$3"
+	quorate_give "$2" || return
+	# shellcheck disable=SC2086
 	systemd_replay "$1" --service-type=notify -p PrivateNetwork=yes -p TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
-		"$3" --data-dir="$2" --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls=$here:2379 \
+		-p WorkingDirectory="$quorate_next/${2##*/}" $quorate_become "$3" --data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls=$here:2379 \
 		--advertise-client-urls=$here:2379 --listen-peer-urls=$here:2380 || {
 		sv_logs "$systemd_replay" >&2
 		sv_stop "$systemd_replay" 120 2>/dev/null
@@ -141,20 +142,19 @@ etcd_ready() (
 	shift 5
 	last=$(etcd_database_revision "$db") && next=$(etcd_next_revision "$last") ||
 		{ quorate_fail "the revision of the database cannot be read"; exit; }
-	case $("$etcd_tool" snapshot restore --help 2>&1) in
+	case $(etcd_restore_flags) in
 	*--mark-compacted*) set -- "$@" --bump-revision $((next - last)) --mark-compacted ;;
 	*)
 		etcd_mark_compacted "$db" "$next" || { quorate_fail "the revision of the database cannot be raised"; exit; }
 		set -- "$@" --skip-hash-check
 		;;
 	esac
-	why=$("$etcd_tool" snapshot restore "$db" --data-dir "$quorate_next/restored" --name "$node" \
-		--initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" --initial-cluster-token "$token" "$@" 2>&1) ||
-		{ quorate_fail "$etcd_tool cannot restore it: $(echo "$why" | tail -n 1)"; exit; }
-	rm -rf --one-file-system -- "$quorate_next/replay"
-	[ -z "${quorate_log_dir-}" ] || : >"$quorate_next/restored/member/wal/.quorate-move" || exit
-	chown -R --reference="$dir" -- "$quorate_next" && sync -f "$quorate_next" || exit
-	mv -- "$quorate_next/restored/member" "$quorate_next/member" && rmdir -- "$quorate_next/restored" &&
-		quorate_sync "$quorate_next" || exit
+	work=/proc/self/fd/6
+	why=$(etcd_restore "$db" "$work/restored" --name "$node" --initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" \
+		--initial-cluster-token "$token" "$@" 2>&1) || { quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$why" | tail -n 1)"; exit; }
+	rm -rf --one-file-system -- "$work/replay"
+	[ -z "${quorate_log_dir-}" ] || : >"$work/restored/data/member/wal/.quorate-move" || exit
+	chown -R --reference="$dir" -- "$work/restored" && sync -f "$work/" || exit
+	mv -T -- "$work/restored/data/member" "$work/member" && rm -r -- "$work/restored" && quorate_sync "$work/" || exit
 	echo "its data ends at revision $last; the new cluster starts at revision $next"
 )

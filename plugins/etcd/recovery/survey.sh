@@ -13,8 +13,10 @@ etcd_log_end() {
 	etcd_find_log "$1"
 	for segment in "$etcd_wal"/*.wal; do :; done
 	[ -e "$segment" ] || return 1
-	first=${segment##*-}
-	first=$((0x${first%.wal}))
+	first=${segment##*-} first=${first%.wal}
+	# bash runs commands that it finds in arithmetic.
+	case $first in '' | *[!0-9a-f]*) quorate_fail "$segment is not named as etcd's segments are"; return 2 ;; esac
+	first=$((0x$first))
 	od -An -v -tu4 -w8 -- "$segment" | awk -v name="$segment" -v last="$((first - 1))" '
 	BEGIN { TERM[2] = 16; TERM[3] = 8; INDEX = 24 }
 	function byte(at) { return int(word[int(at / 4)] / 256 ^ (at % 4)) % 256 }
@@ -91,5 +93,5 @@ etcd_log_survey() {
 etcd_database_errors() (
 	case $(sv_state "$1") in failed | activating) ;; *) exit 0 ;; esac
 	[ -f "$2" ] && flock -s -w 1 9 9<"$2" && etcd_restorer || exit
-	timeout -k 1 60 "$etcd_tool" snapshot status "$2" 2>&1 >/dev/null | grep -m 5 -E '^(Error|panic|\[signal)' | cut -c 1-300
+	etcd_test_database 60 "$2" 2>&1 >/dev/null | grep -m 5 -E '^(Error|panic|\[signal)' | cut -c 1-300
 )

@@ -13,12 +13,11 @@ etcd_find_log() {
 etcd_move_log() (
 	inside=$2/member/wal
 	[ -e "$inside/.quorate-move" ] || exit 0
-	etcd_log_folders "$1" || exit
-	for segment in "$inside"/*.wal; do
-		cp -pP --remove-destination -- "$segment" "$quorate_log_dir/.copy" && quorate_sync "$quorate_log_dir/.copy" &&
-			mv -T -- "$quorate_log_dir/.copy" "$quorate_log_dir/${segment##*/}" || exit
+	etcd_log_folders "$1" && quorate_open "$inside" && quorate_enter "$quorate_log_dir" || exit
+	for segment in /proc/self/fd/8/*.wal; do
+		cp -pPT --remove-destination -- "$segment" ./.copy && quorate_sync ./.copy && mv -T -- ./.copy "./${segment##*/}" || exit
 	done
-	quorate_sync "$quorate_log_dir" && rm -- "$inside/.quorate-move" && quorate_sync "$inside" && rm -r -- "$inside"
+	quorate_sync . && rm /proc/self/fd/8/.quorate-move && quorate_sync /proc/self/fd/8/ && quorate_enter "$2/member" && rm -r ./wal
 )
 
 # UNIT: creates the log directory. At its first start etcd replaces that directory, so it must be able to write to the one above.

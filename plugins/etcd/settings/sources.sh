@@ -240,8 +240,7 @@ etcd_write() (
 	done
 	for key in $etcd_flagged; do
 		grep -qsE "^[[:space:]]*$key[[:space:]]*=" -- "$file" || continue
-		sed -E "s/^([[:space:]]*$key[[:space:]]*=)/# $unit passes a flag for this: \\1/" -- "$file" |
-			quorate_write "$file" 644 || exit
+		quorate_edit "$file" sed -E "s/^([[:space:]]*$key[[:space:]]*=)/# $unit passes a flag for this: \\1/" || exit
 	done
 	# Left behind, it would end the cluster at the member's next start.
 	! grep -qsE '^[[:space:]]*ETCD_FORCE_NEW_CLUSTER=' -- "$file" || set -- "$@" ETCD_FORCE_NEW_CLUSTER=false
@@ -254,7 +253,7 @@ etcd_rename() (
 	shift
 	for pair; do
 		grep -qsE "^[[:space:]]*${pair%%=*}[[:space:]]*=" -- "$file" || continue
-		sed -E "s/^([[:space:]]*)${pair%%=*}([[:space:]]*=)/\\1${pair#*=}\\2/" -- "$file" | quorate_write "$file" 644 || exit
+		quorate_edit "$file" sed -E "s/^([[:space:]]*)${pair%%=*}([[:space:]]*=)/\\1${pair#*=}\\2/" || exit
 	done
 )
 

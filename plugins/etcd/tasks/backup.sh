@@ -19,17 +19,33 @@ etcd_verify() (
 	client=$1 dir=$2 file=$3 binary=$4 url=$5
 	shift 5
 	read -r revision keys <"$dir/expected" && etcd_restorer && quorate_scratch_reset "$dir" || exit
-	why=$("$etcd_tool" snapshot restore "$file" --data-dir "$dir/restored/data" 2>&1) ||
-		{ quorate_fail "$etcd_tool cannot restore the backup: $(echo "$why" | tail -n 1)"; exit; }
-	quorate_scratch_start "$dir" --setenv=ETCD_UNSUPPORTED_ARCH=arm64 "$binary" --data-dir="$dir/restored/data" \
-		--quota-backend-bytes=-1 --listen-client-urls="$url" --advertise-client-urls="$url" --listen-peer-urls=http://127.0.0.1:2380 \
-		--heartbeat-interval=20 --election-timeout=100 "$@" || exit
+	rmdir -- "$dir/restored" && why=$(etcd_restore "$file" "$dir/restored" 2>&1) ||
+		{ quorate_fail "${etcd_tool##*/} cannot restore the backup: $(echo "$why" | tail -n 1)"; exit; }
+	quorate_service_user "$binary"
+	for flag; do
+		shift
+		case $flag in
+		--*-file=*)
+			# shellcheck disable=SC2086
+			$quorate_become test -r "${flag#*=}" || {
+				name=${flag%%=*} name=${name#--}
+				(umask 077 && quorate_read "${flag#*=}" >"$dir/restored/$name") && flag=--$name=/proc/self/cwd/$name || exit
+			}
+			;;
+		esac
+		set -- "$@" "$flag"
+	done
+	# shellcheck disable=SC2086
+	quorate_give "$dir/restored" && quorate_scratch_start "$dir" --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $quorate_become "$binary" \
+		--data-dir=/proc/self/cwd/data --quota-backend-bytes=-1 --listen-client-urls="$url" --advertise-client-urls="$url" \
+		--listen-peer-urls=http://127.0.0.1:2380 --heartbeat-interval=20 --election-timeout=100 "$@" || exit
 	# The member's certificate does not name this address.
 	export ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true
-	quorate_scratch_ask sh -c "$client get quorate --keys-only --command-timeout=1s -w json" || exit
+	etcd_network=$quorate_scratch_pid
+	quorate_scratch_await etcd_client "$client" get quorate --keys-only --command-timeout=1s -w json || exit
 	found=$(etcd_number revision "$quorate_answer")
 	[ "$found" -ge "$revision" ] || { quorate_fail "the restored backup has revision $found, and the member had $revision"; exit; }
-	said=$(nsenter -n -t "$quorate_scratch_pid" sh -c "$client get '' --from-key --limit=1 --keys-only --rev=$revision --command-timeout=60s -w json") || exit
+	said=$(etcd_client "$client" get '' --from-key --limit=1 --keys-only --rev="$revision" --command-timeout=60s -w json) || exit
 	found=$(etcd_number count "$said")
 	[ "$found" = "${keys:-$found}" ] ||
 		{ quorate_fail "the restored backup has $found keys at revision $revision, and the member had $keys"; exit; }

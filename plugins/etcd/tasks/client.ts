@@ -10,4 +10,4 @@ import type { EtcdOptions } from "../options.ts";
 /** These functions set the timeout and the output format by flags, and etcdctl refuses a flag beside its variable. */
 export const clientText = (o: EtcdOptions, url: string): string =>
   renderCommand(etcdctl(o, [url]), () => "")
-    .replace(/ etcdctl$/, " env -u ETCDCTL_COMMAND_TIMEOUT -u ETCDCTL_WRITE_OUT etcdctl");
+    .replace(/ etcdctl$/, " etcd_by_flags=yes etcdctl");

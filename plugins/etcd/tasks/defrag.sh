@@ -4,7 +4,7 @@
 etcd_client() (
 	client=$1
 	shift
-	sh -c "$client \"\$@\"" sh "$@"
+	eval "$client \"\$@\""
 )
 
 # CLIENT REVISION: returns when this member has removed the history before REVISION. Each repetition commits the database, also

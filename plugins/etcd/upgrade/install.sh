@@ -5,7 +5,7 @@
 etcd_programs() {
 	etcd_paths=''
 	for etcd_name in etcdctl etcdutl; do
-		etcd_path=$(command -v "$etcd_name") || etcd_path=${1%/*}/$etcd_name
+		quorate_find_tool "$etcd_name" && etcd_path=$quorate_tool || etcd_path=${1%/*}/$etcd_name
 		etcd_paths="$etcd_paths$etcd_path "
 	done
 	etcd_paths=$etcd_paths$1
@@ -13,7 +13,7 @@ etcd_programs() {
 
 # SECONDS PROGRAM: on arm64, upstream's etcd 3.4 exits without this variable, even for --version.
 etcd_version() {
-	ETCD_UNSUPPORTED_ARCH=arm64 timeout -k 1 "$1" "$2" --version
+	(export ETCD_UNSUPPORTED_ARCH=arm64 && etcd_run "$1" "$2" --version)
 }
 
 # PROGRAM VERSION
@@ -89,10 +89,13 @@ etcd_install() (
 	command -v tar >/dev/null && command -v gzip >/dev/null || { quorate_fail "there is no tar or no gzip here: install them"; exit; }
 	rm -rf -- "$new"
 	trap 'rm -rf -- "$new"' EXIT
-	mkdir -m 755 -- "$new" && tar -xzf "$archive" -C "$new" --no-same-owner || { quorate_fail "cannot unpack $archive"; exit; }
-	program=$(find "$new" -type f -name etcd | head -n 1)
+	work=/proc/self/fd/6/
+	quorate_private_dir "$new" && tar -xzf "$archive" -C "$work" --no-same-owner --no-same-permissions && chmod -R a+rX,go-w "$work" ||
+		{ quorate_fail "cannot unpack $archive"; exit; }
+	program=$(find "$work" -type f -name etcd | head -n 1)
 	[ -n "$program" ] || { quorate_fail "there is no etcd in $archive"; exit; }
 	chmod 755 "$program"
+	program=$new/${program#"$work"}
 	etcd_is "$program" "$version" || {
 		quorate_fail "the archive of etcd $version does not run here ($(uname -m)), or holds another version: $(etcd_version 10 "$program" 2>&1 | grep -vm 1 ETCD_UNSUPPORTED_ARCH)"
 		exit
@@ -101,9 +104,9 @@ etcd_install() (
 	for path in $etcd_paths; do
 		name=${path##*/}
 		[ "$path" != "$binary" ] || name=etcd
-		program=$(find "$new" -type f -name "$name" | head -n 1)
+		program=$(find "$work" -type f -name "$name" | head -n 1)
 		[ -n "$program" ] && ! cmp -s -- "$program" "$path" || continue
-		chmod 755 "$program" && quorate_sync "$program" && "$keep" "$path" && mv -T -- "$program" "$path" || exit
+		chmod 755 "$program" && quorate_sync "$program" && "$keep" "$path" && etcd_rename_to "$program" "$path" || exit
 	done
 	quorate_sync "${binary%/*}"
 	rm -f -- "$archive"
@@ -153,19 +156,24 @@ etcd_alone() {
 
 # BINARY: the member is healthy with its new program.
 etcd_works() {
-	: >"$1.quorate-works"
+	quorate_create "$1.quorate-works" :
 }
 
+# FILE PATH: renames FILE to PATH.
+etcd_rename_to() (
+	quorate_enter "${2%/*}/" && mv -T -- "$1" "./${2##*/}"
+)
+
 # PATH [copy]: keeps a program beside it, before it is replaced. Without `copy` it may be the same file, or the same link.
-etcd_keep() {
-	rm -f -- "$1.quorate-former" "$1.quorate-works"
-	[ -e "$1" ] || return 0
-	if [ $# = 1 ]; then
-		ln -P -- "$1" "$1.quorate-former" 2>/dev/null || cp -pP -- "$1" "$1.quorate-former"
-	else
-		cp -pL -- "$1" "$1.quorate-former"
-	fi
-}
+etcd_keep() (
+	name=./${1##*/}
+	[ -d "${1%/*}/" ] || exit 0
+	quorate_enter "${1%/*}/" && rm -f -- "$name.quorate-former" "$name.quorate-works" || exit
+	[ -e "$name" ] || exit 0
+	[ $# = 1 ] && ln -PT -- "$name" "$name.quorate-former" 2>/dev/null && exit
+	# shellcheck disable=SC2094 # Both uses read it.
+	quorate_open "$1" && quorate_create "$name.quorate-former" quorate_fill_like /proc/self/fd/8 </proc/self/fd/8
+)
 
 # BINARY: puts the former programs back.
 etcd_take_back() {
@@ -173,7 +181,7 @@ etcd_take_back() {
 	for etcd_path in $etcd_paths; do
 		[ -e "$etcd_path.quorate-former" ] || continue
 		# If both names are hard links to one file, mv leaves both.
-		mv -T -- "$etcd_path.quorate-former" "$etcd_path" && rm -f -- "$etcd_path.quorate-former" || return
+		etcd_rename_to "./${etcd_path##*/}.quorate-former" "$etcd_path" && rm -f -- "$etcd_path.quorate-former" || return
 	done
 	quorate_sync "${1%/*}"
 }
@@ -182,7 +190,10 @@ etcd_take_back() {
 etcd_keep_along() {
 	for etcd_path in $etcd_paths; do
 		etcd_kept=$1/${etcd_path##*/}.quorate-former
-		[ -e "$etcd_path.quorate-former" ] || [ ! -e "$etcd_kept" ] || mv -T -- "$etcd_kept" "$etcd_path.quorate-former" || return
+		[ ! -e "$etcd_path.quorate-former" ] && [ -e "$etcd_kept" ] || continue
+		# A file of another user must not get into a folder of root.
+		[ -z "$(quorate_replacers "$etcd_kept")" ] || [ -n "$(quorate_replacers "$etcd_path.quorate-former")" ] || continue
+		(quorate_open "$1" && etcd_rename_to "/proc/self/fd/8/${etcd_kept##*/}" "$etcd_path.quorate-former") || return
 	done
 }
 
@@ -262,8 +273,9 @@ etcd_check_data() (
 	done
 	# Only the etcdutl of 3.5 has this check. After an interrupted installation it is the former program. If there is none, go
 	# on: at worst, one member does not start with 3.6.
-	tool=$(command -v etcdutl) && [ ! -x "$tool.quorate-former" ] || tool=$tool.quorate-former
-	case $("$tool" check v2store --help 2>&1) in
+	quorate_find_tool etcdutl && tool=$quorate_tool || tool=/nonexistent
+	[ ! -x "$tool.quorate-former" ] || tool=$tool.quorate-former
+	case $(etcd_run 60 "$tool" check v2store --help 2>&1) in
 	*--data-dir*) ;;
 	*) echo "whether $node has keys of the v2 API is not known: its etcdutl cannot tell"; exit 0 ;;
 	esac
@@ -277,10 +289,14 @@ etcd_check_data() (
 		exit
 	}
 	trap 'rm -rf -- "$copy"' EXIT
-	mkdir -m 700 -- "$copy" "$copy/member" "$copy/member/snap" && cp -- "$etcd_wal"/*.wal "$copy/member/" || exit
-	mkdir -- "$copy/member/wal" && mv -- "$copy"/member/*.wal "$copy/member/wal/" || exit
-	for file in "$dir"/member/snap/*.snap; do [ ! -e "$file" ] || cp -- "$file" "$copy/member/snap/" || exit; done
-	said=$(timeout 300 "$tool" check v2store --data-dir "$copy" 2>&1) && exit 0
+	work=/proc/self/fd/6/data
+	quorate_private_dir "$copy" && mkdir -p -- "$work/member/snap" "$work/member/wal" || exit
+	for file in "$etcd_wal"/*.wal "$dir"/member/snap/*.snap; do
+		[ ! -e "$file" ] || quorate_copy "$file" "$work/member/${file##*.}/${file##*/}" || exit
+	done
+	quorate_user_for "$tool"
+	quorate_give "$work" || exit
+	said=$(cd -P -- "$work" && timeout 300 $quorate_become "$tool" check v2store --data-dir /proc/self/cwd 2>&1) && exit 0
 	quorate_refuse "etcd 3.6 would not start on $node: $(printf '%s\n' "$said" | tail -n 1)" \
 		"see https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ on how to take the keys of the v2 API out"
 )

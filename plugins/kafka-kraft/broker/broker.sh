@@ -194,7 +194,7 @@ kafka_topic_dirs() (
 			mountpoint -q -- "$mount" || { quorate_refuse "$dir is empty, and $mount is not mounted" "mount that disk"; exit; }
 		done </etc/fstab
 		[ "$action" = format ] || continue
-		kafka_find_user "$unit" && quorate_data_dir "$unit" "$dir" && cd / && kafka_as_user sh -ec '
+		kafka_find_user "$unit" && kafka_topic_dir "$unit" "$dir" && cd / && kafka_as_user sh -ec '
 			printf "version=1\ncluster.id=%s\nnode.id=%s\n" "$2" "$3" >"$1/.meta.properties"
 			sync -- "$1/.meta.properties"
 			mv -- "$1/.meta.properties" "$1/meta.properties"

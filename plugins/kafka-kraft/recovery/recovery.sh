@@ -1,5 +1,5 @@
 # Prepares a quorum of one voter from a copy of a controller's data (S19). recovery.ts explains the method.
-# shellcheck disable=SC2016,SC2154 # The quoted text is for bash. kafka_find_user sets kafka_user and kafka_group.
+# shellcheck disable=SC2016 # The quoted text is for bash.
 
 # DIR EPOCH: marks the log in DIR as part of the recovery that began with this epoch. `kafka_ids` adds it to the cluster id.
 kafka_mark_recovery() {
@@ -57,15 +57,19 @@ kafka_trim_log() (
 
 # UNIT HOME LOG [FLAG]: prints the newest snapshot and the segments with Kafka's own tool, and then its exit code.
 kafka_dump_log() (
-	cd -- "$3" && kafka_find_user "$1" || exit
+	quorate_enter "$3" && kafka_tool_user "$1" "$2" && work=$(mktemp -d /var/tmp/quorate-dump.XXXXXX) || exit
+	trap 'rm -rf -- "$work"' EXIT
+	trap 'exit 1' HUP INT TERM
+	# The owner of the tools may not be able to read the data of a unit that runs as root.
+	kafka_as_user test -r "$PWD" || {
+		for file in *.checkpoint *.log; do [ ! -e "$file" ] || quorate_copy "$file" "$work/$file" || exit; done
+		cd -- "$work" || exit
+	}
 	for file in *.checkpoint; do files=$file; done
 	[ -e "$files" ] || files=''
 	for file in *.log; do files=$files${files:+,}$file; done
-	java_home=$(kafka_java_home "$1")
-	work=$(kafka_as_user env TMPDIR=/tmp mktemp -d) || exit
-	kafka_as_user env ${java_home:+"JAVA_HOME=$java_home"} "LOG_DIR=$work" "$2/bin/kafka-dump-log.sh" --files "$files" ${4+"$4"} 2>&1 </dev/null
+	kafka_run_tool "$work" "$2/bin/kafka-dump-log.sh" --files "$files" ${4+"$4"} 2>&1
 	echo "exit code $?"
-	rm -rf -- "$work"
 )
 
 # UNIT HOME DIR ADVICE: fails unless the quorum is dynamic and no voter is a broker. For lost hosts, only the log shows that.
@@ -98,12 +102,12 @@ kafka_verify_log() {
 kafka_prepare_recovery() (
 	# The command of a run that was killed may still be at work.
 	exec 9>"/run/quorate-recovery-$1.lock" && flock 9 || exit
-	dir=$(readlink -m -- "$2") && quorate_stopped "$1" java "$dir" && ids=$(kafka_disk_id "$dir") || exit
+	dir=$(quorate_real_path "$2") && quorate_stopped "$1" java "$dir" && ids=$(kafka_disk_id "$dir") || exit
 	member=${ids#* }
 	kafka_find_user "$1" && quorate_next "$dir" && cd / && rm -rf -- "$quorate_next" || exit
 	log=$quorate_next/__cluster_metadata-0
 	trap 'rm -rf -- "$quorate_next"' EXIT
-	install -d -m 700 -o "$kafka_user" -g "$kafka_group" -- "$quorate_next" &&
+	quorate_private_dir "$quorate_next" && quorate_give /proc/self/fd/6/. &&
 		kafka_as_user find "$dir" -mindepth 1 -maxdepth 1 \( -name meta.properties -o -name bootstrap.checkpoint -o -name __cluster_metadata-0 \) \
 			-exec cp -RL -t "$quorate_next" -- {} + && end=$(kafka_trim_log "$log") || exit
 	# The given-up voters may go on electing leaders, and must not count up to the new epoch. The clock tells two recoveries of one log apart.

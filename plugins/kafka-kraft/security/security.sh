@@ -22,12 +22,9 @@ kafka_tool() (
 	listener=${1:-$kafka_listener}
 	tool=$(kafka_find_tool "$kafka_home" "$2") || exit
 	shift 2
-	kafka_find_user "$kafka_unit" && work=$(mktemp -d /run/quorate-tool-XXXXXX) || exit
+	kafka_tool_user "$kafka_unit" "$kafka_home" && work=$(mktemp -d /run/quorate-tool-XXXXXX) || exit
 	trap 'rm -rf -- "$work"' EXIT
 	trap 'exit 1' HUP INT TERM
-	kafka_bash 7 '! secured "${1^^}" || python client "${1^^}"' "$listener" >"$work/properties" &&
-		chown -R "$kafka_user:$kafka_group" -- "$work" && cd -- "$work" || exit
-	java_home=$(kafka_java_home "$kafka_unit")
-	kafka_as_user env ${java_home:+"JAVA_HOME=$java_home"} "LOG_DIR=$work" \
-		timeout 150 "$tool" --command-config "$work/properties" "$@" </dev/null
+	kafka_bash 7 '! secured "${1^^}" || python client "${1^^}"' "$listener" >"$work/properties" && cd -- "$work" || exit
+	kafka_run_tool "$work" timeout 150 "$tool" --command-config "$work/properties" "$@"
 )

@@ -76,22 +76,33 @@ zk_send() {
 }
 
 # HOST PORT SECONDS: standard input goes to the server there, with the key and the CA of this node's own server, and what it says
-# comes back. After a session it hangs up in a way that openssl takes for an error.
-zk_reach_tls() {
-	zk_credentials_for_tls || return 3
+# comes back. After a session it hangs up in a way that openssl takes for an error. zoo.cfg names these files, so the server's user
+# opens them.
+zk_reach_tls() (
+	quorate_unit_user
+	zk_credentials_for_tls && zk_lend_stores || exit 3
 	case $1 in *:*) set -- "[$1]" "$2" "$3" ;; esac
-	zk_within=$3
-	set -- -quiet -verify_quiet -verify_return_error -partial_chain -connect "$1:$2" -CAfile "$zk_ca"
-	if [ -n "$zk_key" ]; then
-		set -- quorate_exec_tls "$zk_within" "$zk_key" "$zk_key" "$@"
-	else
-		set -- quorate_exec_timeout -k 1 "$zk_within" openssl s_client "$@"
-	fi
+	quorate_find_chain "$zk_key"
+	set -- quorate_exec_timeout -k 1 "$3" $quorate_become openssl s_client -quiet -verify_quiet -verify_return_error -partial_chain \
+		-connect "$1:$2" -CAfile "$zk_ca" ${zk_key:+-cert "$zk_key" -key "$zk_key"} ${quorate_chain:+-cert_chain "$zk_key"}
 	{ zk_why=$(zk_with_trusted "$@" 2>&1 >&3); } 3>&1
 	zk_code=$?
-	case $zk_code/$zk_why in 0/* | 1/*'unexpected eof'*) return 0 ;; esac
+	case $zk_code/$zk_why in 0/* | 1/*'unexpected eof'*) exit 0 ;; esac
 	printf '%s\n' "$zk_why" >&2
-	return "$zk_code"
+	exit "$zk_code"
+)
+
+# After zk_credentials_for_tls: lets the chosen user read zk_key and zk_ca.
+zk_lend_stores() {
+	[ -n "$quorate_become" ] || return 0
+	[ -z "$zk_key" ] || { quorate_lend 7 "$zk_key" "$zk_tls" && zk_key=$quorate_lent; } || return
+	if [ -z "$zk_trusted" ]; then
+		quorate_lend 4 "$zk_ca" "$zk_tls"
+	else
+		quorate_lend_text 4 <<EOF
+$zk_trusted
+EOF
+	fi && zk_ca=$quorate_lent zk_trusted=''
 }
 
 # KEY FILE: what a file says of this key; the last time counts.
@@ -395,7 +406,7 @@ zk_age() {
 
 # ADDRESS PORT CONFIG QUORUMPORT ELECTIONPORT CLASSPATH MEMBERSHIP [AUTH]: asks the server of this node.
 zk_look() {
-	ask config 0 sed -E "${zk_hide:-}" -- "$3"
+	ask config 0 zk_shown_config "$3"
 	if [ -f "$dir/myid" ]; then ask myid 0 look_mark "$dir/myid"; else ask myid 0 cat -- "$dir/myid"; fi
 	ask disk 0 zk_disk_id "$dir"
 	ask list 0 zk_list_of "$3"
@@ -433,6 +444,12 @@ zk_look() {
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
 }
+
+# CONFIG: prints it without its secrets.
+zk_shown_config() (
+	[ -e "$1" ] || exec sed -E "${zk_hide:-}" -- "$1"
+	quorate_open "$1" && exec sed -E "${zk_hide:-}" <&8
+)
 
 # HOST PORT QUORUMPORT MEMBERSHIP: asks a running server. 1: it does not serve.
 zk_check_server() {

@@ -88,7 +88,7 @@ zk_can_login() {
 # Sets zk_user and zk_password to those of section Client in the file zk_jaas.
 zk_client() {
 	[ -r "$zk_jaas" ] || { echo "cannot read $zk_jaas, which has the user for ZooKeeper: copy it from a member" >&2; return 1; }
-	zk_entry=$(zk_section Client "$zk_jaas") zk_break='
+	zk_entry=$(quorate_read "$zk_jaas" | zk_section Client -) zk_break='
 '
 	case $zk_entry in
 	*DigestLoginModule"$zk_break"?*"$zk_break"?*) ;;

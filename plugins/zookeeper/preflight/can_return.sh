@@ -3,7 +3,8 @@
 # SERVICE CONFIG QUORUMPORT SERVER PEERS [KEY=VALUE…]: there is room for a snapshot, the key stores are usable, and UNIT starts ZooKeeper
 # once, as SERVER alone, with these changes to CONFIG. PEERS are the election ports of the other servers.
 zk_can_return() (
-	called=ZooKeeper file=/var/lib/quorate/$1/java.env zk_config=$(readlink -m -- "$2") zk_quorum=$3 zk_line=$4 zk_peers=$5 zk_words=''
+	called=ZooKeeper file=/var/lib/quorate/$1/java.env zk_quorum=$3 zk_line=$4 zk_peers=$5 zk_words=''
+	zk_config=$(quorate_real_path "$2" read) || exit
 	shift 5
 	[ -s "$zk_config" ] || { quorate_stays "$zk_config is missing or empty" "put that file back"; exit; }
 	# The test start has its own id and list of servers.
@@ -79,11 +80,16 @@ zk_list_store() {
 	listed='' zk_tool=$(readlink "/proc/${pid:-self}/exe") zk_secret=$(zk_next "$1.password")
 	zk_tool=${zk_tool%/*}/keytool
 	[ -x "$zk_tool" ] || zk_tool=$(command -v keytool) || return 0
-	[ -z "$(zk_next "$1.passwordPath")" ] || zk_secret=$(cat -- "$(zk_next "$1.passwordPath")")
+	zk_java_user "$zk_tool" ''
+	zk_file=$(zk_next "$1.passwordPath")
+	# shellcheck disable=SC2086
+	[ -z "$zk_file" ] || zk_secret=$(quorate_lend 5 "$zk_file" "$zk_config" && $quorate_become cat -- "$quorate_lent") || return 0
+	quorate_lend 7 "$2" "$zk_config" 2>/dev/null || return 0
 	# keytool has no provider for BCFKS, and an escape in zoo.cfg is not undone here.
 	case $(zk_next "$1.type")$2/$zk_secret in BCFKS* | *.bcfks/* | *\\* | */) return 0 ;; esac
-	listed=$(zk_secret=$zk_secret timeout 60 "$zk_tool" -J-Duser.language=en -J-Xmx64m -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 \
-		-list -rfc -keystore "$2" -storepass:env zk_secret 2>&1 </dev/null) ||
+	# shellcheck disable=SC2086
+	listed=$(cd / && zk_secret=$zk_secret timeout 60 $quorate_become "$zk_tool" -J-Duser.language=en -J-Xmx64m -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 \
+		-list -rfc -keystore "$quorate_lent" -storepass:env zk_secret 2>&1 </dev/null) ||
 		quorate_stays "Java cannot open $2 ($1.location): $(printf '%s\n' "$listed" | sed -n 's/^keytool error: //p' | head -n 1)" "correct that file or its password"
 }
 

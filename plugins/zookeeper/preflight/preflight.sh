@@ -4,7 +4,8 @@
 # and UNIT starts ZooKeeper there once, as SERVER alone, with these keys in CONFIG, and with DEFAULTS where it has none of its own.
 zk_try() (
 	node=$1 unit=$3 dir=$4 called=ZooKeeper file=/var/lib/quorate/$2/java.env
-	zk_config=$(readlink -m -- "$5") zk_quorum=$6 zk_line=$7 zk_peers=$8 zk_words=$9
+	zk_quorum=$6 zk_line=$7 zk_peers=$8 zk_words=$9
+	zk_config=$(quorate_real_path "$5") || exit
 	shift 9
 	quorate_unit_show && quorate_unit_fits && quorate_reaches_one "member at its election port: $zk_peers" members $zk_peers &&
 		quorate_trial || exit
@@ -19,7 +20,7 @@ zk_untried() {
 # KEY=VALUE…: writes what the trial needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
 # where another program has that one's port, ZooKeeper serves without it (QuorumPeer.start).
 zk_trial_files() {
-	zk_after='' zk_type=''
+	zk_after='' zk_type='' trial_fill=zk_trial_data
 	# In the background, ZooKeeper would write its errors to a file, which is read-only in a trial.
 	zk_foreground=$(printf '%s\n' "$trial_text" | sed -E '/^[[:blank:]]*ExecStart[[:blank:]]*=/!b
 		s/(zkServer\.sh( +--config +[^ ]+)?) +start( |$)/\1 start-foreground\3/;s/(zookeeper-server-start(\.sh)?) +-daemon /\1 /')
@@ -33,13 +34,18 @@ Type=simple'
 		zk_after="[ -s $zk_quoted ] || rm -f -- $zk_quoted
 (cd -- $(quorate_script_word "$quorate_near") && rmdir -p -- $(quorate_script_word "${zk_made#/}")) 2>/dev/null"
 	}
-	quorate_trial_files "$zk_after" && quorate_check_links "$zk_config" && mkdir -p -- "${zk_config%/*}" && : >>"$zk_config" && cp -p -- "$zk_config" "$trial_dir/zoo.cfg" &&
+	quorate_trial_files "$zk_after" && { [ -e "$zk_config" ] || { mkdir -p -- "${zk_config%/*}" && quorate_create "$zk_config" :; }; } &&
+		quorate_copy "$zk_config" "$trial_dir/zoo.cfg" &&
 		sed -i -E '/^[[:space:]]*(dynamicConfigFile|peerType|(group|weight)\.[0-9]+)[[:space:]]*[=:]/d' -- "$trial_dir/zoo.cfg" &&
 		zk_defaults "$trial_dir/zoo.cfg" $zk_words && quorate_set_keys "$trial_dir/zoo.cfg" "$@" &&
 		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
-		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&
-		chown --reference="$trial_real" -- "$trial_scratch"/* && zk_server "$zk_line" &&
+		chmod --reference="$trial_real" /proc/self/fd/6/ && zk_server "$zk_line" &&
 		quorate_trial_unit "BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/zoo.cfg"):$(quorate_unit_word "$zk_config")$zk_type" "$zk_host"
+}
+
+# Fills the empty data directory of the preflight.
+zk_trial_data() {
+	echo 1 >/proc/self/fd/6/myid && : >/proc/self/fd/6/initialize && mkdir /proc/self/fd/6/version-2
 }
 
 # Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.

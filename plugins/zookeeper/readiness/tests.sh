@@ -8,10 +8,13 @@ zk_class_path_advice() {
 }
 
 # JAVA CLASSPATH: this Java loads the server from these jars. It does not run it.
+# shellcheck disable=SC2086
 zk_needs_server() {
-	said=$(timeout 15 "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) && {
+	zk_java_user "$1" "$2"
+	cd / || return
+	said=$(timeout 15 $quorate_become "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) && {
 		# A dry run does not initialize the class, and so misses the library that its first line needs.
-		said=$(timeout 15 "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.slf4j.LoggerFactory 2>&1)
+		said=$(timeout 15 $quorate_become "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.slf4j.LoggerFactory 2>&1)
 		case $said in *ClassNotFound*) ;; *) return 0 ;; esac
 	}
 	[ $? != 124 ] || return 124

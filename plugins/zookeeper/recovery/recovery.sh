@@ -3,6 +3,7 @@
 # log or snapshot: these files of the working directory, the newest first.
 zk_newest() {
 	for file in "$1".*; do
+		case $file in *[!a-z0-9.]*) continue ;; esac
 		zxid=$(zk_zxid "$file") && printf '%s %s\n' "$zxid" "$file"
 	done | sort -rn | cut -d ' ' -f 2
 }
@@ -93,32 +94,36 @@ zk_answers() {
 # take its place, all that ZooKeeper finds in it, as an ensemble of this server alone, with a name and an id of its own. The
 # data itself is only read.
 zk_ready_disk() (
-	dir=$(readlink -m -- "$3") || exit
+	dir=$(quorate_real_path "$3") && quorate_check_links "${quorate_log_dir:-$dir}" || exit
 	zk_replay_empty "$2" "$dir" || exit
 	zk_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
 	logs=$(zk_logs_of "$dir") || exit
 	for file in $(zk_needed "$dir") version-2/currentEpoch version-2/acceptedEpoch; do
 		case $file in version-2/log.*) file=$logs/$file ;; *) file=$dir/$file ;; esac
-		[ ! -e "$file" ] || why=$(cp -a --reflink=auto -- "$file" "$quorate_next/replay/version-2/" 2>&1) ||
+		[ -e "$file" ] || continue
+		quorate_real_path "$file" read >/dev/null || exit
+		why=$(quorate_copy "$file" "$replay/version-2/${file##*/}" 2>&1) ||
 			{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	done
-	zk_cut_at_gap "$quorate_next/replay" && zk_ready "$@"
+	zk_cut_at_gap "$replay" && zk_ready "$@"
 )
 
 # FILE, then the same words: the same from a snapshot.
 zk_ready_snapshot() (
 	file=$1
 	shift
-	quorate_data_dir "$2" "$3" && dir=$(readlink -m -- "$3") && zk_replay_empty "$2" "$dir" || exit
-	why=$(tar -xzf "$file" -C "$quorate_next/replay" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
+	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" || exit
+	why=$(tar -xzf "$file" -C "$replay" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
+	# Debian's myid is a link, and a backup has it as one.
+	rm -f -- "$replay/myid" && quorate_reclaim "$replay" || exit
 	zk_expires=yes && zk_ready "$@" && rm -f -- "$file"
 )
 
-# UNIT DIR: sets quorate_next, where nothing but an empty folder to replay data in lies then.
+# UNIT DIR: creates quorate_next as the private directory /proc/self/fd/6, and sets replay to an empty folder in it.
 zk_replay_empty() {
 	quorate_next "$2" && quorate_stopped "$1" java "$2" && zk_replay_stop "$1" || return
-	rm -rf --one-file-system -- "$quorate_next" && mkdir -m 700 -- "$quorate_next" &&
-		mkdir -p -- "$quorate_next/replay/version-2" ||
+	replay=/proc/self/fd/6/replay
+	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" && mkdir -p -- "$replay/version-2" ||
 		quorate_fail "cannot make $quorate_next"
 }
 
@@ -134,7 +139,8 @@ zk_ready() {
 	shift 10
 	zk_is_static "$@" || ! grep -qs '^[[:blank:]]*server\.' "$config" || grep -qiE '^[[:blank:]]*reconfigEnabled[[:blank:]=:]+true' "$config" ||
 		{ quorate_fail "$config itself has the list of servers, as in a static ensemble: set options.membership to static"; return 1; }
-	zk_has_server "$classes" && replay=$quorate_next/replay || return
+	zk_has_server "$classes" || return
+	quorate_service_unit=$unit zk_secrets=/var/lib/quorate/$service/replay zk_next_dir=${replay%/*}
 	epoch=0
 	for known in "$(quorate_log_dir='' && zk_epoch "$replay")" "$(zk_epoch "$dir")" "$(zk_number "$replay/version-2/acceptedEpoch")" \
 		$(($(zk_list_version "$config") >> 32)) $((${quorate_highest:-0} >> 32)); do
@@ -143,12 +149,14 @@ zk_ready() {
 	# Clients may have seen epochs of which no trace is left, so the epoch comes from the clock, unless that is behind.
 	seconds=$(quorate_clock)
 	echo $((seconds > epoch ? seconds : epoch + 1000)) >"$replay/version-2/acceptedEpoch" || return
-	zk_replay "$@" || { zk_replay_stop "$unit"; return 1; }
-	zk_replay_stop "$unit" || return
-	printf '%s\n' "$zk_id" >"$quorate_next/myid" && printf '%s\n' "$token" >"$quorate_next/quorate-ensemble" &&
-		printf '%s\n' "$zk_list" "$(zk_with_wildcard "$zk_id" "$(zk_wildcard_of "$config")" "server.$zk_id=$spec")" "$@" >"$quorate_next/quorate-begin" &&
-		mv -- "$replay/version-2" "$quorate_next/" && rm -rf --one-file-system -- "$replay" &&
-		chown -R --reference="$dir" -- "$quorate_next" && sync -f "$quorate_next"
+	zk_replay "$@"
+	zk_replayed=$?
+	rm -rf -- "$zk_secrets"
+	zk_replay_stop "$unit" && [ "$zk_replayed" = 0 ] && quorate_reclaim "$replay" || return
+	printf '%s\n' "$zk_id" >"$zk_next_dir/myid" && printf '%s\n' "$token" >"$zk_next_dir/quorate-ensemble" &&
+		printf '%s\n' "$zk_list" "$(zk_with_wildcard "$zk_id" "$(zk_wildcard_of "$config")" "server.$zk_id=$spec")" "$@" >"$zk_next_dir/quorate-begin" &&
+		mv -- "$replay/version-2" "$zk_next_dir/" && rm -rf --one-file-system -- "$replay" &&
+		chown -R --reference="$dir" -- "$zk_next_dir"/* && sync -f "$zk_next_dir/"
 }
 
 # KEY=VALUE…: with these settings of zoo.cfg an ensemble is static: its list of servers stands there.
@@ -166,19 +174,20 @@ zk_replay() {
 	zk_replaying=yes
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
-	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 "dataDir=$replay" reconfigEnabled=true standaloneEnabled=false \
-		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr "dynamicConfigFile=$replay/zoo.cfg.dynamic" \
+	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd reconfigEnabled=true standaloneEnabled=false \
+		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr dynamicConfigFile=/proc/self/cwd/zoo.cfg.dynamic \
 		${zk_algorithm:+"DigestAuthenticationProvider.digestAlg=$zk_algorithm"} >"$replay/zoo.cfg" &&
 		printf '%s\n' "$zk_at" | sed -E 's/^.*:([0-9]+:[0-9]+:participant;).*:/server.1=127.83.79.83:\1127.83.79.83:/' >"$replay/zoo.cfg.dynamic" &&
-		echo 1 >"$replay/myid" && chown -R --reference="$dir" -- "$quorate_next" || return
+		echo 1 >"$replay/myid" && zk_java_user "$java" "$classes" $jvm && quorate_give "$replay" || return
 	# A super user of the replay alone: whom the members know may be written down where only they can use it.
-	zk_who=$(zk_new_super) && zk_super_env "$replay" "$zk_who" &&
-		printf 'digest %s\n' "$zk_who" | quorate_replace "$replay/super" 600 || return
+	# With SELinux, systemd may read its variables in /var/lib, but not beside data in /data or /srv.
+	zk_who=$(zk_new_super) && mkdir -p -- "$zk_secrets" && zk_super_env "$zk_secrets" "$zk_who" &&
+		printf 'digest %s\n' "$zk_who" | quorate_replace "$zk_secrets/super" 600 || return
 	# shellcheck disable=SC2086
-	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$replay/java.env" \
-		"$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain "$replay/zoo.cfg" || return
+	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$zk_secrets/java.env" \
+		-p WorkingDirectory="$quorate_next/replay" $quorate_become "$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg || return
 	zk_run=$(sv_value "$systemd_replay" InvocationID)
-	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$replay/super" && zk_host=127.83.79.83 || return
+	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$zk_secrets/super" && zk_host=127.83.79.83 || return
 	until zk_record; do
 		[ "$(sv_state "$systemd_replay")" = active ] || {
 			sv_logs "$systemd_replay" "$zk_run" >&2
@@ -237,9 +246,14 @@ zk_start() {
 zk_begin() (
 	unit=$1 begin=$2/quorate-begin config=$3
 	[ -e "$begin" ] || exit 0
-	zk_move_logs "$1" "$2" && exec <"$begin" && read -r version && read -r server || exit
+	zk_move_logs "$1" "$2" && quorate_open "$begin" && exec <&8 && read -r version && read -r server || exit
+	# The server's user can write this file, and its words become parts of paths and of sed scripts.
+	case $version in '' | *[!0-9a-f]*) quorate_fail "$begin is damaged: delete it"; exit ;; esac
 	set --
-	while IFS= read -r pair; do set -- "$@" "$pair"; done
+	while IFS= read -r pair; do
+		case ${pair%%=*} in '' | *[!A-Za-z0-9._-]*) quorate_fail "$begin is damaged: delete it"; exit ;; esac
+		set -- "$@" "$pair"
+	done
 	if zk_is_static "$@"; then
 		mkdir -p -- "${config%/*}" && quorate_set_keys "$config" "$@" &&
 			zk_servers "$config" "$server" "$(zk_number "${begin%/*}/myid")" && rm -f -- "$begin" && quorate_sync "${begin%/*}"
@@ -251,7 +265,7 @@ zk_begin() (
 		zk_drop_lists "$config"
 		printf '%s\n' "$server" | quorate_replace "$config.dynamic.$version" 644 || exit
 		zk_without_list "$config" && zk_set_keys "$config" "$@" "dynamicConfigFile=$config.dynamic.$version" &&
-			chown -h --reference="${config%/*}" -- "$config.dynamic.$version" || exit
+			zk_give "${config%/*}" "${config##*/}.dynamic.$version" || exit
 	fi
 	rm -f -- "$begin" && quorate_sync "${begin%/*}"
 )
@@ -261,10 +275,12 @@ zk_move_logs() {
 	[ -n "${quorate_log_dir-}" ] || return 0
 	quorate_data_dir "$1" "$quorate_log_dir" && read -r zk_ensemble <"$2/quorate-ensemble" && read -r zk_myid <"$2/myid" &&
 		zk_log_is "$quorate_log_dir" "$zk_ensemble" "$zk_myid" || return
-	quorate_check_links "$quorate_log_dir/version-2" || return
-	for zk_one in "$2"/version-2/log.*; do
-		[ -e "$zk_one" ] || return 0
-		zk_why=$(cp -pP --remove-destination -- "$zk_one" "$quorate_log_dir/version-2/" 2>&1) || { quorate_fail "cannot copy the log: ${zk_why##*: }"; return; }
-	done
-	chown -h --reference="$quorate_log_dir" -- "$quorate_log_dir"/version-2/* && sync -f -- "$quorate_log_dir" && rm -f -- "$2"/version-2/log.*
+	(
+		quorate_open "$2/version-2" && quorate_enter "$quorate_log_dir/version-2" || exit
+		for one in /proc/self/fd/8/log.*; do
+			[ -e "$one" ] || exit 0
+			why=$(cp -pP --remove-destination -- "$one" ./ 2>&1) || { quorate_fail "cannot copy the log: ${why##*: }"; exit; }
+		done
+		chown -h --reference=.. -- ./* && sync -f . && rm -f /proc/self/fd/8/log.*
+	)
 }

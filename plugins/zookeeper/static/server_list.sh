@@ -10,7 +10,7 @@ zk_servers() (
 	[ $# -gt 0 ] || { quorate_fail "no list of servers was given"; exit; }
 	[ -e "$file" ] || : | quorate_replace "$file" 644 || exit
 	[ -n "$myid" ] || myid=$(zk_number "$(zk_key dataDir "$file")/myid")
-	zk_lines_for "$file" $(zk_own_list "$file" "$myid" "$@") | { set +f; quorate_write "$file" 644; }
+	quorate_edit "$file" zk_lines_for /proc/self/fd/8 $(zk_own_list "$file" "$myid" "$@")
 )
 
 # CONFIG LINE…: the text of the file, with these servers.
@@ -50,8 +50,9 @@ zk_weigh() (
 	config=$1
 	shift
 	[ -e "$config" ] || exit 0
+	quorate_open "$config" || exit
 	{
-		grep -vE '^[[:blank:]]*(group|weight)\.' -- "$config"
+		grep -vE '^[[:blank:]]*(group|weight)\.' <&8
 		[ $# -eq 0 ] || printf '%s\n' "$@"
 	} | quorate_write "$config" 644
 )
@@ -102,6 +103,7 @@ zk_registering() {
 	shift 4
 	for zk_line; do
 		zk_line=${zk_line#server.}
+		case ${zk_line%%=*} in '' | *[!0-9]*) continue ;; esac
 		[ "${zk_line%%=*}" -le "$zk_highest" ] || zk_highest=${zk_line%%=*}
 	done
 	[ -n "$zk_id" ] || zk_id=$((zk_highest + 1)) zk_highest=$((zk_highest + 1))

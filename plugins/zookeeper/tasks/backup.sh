@@ -31,10 +31,12 @@ zk_verify() (
 	dir=$1
 	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit
 	why=$(tar -xzf "$2" -C "$dir/restored" 2>&1) || { quorate_fail "cannot unpack the backup: ${why##*: }"; exit; }
-	printf '%s\n' tickTime=600000 "dataDir=$dir/restored" clientPort=2181 admin.enableServer=false extendedTypesEnabled=true \
+	rm -f -- "$dir/restored/myid" && quorate_reclaim "$dir/restored" || exit
+	printf '%s\n' tickTime=600000 dataDir=/proc/self/cwd clientPort=2181 admin.enableServer=false extendedTypesEnabled=true \
 		>"$dir/restored/zoo.cfg" || exit
 	# shellcheck disable=SC2086
-	quorate_scratch_start "$dir" "$3" $5 -cp "$4" org.apache.zookeeper.server.ZooKeeperServerMain "$dir/restored/zoo.cfg" &&
+	zk_java_user "$3" "$4" $5 && quorate_give "$dir/restored" &&
+		quorate_scratch_start "$dir" $quorate_become "$3" $5 -cp "$4" org.apache.zookeeper.server.ZooKeeperServerMain /proc/self/cwd/zoo.cfg &&
 		quorate_scratch_ask timeout 5 bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -E "^(Zxid|Node count): " <&3' || exit
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$quorate_answer" | zk_totals)

@@ -40,6 +40,14 @@ quorate_scratch_reset() {
 	rm -rf --one-file-system -- "$1/restored" && mkdir -- "$1/restored"
 }
 
+# Succeeds if systemd has Type=exec, StandardOutput=append:, and mounts for one unit. All of these came with 240, or may be left out
+# silently before it (systemd's change 9852). RHEL 8 has them in its 239, so an older version is tested with a unit that only checks a mount.
+quorate_can_isolate() {
+	quorate_version=$(systemctl --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
+	[ "${quorate_version:-0}" -ge 240 ] || timeout 20 systemd-run -q --wait --collect --service-type=exec -p StandardOutput=append:/dev/null \
+		-p BindReadOnlyPaths=/etc/passwd:/etc/group /bin/sh -c '[ /etc/passwd -ef /etc/group ]' </dev/null >/dev/null 2>&1
+}
+
 # Sets quorate_network, the unit's setting for a private network. In a container without CAP_NET_ADMIN, systemd cannot bring its
 # loopback up, and systemd 257 refuses NetworkNamespacePath= too. There the network belongs to a user namespace, and the process
 # quorate_holder holds it until the unit has entered it.
@@ -54,6 +62,8 @@ quorate_scratch_network() {
 
 # DIR [FLAG…] COMMAND…: starts COMMAND in a private network, with write access to DIR/restored only. The flags are those of
 # systemd-run. COMMAND is stopped when this shell exits, and the kernel kills it before the member if memory is short.
+# To run it as another user, call quorate_service_user and `quorate_give DIR/restored`, and begin COMMAND with $quorate_become. That
+# user reaches DIR/restored only as /proc/self/cwd.
 quorate_scratch_start() {
 	quorate_scratch_name "$1"
 	quorate_restored=$1/restored
@@ -89,8 +99,13 @@ quorate_scratch_start() {
 
 # COMMAND…: repeats COMMAND in that network until it succeeds, and sets quorate_answer to its output.
 quorate_scratch_ask() {
+	quorate_scratch_await nsenter -n -t "$quorate_scratch_pid" -- "$@"
+}
+
+# COMMAND…: the same in this network. COMMAND may be a function.
+quorate_scratch_await() {
 	quorate_until=$(($(date +%s) + 300))
-	until quorate_answer=$(nsenter -n -t "$quorate_scratch_pid" -- "$@" 2>&1); do
+	until quorate_answer=$("$@" 2>&1); do
 		[ -e "/proc/$quorate_scratch_pid" ] && [ "$(date +%s)" -lt "$quorate_until" ] || {
 			quorate_fail "the restored backup does not serve: $(printf '%s\n' "$quorate_answer" | tail -n 1);" \
 				"its log ends with: $(grep -v '^[[:space:]]' "$quorate_scratch_log" | tail -n 2 | cut -c 1-400)"

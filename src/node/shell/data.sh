@@ -4,6 +4,7 @@
 
 # UNIT DIR: creates DIR for the unit's user. The top folder of a new disk is root's, and is given to that user while it is empty.
 quorate_data_dir() {
+	quorate_check_links "$2" || return
 	if [ -d "$2" ]; then
 		[ -O "$2" ] && mountpoint -q -- "$2" || return 0
 		for quorate_entry in "$2"/* "$2"/.[!.]*; do
@@ -13,17 +14,16 @@ quorate_data_dir() {
 	user=${quorate_user-$(sv_value "$1" User)}
 	[ -n "$user" ] || user=root
 	group=$(id -gn "$user") || return 1
-	quorate_check_links "$2" && mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2" &&
-		quorate_sync "$2" "${2%/*}/"
+	quorate_make_dir "$2" 700 "$user:$group" && quorate_sync "$2" "${2%/*}/"
 }
 
 # DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
 # nothing runs and the data belongs to WHOSE: a member id, or `pristine` (S14–S16). With `unreadable`, an operator has asked for it
 # although the data cannot be read.
 quorate_set_aside() (
-	dir=$(readlink -m -- "$1") || exit 1
+	dir=$(quorate_real_path "$1") || exit 1
 	log=''
-	[ -z "${quorate_log_dir-}" ] || { log=$(readlink -m -- "$quorate_log_dir") && quorate_put_empty "$log"; } || exit 1
+	[ -z "${quorate_log_dir-}" ] || { log=$(quorate_real_path "$quorate_log_dir") && quorate_put_empty "$log"; } || exit 1
 	ids=$("$3" "$dir")
 	case $? in
 	0) ;;
@@ -44,7 +44,7 @@ quorate_set_aside() (
 	esac
 	quorate_stopped "$4" "$5" "$dir" || exit
 	# Member ids that are names may have what parts the name of a directory.
-	whose=${ids%% *}-$(printf %s "$id" | tr -dc '[:alnum:]')
+	whose=$(printf %s "${ids%% *}" | tr -d /)-$(printf %s "$id" | tr -dc '[:alnum:]')
 	aside=quorate-$(date -u +%Y%m%dT%H%M%SZ)-$whose
 	if [ -n "$log" ]; then
 		# Data and log get the same name, also if a crash came between the two renames.
@@ -73,22 +73,22 @@ quorate_is_bare() {
 	done
 }
 
-# DIR NAME: renames DIR to DIR.NAME, and puts an empty directory in its place.
-quorate_rename_aside() {
+# DIR NAME: renames DIR to DIR.NAME, and puts an empty directory with the same owner, mode and label in its place.
+quorate_rename_aside() (
 	if mountpoint -q -- "$1"; then
 		# A mount point cannot be renamed: what it holds moves into a folder inside.
-		mkdir -m 700 -- "$1/.$2" || return
-		for quorate_entry in "$1"/*; do
-			case ${quorate_entry##*/} in lost+found) ;; *) mv -- "$quorate_entry" "$1/.$2/" || return ;; esac
+		quorate_enter "$1" && quorate_private_dir "$1/.$2" || exit
+		for entry in ./*; do
+			case $entry in ./lost+found) ;; *) mv -- "$entry" /proc/self/fd/6/ || exit ;; esac
 		done
-		quorate_sync "$1/.$2" "$1"
-		return
+		quorate_sync /proc/self/fd/6/ .
+		exit
 	fi
-	[ ! -L "$1.quorate-new" ] || rm -- "$1.quorate-new" || return
-	[ -d "$1.quorate-new" ] || mkdir -m 700 -- "$1.quorate-new" || return
-	chown -h --reference="$1" -- "$1.quorate-new" && chmod --reference="$1" -- "$1.quorate-new" &&
-		mv -T -- "$1" "$1.$2" && mv -T -- "$1.quorate-new" "$1" && quorate_sync "${1%/*}/"
-}
+	name=./${1##*/} new=/proc/self/fd/6/.
+	quorate_enter "${1%/*}/" && rm -rf --one-file-system -- "$name.quorate-new" && quorate_private_dir "$1.quorate-new" &&
+		quorate_label "$1" "$new" && chown --reference="$name" -- "$new" && chmod --reference="$name" -- "$new" &&
+		mv -T -- "$name" "$name.$2" && mv -T -- "$name.quorate-new" "$name" && quorate_sync .
+)
 
 # PATH: prints the copies of this data directory that were set aside, one path a line. PATH has no symbolic links. A log that
 # was set aside is only printed if the data of the same name is missing.
@@ -106,8 +106,9 @@ quorate_asides() {
 
 # DIR PROCESS PATH…: deletes data that was set aside, if newer data of its cluster is there and no process uses it (S14).
 quorate_prune() (
-	dir=$(readlink -m -- "$1") process=$2 log=''
-	[ -z "${quorate_log_dir-}" ] || log=$(readlink -m -- "$quorate_log_dir") || exit
+	dir=$(quorate_real_path "$1") || exit
+	process=$2 log=''
+	[ -z "${quorate_log_dir-}" ] || log=$(quorate_real_path "$quorate_log_dir") || exit
 	# Else quorate_pids would also find the processes that use the current log directory.
 	quorate_log_dir=''
 	shift 2
@@ -145,7 +146,7 @@ quorate_aside_time() {
 
 # DIR: sets quorate_next, the directory on the same disk in which data is prepared to replace that of DIR.
 quorate_next() {
-	quorate_next=$(readlink -m -- "$1") || return
+	quorate_next=$(quorate_real_path "$1") || return
 	# Of a mount point the place beside it is another disk.
 	if mountpoint -q -- "$quorate_next"; then
 		quorate_next=$quorate_next/.quorate-next
@@ -188,7 +189,8 @@ quorate_ready() (
 # its place. The files that identify the data are copied before that, so the data is never without them.
 # WHOSE (a member id, `pristine` or `none`) owns the former data, NODE is the one voter, and FORMER are the clusters given up (S19).
 quorate_succeed() (
-	service=$1 unit=$2 process=$3 dir=$(readlink -m -- "$4") idfn=$5 whose=$6 node=$7 former=${8:+former=$8}
+	service=$1 unit=$2 process=$3 idfn=$5 whose=$6 node=$7 former=${8:+former=$8}
+	dir=$(quorate_real_path "$4") || exit
 	# Restored data may have no log before its first start.
 	quorate_next "$dir" && quorate_stopped "$unit" "$process" "$dir" && quorate_unguard || exit
 	ids=$("$idfn" "$quorate_next" 2>/dev/null) || {
@@ -202,14 +204,15 @@ quorate_succeed() (
 	cluster=${ids%% *} member=${ids#* } member=${member%% *}
 	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" ${former:+"$former"} &&
 		quorate_unmark "$service" started intent && quorate_set_aside "$dir" "$whose" "$idfn" "$unit" "$process" || exit
-	for entry in "$quorate_next"/*; do
-		[ -d "$entry" ] || { cp -pP --remove-destination -- "$entry" "$dir/" && quorate_sync "$dir/${entry##*/}"; } || exit
+	quorate_open "$quorate_next" && quorate_enter "$dir" && quorate_label "$dir" /proc/self/fd/8/. || exit
+	for entry in /proc/self/fd/8/*; do
+		[ -d "$entry" ] || { cp -pP --remove-destination -- "$entry" ./ && quorate_sync "./${entry##*/}"; } || exit
 	done
-	for entry in "$quorate_next"/*/; do mv -- "${entry%/}" "$dir/" || exit; done
-	quorate_sync "$dir" && quorate_drop_next
+	for entry in /proc/self/fd/8/*/; do mv -- "${entry%/}" ./ || exit; done
+	quorate_sync . && quorate_drop_next
 )
 
 # Deletes the files in quorate_next, which were copied. If a folder is left there, it is data, and stays.
 quorate_drop_next() {
-	rm -f -- "$quorate_next"/* && rmdir -- "$quorate_next"
+	(quorate_enter "$quorate_next" && rm -f -- ./*) && rmdir -- "$quorate_next"
 }

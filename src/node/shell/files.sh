@@ -33,49 +33,16 @@ quorate_x509() {
 	SSL_CERT_FILE=/dev/null openssl x509 "$@"
 }
 
-# PATH: fails if another user can use a symbolic link in PATH to make root write where that user cannot. The service's user owns its
-# data directory, and often the folders of its settings and certificates. Links that only root can have created are followed.
-quorate_check_links() (
-	target=$(readlink -m -- "$1") || exit
-	[ "$target" != "$1" ] || exit 0
-	near=$target path=$1
-	while [ ! -e "$near" ]; do near=${near%/*} near=${near:-/}; done
-	owners=" $(stat -c %u -- "$near") "
-	[ -d "$target" ] || [ "$near" != "$target" ] || owners="$owners$(stat -c %u -- "${target%/*}/") "
-	case $path in /*) ;; *) path=$PWD/$path ;; esac
-	quorate_check_each_link "$path" 0
-)
-
-# PATH DEPTH: the part of quorate_check_links that walks along PATH and its links.
-quorate_check_each_link() (
-	path=$1
-	[ "$2" -lt 40 ] || { quorate_fail "$1 has too many levels of symbolic links"; exit; }
-	while [ -n "$path" ]; do
-		folder=${path%/*}/
-		if [ -L "$path" ]; then
-			owner=$(stat -c %u -- "$path") && next=$(readlink -- "$path") || exit
-			case " 0 $(id -u)$owners" in
-			*" $owner "*) ;;
-			*) [ -O "$folder" ] && [ $((0$(stat -c %a -- "$folder") & 18)) = 0 ] || {
-				quorate_fail "Quorate does not write to $target through the link $path, because the user $(stat -c %U -- "$path") owns" \
-					"the link but not its target. If the link is correct, run \`chown -h root $path\`"
-				exit
-			} ;;
-			esac
-			case $next in /*) ;; *) next=$folder$next ;; esac
-			quorate_check_each_link "$next" $(($2 + 1)) || exit
-		fi
-		path=${path%/*}
-	done
-)
-
 # PATH COMMAND…: creates PATH as a new, empty file, whatever was there, and runs COMMAND. COMMAND reaches the file as /proc/self/fd/9,
 # which still names it if the owner of the folder replaces PATH with a link.
 quorate_create() (
-	rm -f -- "$1" || exit
+	name=$1 here=$PWD
+	case $1 in /*) quorate_enter "${1%/*}/" && name=./${1##*/} || exit ;; esac
+	rm -f -- "$name" || exit
 	set -C
-	exec 9>"$1"
+	exec 9>"$name"
 	set +C
+	[ "$PWD" = "$here" ] || cd -- "$here" 2>/dev/null || cd /
 	# `set -C` lets a link to a device pass.
 	[ -f /proc/self/fd/9 ] || { quorate_fail "$1 is not a regular file"; exit; }
 	shift
@@ -94,12 +61,14 @@ quorate_fill_like() {
 
 # PATH MODE [TEXT]: TEXT, or standard input, becomes PATH, whole or not at all.
 quorate_replace() (
-	path=$1 new=$1.quorate-new
+	path=$1 name=./${1##*/} new=./${1##*/}.quorate-new
 	shift
 	umask 077
-	case $path in ?*/*) quorate_check_links "${path%/*}" || exit ;; esac
+	case $path in */*) folder=$(quorate_real_path "${path%/*}/") || exit ;; *) folder=$(pwd -P) ;; esac
+	[ -e "$folder" ] || { quorate_fail "cannot write $path: No such file or directory"; exit; }
+	quorate_enter_real "$folder" || exit
 	why=$({
-		quorate_create "$new" quorate_fill "$@" && quorate_sync "$new" && mv -fT -- "$new" "$path" && quorate_sync "${path%/*}/"
+		quorate_create "$new" quorate_fill "$@" && quorate_sync "$new" && mv -fT -- "$new" "$name" && quorate_sync .
 	} 2>&1) && exit 0
 	rm -f -- "$new" 2>/dev/null
 	quorate_fail "cannot write $path: ${why##*: }"
@@ -109,20 +78,28 @@ quorate_replace() (
 # former content stays as PATH.quorate-TIME. Unchanged content is not written; CHANGED skips that comparison.
 quorate_write() (
 	umask 077
-	path=$1
-	[ ! -L "$path" ] || path=$(readlink -m -- "$1") || exit 1
-	quorate_check_links "$1" || exit
+	path=$(quorate_real_path "$1") || exit
 	[ -e "$path" ] || { quorate_replace "$path" "$2"; exit; }
-	new=$path.quorate-new former=$path.quorate-$(date -u +%Y%m%dT%H%M%SZ)
-	why=$(quorate_create "$new" quorate_fill_like "$path" 2>&1) || { rm -f -- "$new"; quorate_fail "cannot write $path: ${why##*: }"; exit; }
-	if [ -z "${3-}" ] && [ "$(sha256sum <"$new")" = "$(sha256sum <"$path")" ]; then rm -f -- "$new"; exit 0; fi
-	# shellcheck disable=SC2094 # Both uses of $path read it.
+	quorate_open "$path" && quorate_enter "${path%/*}/" || exit
+	name=./${path##*/} old=/proc/self/fd/8
+	new=$name.quorate-new former=$name.quorate-$(date -u +%Y%m%dT%H%M%SZ)
+	why=$(quorate_create "$new" quorate_fill_like "$old" 2>&1) || { rm -f -- "$new"; quorate_fail "cannot write $path: ${why##*: }"; exit; }
+	if [ -z "${3-}" ] && [ "$(sha256sum <"$new")" = "$(sha256sum <"$old")" ]; then rm -f -- "$new"; exit 0; fi
+	# shellcheck disable=SC2094 # Both uses of $old read it.
 	why=$({
-		quorate_sync "$new" && { ln -T -- "$path" "$former" 2>/dev/null || [ -e "$former" ] ||
-			quorate_create "$former" quorate_fill_like "$path" <"$path"; } && mv -fT -- "$new" "$path" && quorate_sync "${path%/*}/"
+		quorate_sync "$new" && { ln -T -- "$name" "$former" 2>/dev/null || [ -e "$former" ] ||
+			quorate_create "$former" quorate_fill_like "$old" <"$old"; } && mv -fT -- "$new" "$name" && quorate_sync .
 	} 2>&1) && exit 0
 	rm -f -- "$new"
 	quorate_fail "cannot write $path: ${why##*: }"
+)
+
+# FILE COMMAND…: passes FILE through this filter, and writes the result as quorate_write does.
+quorate_edit() (
+	file=$1
+	shift
+	quorate_open "$file" && text=$("$@" <&8 && echo .) || exit
+	printf %s "${text%.}" | quorate_write "$file" 644
 )
 
 # FILE KEY=VALUE…: sets keys in an environment file. Other lines stay byte for byte, and missing keys are appended.
@@ -131,8 +108,8 @@ quorate_set_keys() (
 ' done=' ' out='' changed='' goes_on='' unended=''
 	shift
 	if [ -e "$file" ]; then
-		exec <"$file" || exit
-		sed -n '/\x00/q 1' -- "$file" || { quorate_fail "$file holds NUL bytes"; exit; }
+		quorate_open "$file" && exec <&8 || exit
+		sed -n '/\x00/q 1' /proc/self/fd/8 || { quorate_fail "$file holds NUL bytes"; exit; }
 		while :; do
 			IFS= read -r line || { [ -n "$line" ] || break; unended=yes; }
 			key='' bare=${line#"${line%%[! 	]*}"}

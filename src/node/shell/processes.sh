@@ -37,6 +37,8 @@ quorate_processes() (
 quorate_age() {
 	read -r stat <"/proc/$1/stat" && read -r up _ </proc/uptime || return
 	set -- ${stat##*) }
+	# A process can put a line break into its name, and bash runs commands that it finds in arithmetic.
+	[ $# -gt 19 ] || return
 	shift 19
 	echo $((${up%%.*} - $1 / 100))
 }

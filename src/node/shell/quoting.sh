@@ -1,9 +1,10 @@
 # Escapes text for the units and scripts that Quorate writes on a node.
 
-# TEXT: prints it as one word of a unit setting that takes a list, such as BindPaths=.
+# TEXT: prints it as one word of a unit setting that takes a list, such as BindPaths=. A control character would end the line,
+# and becomes a question mark.
 quorate_unit_word() {
 	case $1 in
-	*[!A-Za-z0-9/._@-]*) printf '%s\n' "$1" | sed 's/[\\"]/\\&/g;s/%/%%/g;s/.*/"&"/' ;;
+	*[!A-Za-z0-9/._@-]*) { printf %s "$1" | tr '\001-\037' '[?*]' && echo; } | sed 's/[\\"]/\\&/g;s/%/%%/g;s/.*/"&"/' ;;
 	*) printf '%s\n' "$1" ;;
 	esac
 }
@@ -11,7 +12,7 @@ quorate_unit_word() {
 # TEXT: prints it as one word of a shell script.
 quorate_script_word() {
 	case $1 in
-	*\'*) printf '%s\n' "$1" | sed "s/'/'\\\\''/g;s/.*/'&'/" ;;
+	*\'*) printf '%s\n' "$1" | sed "s/'/'\\\\''/g;1s/^/'/;\$s/\$/'/" ;;
 	*) printf "'%s'\\n" "$1" ;;
 	esac
 }

@@ -83,6 +83,8 @@ container_parse() {
 		if (is_ctr) print "name", word[i++]
 		for (; i <= n; i++) print "argument", word[i]
 		print "unit-user", owner
+		print "source", script
+		for (i = 1; i <= count; i++) print "source", files[i]
 		print "unit-state", state
 	}'
 }
@@ -91,7 +93,7 @@ container_parse() {
 container_read() {
 	[ "${container_of-}" != "$1" ] || return 0
 	container_parts=$(container_parse "$1") container_of='' container_runtime='' container_global='' container_name=''
-	container_image='' container_network='' container_restart='' container_user='' container_mounts='' container_volumes=''
+	container_unit_user='' container_foreign='' container_image='' container_network='' container_restart='' container_user='' container_mounts='' container_volumes=''
 	while read -r container_kind container_value; do
 		case $container_kind in
 		runtime) container_runtime=$container_value ;;
@@ -102,8 +104,21 @@ container_read() {
 		restart) container_restart=${container_value#no} ;;
 		user) container_user=$container_value ;;
 		option) [ "$container_value" != --net-host ] || container_network=host ;;
-		mount) container_add_mount "${container_value% *}" "${container_value#* }" ;;
+		unit-user) container_unit_user=${container_value#root} ;;
 		esac
+	done <<-end
+		$container_parts
+	end
+	# Root runs the runtime with words of this command. If the unit is not root's, its user must not be able to choose them.
+	# shellcheck disable=SC2046
+	[ -z "$container_unit_user" ] || container_foreign=$(
+		quorate_find_tool "$container_runtime"
+		set -f
+		quorate_replacers "$quorate_tool" $(container_all source | grep '^/')
+	)
+	[ -z "$container_foreign" ] || return
+	while read -r container_kind container_value; do
+		[ "$container_kind" != mount ] || container_add_mount "${container_value% *}" "${container_value#* }"
 	done <<-end
 		$container_parts
 	end
@@ -213,6 +228,11 @@ container_volatile() (
 # The third line is `unseen` if the host's directories show only a part of the data, and `volatile` if they show none.
 container_obstacle() {
 	container_read "$1" || {
+		[ -z "$container_foreign" ] || {
+			printf '%s\n' "$1 runs as $container_unit_user, and takes its command from a file that root does not own alone" \
+				"give its script, its environment files and their folders to root"
+			return
+		}
 		printf '%s\n' "$1 has no \`podman run\`, \`docker run\` or \`ctr run\` with a container name" \
 			"copy $1 from a member, adapt it to this host, and run \`systemctl daemon-reload\`"
 		return

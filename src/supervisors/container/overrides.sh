@@ -99,7 +99,13 @@ quorate_data_dir() {
 	plain_quorate_data_dir "$@" || return
 	[ -O "$2" ] && quorate_is_bare "$2" && container_is "$1" || return 0
 	container_uid=$(container_owner) || return
-	[ -z "$container_uid" ] || chown -- "$container_uid" "$2"
+	[ -z "$container_uid" ] || (quorate_enter "$2" && chown -- "$container_uid" .)
+}
+
+# The unit's user only runs the runtime's client, and cannot read the copy of the image.
+quorate_unit_user() {
+	quorate_become='' quorate_uid=0 quorate_gid=0
+	return 1
 }
 
 # Settings name paths as the container sees them.

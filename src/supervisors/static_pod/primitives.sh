@@ -110,8 +110,8 @@ sv_logs() {
 
 # Without current copies, an older copy or a tool of the host serves.
 sv_exec() {
-	pod_check_tools || command -v "$2" >/dev/null || { quorate_fail "$pod_why"; return; }
-	quorate_exec_timeout -k 1 "$@"
+	pod_check_tools || quorate_find_tool "$2" || { quorate_fail "$pod_why"; return; }
+	quorate_exec_tool "$@"
 }
 
 # UNIT ARGUMENT…: as in ../systemd/units.sh; the pod runs as root.

@@ -10,7 +10,7 @@ quorate_install() (
 	umask 022
 	rm -rf -- "$work"
 	mkdir -p -- "$work" /run/systemd/system && : >"$work/log" && exec 7<"$work/log" || exit
-	[ ! -e "$file" ] || cp -pL -- "$file" "$work/kept" || exit
+	[ ! -e "$file" ] || (umask 077 && quorate_read "$file" >"$work/kept") || exit
 	printf '%s\n' "$file" >"$work/file" && quorate_install_begins >"$work/run" && quorate_install_ends >"$work/over" || exit
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed' '[Service]' 'Type=oneshot' 'TimeoutStartSec=900' \
 		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" "ExecStopPost=-/bin/sh $(quorate_unit_word "$work/over")" \
@@ -89,9 +89,10 @@ quorate_install_begins() {
 
 # A package may replace a file of settings that is not the one it brought.
 quorate_install_ends() {
+	quorate_print_writer
 	cat <<-end
 		read -r file <'$work/file'
-		[ ! -e '$work/kept' ] || cmp -s '$work/kept' "\$file" || cat '$work/kept' >"\$file"
+		[ ! -e '$work/kept' ] || cmp -s '$work/kept' "\$file" || quorate_write "\$file" 644 <'$work/kept'
 		rm -f '/run/systemd/system/$unit.d/zz-quorate-install.conf' '/run/systemd/system/$job'
 		rmdir '/run/systemd/system/$unit.d' 2>/dev/null
 		for owner in $owners; do

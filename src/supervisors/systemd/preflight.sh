@@ -54,9 +54,7 @@ quorate_unit_fits() {
 # Succeeds if systemd can put a file in the place of another for one unit. Otherwise quorate_cannot says what is missing.
 quorate_can_bind() {
 	quorate_cannot=''
-	quorate_version=$(systemctl --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
-	# An older one may leave mounts out and start the unit all the same (systemd's change 9852).
-	[ "${quorate_version:-0}" -ge 240 ] || { quorate_cannot="that takes systemd 240"; return 1; }
+	quorate_can_isolate || { quorate_cannot="that takes systemd 240"; return 1; }
 	command -v nsenter >/dev/null || { quorate_cannot="that takes nsenter"; return 1; }
 }
 
@@ -68,7 +66,7 @@ quorate_after() {
 
 # Begins a trial. Sets trial_unit, the name of its unit, and trial_dir, where its files lie.
 quorate_trial() {
-	quorate_near "$dir" || return
+	quorate_check_links "$dir" && quorate_near "$dir" || return
 	trial_real=$quorate_path trial_near=$quorate_near trial_dir=/var/lib/quorate/.trial/$unit trial_unit=quorate-trial-$unit
 	case $unit in *@*) trial_unit=quorate-trial-$(printf '%s\n' "$unit" | tr @ -) ;; esac
 	quorate_trial_over
@@ -98,7 +96,8 @@ quorate_can_try() {
 }
 
 # [COMMAND]: makes trial_dir, and trial_scratch, the empty folder in place of the data. `over`, which takes all of it away, is the
-# first of it, and runs COMMAND, too. Nothing of a trial has to outlive a crash.
+# first of it, and runs COMMAND, too. Nothing of a trial has to outlive a crash. A function named by $trial_fill puts files into
+# /proc/self/fd/6, which is that folder before its user gets it.
 quorate_trial_files() {
 	quorate_sync() { :; }
 	umask 022
@@ -116,7 +115,8 @@ quorate_trial_files() {
 		${1-}
 		exit 0
 	end
-	quorate_data_dir "$unit" "$trial_real" && mkdir -m 700 -- "$trial_scratch" && chown --reference="$trial_real" -- "$trial_scratch"
+	quorate_data_dir "$unit" "$trial_real" && quorate_private_dir "$trial_scratch" && ${trial_fill:-:} &&
+		quorate_label "$trial_real" /proc/self/fd/6/. && chown -R --reference="$trial_real" /proc/self/fd/6/.
 }
 
 # LINES HOST…: makes the trial's unit, with these lines of the service's own; names of HOSTs are known there. trial_env, if set,

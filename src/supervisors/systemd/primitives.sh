@@ -5,7 +5,7 @@
 sv_check() {
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
 		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
-		-p ConsistsOf -p ExecStartPre -- "$1"
+		-p ConsistsOf -p ExecStartPre -p ExecMainCode -p ExecMainStatus -p User -p Group -p SupplementaryGroups -- "$1"
 	main='' cgroup='' id='' started_as='' has_failed='' needed_by='' is_enabled=''
 	while IFS='=' read -r key value; do
 		case $key=$value in
@@ -217,7 +217,8 @@ sv_recent_log() {
 	[ -z "$started_as" ] || timeout 2 journalctl -q -n 200 --no-pager -o cat "_SYSTEMD_INVOCATION_ID=$started_as" | cut -c 1-1000
 }
 
-# SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed.
+# SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed. Root runs it only
+# if nobody else can replace it.
 sv_exec() {
-	quorate_exec_timeout -k 1 "$@"
+	quorate_exec_tool "$@"
 }

@@ -3,12 +3,15 @@ import { cephMonShell } from "../../../plugins/ceph-mon/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import type { Host } from "../node/host.ts";
 
+/** The stand-ins for Ceph's tools are in a private folder, so the caller runs them in place of the user ceph. */
+const AS_CALLER = "quorate_set_user() { quorate_become=''; }";
+
 export const run = (host: Host, text: string) =>
   host.sh(
     `${nodeShell.replaceAll("/var/lib/ceph", host.path("ceph"))}\n${
       cephMonShell.replaceAll("/etc/ceph", host.path("etc")).replaceAll("/var/lib/ceph", host.path("ceph"))
         .replaceAll("/run", host.path("run"))
-    }\n${text}\n`,
+    }\n${AS_CALLER}\n${text}\n`,
   );
 
 /** A store with these numbers in it, as Ceph's own tool reads them. */

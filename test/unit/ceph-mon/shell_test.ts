@@ -16,7 +16,6 @@ Deno.test("a wiped monitor with a location is made anew in its place in the list
   const { code, err } = await run(
     host,
     `chown() { :; }
-install() { for one; do case $one in /*) mkdir -p "$one" ;; esac; done; }
 printf 'bWFw\\na2V5\\n' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
   );
   assert.deepEqual([code, err], [0, ""]);
@@ -35,7 +34,6 @@ mkdir "$7/store.db" && echo MANIFEST >"$7/store.db/CURRENT"\n`,
   return run(
     host,
     `chown() { :; }
-install() { for one; do case $one in /*) mkdir -p "$one" ;; esac; done; }
 printf '%s\\n' bWFw '${key}' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
   );
 }
@@ -70,6 +68,7 @@ Deno.test("files of Ceph and of deployment tools do not block a repair, and any 
 
 Deno.test("a new first map keeps the key types of the former one", async () => {
   await using host = new Host();
+  host.write("run/none", "");
   host.program("monmaptool", `echo "$*" >>${host.path("asked")}\n`);
   const created = async (map: string) => {
     host.write("asked", "");
@@ -77,7 +76,7 @@ Deno.test("a new first map keeps the key types of the former one", async () => {
       host,
       `ceph_stored_map() { printf '${map}'; }\nceph_ciphers=$(ceph_ciphers_of dir) && echo F | ceph_first_map map`,
     );
-    return host.read("asked");
+    return host.read("asked").replace(/\S+\/new$/m, "map");
   };
   assert.equal(
     await created(
@@ -148,8 +147,7 @@ Deno.test("a store that could not be made ready is not left beside the monitor's
   const ready = (free: number, agree: string) =>
     run(
       host,
-      `${disk(free)}install() { for one; do case $one in /*) mkdir -p "$one" ;; esac; done; }
-chown() { :; }
+      `${disk(free)}chown() { :; }
 ceph_log_end() { echo 5 0; }
 ceph_fsid() { echo 9b34; }
 ceph_ciphers_of() { :; }

@@ -225,8 +225,8 @@ onHost.test("uutils' sync is asked for one file, and for one file system where t
   assert.deepEqual(host.read("synced").trimEnd().split("\n"), [
     `-f -- ${host.root}`,
     `-f -- ${state}`,
-    `-d -- ${state}/metadata/intent.quorate-new`,
-    `-f -- ${state}/metadata/`,
+    "-d -- ./intent.quorate-new",
+    "-f -- .",
   ]);
 });
 

@@ -52,7 +52,7 @@ Deno.test("each step and each check has the options of the node on which it runs
 Deno.test("a step for any voter runs on a named one if its command differs between them", () => {
   const register = addN4(`options: { ctlEnv: "/etc/{node}.env" }`).stepOf("register-learner:n4");
   assert.deepEqual(register.on, { on: "node", node: "n1" });
-  assert.match(textOf(register), /\. \/etc\/n1\.env /);
+  assert.match(textOf(register), /^quorate_load_variables \/etc\/n1\.env /);
 });
 
 Deno.test("mistakes in nodeOptions are errors of the config", () => {

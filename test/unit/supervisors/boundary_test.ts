@@ -39,8 +39,9 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     // The text of the unit, to find log files.
     "plugins/zookeeper/check/damage.sh: systemctl cat",
     // The temporary unit that verifies a backup, and the reboot of the host. Neither is the service's process.
+    "src/node/shell/backup_scratch.sh: systemctl --version",
     ...Array(3).fill("src/node/shell/backup_scratch.sh: systemctl stop"),
-    ...Array(2).fill("src/node/shell/backup_scratch.sh: systemd-run -q"),
+    ...Array(3).fill("src/node/shell/backup_scratch.sh: systemd-run -q"),
     "src/node/shell/boot.sh: systemctl reboot",
   ]);
 });

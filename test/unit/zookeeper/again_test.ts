@@ -134,7 +134,7 @@ version=a00"; }
 zk_cli() { cat >${host.path("told")}; }
 dir=${host.path("data")} quorate_next=${host.path("next")} replay=${
       host.path("next/replay")
-    } service=kv unit=zk.service
+    } service=kv unit=zk.service zk_secrets=${host.path("state/kv/replay")}
 spec='10.0.0.1:2888:3888:participant${client}' token=new java=java classes=jar jvm='${jvm}' highest=${highest}
 ${own === undefined ? "" : `zk_own=${host.path("own")}`}
 zk_replay ${settings} && echo "$zk_id"`,
@@ -305,8 +305,8 @@ Deno.test("new data comes in the place of the old one with all that says whose i
   const moves = [
     "cp *myid*",
     "cp *quorate-ensemble*",
-    "mv *-next/version-2*",
-    "rm *-next/*",
+    "mv */8/version-2*",
+    "rm *./myid*",
     "rmdir *-next*",
   ];
   for (const move of moves) {

@@ -3,6 +3,7 @@ import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/che
 import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
+import { nodeShell } from "../../../src/node/shell.ts";
 import type { Asked, Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../node/host.ts";
 import { cluster, nodes, options, recorded } from "./options.ts";
@@ -263,7 +264,7 @@ Deno.test("passwords in zoo.cfg stay on the node, unless the config has them its
     const node = nodes[0] ?? assert.fail();
     const check = zookeeperCheck({ ...options, config: file, settings }, node);
     const look = 'dir=/nowhere pid=""\nask() { [ "$1" != config ] || { shift 2; "$@"; }; }';
-    return (await host.sh(`${checkShell}\n${look}\n${check}`)).out;
+    return (await host.sh(`${nodeShell}\n${checkShell}\n${look}\n${check}`)).out;
   };
   assert.equal(
     await asked({ tickTime: "2000" }),

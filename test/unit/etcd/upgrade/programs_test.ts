@@ -258,14 +258,20 @@ Deno.test("data in which a member is marked as removed is not for 3.6, and neith
     host.write("data/member/wal/0.wal", "");
     const check = (...ids: readonly string[]) =>
       sh(`etcd_check_data n1 ${host.path("data")} ${ids.join(" ")}`);
-    host.program("etcdutl", 'case $* in *--help) echo --data-dir ;; *) echo "$*" >>"$0.calls" ;; esac\n');
+    host.program(
+      "etcdutl",
+      'case $* in *--help) echo --data-dir ;; *) echo "$* $(pwd -P)" >>"$0.calls" ;; esac\n',
+    );
     assert.deepEqual(await check("a1", "a3").then(({ code, err }) => [code, err]), [0, ""]);
     assert.match(
       host.read("bin/etcdutl.calls"),
-      /^check v2store --data-dir .*\.quorate-v2\n$/,
+      /^check v2store --data-dir \/proc\/self\/cwd .*\.quorate-v2\/data\n$/,
       "a copy is read",
     );
-    host.program("stat", `echo "$(cat ${host.path("free")}) 1048576"\n`);
+    host.program(
+      "stat",
+      `[ "$1" = -f ] || exec /usr/bin/stat "$@"\necho "$(cat ${host.path("free")}) 1048576"\n`,
+    );
     host.write("free", "200");
     host.program("du", "echo 64 total\n");
     assert.match((await check("a1")).err, /^quorate-refuses\nn1 has 200 MB free in .*\/, .* takes 64 MB/);

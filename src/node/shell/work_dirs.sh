@@ -1,0 +1,79 @@
+# Passes directories and files between root and the user that users.sh has chosen. Root fills a directory while it is private, gives
+# it away, and takes it back before it works in there again.
+
+# DIR: creates a directory that only root can enter, and opens it as /proc/self/fd/6. That name stays valid if the owner of the
+# directory above replaces DIR.
+quorate_private_dir() {
+	quorate_private=$(quorate_real_path "${1%/*}/") && quorate_private=${quorate_private%/}/${1##*/} &&
+		mkdir -m 700 -- "$quorate_private" || return
+	exec 6<"$quorate_private/."
+	[ "$(readlink /proc/self/fd/6)" = "$quorate_private" ] && [ -O /proc/self/fd/6 ] && [ -z "$(ls -A /proc/self/fd/6/)" ] ||
+		quorate_fail "$1 has just been replaced"
+}
+
+# DIR MODE OWNER: creates a directory and those above it, or sets the mode and the owner (USER:GROUP) of an existing one.
+quorate_make_dir() (
+	real=$(quorate_real_path "$1") && (umask 022 && mkdir -p -- "$real") && quorate_enter_real "$real" && chmod -- "$2" . && chown -- "$3" .
+)
+
+# PATH…: gives these files and directories, which are in a directory of root, to the chosen user.
+quorate_give() {
+	[ -z "$quorate_become" ] || chown -R -- "$quorate_uid:$quorate_gid" "$@"
+}
+
+# DIR: makes a directory inside one of root's, and all in it, root's again. It fails if there is a link or a special file, which root
+# must not follow. Each directory is closed before it is read.
+quorate_reclaim() {
+	chown -h --reference=/proc/self/ -- "$1" && chmod go-w -- "$1" || return
+	for quorate_inside in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+		if [ -L "$quorate_inside" ] || { [ -e "$quorate_inside" ] && [ ! -f "$quorate_inside" ] && [ ! -d "$quorate_inside" ]; }; then
+			quorate_fail "${quorate_inside##*/} is a link or a special file, which the service does not create"
+			return
+		fi
+		[ ! -d "$quorate_inside" ] || quorate_reclaim "$quorate_inside" nested || return
+	done
+	[ $# -gt 1 ] || chown -R --reference=/proc/self/ -- "$1"
+}
+
+# DESCRIPTOR [DIR]: standard input becomes a file without a name that the chosen user can read. Sets quorate_lent to its path.
+quorate_lend_text() {
+	quorate_lent=$(mktemp "${2:-/run}/quorate.XXXXXX") && eval "exec $1<\"\$quorate_lent\"" && rm -- "$quorate_lent" || return
+	quorate_lent=/proc/self/fd/$1
+	cat >"$quorate_lent" && chown -- "$quorate_uid" "$quorate_lent"
+}
+
+# DESCRIPTOR FILE [SOURCE]: sets quorate_lent to a path at which the chosen user can read FILE: FILE itself, or a copy in memory, as for
+# a key that only root can read. SOURCE is the file that names FILE. A user that can replace it could name any file, and so gets only one
+# that it can replace too.
+quorate_lend() {
+	quorate_lent=$2
+	[ -n "$quorate_become" ] && [ -e "$2" ] && ! $quorate_become test -r "$2" || return 0
+	quorate_lend_text "$1" </dev/null && (
+		quorate_open "$2" || exit
+		[ -z "${3-}" ] || [ -z "$(quorate_replacers "$3")" ] || [ "$(quorate_replacers "$quorate_opened")" = "$quorate_uid" ] || {
+			quorate_fail "the user $quorate_uid cannot read $2, and Quorate does not lend it because that path comes from $3, which root" \
+				"does not own alone. Let that user read $2, or give $3 and its folders to root"
+			exit
+		}
+		cat <&8 >"$quorate_lent"
+	)
+}
+
+# NAME…: lends the files that up to three variables name, and sets these to the new paths.
+quorate_lend_variables() {
+	[ -n "$quorate_become" ] || return 0
+	quorate_descriptor=3
+	for quorate_variable; do
+		eval "quorate_lent=\${$quorate_variable-}"
+		[ -n "$quorate_lent" ] || continue
+		case "${quorate_loaded-} " in *" $quorate_variable "*) quorate_named_in=$quorate_loaded_from ;; *) quorate_named_in='' ;; esac
+		quorate_lend "$quorate_descriptor" "$quorate_lent" "$quorate_named_in" && export "$quorate_variable=$quorate_lent" || return
+		quorate_descriptor=$((quorate_descriptor + 1))
+	done
+}
+
+# REFERENCE PATH: gives PATH, and all in it, the SELinux label of REFERENCE. A new directory has the label of the one above it, which a
+# confined service, such as a container, may not use.
+quorate_label() {
+	[ ! -e /sys/fs/selinux/enforce ] || chcon -R --reference="$1" -- "$2" 2>/dev/null || quorate_warn "the SELinux label of $1 was not copied"
+}

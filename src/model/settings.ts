@@ -42,7 +42,7 @@ export const HIDDEN_VALUE = "(secret)";
 /** The last word in the name of a secret. This and the two patterns below are also valid for `sed -E`. */
 export const SECRET_WORD = "passwd|password|passphrase|secret|token|digest|api[_-]?key";
 /** Keys of services add Kafka's PEM keys and JAAS lines, and licenses. */
-export const SECRET_KEY = `(${SECRET_WORD}|credentials?|license|jaas[.]config|[._-]key)`;
+export const SECRET_KEY = `(${SECRET_WORD}|credentials?|license|jaas[.]config|(^|[._-])key)`;
 /** A value that contains an assignment of a secret, or a URL with a login. */
 export const SECRET_VALUE = `(${SECRET_WORD}) *=|://[^/ ]*@`;
 

@@ -19,7 +19,7 @@ import { readAsides } from "./set_aside_data.ts";
 import { type Document, readDocument } from "./document.ts";
 import { guardNotices, lacksGuard } from "./guard.ts";
 import { readHostAddresses } from "./host_addresses.ts";
-import { fatalLineOf, shortened } from "./last_error.ts";
+import { fatalLineOf, shortened, withExit } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
 import { readMaintenance } from "./maintenance_mark.ts";
@@ -51,7 +51,9 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const clockOffsetMs = offsetOf(document, clock);
   const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
   const damage = process !== "no" ? undefined : sight.damage ?? (fatal?.damaged ? fatal.line : undefined);
-  const lastError = process === "no" ? damage ?? sight.lastError ?? fatal?.line : undefined;
+  const lastError = process === "no"
+    ? withExit(damage ?? sight.lastError ?? fatal?.line, reading.exit)
+    : undefined;
   const data = dataOf(
     asks,
     { ...sight, damage: damage === undefined ? undefined : shortened(damage) },

@@ -1,8 +1,9 @@
 # Reads where a member listens, and where it could listen. host_addresses.ts and listening_sockets.ts decode the answers.
 
-# ADDRESS: the last part of a node check. Only a node without a serving member may get listen addresses from a change.
+# ADDRESS: the last part of a node check. Only a node without a serving member may get listen addresses from a change, or one
+# whose plugin has set look_unconfigured.
 look_addresses() {
-	[ -z "$pid" ] || [ ! -s latch.out ] || [ -e running-log.code ] || return 0
+	[ -z "$pid" ] || [ ! -s latch.out ] || [ -e running-log.code ] || [ -n "${look_unconfigured-}" ] || return 0
 	ask host-addresses 0 look_host_addresses
 	case $1 in *:*) ;; *[!0-9.]*) ask own-name 1 getent ahosts "$1" ;; esac
 }

@@ -24,13 +24,13 @@ export const askSettings = (name: string, command: string): string =>
 
 /** A command that prints a Java properties file as such lines. */
 export const propertiesOf = (file: string): string =>
-  `LC_ALL=C sed -nE ${
+  `look_text=$(quorate_read ${quote(file)}) && printf '%s\\n' "$look_text" | LC_ALL=C sed -nE ${
     quote(String.raw`s/\r$//;/^[[:space:]]*[#!]/d
 :more
 /(^|[^\\])(\\\\)*\\$/{$!{N;s/\r$//;s/\\\n[[:space:]]*//;b more
 };}
 s/[[:space:]]+$//;s/^[[:space:]]*([^[:space:]=:]+)[[:space:]]*[=:]?[[:space:]]*/\1=/p`)
-  } -- ${quote(file)}`;
+  }`;
 
 /** A command that prints the system properties and the heap sizes of the Java process `$pid` as such lines. */
 export const JAVA_FLAGS: string =

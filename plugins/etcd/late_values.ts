@@ -4,12 +4,20 @@
  * @module
  */
 import type { HostNode, Late, Member, Observation, Probe } from "quorate";
-import { memberById, nextLeader, renderCommand } from "quorate";
-import { endpoints, etcdctl } from "./etcdctl.ts";
+import { memberById, memberOn, nextLeader, renderCommand } from "quorate";
+import { endpoints, etcdctl, ownEndpoint } from "./etcdctl.ts";
 import { clientUrl, type EtcdOptions, memberName, peerUrl } from "./options.ts";
 
 /** Before a member's id: its peer URLs. */
 export const URLS = "urls:";
+
+/** Before `NODE=NAME`: the initial cluster for a member that returns with another name than the config would give it. */
+export const NAMED = "initialCluster:";
+
+function namesFor(key: string, o: EtcdOptions | undefined): (node: string) => string {
+  const [returning, name = ""] = key.slice(NAMED.length).split("=");
+  return (node) => node === returning ? name : o === undefined ? node : memberName(node, o);
+}
 
 /** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
 export function derive(
@@ -20,9 +28,9 @@ export function derive(
 ): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key.startsWith(URLS)) return memberById(seen, key.slice(URLS.length))?.peerUrls.join(",");
-  switch (key) {
+  switch (key.split(":", 1)[0]) {
     case "initialCluster":
-      return initialCluster(seen, (node) => o === undefined ? node : memberName(node, o));
+      return initialCluster(seen, namesFor(key, o));
     case "heir":
       return nextLeader(seen, desired)?.id;
     default:
@@ -62,10 +70,10 @@ export function lateShell(
   };
   if (late.late === "memberId") return "node" in late.of ? idOf(late.of.node) : `echo ${late.of.member}`;
   if (late.key.startsWith(URLS)) return `${list} '$1 == "${late.key.slice(URLS.length)}" { print $4 }'`;
-  switch (late.key) {
+  switch (late.key.split(":", 1)[0]) {
     case "initialCluster": {
       const names = nodes.map((n) => {
-        const [called, url] = [memberName(n.name, o), peerUrl(n, o)];
+        const [called, url] = [namesFor(late.key, o)(n.name), peerUrl(n, o)];
         return `n["${url}"]="${called}"; u["${called}"]="${url}";`;
       });
       const name = '($3 == "" ? n[$4] : $3 in u && u[$3] != $4 ? $1 : $3)';
@@ -95,7 +103,10 @@ export function probeShell(
   const healthy = (of: { readonly node: string } | { readonly member: string }): string | undefined => {
     const host = nodes.find((n) => "node" in of && n.name === of.node);
     if (host === undefined) return undefined;
-    return `${renderCommand(etcdctl(o, [clientUrl(host, o)]), () => "")} endpoint health`;
+    const member = memberOn(seen, host.name);
+    return `${
+      renderCommand(etcdctl(o, [(member && ownEndpoint(member, host, o)) ?? clientUrl(host, o)]), () => "")
+    } endpoint health`;
   };
   switch (probe.ask) {
     case "all":

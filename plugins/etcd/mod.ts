@@ -12,6 +12,9 @@ import { leaderUrl } from "./etcdctl.ts";
 import { derive, lateShell, probeShell } from "./late_values.ts";
 import { etcdDrift } from "./settings/drift.ts";
 import { etcdForecast } from "./settings/forecast.ts";
+import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
+import { lostSettings } from "./settings/member_settings.ts";
+import { etcdWrites } from "./settings/steps.ts";
 import { etcdFatalLine } from "./check/damage.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
@@ -103,8 +106,13 @@ export const etcd = definePlugin({
     },
     configuration: {
       forecast: (start) => etcdForecast(options, start),
+      writes: (change, node, seen) =>
+        etcdWrites(change, node, { seen, nodes, options: inTransition(options, seen) }),
+      effective: etcdEffective,
+      settingsTest: etcdSettingsTest(options, version),
       drift: (facts, node, member, seen) => {
-        const drift = etcdDrift(inTransition(options, seen), facts, node, member);
+        const now = inTransition(options, seen), lost = lostSettings(node, { seen, nodes, options: now });
+        const drift = Object.keys(lost).length > 0 ? { settings: lost } : etcdDrift(now, facts, node, member);
         const left = leftover(facts, member, seen);
         return Object.keys(left).length === 0
           ? drift

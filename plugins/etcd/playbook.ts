@@ -8,6 +8,7 @@ import { derived, given, memberId, sh, text } from "quorate";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
 import { withStaticPods } from "./kubeadm/playbook.ts";
+import { NAMED } from "./late_values.ts";
 import { startLearner } from "./learner_start.ts";
 import { memberName, peerUrl } from "./options.ts";
 import { preflight } from "./preflight/preflight.ts";
@@ -16,6 +17,7 @@ import { updateOwnAddress } from "./settings/address_change.ts";
 import { initialSettings, sealCommand, sealStep } from "./settings/first_start.ts";
 import { clearForceNewCluster } from "./settings/force_new_cluster.ts";
 import { restartWithoutWrapper } from "./settings/join_wrapper.ts";
+import { nameToJoin, peerUrlsToJoin } from "./settings/member_settings.ts";
 import { reconfigure, repairSettings, setForNextStart } from "./settings/steps.ts";
 import { preflightTls } from "./settings/tls_transition.ts";
 import { snapshot, startTogether, transfer, writeUnit } from "./shared_steps.ts";
@@ -66,19 +68,17 @@ const operations = {
     ];
   },
   register: (n, c) => {
-    const [name, url] = [memberName(n.name, c.options), peerUrl(n, c.options)];
+    const [name, url] = [nameToJoin(n, c), peerUrlsToJoin(n, c).join(",")];
     const add = sh`${ctl(c, "json")} member add ${name} --learner --peer-urls=${url}`;
     const undo = sh`${ctl(c)} member remove ${memberId({ node: n.name })}`;
     return [q.registerStep(n, add, { retry, undo })];
   },
   configure: (n, c) => {
-    const settings = initialSettings(
-      n,
-      c.options,
-      "existing",
-      derived("initialCluster"),
-      versionToStart(n, c),
+    const name = nameToJoin(n, c);
+    const cluster = derived(
+      name === memberName(n.name, c.options) ? "initialCluster" : `${NAMED}${n.name}=${name}`,
     );
+    const settings = initialSettings(n, c, "existing", cluster, versionToStart(n, c));
     return [q.configureStep(n, layout(c), sh`${setKeys(c)} ${settings}`)];
   },
   start: (n, c, change) => [startLearner(n, c, change)],
@@ -95,7 +95,13 @@ const operations = {
     // A resumed bootstrap has the members of its intent as `desired`, so the list stays the same.
     const cluster = c.desired.map((m) => `${memberName(m.name, c.options)}=${peerUrl(m, c.options)}`);
     const version = firstVersion(n, c) ?? c.seen.nodes[n.name]?.installed;
-    const settings = initialSettings(n, c.options, "new", cluster.join(","), version);
+    const settings = initialSettings(
+      n,
+      { ...c, seen: { ...c.seen, members: [] } },
+      "new",
+      cluster.join(","),
+      version,
+    );
     const command = sh`${setKeys(c)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
     return [q.configureNewStep(n, layout(c), command)];
   },

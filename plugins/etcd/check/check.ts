@@ -30,6 +30,7 @@ export function etcdCheck(o: EtcdOptions, node: HostNode, version = "", call = "
   const turnsOn = o.configureMembers && tlsFor(o, "clients") !== undefined;
   return `${askingShell(o)}
 ${turnsOn ? "etcd_turns_on=yes " : ""}${call} ${look.map((word) => quote(String(word))).join(" ")}
+[ -n "$etcd_urls" ] || look_unconfigured=yes
 etcd_check_later ${quote(o.envFile)}
 ${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
@@ -96,7 +97,7 @@ function credentials(o: EtcdOptions): string {
     ]),
     ...(ctlEnv === undefined ? [] : [
       `[ -r ${quote(ctlEnv)} ] || { echo ${quote(`cannot read ${ctlEnv}`)} >&2; return 1; }`,
-      `. ${quote(ctlEnv)}`,
+      `quorate_load_variables ${quote(ctlEnv)} ETCDCTL_ || return`,
     ]),
     ":",
   ];

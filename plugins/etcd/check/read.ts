@@ -14,7 +14,7 @@ import {
   type ServiceView,
   type Tri,
 } from "quorate";
-import { lastingAddress, readStale } from "../settings/address_change.ts";
+import { lastingAddress, readStale, staleKeys } from "../settings/address_change.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
 import { certificateNotices, invalidCertificates } from "./certificate_expiry.ts";
 import { misnamedNotices } from "./certificate_names.ts";
@@ -37,7 +37,7 @@ import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
-import { STALE, type Told } from "../settings/sources.ts";
+import type { Told } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { readSpace } from "../tasks/space.ts";
 import { versionSaid } from "../versions/version.ts";
@@ -59,7 +59,7 @@ export function readEtcd(
   const own = storedMembers(asks.recorded)?.find((m) => typeof disk === "object" && m.id === disk.memberId);
   const stale = readStale(asks, told ?? {}, node, own);
   const revision = wholeOf(objectOf(status?.header).revision);
-  const settings = told && { ...told, ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }) };
+  const settings = told && { ...told, ...staleKeys(asks, stale) };
   const space = readSpace(status, settings);
   const details = told && { ...readDetails(asks, options), revision, space };
   const view = viewOf(asks, status, node, options, settings);

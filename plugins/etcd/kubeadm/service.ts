@@ -17,6 +17,7 @@ import type { EtcdOptions } from "../options.ts";
 import type { Bound } from "../context.ts";
 import { etcdSurvey } from "../recovery/survey.ts";
 import checkShell from "./check.sh" with { type: "text" };
+import { etcdEffective } from "../settings/inspection.ts";
 import { NO_UPGRADE, podForbids } from "./forbids.ts";
 import manifestShell from "./manifest.sh" with { type: "text" };
 import { isSealed } from "./manifest.ts";
@@ -63,7 +64,11 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
     check: (node) => etcdCheck(options, node, "", "etcd_pod_look"),
     read: (asks, node) => readPodMember(asks, node, options, name),
     forbids: (change, seen) => podForbids(options, change, seen),
-    configuration: { drift: (facts, _node, _member, seen) => driftOf(options, facts, seen) },
+    configuration: {
+      drift: (facts, _node, _member, seen) => driftOf(options, facts, seen),
+      writes: () => ({}),
+      effective: etcdEffective,
+    },
     upgrade: { upgrades: () => NO_UPGRADE },
     recovery: {
       ...usual.recovery,

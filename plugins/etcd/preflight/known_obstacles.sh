@@ -78,7 +78,13 @@ etcd_certified() {
 	[ -n "$1" ] || return 0
 	quorate_endpoint "$2"
 	case $quorate_host in *:*) etcd_check=-checkip ;; *[!0-9.]*) etcd_check=-checkhost ;; *) etcd_check=-checkip ;; esac
-	case $(quorate_x509 -noout "$etcd_check" "$quorate_host" -in "$1" 2>/dev/null) in
+	etcd_match=$(quorate_x509 -noout "$etcd_check" "$quorate_host" -in "$1" 2>/dev/null)
+	# Beside IP addresses, OpenSSL takes the common name for a host name. Go does not.
+	[ "$etcd_check" = -checkip ] || case $(quorate_x509 -noout -ext subjectAltName -in "$1" 2>/dev/null) in
+	*DNS:*) ;;
+	*'IP Address:'*) etcd_match='NOT match' ;;
+	esac
+	case $etcd_match in
 	'') quorate_x509 -noout -in "$1" 2>/dev/null || return 0 ;;
 	*"NOT match"*)
 		quorate_refuse "the certificate $1 of $node does not name $quorate_host, but $(quorate_x509 -noout -ext subjectAltName -in "$1" 2>/dev/null | sed -n 's/^ *//;2p' | grep . || echo nothing)" \

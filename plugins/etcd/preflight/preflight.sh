@@ -17,6 +17,8 @@ etcd_try() (
 		ETCD_PEER_TRUSTED_CA_FILE=*) peer_ca=${pair#*=} ;;
 		esac
 	done
+	# The test start is a cluster of one, with the first URL of each list.
+	peer=${peer%%,*} client=${client%%,*}
 	quorate_unit_show || exit
 	etcd_shown=$trial_shown
 	case $etcd_shown in *LoadState=loaded*) ;; *) quorate_refuse "there is no unit $unit on $node" "install etcd on $node"; exit ;; esac
@@ -48,7 +50,7 @@ etcd_trial_files() {
 		case $etcd_flags in *"$nl${pair%%=*}="*) etcd_flagged="$etcd_flagged${pair%%=*} " ;; esac
 	done
 	trial_env=$trial_dir/env
-	if [ -e "$file" ]; then cp -p -- "$file" "$trial_env"; else : >"$trial_env"; fi || return
+	if [ -e "$file" ]; then (umask 077 && quorate_read "$file" >"$trial_env"); else : >"$trial_env"; fi || return
 	# Nobody else reads that copy. What is written may come from the file itself.
 	quorate_write() { etcd_text=$(cat) && printf '%s\n' "$etcd_text" >"$1"; }
 	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
@@ -113,8 +115,20 @@ etcd_hears() {
 	etcd_deaf=''
 	for etcd_url in "$peer" "$client"; do
 		quorate_endpoint "$etcd_url"
-		quorate_listens "$1" "$(quorate_address "$quorate_host")" "$quorate_port" || { etcd_deaf=$etcd_url; return 1; }
+		etcd_at=$(quorate_address "$quorate_host")
+		quorate_listens "$1" "$etcd_at" "$quorate_port" || etcd_hears_indirectly "$1" || { etcd_deaf=$etcd_url; return 1; }
 	done
+}
+
+# PID: etcd_at is not the address at which other hosts arrive, and etcd listens on one that is no loopback address. That is so behind
+# NAT or a load balancer, and where /etc/hosts resolves the host's own name to 127.0.1.1.
+etcd_hears_indirectly() {
+	case $quorate_host/$etcd_at in
+	localhost/* | 127.* | */*:* | */) return 1 ;;
+	*/127.*) ;;
+	*) ! sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie | grep -qxF -- "$etcd_at" || return ;;
+	esac
+	quorate_listens_at "$1" '.{6}([^7].|7[^F])' "$(printf %04X "$quorate_port")"
 }
 
 # Of what etcd said the last line that tells of an error, else the last.

@@ -33,6 +33,9 @@ import { inTransition } from "../settings/tls_transition.ts";
 import type { Context } from "../context.ts";
 import { writeUnit } from "../shared_steps.ts";
 import { initialSettings, settingWords } from "../settings/first_start.ts";
+import { ownSettings } from "../settings/desired_settings.ts";
+import { inEffect } from "../settings/effective.ts";
+import { nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
 
 export function preflight(n: HostNode, c: Context, change: Change) {
@@ -40,13 +43,16 @@ export function preflight(n: HostNode, c: Context, change: Change) {
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const settings = initialSettings(
-    n,
-    o,
-    "new",
-    `${memberName(n.name, o)}=${peerUrl(n, o)}`,
-    versionToStart(n, c),
-  );
+  const alone = peerUrlsToJoin(n, c).map((url) => `${nameToJoin(n, c)}=${url}`).join(",");
+  const written = settingsToJoin(n, c, undefined), there = seen.nodes[n.name]?.settings ?? {};
+  // A member that keeps its own settings has its certificates tested all the same.
+  const certificates = Object.entries(ownSettings({ ...o, env: {} }, n))
+    .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
+    .map(([key, path]) => [key, inEffect(there, key)?.value ?? path]);
+  const settings = [
+    ...initialSettings(n, c, "new", alone, versionToStart(n, c)),
+    ...settingWords(Object.fromEntries(certificates)),
+  ];
   return [
     ...writeUnit(n, c),
     ...readdress(n, seen, o),

@@ -125,7 +125,13 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, c
         `configure:${n.name}`,
         run(
           sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${
-            initialSettings(n, o, "existing", `${memberName(n.name, o)}=${url}`, facts?.installed)
+            initialSettings(
+              n,
+              { ...c, seen: { ...c.seen, members: [] } },
+              "existing",
+              `${memberName(n.name, o)}=${url}`,
+              facts?.installed,
+            )
           }`,
         ),
         {

@@ -9,10 +9,12 @@
  */
 import {
   type Asks,
+  canonicalIp,
   type Change,
   configures,
   given,
   type HostNode,
+  isLoopbackAddress,
   node,
   type Observation,
   type RecordedMember,
@@ -24,7 +26,7 @@ import {
 } from "quorate";
 import { type EtcdOptions, hostIn, isIp } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
-import { OVERRULED, STALE, type Told, UNREAD } from "./sources.ts";
+import { OVERRULED, RESOLVED, STALE, type Told, UNREAD } from "./sources.ts";
 import { startOf } from "../versions/rules.ts";
 
 const LISTEN = ["PEER", "CLIENT", "CLIENT_HTTP", "METRICS"].map((name) => `ETCD_LISTEN_${name}_URLS`);
@@ -32,12 +34,6 @@ const ADVERTISE = ["ETCD_ADVERTISE_CLIENT_URLS", "ETCD_INITIAL_ADVERTISE_PEER_UR
 
 const urlsOf = (setting: Setting | undefined): readonly string[] =>
   setting?.value.split(",").map((url) => url.trim()) ?? [];
-
-/** One spelling for each IP address; undefined for a name. The kernel writes IPv6 as 32 hexadecimal digits. */
-function canonical(address: string): string | undefined {
-  const plain = /^[0-9a-f]{32}$/.test(address) ? address.replace(/(.{4})(?!$)/g, "$1:") : address;
-  return isIp(plain) ? hostIn(`http://${plain.includes(":") ? `[${plain}]` : plain}`) : undefined;
-}
 
 interface Stale {
   /** Addresses that the host does not have. If there are any, the node's address is among them if the host lacks that too. */
@@ -55,18 +51,27 @@ export function readStale(
 ): Stale {
   if (addresses?.code !== 0) return { all: [], recorded: undefined };
   const lines = addresses.out.split("\n");
-  const local = new Set(lines.flatMap((line) => canonical(line) ?? []));
+  const local = new Set(lines.flatMap((line) => canonicalIp(line) ?? []));
   const isGone = (host: string): boolean =>
     local.size > 0 && isIp(host) && !local.has(host) && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host);
   const hostsOf = (keys: readonly string[]) =>
     keys.flatMap((key) => urlsOf(inEffect(told, key))).flatMap((url) => hostIn(url) ?? []);
   // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
-  const address = canonical(n.address) ?? n.address;
+  const address = canonicalIp(n.address) ?? n.address;
   const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
   const recorded = peers.every((host) => host !== address && isGone(host)) ? peers[0] : undefined;
   const listens = lines.includes("nonlocal") ? [] : hostsOf(LISTEN).filter(isGone);
   const found = recorded === undefined ? listens : [recorded, ...listens];
   return { all: [...new Set(found.length > 0 && isGone(address) ? [...found, address] : found)], recorded };
+}
+
+/** The keys that a check adds to the settings of a node with stale addresses. */
+export function staleKeys(asks: Asks, { all }: Stale): Told {
+  if (all.length === 0) return {};
+  const local = asks.addresses?.out.split("\n").map(canonicalIp) ?? [];
+  const own = (asks["own-name"]?.out.match(/^\S+/gm) ?? []).map(canonicalIp)
+    .find((ip) => ip !== undefined && local.includes(ip) && !isLoopbackAddress(ip));
+  return { [STALE]: all.join(","), ...own && { [RESOLVED]: own } };
 }
 
 interface Correction extends Setting {
@@ -78,10 +83,10 @@ interface Correction extends Setting {
 /** The settings that name an address that the host no longer has. */
 function correctionsOf(told: Told, n: HostNode, o: EtcdOptions): readonly Correction[] {
   const stale = told[STALE]?.split(",") ?? [];
-  const address = canonical(n.address);
-  // etcd binds to addresses only. For a name, Quorate's own settings listen on all of them.
+  const address = canonicalIp(n.address);
+  // etcd binds to addresses only. A wildcard in place of the old one would expose the member more than before.
   const bind = address === undefined
-    ? (o.configureMembers ? "0.0.0.0" : undefined)
+    ? (o.configureMembers ? told[RESOLVED] : undefined)
     : stale.includes(address)
     ? undefined
     : address;

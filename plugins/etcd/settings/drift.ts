@@ -89,18 +89,6 @@ export function etcdDrift(
 const isLost = (there: Told, { peerUrls }: Pick<Member, "peerUrls">, wantedPeer: string): boolean =>
   there[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
 
-/** All settings that a member needs before its start, if its host has lost them. */
-export function lostSettings(
-  options: EtcdOptions,
-  facts: Pick<NodeFacts, "settings"> | undefined,
-  node: HostNode,
-  member: Pick<Member, "peerUrls">,
-): Readonly<Record<string, string>> {
-  if (facts?.settings === undefined || !isLost(facts.settings, member, peerUrl(node, options))) return {};
-  const { settings, firstStart } = etcdDrift(options, facts, node, member);
-  return { ...settings, ...firstStart };
-}
-
 /** The environment file has settings that Quorate keeps. */
 export const inFile = (there: Told): boolean => LISTEN_PEER in there || LISTEN_CLIENT in there;
 
@@ -169,6 +157,9 @@ export function sameSetting(key: string, value: string, wanted: string): boolean
   const [own = "", second = ""] = wanted.split(",");
   const needed = withScheme(own, "http") === second ? [own, second] : [own];
   const found = urls.filter((u) => needed.includes(u) || !isLocal(u));
+  // For a host name, the config does not say on which of the host's addresses to listen.
+  const endsOf = (url: string): string => url.replace(/\/\/(\[.*\]|[^:]*):/, "//:");
+  if (own.includes("//0.0.0.0:")) return sameSet(found.map(endsOf), needed.map(endsOf));
   const spellings = (
     url: string,
   ): readonly string[] => [
@@ -180,7 +171,7 @@ export function sameSetting(key: string, value: string, wanted: string): boolean
 }
 
 /** If only the schemes of a listener change, it keeps its addresses: clients may use any of them. */
-function keepingAddresses(key: string, value: string | undefined, wanted: string): string {
+export function keepingAddresses(key: string, value: string | undefined, wanted: string): string {
   if (value === undefined || (key !== LISTEN_CLIENT && key !== LISTEN_PEER)) return wanted;
   const schemes = new Set(wanted.split(",").map((url) => url.slice(0, url.indexOf(":"))));
   const urls = value.split(",").flatMap((url) => [...schemes].map((one) => withScheme(url.trim(), one)));

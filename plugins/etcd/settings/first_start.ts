@@ -9,7 +9,6 @@ import {
   configures,
   type HostNode,
   node,
-  parseVersion,
   run,
   sh,
   step,
@@ -18,11 +17,11 @@ import {
   unitFilePath,
 } from "quorate";
 import type { Context } from "../context.ts";
-import { ownSettings, sealed } from "./desired_settings.ts";
+import { sealed } from "./desired_settings.ts";
 import { needsMore } from "./join_wrapper.ts";
 import { flagged } from "./sources.ts";
-import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
-import { named } from "../versions/settings.ts";
+import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "./member_settings.ts";
+import type { EtcdOptions } from "../options.ts";
 
 /**
  * `KEY=value` words for a node's first start. `cluster` is the initial-cluster list, known now or late. `program` is the version
@@ -30,20 +29,18 @@ import { named } from "../versions/settings.ts";
  */
 export const initialSettings = (
   n: HostNode,
-  o: EtcdOptions,
+  c: Cluster,
   state: "new" | "existing",
   cluster: string | Extract<Arg, { readonly late: string }>,
   program: string | undefined,
 ): readonly Arg[] => [
-  text`ETCD_NAME=${memberName(n.name, o)}`,
-  text`ETCD_DATA_DIR=${o.dataDir}`,
-  ...(o.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${o.walDir}`]),
-  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrl(n, o)}`,
+  text`ETCD_NAME=${nameToJoin(n, c)}`,
+  text`ETCD_DATA_DIR=${c.options.dataDir}`,
+  ...(c.options.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${c.options.walDir}`]),
+  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrlsToJoin(n, c).join(",")}`,
   text`ETCD_INITIAL_CLUSTER=${cluster}`,
   text`ETCD_INITIAL_CLUSTER_STATE=${state}`,
-  ...Object.entries(ownSettings({ ...o, env: named(o.env, parseVersion(program)) }, n)).map(([key, value]) =>
-    text`${key}=${value}`
-  ),
+  ...settingWords(settingsToJoin(n, c, program)),
 ];
 
 /** `KEY=value` words for the environment file. */

@@ -66,6 +66,9 @@ export const OLD_CRL = "oldCrl";
 /** Addresses that the member is configured or recorded with and that its host does not have (address_change.ts), with commas between them. */
 export const STALE = "staleAddresses";
 
+/** With those: the address of the host that the node's name resolves to. */
+export const RESOLVED = "resolvedAddress";
+
 /** Prefix of a variable that the unit sets in another place than the environment file (effective.ts). */
 export const IN_UNIT = "unit:";
 

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  type Change,
   type Changes,
   configures,
   given,
@@ -13,6 +14,7 @@ import {
   restartStep,
   run,
   running,
+  type Settings,
   sh,
   type Step,
   step,
@@ -25,11 +27,11 @@ import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
 import { rollBackFrom } from "../upgrade/steps.ts";
 import { otherName } from "../versions/settings.ts";
 import { updateOwnAddress } from "./address_change.ts";
-import { lostSettings } from "./drift.ts";
+import { type Cluster, lostSettings, settingsToJoin } from "./member_settings.ts";
 import { settingWords } from "./first_start.ts";
 import { unshadow } from "./flag_beside_variable.ts";
 import { clearForceNewCluster } from "./force_new_cluster.ts";
-import { IN_UNIT } from "./sources.ts";
+import { configFileOf, IN_UNIT, overriding, UNREAD } from "./sources.ts";
 
 /** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
 export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"]) {
@@ -106,11 +108,27 @@ function write(n: HostNode, { options: o }: Context, settings: Readonly<Record<s
   });
 }
 
+/** The settings that a change writes on a node, without those of a join's first start. */
+export function etcdWrites(change: Change, n: HostNode, c: Cluster): Settings {
+  const { settings: there = {}, installed } = c.seen.nodes[n.name] ?? {};
+  if (change.case === "repairConfig") {
+    const { [FORMER]: _, ...settings } = change.settings;
+    return settings;
+  }
+  if (configFileOf(there) !== undefined) return {};
+  const all = change.case === "repairCrashed" ? lostSettings(n, c) : settingsToJoin(n, c, installed);
+  return Object.fromEntries(
+    Object.entries(all).filter(([key, value]) =>
+      there[UNREAD] === undefined && overriding(there, key) === undefined && there[IN_UNIT + key] !== value
+    ),
+  );
+}
+
 /** Corrects the settings with which a stopped member would not start, or would leave its cluster. */
-export function repairSettings({ node: n, member }: Changes["repairCrashed"], { seen, options: o }: Context) {
-  const facts = seen.nodes[n.name];
+export function repairSettings({ node: n }: Changes["repairCrashed"], c: Context) {
+  const { seen, options: o } = c, facts = seen.nodes[n.name];
   // A host that was reinstalled may have kept the data and lost the settings.
-  const lost = settingWords(lostSettings(o, facts, n, member));
+  const lost = settingWords(lostSettings(n, c));
   return [
     // An earlier version of Quorate may have written a variable beside a flag.
     ...unshadow(n, facts?.settings, o),

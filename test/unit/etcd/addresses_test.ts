@@ -4,6 +4,7 @@ import {
   lastingAddress,
   readdress,
   readStale,
+  staleKeys,
   staleSettings,
 } from "../../../plugins/etcd/settings/address_change.ts";
 import type { Told } from "../../../plugins/etcd/settings/sources.ts";
@@ -65,9 +66,20 @@ Deno.test("in the environment file only the old address is replaced", () => {
     "ETCD_LISTEN_METRICS_URLS=http://10.9.0.11:2381",
     "ETCD_ADVERTISE_CLIENT_URLS=http://10.9.0.11:2379",
   ]);
-  assert.deepEqual(written(moved, { ...n1, address: "n1.example" }), [
-    "ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379",
-    "ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381",
+  const said = (out: string) => ({ code: 0, out, err: "" }), named = { ...n1, address: "n1.example" };
+  const resolving = (to: string): Told => ({
+    ...moved,
+    ...staleKeys({ addresses: said("127.0.1.1\n10.9.0.11\n"), "own-name": said(`${to} STREAM\n`) }, {
+      all: [OLD],
+      recorded: undefined,
+    }),
+  });
+  assert.deepEqual(written(resolving("127.0.1.1"), named), [
+    "ETCD_ADVERTISE_CLIENT_URLS=http://n1.example:2379",
+  ]);
+  assert.deepEqual(written(resolving("10.9.0.11"), named), [
+    "ETCD_LISTEN_CLIENT_URLS=http://10.9.0.11:2379,http://127.0.0.1:2379",
+    "ETCD_LISTEN_METRICS_URLS=http://10.9.0.11:2381",
     "ETCD_ADVERTISE_CLIENT_URLS=http://n1.example:2379",
   ]);
   assert.equal(refused(moved), undefined);

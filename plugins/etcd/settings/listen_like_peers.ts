@@ -1,0 +1,91 @@
+/**
+ * The URLs at which a node without settings listens, and those that it advertises, as the other members state theirs.
+ *
+ * @module
+ */
+import {
+  canonicalIp,
+  hostLike,
+  type HostNode,
+  isAnyAddress,
+  isLoopbackAddress,
+  type NodeFacts,
+  type Peer,
+} from "quorate";
+import { clientUrl, type EtcdOptions, hostIn, isIp, peerUrl } from "../options.ts";
+import { ADVERTISE_CLIENT, LISTEN_PEER } from "./desired_settings.ts";
+import { inEffect } from "./effective.ts";
+
+/** A node that is to join, and what is known of it. */
+export interface Joiner {
+  readonly node: HostNode;
+  readonly facts: NodeFacts | undefined;
+  readonly peers: readonly Peer[];
+  readonly options: EtcdOptions;
+}
+
+export const urlsIn = (value: string | undefined): readonly string[] =>
+  value?.split(",").map((url) => url.trim()).filter((url) => url !== "") ?? [];
+export const isWide = (value: string | undefined): boolean =>
+  urlsIn(value).some((url) => isAnyAddress(hostIn(url) ?? "-"));
+export const isLocalOnly = (urls: readonly string[]): boolean =>
+  urls.every((url) => isLoopbackAddress(hostIn(url) ?? "localhost"));
+const portIn = (url: string): string | undefined => /:(\d+)\/?$/.exec(url)?.[1];
+
+/** The member list has what a member advertises, whatever its files say by now. */
+const valueOf = ({ member, settings }: Peer, key: string): string | undefined =>
+  key === ADVERTISE_CLIENT ? member.clientUrls.join(",") || undefined : inEffect(settings, key)?.value;
+
+/** Whether the peers have this setting, and none of them listens on all addresses with it. */
+export function arePeersNarrow(peers: readonly Peer[], key: string): boolean {
+  const values = peers.flatMap((peer) => valueOf(peer, key) ?? []);
+  return values.length > 0 && !values.some(isWide);
+}
+
+/** The URLs of the peer that exposes the least, with the addresses and ports of the node. Undefined if no peer has the setting. */
+export function urlsLikePeers(j: Joiner, key: string): string | undefined {
+  const exposure = (value: string): number => urlsIn(value).length + (isWide(value) ? 100 : 0);
+  const [model] = j.peers.flatMap((peer) => {
+    const value = valueOf(peer, key);
+    return value === undefined ? [] : [{ peer, value }];
+  }).sort((a, b) => exposure(a.value) - exposure(b.value));
+  if (model === undefined) return undefined;
+  const { peer, value } = model, { node, options } = j;
+  const ports = new Map(
+    [peerUrl, clientUrl].map((url) => [portIn(url(peer.node, options)), portIn(url(node, options))]),
+  );
+  const urls = urlsIn(value).flatMap((url) => {
+    // A Unix socket has a path in place of a host.
+    if (!url.startsWith("http")) return url;
+    const host = hostFor(j, peer, key, hostIn(url) ?? ""), port = portIn(url);
+    if (host === undefined) return [];
+    return `${url.slice(0, url.indexOf(":"))}://${host.includes(":") ? `[${host}]` : host}:${
+      ports.get(port) ?? port
+    }`;
+  });
+  return urls.length === 0 ? undefined : [...new Set(urls)].join(",");
+}
+
+function hostFor({ node, facts, peers }: Joiner, peer: Peer, key: string, host: string): string | undefined {
+  const like = hostLike(host, peer.node, node, facts);
+  if (key === ADVERTISE_CLIENT) {
+    const isShared = peers.length > 1 &&
+      peers.every(({ member }) => member.clientUrls.some((url) => hostIn(url) === host));
+    // All members may advertise the name of a load balancer.
+    return isShared ? host : like;
+  }
+  if (isAnyAddress(host) || isLoopbackAddress(host)) return host;
+  // etcd binds to IP addresses only. Behind NAT, the address of the node is not one of the host's.
+  const { all, named = [] } = facts?.addresses ?? {};
+  const own = isIp(node.address) && all?.includes(canonicalIp(node.address) ?? "") !== false
+    ? node.address
+    : named[0];
+  const remoteHosts = (of: string): readonly (string | undefined)[] => [
+    ...new Set(urlsIn(valueOf(peer, of)).filter((url) => !isLocalOnly([url])).map(hostIn)),
+  ];
+  const forPeers = remoteHosts(LISTEN_PEER);
+  if (own !== undefined && forPeers.length === 1 && forPeers[0] === host) return own;
+  const nearest = like === node.address ? own ?? hostLike(host, node, node, facts) : like;
+  // A further network may be missing on this host, but not the only one.
+  return nearest ?? (remoteHosts(key).length === 1 ? own : undefined);
+}

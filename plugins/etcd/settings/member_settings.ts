@@ -1,0 +1,160 @@
+/**
+ * The name, the URLs and the other settings with which a node joins. A member that returns keeps what it had:
+ *
+ * 1. The settings on its node stay, if they were written for that node.
+ * 2. Otherwise the member list has its name and its advertised URLs, and its peers show where it listens and what they share.
+ * 3. The config's convention is the last resort. It also wins where `configureMembers` would replace a value anyway.
+ *
+ * @module
+ */
+import {
+  type HostNode,
+  type Member,
+  memberOn,
+  type Observation,
+  parseVersion,
+  peersOf,
+  type Settings,
+  sharedSettings,
+} from "quorate";
+import { type EtcdOptions, hostIn, isIp, memberName, peerUrl, withScheme } from "../options.ts";
+import { etcdOptions } from "../options_spec.ts";
+import { isVersioned, named, otherName } from "../versions/settings.ts";
+import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
+import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
+import { inEffect } from "./effective.ts";
+import {
+  arePeersNarrow,
+  isLocalOnly,
+  isWide,
+  type Joiner,
+  urlsIn,
+  urlsLikePeers,
+} from "./listen_like_peers.ts";
+import { configFileOf, overriding, STALE, type Told, UNHEARD, UNREAD } from "./sources.ts";
+
+/** What a step or a check knows of the service. */
+export interface Cluster {
+  readonly seen: Observation;
+  readonly nodes: readonly HostNode[];
+  readonly options: EtcdOptions;
+}
+
+const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
+const MORE_LISTENERS = ["ETCD_LISTEN_METRICS_URLS", "ETCD_LISTEN_CLIENT_HTTP_URLS"];
+
+const names = (urls: readonly string[], url: string): boolean =>
+  urls.some((one) => withScheme(one, "http") === withScheme(url, "http"));
+
+/** The node's entry in the member list, unless the node has got another address since. */
+const entryOf = (n: HostNode, { seen, options }: Cluster): Member | undefined =>
+  [memberOn(seen, n.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(n, options)));
+
+/** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
+function hasOwnSettings(n: HostNode, told: Told, c: Cluster): boolean {
+  const url = peerUrl(n, c.options), advertised = inEffect(told, ADVERTISE_PEER)?.value;
+  const listens = urlsIn(inEffect(told, LISTEN_PEER)?.value);
+  return listens.length > 0 && told[STALE] === undefined && (!isLocalOnly(listens) || isLocalOnly([url])) &&
+    (advertised === undefined ? entryOf(n, c) !== undefined : names(urlsIn(advertised), url));
+}
+
+/** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
+export function nameToJoin(n: HostNode, { seen, options }: Cluster): string {
+  const own = memberOn(seen, n.name), name = own?.name ?? "";
+  // A member that has run without its settings has published the default name.
+  if (options.memberName !== undefined && seen.nodes[n.name]?.settings?.[UNHEARD] !== undefined) {
+    return memberName(n.name, options);
+  }
+  const isTaken = seen.members.some((m) => m !== own && m.name === name) ||
+    Object.keys(seen.nodes).some((node) => node !== n.name && memberName(node, options) === name);
+  return new RegExp(etcdOptions.memberName.pattern).test(name) && !isTaken
+    ? name
+    : memberName(n.name, options);
+}
+
+/** A member may have peer URLs in several networks. The node's own is the first. */
+export function peerUrlsToJoin(n: HostNode, c: Cluster): readonly string[] {
+  const url = peerUrl(n, c.options), told = c.seen.nodes[n.name]?.settings ?? {};
+  const stated = entryOf(n, c)?.peerUrls ??
+    (hasOwnSettings(n, told, c) ? urlsIn(inEffect(told, ADVERTISE_PEER)?.value) : []);
+  const isKept = !c.options.configureMembers || configFileOf(told) !== undefined ||
+    overriding(told, ADVERTISE_PEER) !== undefined;
+  return isKept && stated.includes(url) ? [url, ...stated.filter((one) => one !== url)] : [url];
+}
+
+/** All but the settings of the first start. `program` is the version that will start: some variables have other names in others. */
+export function settingsToJoin(n: HostNode, c: Cluster, program: string | undefined): Settings {
+  const { seen, nodes, options: o } = c, facts = seen.nodes[n.name], told = facts?.settings ?? {};
+  const wanted = ownSettings({ ...o, env: named(o.env, parseVersion(program)) }, n);
+  const j: Joiner = { node: n, facts, peers: peersOf(n, seen, nodes), options: o };
+  const entry = entryOf(n, c), returns = entry !== undefined && entry.name !== "";
+  const isOwn = hasOwnSettings(n, told, c);
+  const own = (key: string): string | undefined => isOwn ? inEffect(told, key)?.value : undefined;
+
+  const advertised = (): string | undefined => {
+    // A member that has started without its settings has published etcd's default, localhost.
+    if (returns && !isLocalOnly(entry.clientUrls)) return entry.clientUrls.join(",");
+    // Quorate's certificate for a new node names only the node's address.
+    return o.tls?.issue === undefined ? urlsLikePeers(j, ADVERTISE_CLIENT) : undefined;
+  };
+  const listens = (key: string): string | undefined => {
+    if (own(key) !== undefined && (returns || !isWide(own(key)) || !arePeersNarrow(j.peers, key))) {
+      return own(key);
+    }
+    const like = urlsLikePeers(j, key);
+    // The config's address is narrower than a wildcard, and enough for a new member.
+    const isEnough = !returns && isWide(like) && isIp(n.address) &&
+      urlsIn(own(ADVERTISE_CLIENT) ?? advertised()).every((url) => hostIn(url) === n.address);
+    return isEnough ? undefined : like;
+  };
+  const stated = {
+    [LISTEN_PEER]: listens(LISTEN_PEER),
+    [LISTEN_CLIENT]: listens(LISTEN_CLIENT),
+    [ADVERTISE_CLIENT]: own(ADVERTISE_CLIENT) ?? advertised(),
+  };
+  const urls = Object.entries(stated).map(([key, value]) => {
+    const convention = wanted[key] ?? "";
+    const isFixed = isOwn &&
+      (configFileOf(told) !== undefined || told[UNREAD] !== undefined || overriding(told, key) !== undefined);
+    if (value === undefined) return [key, convention];
+    if (!o.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
+    return [key, keepingAddresses(key, value, convention)];
+  });
+  // Without `configureMembers`, the config is only for nodes that have no settings of a member.
+  const rest = returns && isOwn && !o.configureMembers ? {} : wanted;
+  return { ...returns && !isOwn ? lostWithFile(j, told, wanted) : {}, ...rest, ...Object.fromEntries(urls) };
+}
+
+/** What all peers have besides the config. Their version may be another one, and TLS follows from the options. */
+function lostWithFile(j: Joiner, told: Told, wanted: Settings): Settings {
+  const isFree = (key: string): boolean =>
+    new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
+    !/^ETCD_(\w*AUTO_TLS|CONFIG_FILE)$/.test(key) &&
+    !((otherName(key) ?? key) in wanted) && told[key] === undefined;
+  const listeners = MORE_LISTENERS.filter((key) =>
+    isFree(key) && j.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
+  ).map((key) => [key, urlsLikePeers(j, key) ?? ""]).filter(([, value]) => value !== "");
+  return { ...sharedSettings(j.peers, isFree), ...Object.fromEntries(listeners) };
+}
+
+/**
+ * For a member that has its data, and gets an address to listen on from nowhere: all that it needs. Otherwise nothing. Without
+ * `configureMembers`, the peers must show that the environment file is the place for these settings.
+ */
+export function lostSettings(n: HostNode, c: Cluster): Settings {
+  const { seen, nodes, options: o } = c, facts = seen.nodes[n.name], told = facts?.settings ?? {};
+  if (told[UNHEARD] === undefined || told[UNREAD] !== undefined || entryOf(n, c) === undefined) return {};
+  const peers = peersOf(n, seen, nodes);
+  const isInFile = o.configureMembers ||
+    (peers.length > 0 && peers.every(({ settings }) => inFile(settings)));
+  if (!isInFile || isLocalOnly([peerUrl(n, o)])) return {};
+  const all = {
+    ETCD_NAME: nameToJoin(n, c),
+    ETCD_DATA_DIR: o.dataDir,
+    ...o.walDir !== undefined && { ETCD_WAL_DIR: o.walDir },
+    [ADVERTISE_PEER]: peerUrlsToJoin(n, c).join(","),
+    ...settingsToJoin(n, c, facts?.installed),
+    ...sealed(o, n),
+  };
+  return Object.fromEntries(Object.entries(all).filter(([key]) => overriding(told, key) === undefined));
+}

@@ -36,12 +36,3 @@ export function javaHost(host: string): string {
   if (!plain.includes(":") || after === undefined || typeof before === "string") return plain;
   return [...before, ...Array<string>(8 - before.length - after.length).fill("0"), ...after].join(":");
 }
-
-/** An address as `/proc/net/tcp` and `tcp6` write it: words of 32 bits, each with its lowest byte first. */
-export function readKernelAddress(hex: string): string | undefined {
-  if (!/^([0-9A-F]{8}|[0-9A-F]{32})$/.test(hex)) return undefined;
-  const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => word.match(/../g)?.toReversed() ?? []);
-  return bytes.length === 4
-    ? bytes.map((byte) => parseInt(byte, 16)).join(".")
-    : plainHost(bytes.join("").replace(/(.{4})(?!$)/g, "$1:"));
-}

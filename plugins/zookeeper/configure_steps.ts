@@ -17,6 +17,7 @@ import {
   node,
   run,
   running,
+  type Settings,
   sh,
   stageNode,
   step,
@@ -24,14 +25,9 @@ import {
 } from "quorate";
 import { authWord, type Context, layout, listFor } from "./context.ts";
 import { boundSettings, isStatic, type ZooKeeperOptions } from "./options.ts";
-import {
-  defaultWords,
-  digestOf,
-  keepingExpiring,
-  ownWords,
-  settingWords,
-  unitFile,
-} from "./settings/first_start.ts";
+import { digestOf, keepingExpiring, placeSettings, settingWords, unitFile } from "./settings/first_start.ts";
+import { defaultSettings, ownSettings, SAMPLE } from "./settings/drift.ts";
+import { returnsWithItsFile, settingsLikePeers } from "./settings/like_peers.ts";
 import { toJoin, usesTls } from "./settings/quorum_tls.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
@@ -96,12 +92,35 @@ function wildcardWords(n: HostNode, { seen, options }: Context): Command {
     : sh``;
 }
 
+type Cluster = Pick<Context, "seen" | "nodes" | "options">;
+
+/**
+ * The keys that a first start gets in any case, and those that it gets if zoo.cfg lacks them. A server that returns with its own file
+ * gets only the keys that the ensemble's safety needs, and those that `configureMembers` keeps anyway.
+ */
+export function keysToJoin(
+  n: HostNode,
+  { seen, nodes, options }: Cluster,
+): { readonly own: Settings; readonly defaults: Settings } {
+  const hasFile = returnsWithItsFile(n, seen), there = seen.nodes[n.name]?.settings ?? {};
+  const o = keepingExpiring(
+    hasFile && !options.configureMembers ? { ...options, settings: {} } : toJoin(options, n.name, seen),
+    seen,
+  );
+  const defaults = Object.entries({ ...defaultSettings(o), ...settingsLikePeers(n, seen, nodes) })
+    .filter(([key]) => o.settings[key] === undefined && !(hasFile && key in SAMPLE && !(key in there)));
+  return {
+    own: { ...placeSettings(o), ...ownSettings(o), ...boundSettings(n, o) },
+    defaults: Object.fromEntries(defaults),
+  };
+}
+
 /** Writes the settings of a first start, with the server's id, the name of its ensemble and the list of servers. */
 export function configureCommand(n: HostNode, c: Context, id: Arg, ensemble: Arg, servers: Arg): Command {
-  const o = keepingExpiring(toJoin(c.options, n.name, c.seen), c.seen);
+  const o = c.options, keys = keysToJoin(n, c);
   const write = isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`;
-  const defaults = sh`${wildcardWords(n, c)}zk_defaults ${o.config} ${defaultWords(o)}`;
-  const settings = [...ownWords(o), ...settingWords(boundSettings(n, o))];
+  const defaults = sh`${wildcardWords(n, c)}zk_defaults ${o.config} ${settingWords(keys.defaults)}`;
+  const settings = settingWords(keys.own);
   return sh`${defaults} && ${write} ${c.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
 }
 

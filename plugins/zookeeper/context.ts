@@ -15,6 +15,7 @@ import {
   sh,
 } from "quorate";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
+import { boundAsFound } from "./settings/like_peers.ts";
 
 /** The options of one service, and the hosts that they are for. A custom playbook finds this as `options`. */
 export interface Bound {
@@ -24,7 +25,8 @@ export interface Bound {
 
 export type Context = PlanContext<ZooKeeperOptions>;
 
-export const contextOf = (f: CaseContext<Bound>): Context => planContext(f, f.options.zookeeper);
+export const contextOf = (f: CaseContext<Bound>): Context =>
+  planContext(f, boundAsFound(f.options.zookeeper, f.seen));
 
 export const layout = ({ service, options }: Context): ServiceLayout => ({
   service,

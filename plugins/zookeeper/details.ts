@@ -28,6 +28,8 @@ interface Own {
   readonly nextCounts: string;
   /** The wildcard in the server's own line, as a list spells it. */
   readonly wildcard: string;
+  /** The server's own line binds its client port to one address. */
+  readonly boundInList: true;
   /** Why the server could not listen on the node's address. */
   readonly unusable: "loopback" | "foreign" | "unresolved";
 }

@@ -13,6 +13,9 @@ import { derive, lateShell } from "./late_values.ts";
 import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
 import { portsForbid, zookeeperForbids } from "./forbids.ts";
 import { zookeeperForecast } from "./settings/forecast.ts";
+import { zookeeperEffective, zookeeperSettingsTest } from "./settings/inspection.ts";
+import { boundAsFound } from "./settings/like_peers.ts";
+import { zookeeperWrites } from "./settings/steps.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
@@ -96,11 +99,16 @@ export const zookeeper = definePlugin({
       (optionsOn && portsForbid(nodes.map((n) => optionsOn(n.name)))) ??
         unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
         zookeeperForbids(options, nodes, change, seen),
-    derived: (key, seen) => derive(key, seen, options, nodes),
+    derived: (key, seen) => derive(key, seen, boundAsFound(options, seen), nodes),
     certificates: zookeeperCertificates(name, options),
     membership: { askPeers: (members) => zookeeperAskPeers(members), readPeers, caughtUp },
     configuration: {
       forecast: (start) => zookeeperForecast(options, start),
+      writes: (change, node, seen) =>
+        zookeeperWrites(change, node, { seen, nodes, options: boundAsFound(options, seen) }),
+      effective: zookeeperEffective(options),
+      leaderPorts: () => [options.quorumPort],
+      settingsTest: zookeeperSettingsTest(options),
       sampleSettings: () => firstSettings(options),
       sampleDetails: (members): ZooKeeperDetails => {
         const list = isStatic(options) ? listText(members) : undefined;
@@ -143,6 +151,6 @@ export const zookeeper = definePlugin({
     },
     readiness: zookeeperReadiness(name, options),
     recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },
-    runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, options) },
+    runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, boundAsFound(options, seen)) },
   })),
 });

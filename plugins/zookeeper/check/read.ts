@@ -12,12 +12,13 @@ import {
   type NodeReading,
   type Notice,
   outputOf,
+  readKernelAddress,
   type RecordedMember,
   type ServiceView,
   type Tri,
   upgradeMarksIn,
 } from "quorate";
-import { hostIn, readKernelAddress } from "../address.ts";
+import { hostIn } from "../address.ts";
 import { fingerprintsOf } from "./comparison.ts";
 import { failureOf } from "./damage.ts";
 import { staleAddress } from "../settings/address_change.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Observation, text, unitCommand } from "quorate";
-import { defaultSettings, NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
+import { NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
 import { flagValue } from "./java_flags.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
@@ -27,7 +27,6 @@ export const placeSettings = (
   ...(dataLogDir === undefined ? {} : { dataLogDir, ...NO_NEW_FOLDERS }),
 });
 export const ownWords = (o: ZooKeeperOptions) => settingWords({ ...placeSettings(o), ...ownSettings(o) });
-export const defaultWords = (o: ZooKeeperOptions) => settingWords(defaultSettings(o));
 
 /**
  * Leaders send whole snapshots: what they take for the latest changes may lack the rest where they once were observers

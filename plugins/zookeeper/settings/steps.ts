@@ -5,6 +5,7 @@
  * @module
  */
 import {
+  type Change,
   type Command,
   configures,
   type HostNode,
@@ -13,20 +14,19 @@ import {
   not,
   run,
   running,
+  type Settings,
   sh,
   type Step,
   step,
 } from "quorate";
 import { SECRET } from "../check/check.ts";
-import { configureRecorded, stage, writeUnit } from "../configure_steps.ts";
+import { configureRecorded, keysToJoin, stage, writeUnit } from "../configure_steps.ts";
 import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { PLAIN } from "../options.ts";
 import { NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
 import { keysOf, settingWords } from "./first_start.ts";
 import { usesTls } from "./quorum_tls.ts";
-
-type Settings = Readonly<Record<string, string>>;
 
 const STORES = ["ssl.quorum.keyStore.location", "ssl.quorum.trustStore.location"] as const;
 
@@ -82,6 +82,22 @@ export function setKeys(n: HostNode, c: Context, settings: Settings, list?: Late
   return hasNoConfig(n, c)
     ? sh`${set} && ${configureRecorded(n, c, list)}`
     : sh`${set} ${settingWords(settings)}`;
+}
+
+/** The keys of zoo.cfg that a change writes on a node. */
+export function zookeeperWrites(
+  change: Change,
+  n: HostNode,
+  c: Pick<Context, "seen" | "nodes" | "options">,
+): Settings {
+  const facts = c.seen.nodes[n.name];
+  if (change.case === "repairConfig") return change.latchOnly ? {} : keysOf(change.settings);
+  if (change.case === "repairCrashed" && !detailsOf(facts).noConfig) return {};
+  const { own, defaults } = keysToJoin(n, c);
+  return {
+    ...Object.fromEntries(Object.entries(defaults).filter(([key]) => facts?.settings?.[key] === undefined)),
+    ...own,
+  };
 }
 
 export const writeSettings = (n: HostNode, c: Context, settings: Settings) =>

@@ -85,7 +85,10 @@ const listsOfOthers = (asks: Asks): readonly (Members | undefined)[] =>
 /** The details of a node that concern its own line in the list. */
 export function ownLineDetails(asks: Asks): ZooKeeperDetails {
   const host = hostOf(listedIn(asks, 1)?.find((m) => m.id === ownId(asks)));
+  const line = serverLines(outputOf(asks.list) ?? "").find((one) => one.startsWith(`server.${ownId(asks)}=`));
+  const bound = /;(\[.*\]|[^:;]+):\d+/.exec(line ?? "")?.[1]?.replace(/^\[|\]$/g, "");
   return {
+    ...bound !== undefined && !isWildcard(bound) && { boundInList: true },
     wildcard: host !== undefined && isWildcard(host) ? bracketed(host) : undefined,
     unusable: whyUnusable(asks),
   };

@@ -1,0 +1,59 @@
+/**
+ * What the other servers state about the zoo.cfg of a server that joins: where it listens, and what it has lost with its file.
+ *
+ * @module
+ */
+import {
+  hostLike,
+  type HostNode,
+  memberOn,
+  type Observation,
+  peersOf,
+  type Settings,
+  sharedSettings,
+  voters,
+} from "quorate";
+import { isWildcard } from "../address.ts";
+import { detailsOf } from "../details.ts";
+import { PLAIN, type ZooKeeperOptions } from "../options.ts";
+import { zookeeperOptions } from "../options_spec.ts";
+
+/** Without these, the admin server and the metrics listen on all addresses. */
+const ADDRESSES = ["admin.serverAddress", "metricsProvider.httpHost"];
+const LISTENERS = ["admin.enableServer", "admin.serverPort"];
+
+/** The options, with `clientPortBound` if every healthy server has a bound client port. */
+export function boundAsFound(o: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
+  const bound = voters(seen).filter((m) => m.health === "healthy").map((m) => {
+    const facts = seen.nodes[m.node ?? ""], address = facts?.settings?.clientPortAddress;
+    return detailsOf(facts).boundInList ?? (address !== undefined && !isWildcard(address));
+  });
+  return o.clientTls || bound.length === 0 || bound.includes(false) ? o : { ...o, clientPortBound: true };
+}
+
+/** The node has a voter, and the zoo.cfg that it ran with: that of a package lists no servers. */
+export function returnsWithItsFile(n: HostNode, seen: Observation): boolean {
+  const { noConfig, listed } = detailsOf(seen.nodes[n.name]);
+  return memberOn(seen, n.name)?.role === "voter" && !noConfig && listed !== undefined;
+}
+
+/** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so only the config can bring it. */
+export function settingsLikePeers(n: HostNode, seen: Observation, nodes: readonly HostNode[]): Settings {
+  if (returnsWithItsFile(n, seen)) return {};
+  const peers = peersOf(n, seen, nodes), [first] = peers;
+  if (first === undefined) return {};
+  const isFree = (key: string): boolean =>
+    new RegExp(zookeeperOptions.settings.keys).test(key) && !/ssl|secure|unification/i.test(key);
+  const shared = memberOn(seen, n.name)?.role === "voter" ? sharedSettings(peers, isFree) : {};
+  const onAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
+  const listeners = LISTENERS.filter((key) =>
+    peers.every(({ settings }) => settings[key] === first.settings[key])
+  )
+    .map((key) => [key, first.settings[key] ?? ""] as const);
+  const addresses = ADDRESSES.filter(onAll).map((key) => {
+    const { node, settings } = peers.find((peer) => !isWildcard(peer.settings[key])) ?? first;
+    return [key, hostLike(settings[key] ?? "", node, n, seen.nodes[n.name]) ?? "127.0.0.1"] as const;
+  });
+  const all = [...Object.entries(shared), ...listeners, ...addresses];
+  return Object.fromEntries(all.filter(([, value]) => value !== "" && PLAIN.test(value)));
+}

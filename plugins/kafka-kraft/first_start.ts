@@ -15,6 +15,7 @@ import { hasBrokerData, markBroker, topicDirs, unlessStarted } from "./broker/st
 import { type Context, layout } from "./context.ts";
 import { detailsOf } from "./details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
+import { type Cluster, listenersLikePeers, lostWithFile } from "./settings/like_peers.ts";
 
 /** Java exits with 143 when it is stopped. After a fatal error Kafka exits with 1, which is left to `repairCrashed`. */
 function unitFile({ unit, user, home, config }: KafkaKraftOptions, isConfluent = false): string {
@@ -53,38 +54,43 @@ export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
   );
 
 /** `forbids` refuses a node without an id, so the placeholder only appears in explanations. */
-export const nodeIdOf = (n: HostNode, c: Context): string =>
+export const nodeIdOf = (n: HostNode, c: Cluster): string =>
   nodeIdFor(n.name, c.options, c.seen) ?? `<node.id of ${n.name}>`;
 
-/** The keys that Quorate sets. The listeners of an existing file stay; the check has compared them with the options. */
-function properties(n: HostNode, c: Context, bootstrapServers: string | q.Late): readonly Arg[] {
-  const { listener, dataDir } = c.options, url = `${listener}://${endpointOf(n, c.options)}`;
-  const listeners = { "controller.listener.names": listener, listeners: url, "advertised.listeners": url };
-  const always = [
-    `node.id=${nodeIdOf(n, c)}`,
-    ...withoutAutoJoin(n, c.seen),
+/** The keys that Quorate sets, besides the voters. The listeners of an existing file stay; the check has compared them with the options. */
+export function propertiesToJoin(n: HostNode, c: Cluster): q.Settings {
+  const facts = c.seen.nodes[n.name], there = facts?.settings ?? {}, { dataDir } = c.options;
+  const pairs = (lines: readonly string[]) =>
+    Object.fromEntries(lines.map((line) => line.split(/=(.*)/s, 2)));
+  const always = {
+    "node.id": nodeIdOf(n, c),
+    ...pairs(withoutAutoJoin(n, c.seen)),
     // With that list and an empty log, it would take itself for a voter of a static quorum.
-    ...c.seen.nodes[n.name]?.settings?.["controller.quorum.voters"] ? ["controller.quorum.voters="] : [],
-    ...Object.entries(c.options.settings).map(([key, value]) => `${key}=${value}`),
-    text`controller.quorum.bootstrap.servers=${bootstrapServers}`,
-  ];
+    ...there["controller.quorum.voters"] && { "controller.quorum.voters": "" },
+    ...c.options.settings,
+  };
   // The operator has written the file of a broker.
   if (combinedOn(n, c.seen)) {
-    const facts = c.seen.nodes[n.name];
-    return [
+    return {
       ...always,
-      ...logDirsIn(facts?.settings).length > 0 ? [] : [`log.dirs=${dataDir}`],
-      ...advertising(endpointOf(n, c.options), facts, c.options),
-    ];
+      ...logDirsIn(there).length === 0 && { "log.dirs": dataDir },
+      ...pairs(advertising(endpointOf(n, c.options), facts, c.options)),
+    };
   }
-  return [
-    "process.roles=controller",
-    `log.dirs=${dataDir}`,
-    ...Object.entries(listeners).filter(([key]) => c.seen.nodes[n.name]?.settings?.[key] === undefined)
-      .map(([key, value]) => `${key}=${value}`),
+  const listeners = Object.entries(listenersLikePeers(n, c)).filter(([key]) => there[key] === undefined);
+  return {
+    "process.roles": "controller",
+    "log.dirs": dataDir,
+    ...Object.fromEntries(listeners),
+    ...lostWithFile(n, c),
     ...always,
-  ];
+  };
 }
+
+const properties = (n: HostNode, c: Context, bootstrapServers: string | q.Late): readonly Arg[] => [
+  ...Object.entries(propertiesToJoin(n, c)).map(([key, value]) => `${key}=${value}`),
+  text`controller.quorum.bootstrap.servers=${bootstrapServers}`,
+];
 
 const format = ({ service, options: o }: Context, cluster: Arg, voters: string, keys: readonly Arg[]) =>
   sh`kafka_format ${service} ${o.unit} ${o.home} ${o.config} ${cluster} ${voters} ${keys}`;

@@ -23,6 +23,10 @@ import recoveryShell from "./recovery/recovery.sh" with { type: "text" };
 import surveyShell from "./recovery/survey.sh" with { type: "text" };
 import { controllerSurvey } from "./recovery/survey.ts";
 import { controllerDrift, settingsCheck } from "./settings/drift.ts";
+import { controllerEffective, controllerSettingsTest } from "./settings/inspection.ts";
+import knownKeysShell from "./settings/known_keys.sh" with { type: "text" };
+import { shareableCheck, withShareable } from "./settings/like_peers.ts";
+import { controllerWrites } from "./settings/steps.ts";
 import settingsShell from "./settings/settings.sh" with { type: "text" };
 import { securityShell } from "./security/security.ts";
 import { completeId } from "./static/ids.ts";
@@ -40,6 +44,7 @@ const shell = [
   installationShell,
   protocolShell,
   settingsShell,
+  knownKeysShell,
   recoveryShell,
   surveyShell,
   stepsShell,
@@ -62,9 +67,9 @@ export const kafkaKraft = definePlugin({
     dataFiles: { data: "__cluster_metadata-0/*.log" },
     process: "java",
     programs: ["bash", "gzip", "setpriv", "tar"],
-    check: (node) => settingsCheck(options) + controllerCheck(options, node),
+    check: (node) => settingsCheck(options) + shareableCheck(options) + controllerCheck(options, node),
     shell: `${shell}\n${securityShell(options)}`,
-    read: (asks, node) => readController(asks, node, options),
+    read: (asks, node) => withShareable(readController(asks, node, options), asks),
     claims: ({ peerUrls }, { address, host }) =>
       [address, host].some((name) => peerUrls.includes(endpoint(name, options.port))),
     forbids: (change, seen) => controllerForbids(change, seen, options),
@@ -87,7 +92,12 @@ export const kafkaKraft = definePlugin({
           : sh`kafka_can_return ${options.config}`,
       stopCheck: (node, seen) => stopCheck(node, nodes, seen),
     },
-    configuration: { drift: (facts, _node, member) => controllerDrift(facts, member, options) },
+    configuration: {
+      drift: (facts, _node, member) => controllerDrift(facts, member, options),
+      writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),
+      effective: controllerEffective(options),
+      settingsTest: controllerSettingsTest(options),
+    },
     upgrade: upgradeOf(name, options, nodes),
   }),
 });

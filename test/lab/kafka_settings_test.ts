@@ -24,7 +24,10 @@ furtherTest("the properties of controllers follow the config", async (t) => {
   });
 
   await t.step("a value with which a controller does not start is taken back", async () => {
-    await site.apply(withValue("many"), 1);
+    await site.apply(
+      site.config(THREE, { options: { settings: { [KEY]: "many" } }, policy: { skipStartCheck: true } }),
+      1,
+    );
     assert.deepEqual(await values(KEY), ["3", "3", "3"]);
     site.forget();
     await site.converges(withValue("3"), ...THREE);

@@ -23,7 +23,9 @@ export function controllerDrift(facts: NodeFacts, { health }: Member, o: KafkaKr
     { restartDue, former, staticQuorum } = detailsOf(facts);
   if (there === undefined) return { settings: {} };
   const differing = Object.entries(o.settings).filter(([key, value]) => restartDue || there[key] !== value);
-  const isHealthy = health === "healthy", isConverted = isHealthy && o.convertStaticQuorum && !staticQuorum;
+  const isHealthy = health === "healthy",
+    // A follower that cannot reach the leader does not know whether the quorum is static.
+    isConverted = isHealthy && o.convertStaticQuorum && !staticQuorum && facts.view?.members !== undefined;
   return {
     settings: restartDue && differing.length === 0 ? { restart: "due" } : Object.fromEntries(differing),
     // These need no restart: the end of an unfinished upgrade, and the end of a conversion.

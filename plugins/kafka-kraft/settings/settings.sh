@@ -2,9 +2,10 @@
 
 # FILE KEY…: prints the lines of these keys. 1: there are none.
 kafka_lines_of() (
-	file=$1 IFS='|'
+	[ -e "$1" ] && quorate_open "$1" || exit 2
+	IFS='|'
 	shift
-	grep -aE "^[[:space:]]*($(printf %s "$*" | sed 's/\./\\./g'))([[:space:]=:]|\$)" -- "$file"
+	grep -aE "^[[:space:]]*($(printf %s "$*" | sed 's/\./\\./g'))([[:space:]=:]|\$)" <&8
 )
 
 # SERVICE FILE: writes the former lines again, if there is a mark.

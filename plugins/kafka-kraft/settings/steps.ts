@@ -4,10 +4,15 @@
  * @module
  */
 import * as q from "quorate";
-import { type Command, type HostNode, node, run, sh, step } from "quorate";
+import { type Command, type HostNode, node, run, type Settings, sh, step } from "quorate";
+import { isBroker } from "../broker/broker.ts";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
+import { propertiesToJoin } from "../first_start.ts";
+import { nodeIdIn } from "../options.ts";
+import { cannotJoin } from "../security/security.ts";
+import type { Cluster } from "./like_peers.ts";
 import { isStatic } from "../static/refusals.ts";
 import { rollback } from "../upgrade/steps.ts";
 
@@ -37,8 +42,48 @@ export function reconfigure(n: HostNode, c: Context, { settings }: q.ChangeOf<"r
   ];
 }
 
+/** A dedicated voter of a dynamic quorum has its data, and no properties. With TLS or SASL, only an operator can write them. */
+const hasLostItsFile = (n: HostNode, { seen, options }: Cluster): boolean =>
+  seen.state === "held" && !isStatic(seen) && seen.nodes[n.name]?.data.state === "present" &&
+  ["process.roles", "listeners"].every((key) => seen.nodes[n.name]?.settings?.[key] === undefined) &&
+  // Beside brokers, it may have been one too.
+  q.voters(seen).every((m) => !isBroker(seen.nodes[m.node ?? ""]?.settings)) &&
+  cannotJoin([n], seen, options) === undefined;
+
+/** The disk has the id, whatever the config says. */
+function lostProperties(n: HostNode, c: Cluster): Settings {
+  const id = nodeIdIn(q.memberOn(c.seen, n.name)?.id ?? "");
+  return { ...propertiesToJoin(n, c), "node.id": id };
+}
+
+const restoreLostFile = (n: HostNode, c: Context) =>
+  q.given(hasLostItsFile(n, c), () => {
+    const pairs = Object.entries(lostProperties(n, c)).map(([key, value]) => `${key}=${value}`);
+    const servers = q.text`controller.quorum.bootstrap.servers=${q.derived("endpoints")}`;
+    return [
+      step(`configure:${n.name}`, run(sh`kafka_configure ${c.options.config} ${pairs} ${servers}`), {
+        title: `restore the lost properties of ${n.name}`,
+        on: node(n),
+        effect: q.configures(n, "unchanged"),
+        unless: q.running(n),
+      }),
+    ];
+  });
+
+/** The properties that a change writes on a node, without the list of voters. */
+export function controllerWrites(change: q.Change, n: HostNode, c: Cluster): Settings {
+  if (change.case === "repairConfig") {
+    return Object.fromEntries(
+      Object.entries(change.settings).filter(([key]) => Object.hasOwn(c.options.settings, key)),
+    );
+  }
+  if (change.case === "repairCrashed") return hasLostItsFile(n, c) ? lostProperties(n, c) : {};
+  return propertiesToJoin(n, c);
+}
+
 /** The properties or the release of an interrupted change may be the reason why the controller has stopped. */
 export const resume = (n: HostNode, c: Context) => [
+  ...restoreLostFile(n, c),
   ...q.given(detailsOf(c.seen.nodes[n.name]).restartDue, () => [
     step(`take-back:${n.name}`, run(takeBack(c)), {
       title: `take back the unfinished change of properties on ${n.name}`,

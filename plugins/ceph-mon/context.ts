@@ -21,7 +21,12 @@ export interface Bound {
 
 export type Context = PlanContext<CephMonOptions>;
 
-export const contextOf = (f: CaseContext<Bound>): Context => planContext(f, f.options.ceph);
+/** A monitor that joins does not open the port of v1 if the cluster has turned that protocol off. */
+export function contextOf(f: CaseContext<Bound>): Context {
+  const urls = f.seen.members.flatMap((m) => [...m.peerUrls, ...m.clientUrls]);
+  const isV2Only = urls.length > 0 && urls.every((url) => url.startsWith("v2:"));
+  return planContext(f, isV2Only ? { ...f.options.ceph, legacyPort: 0 } : f.options.ceph);
+}
 
 /** The unit and the data directory are named after the monitor. */
 export const layout = ({ service, options }: Context, n: HostNode): ServiceLayout => {

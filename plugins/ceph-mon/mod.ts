@@ -11,6 +11,7 @@ import { storeComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { monitorForbids } from "./forbids.ts";
 import { nameTwice, noSuchNode } from "./settings/monitor_names.ts";
+import { monitorEffective } from "./settings/inspection.ts";
 import { badAddress } from "./settings/public_network.ts";
 import { hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import { cephMonPlaybook } from "./playbook.ts";
@@ -75,6 +76,7 @@ export const cephMon = definePlugin({
       askPeers: (members, from) => askPeers(options, members, from),
       readPeers,
     },
+    configuration: { effective: monitorEffective(options) },
     inspection: {
       ports: () => portsOf(options),
       comparison: storeComparison,

@@ -34,7 +34,8 @@ export const cephMonOptions = {
   },
   legacyPort: {
     kind: "integer",
-    doc: "The port of the older protocol v1 on monitors that join. 0 disables v1.",
+    doc:
+      "The port of the older protocol v1 on monitors that join. They get no v1 if this is 0, or if no monitor has v1.",
     default: 6789,
     min: 0,
     max: 65535,

@@ -1,0 +1,28 @@
+/**
+ * Asks a running monitor for the settings that its host gives it: by ceph.conf, by flags or by variables. The cluster keeps the others.
+ *
+ * @module
+ */
+import { askSettings, type EffectiveSettingsReader, quote, settingsOf } from "quorate";
+import { type CephMonOptions, monitorOn } from "../options.ts";
+
+/** `config diff` has an object for each setting, with its value from each source, and the final one. */
+const FROM_HOST = String.raw`perl -0777 -ne '
+  while (/"(\w+)":\s*\{([^{}]*)\}/g) {
+    my ($key, $sources) = ($1, $2);
+    print "$key=$1\n" if $sources =~ /"(?:file|env|cmdline)":/ && $sources =~ /"final":\s*"?(.*?)"?\s*$/m;
+  }'`;
+
+/** A monitor that has a store does not use these. */
+const IGNORED = /^mon_(host|initial_members)$/;
+
+export const monitorEffective = (o: CephMonOptions): EffectiveSettingsReader => ({
+  ask: (node) =>
+    askSettings(
+      "running",
+      `ceph_diff=$(ceph_socket ${
+        quote(monitorOn(node, o))
+      } 'config diff') && printf '%s\\n' "$ceph_diff" | ${FROM_HOST}`,
+    ),
+  read: ({ running }) => settingsOf(running, IGNORED),
+});

@@ -12,6 +12,7 @@
  * @module
  */
 import type { Adapter } from "./adapter.ts";
+import { asBefore, settingsScenarios } from "./settings.ts";
 import * as step from "./steps.ts";
 import { type Scenario, scenario, type Scenarios } from "./steps.ts";
 
@@ -105,14 +106,12 @@ const cases: Scenarios = {
   ),
   "repairCrashed: a stopped follower is started": scenario(
     remember,
-    fault("stopped", "follower"),
-    applies("repairCrashed"),
+    asBefore("follower", fault("stopped", "follower"), applies("repairCrashed")),
     restarted("follower"),
   ),
   "repairLeader: a killed leader is started": scenario(fault("crashed", "leader"), applies("repairCrashed")),
   "repairWiped: a leader that has lost its data joins again": scenario(
-    fault("wiped", "leader"),
-    applies("repairWiped"),
+    asBefore("leader", fault("wiped", "leader"), applies("repairWiped")),
     rejoined("leader"),
   ),
   "startedEmpty: a wiped follower was started before Quorate saw it": scenario(
@@ -454,7 +453,14 @@ const destructive: Scenarios = {
  * The scenarios of an adapter that this kind of testbed can play, in their order. `keys` selects some of them; left out: all.
  */
 export function scenariosOf(adapter: Adapter, kind: Scenario["only"], keys?: readonly string[]): Scenarios {
-  const all = Object.entries({ ...cases, ...faults, ...requests, ...adapter.scenarios, ...destructive });
+  const all = Object.entries({
+    ...cases,
+    ...faults,
+    ...requests,
+    ...adapter.scenarios,
+    ...settingsScenarios(adapter),
+    ...destructive,
+  });
   const keyOf = (name: string): string => name.slice(0, name.indexOf(":"));
   return Object.fromEntries(
     all.filter(([name, { only = kind }]) => only === kind && (keys?.includes(keyOf(name)) ?? true))

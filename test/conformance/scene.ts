@@ -68,6 +68,7 @@ export class Suite {
   /** Undefined while the hosts are empty. */
   #members: readonly string[] | undefined;
   #isBroken = false;
+  #isSpoilt = false;
 
   constructor(readonly adapter: Adapter, readonly bed: Testbed) {}
 
@@ -84,12 +85,14 @@ export class Suite {
     assert.deepEqual(everyEffect.filter((does) => !this.seen.effects.has(does)), this.adapter.neverDeclares);
   }
 
-  async #play({ steps, empty, installed, losesWrites }: Scenario): Promise<void> {
+  async #play({ steps, empty, installed, losesWrites, spoilsHosts }: Scenario): Promise<void> {
     const { bed } = this, version = installed?.(this.adapter.simulator.versions);
-    if (this.#isBroken || version !== undefined || (empty && this.#members !== undefined)) {
+    if (this.#isSpoilt && !this.#isBroken && this.#members) await bed.mustHaveWrites(this.#members, true);
+    if (this.#isBroken || this.#isSpoilt || version !== undefined || (empty && this.#members !== undefined)) {
       await bed.reset(version);
       this.#members = undefined;
     }
+    this.#isSpoilt = spoilsHosts === true;
     const scene = empty ? new Scene(this, bed.hosts.slice(0, 3)) : await this.#begin();
     scene.configure(scene.members, {});
     if (losesWrites) await bed.mustHaveWrites(scene.members, true);

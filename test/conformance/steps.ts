@@ -23,6 +23,8 @@ export interface Scenario {
   readonly installed?: (versions: readonly string[]) => string | undefined;
   /** It may lose the newest writes, so the client that writes all the time is judged before it. */
   readonly losesWrites?: true;
+  /** It leaves settings on the hosts, so the next scenario gets a new cluster. */
+  readonly spoilsHosts?: true;
 }
 /** By name. A name begins with a key and a colon. */
 export type Scenarios = Readonly<Record<string, Scenario>>;

@@ -176,6 +176,9 @@ export abstract class Managed implements AsyncDisposable {
   protected abstract readonly plugin: string;
   /** The options of every config. */
   protected abstract readonly defaults: object;
+  get defaultOptions(): object {
+    return this.defaults;
+  }
 
   /** Writes a config with these members, and returns its path. `nodes`: default all hosts. `others`: more services. */
   config(

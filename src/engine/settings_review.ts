@@ -39,7 +39,11 @@ export async function awaitSettings(
     const record = records[name];
     // An earlier change may have written its settings without a successful start.
     const earlier = record?.awaited?.shown ?? [];
-    const shown = [...earlier, ...awaited.shown.filter(({ key }) => earlier.every((one) => one.key !== key))];
+    // A running member may have a value from elsewhere, such as its unit, which the plan replaces all the same.
+    const running = change.case === "repairConfig" ? record?.effective?.values ?? {} : {};
+    const more = awaited.shown.filter(({ key }) => earlier.every((one) => one.key !== key))
+      .map((one) => ({ ...running[one.key] && !one.secret && { from: running[one.key] }, ...one }));
+    const shown = [...earlier, ...more];
     return [name, { ...record, awaited: { ...awaited, shown } }];
   });
   await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(noted) } });
@@ -51,6 +55,17 @@ export async function reviewSettings(state: Reviewing, seen: Observation, isBusy
   if (outside.ask === undefined || seen.state !== "held") return;
   const nodes = target.nodes.filter(({ name }) => !isBusy || stored.now.settings?.[name]?.awaited);
   await review(state, nodes, seen);
+  if (isBusy) return;
+  // The change was refused before the restart. A later one may be an operator's.
+  const records = stored.now.settings ?? {};
+  const spared = Object.entries(records).flatMap(([name, { awaited, ...record }]) =>
+    awaited && record.run !== undefined && record.run === seen.nodes[name]?.activity?.run
+      ? [[name, record]]
+      : []
+  );
+  if (spared.length > 0) {
+    await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(spared) } });
+  }
 }
 
 async function review(state: Reviewing, nodes: readonly HostNode[], seen: Observation): Promise<void> {

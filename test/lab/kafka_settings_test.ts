@@ -25,7 +25,7 @@ furtherTest("the properties of controllers follow the config", async (t) => {
 
   await t.step("a value with which a controller does not start is taken back", async () => {
     await site.apply(
-      site.config(THREE, { options: { settings: { [KEY]: "many" } }, policy: { skipStartCheck: true } }),
+      site.config(THREE, { options: { settings: { [KEY]: "many" } }, policy: { startCheck: false } }),
       1,
     );
     assert.deepEqual(await values(KEY), ["3", "3", "3"]);

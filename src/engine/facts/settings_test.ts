@@ -96,7 +96,7 @@ async function ask(
         `${renames.join("")}${
           renames.length > 0 ? "Correct" : "correct"
         } or delete that name under ${test.option} in the config. ` +
-          "If an extension of the service reads it, apply once with policy.skipStartCheck: true",
+          "If an extension of the service reads it, apply once with policy.startCheck: false",
       ),
     },
   };

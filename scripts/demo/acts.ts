@@ -7,7 +7,8 @@ import { quorumText } from "../../src/model/quorum.ts";
 import { baseId } from "../../src/playbook/dsl/step.ts";
 import type { Line, Span } from "../../src/report/lines.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
-import { count, duration } from "../../src/report/format.ts";
+import { count } from "../../src/report/format.ts";
+import { duration } from "../../src/model/duration.ts";
 import type { Stage, Wish } from "./stage.ts";
 
 interface Act {

@@ -6,7 +6,7 @@
  */
 import type { NamedChange } from "../model/change.ts";
 import type { Quorum } from "../model/quorum.ts";
-import { gistOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
+import { gistOf, needsPerson, type Refusal, RULED_OUT } from "../model/refusal.ts";
 
 /** Whether this change has started a new cluster in place of a lost one. */
 export const isRecovery = (change: NamedChange): boolean =>
@@ -74,7 +74,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "diverged":
       return "the members hold different data";
     case "triedJustNow":
-      return "waiting before the next try";
+      return needsPerson(refusal) ? "a change has failed" : "waiting before the next try";
     default: {
       const gist = gistOf([refusal]);
       return gist === RULED_OUT ? undefined : gist;
@@ -88,7 +88,7 @@ const MOST_NAMED = 3;
 /** The situations of these refusals in one clause; undefined where all of them only forbid a change. */
 export function headlineOf(refusals: readonly Refusal[]): string | undefined {
   // A wait between two tries is not the news if anything else is wrong.
-  const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow");
+  const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow" || needsPerson(r));
   const all = [...new Set((urgent.length > 0 ? urgent : refusals).flatMap((r) => situationOf(r) ?? []))];
   if (all.length === 0) return undefined;
   const more = all.length - MOST_NAMED;

@@ -296,8 +296,12 @@ const isAhead = (since: string, time: string): boolean => Date.parse(since) > Da
  * Since when each trouble that may pass by itself has been there. A run that saw nothing of the service says nothing about
  * its hosts.
  */
-function metBy(before: Incident | undefined, troubles: readonly Trouble[], { seen, time }: Account): Met {
-  const blind = seen === undefined || seen.state === "unknown";
+function metBy(
+  before: Incident | undefined,
+  troubles: readonly Trouble[],
+  { seen, time, end }: Account,
+): Met {
+  const blind = seen === undefined || seen.state === "unknown" || end?.isInterim === true;
   const since = (fingerprint: string): string => {
     const known = before?.met?.[fingerprint];
     return known !== undefined && !isAhead(known, time) ? known : time;

@@ -5,9 +5,11 @@
  */
 import { changeTitle } from "../model/change.ts";
 import type { Failure, Outcome } from "../model/event.ts";
+import { errorOf } from "../model/failure.ts";
+import { duration } from "../model/duration.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../protections/protection.ts";
-import type { Account } from "./run_summary.ts";
+import type { Account, Outage } from "./run_summary.ts";
 import {
   headlineOf,
   isRecovery,
@@ -44,6 +46,8 @@ export interface Message {
   readonly failure?: Failure;
   /** Only in a `recovery` that reports a returned quorum while the incident goes on: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
+  /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
+  readonly outage?: Outage;
   /** Only in a `refusal` or `recovery` that starts or ends the incident of this protection, and no other incident. */
   readonly protection?: ProtectionName;
 }
@@ -64,7 +68,10 @@ export function messageOf(
   const { service, run, time, changes, failure, end } = account;
   const refusals = [...account.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
-  const sentences = sentencesOf(kind, account, refusals, more).filter((one) => one !== undefined);
+  const sentences = [
+    ...sentencesOf(kind, account, refusals, more).filter((one) => one !== undefined),
+    ...(account.unplanned ?? []).map((text) => `Warning: ${text}.`),
+  ];
   const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
   return {
     schemaVersion: 1,
@@ -78,6 +85,7 @@ export function messageOf(
     changes,
     refusals,
     ...(failure === undefined ? {} : { failure }),
+    ...account.outage?.until !== undefined && { outage: account.outage },
   };
 }
 
@@ -156,25 +164,18 @@ export const servesAgain = ({ done, end }: Pick<Account, "done" | "end">): boole
 /** Commands stand in lines of their own. */
 const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
 
-/** PagerDuty's summary has 1,024 characters, and the advice comes after the error. */
-const LONGEST_ERROR = 400;
-
-/** After a failed start, these lines of systemd follow the service's own error, and would leave no room for it. */
-const OF_SYSTEMD =
-  /^(\S+\.service: (Main process exited|Failed with result|Consumed|Scheduled restart)|Failed to start |Job for |See "systemctl )/;
-
-/** The end of the step's output, in whole lines where possible. */
-function errorOf({ output = "" }: Failure): string {
-  const all = output.split("\n").map((line) => line.trim().replace(/\.$/, "")).filter((line) => line !== "");
-  const own = all.filter((line) => !OF_SYSTEMD.test(line)), lines = own.length > 0 ? own : all;
-  const fits = (_: string, at: number) =>
-    at === lines.length - 1 || lines.slice(at).join("; ").length <= LONGEST_ERROR;
-  const text = lines.filter(fits).join("; ");
-  if (text === "") return "";
-  return `. Error: ${
-    text.length <= LONGEST_ERROR ? text : `${text.slice(0, LONGEST_ERROR).toWellFormed()}..`
-  }`;
+function errorText(failure: Failure): string {
+  const error = errorOf(failure);
+  return error === undefined ? "" : `. Error: ${error}`;
 }
+
+/** Quorate may have noticed the loss later than it began. */
+const outageText = ({ outage }: Account): string | undefined =>
+  outage?.until === undefined
+    ? undefined
+    : `The quorum was lost for at least ${
+      duration(Date.parse(outage.until) - Date.parse(outage.since))
+    }, from ${outage.since.slice(0, 19).replace("T", " ")} UTC.`;
 
 const titlesOf = (changes: Account["changes"]): string => changes.map(changeTitle).join(", ");
 
@@ -195,7 +196,7 @@ function sentencesOf(
   const last = changes.length > done.length || kind === "failure" ? changes.at(-1) : undefined;
   const why = failure === undefined
     ? end?.why
-    : `${failure.what} (step ${failure.step} on ${failure.on})${errorOf(failure)}`;
+    : `${failure.what} (step ${failure.step} on ${failure.on})${errorText(failure)}`;
   const failed = `${last === undefined ? "the run" : changeTitle(last)} failed${
     why === undefined ? "" : `: ${why}`
   }.`;
@@ -215,6 +216,7 @@ function sentencesOf(
         `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
           titlesOf(changes)
         }.`,
+        outageText(account),
         sparesText(account),
         margin,
       ];
@@ -224,6 +226,7 @@ function sentencesOf(
         `${servesAgain(account) || remaining !== undefined ? "the cluster serves again" : "resolved"}${
           did === "" ? "" : ` after ${did}`
         }.`,
+        outageText(account),
         sparesText(account),
         margin,
         stillBroken(account),
@@ -231,7 +234,14 @@ function sentencesOf(
         ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
       ];
     case "failure":
-      return [failed, margin, fix, ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`), completed];
+      return [
+        failed,
+        outageText(account),
+        margin,
+        fix,
+        ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`),
+        completed,
+      ];
     case "quorumLost":
       return ["the quorum is lost.", ...details(refusals)];
     case "refusal": {

@@ -76,7 +76,7 @@ export function samplesIn(text: string): Samples {
   return new Map(lines);
 }
 
-/** The samples with those of runs that have ended; services that are not of the config any more go. */
+/** The samples with those of these runs; services that are not of the config any more go. */
 export function updated(
   before: Samples,
   accounts: readonly Account[],
@@ -123,18 +123,10 @@ export function withBackups(
 /** `own`: the keys that the service had before. */
 function addRun(now: Map<string, number>, own: readonly string[], account: Account): void {
   const { service, end, seen, refusals, time } = account;
+  addCheck(now, own, account);
   if (end === undefined) return;
-  // Of these families the labels change, too.
-  const replaced = [
-    // A run that yields before its check knows nothing of a refusal that stands.
-    ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"]),
-    ...(seen === undefined ? [] : [
-      "quorate_node_manageable",
-      "quorate_voters_in_maintenance",
-      "quorate_certificate_expiry_timestamp_seconds",
-    ]),
-  ];
-  for (const key of own) if (replaced.some((family) => key.startsWith(`${family}{`))) now.delete(key);
+  // A run that yields before its check knows nothing of a refusal that stands.
+  if (end.outcome !== "yielded" || seen !== undefined) clear(now, own, ["quorate_refused"]);
   const set = (family: Family, value: number, more: Labels = {}): void => {
     now.set(keyOf(family, { service, ...more }), value);
   };
@@ -149,27 +141,6 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
     count("quorate_runs_total", outcome === end.outcome ? 1 : 0, { outcome });
   }
   count("quorate_changes_total", end.changed);
-  if (seen !== undefined) {
-    const refusesWrites = seen.troubles.some((r) => r.reason?.kind === "refusesWrites");
-    const held = quorumHeld(seen, refusals);
-    if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
-    set("quorate_voters_healthy", seen.quorum.healthy);
-    if (seen.maintenance) set("quorate_voters_in_maintenance", seen.maintenance);
-    // A run that no host answers does not know these: what was seen last stands.
-    if (seen.state !== "unknown" || seen.quorum.voters > 0) {
-      set("quorate_voters", seen.quorum.voters);
-      set("quorate_voters_needed", seen.quorum.needed);
-    }
-    if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
-    for (const [node, can] of Object.entries(seen.manageable)) {
-      set("quorate_node_manageable", can ? 1 : 0, { node });
-    }
-    for (const [node, uses] of Object.entries(seen.expiries ?? {})) {
-      for (const [use, ms] of Object.entries(uses)) {
-        set("quorate_certificate_expiry_timestamp_seconds", ms / 1000, { node, use });
-      }
-    }
-  }
   // An unknown state keeps its last value, as its incident stays open.
   for (const { name: protection, state, spares } of account.protections ?? []) {
     if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
@@ -188,14 +159,54 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
   }
 }
 
+/** The newest check of a run, also of one that continues. */
+function addCheck(now: Map<string, number>, own: readonly string[], account: Account): void {
+  const { service, seen } = account;
+  if (seen === undefined) return;
+  clear(now, own, [
+    "quorate_node_manageable",
+    "quorate_voters_in_maintenance",
+    "quorate_certificate_expiry_timestamp_seconds",
+  ]);
+  const set = (family: Family, value: number, more: Labels = {}): void => {
+    now.set(keyOf(family, { service, ...more }), value);
+  };
+  const refusesWrites = seen.troubles.some((r) => r.reason?.kind === "refusesWrites");
+  const held = quorumHeld(seen, account);
+  if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
+  set("quorate_voters_healthy", seen.quorum.healthy);
+  if (seen.maintenance) set("quorate_voters_in_maintenance", seen.maintenance);
+  // A run that no host answers does not know these: what was seen last stands.
+  if (seen.state !== "unknown" || seen.quorum.voters > 0) {
+    set("quorate_voters", seen.quorum.voters);
+    set("quorate_voters_needed", seen.quorum.needed);
+  }
+  if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
+  for (const [node, can] of Object.entries(seen.manageable)) {
+    set("quorate_node_manageable", can ? 1 : 0, { node });
+  }
+  for (const [node, uses] of Object.entries(seen.expiries ?? {})) {
+    for (const [use, ms] of Object.entries(uses)) {
+      set("quorate_certificate_expiry_timestamp_seconds", ms / 1000, { node, use });
+    }
+  }
+}
+
+/** Deletes the samples of families whose labels change from run to run. */
+function clear(now: Map<string, number>, own: readonly string[], names: readonly Family[]): void {
+  for (const key of own) if (names.some((family) => key.startsWith(`${family}{`))) now.delete(key);
+}
+
 /**
  * Undefined where members run and could not be read: what was seen last stands. That no member's host answers is no such case,
  * because nothing else would raise the alarm when all of them have lost their power.
  */
 function quorumHeld(
-  { state }: NonNullable<Account["seen"]>,
-  refusals: Account["refusals"],
+  { state, outage }: NonNullable<Account["seen"]>,
+  { refusals, end }: Account,
 ): boolean | undefined {
+  // In the middle of a run, a check may fall into a planned election.
+  if (end === undefined && state !== "held") return outage === undefined ? undefined : false;
   const kinds = refusals.map((r) => r.reason?.kind);
   if (state === "held" || kinds.includes("membersUnread")) return true;
   return kinds.includes("quorumUnknown") ? undefined : false;

@@ -1,5 +1,5 @@
 /**
- * Sends alerts and writes metrics after a run. A failure here is a warning, and never changes the run's outcome.
+ * Sends alerts and writes metrics, during a run and after it. A failure here is a warning, and never changes the run's outcome.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { reasonOf } from "../state/state_error.ts";
 import { fileNameOf } from "../state/store.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
-import { type Account, add } from "./run_summary.ts";
+import { type Account, add, interimOf } from "./run_summary.ts";
 import { deliver } from "./delivery.ts";
 import { isPager } from "./slack_pagerduty_alertmanager.ts";
 import { after, CHANNELS, judge, type Owed, reminder } from "./incident.ts";
@@ -19,16 +19,21 @@ import { missedAfter } from "./undelivered.ts";
 import { isWell, joined } from "./message.ts";
 import { metricsText, samplesIn, updated } from "./metrics.ts";
 import { recordAt, recordPath, type Told } from "./sent_record.ts";
+import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./outage.ts";
 import { isOfManager } from "./problems.ts";
 import { recordMetricsWrite } from "./metrics_failure.ts";
 import { judgeProtections, withoutProtectionProblems } from "./protection_incidents.ts";
 import type { Protection } from "../protections/protection.ts";
 
-interface Signals {
+export interface Signals {
   onEvent(event: Event): void;
   /** The state of a service's protections after its run. */
   onProtections(service: string, protections: readonly Protection[]): void;
-  /** The run of a service has ended: people are told of it. */
+  /** Writes the newest check of a run that continues into the metrics. */
+  interimMetrics(service: string): Promise<void>;
+  /** Returns the function that sends the alerts for the check that is the newest now. `cures`: the run is about to end an alarm. */
+  interimAlerts(service: string, cures?: "alarm"): () => Promise<void>;
+  /** Sends the alerts of a run that has ended. */
   ended(service: string): Promise<void>;
   /** All runs have ended. */
   close(): Promise<void>;
@@ -103,9 +108,10 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
   async function tell(ended: readonly Ended[], waits: (owed: readonly Owed[]) => boolean): Promise<boolean> {
     let told = false;
     await locked(ended.map((one) => `.alerts-${fileNameOf(one.account.service)}`), async () => {
-      const judged = await Promise.all(ended.map(async ({ account, alerts, alertAfterMs }) => {
-        const record = await recordAt(recordPath(dir, account.service));
-        const { incident: before, protections: open = {}, ...changes } = record.told;
+      const judged = await Promise.all(ended.map(async ({ account: own, alerts, alertAfterMs }) => {
+        const record = await recordAt(recordPath(dir, own.service));
+        const { incident, outage, protections: open = {}, ...changes } = record.told;
+        const account = withOutage(own, outage), before = withoutProvisional(incident, account, outage);
         const channels = CHANNELS.filter((channel) => alerts[channel] !== undefined);
         const asked = { channels, on: alerts.on, tasks: alerts.tasks, host, alertAfterMs, ...changes };
         const now = judge(before, account, asked);
@@ -129,7 +135,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       const errors = await send(letters);
       const done = new Set(letters.map((one) => one.owed).filter((one) => !errors.has(one)));
       for (const { account, record, incident, owed, ofProtections, repeated } of judged) {
-        const next = after(incident, owed, owed.filter((one) => done.has(one)));
+        const sent = owed.filter((one) => done.has(one)), { outage } = record.told;
+        const next = withProvisional(after(incident, owed, sent), account, outage);
         // The alert of a protection may have taken the place of one about changes.
         const withChanges = ofProtections.owed.slice(0, owed.length);
         const late = missedAfter(record.told.late ?? {}, account, withChanges, done);
@@ -138,6 +145,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
             ...(next === undefined ? {} : { incident: next }),
             protections: ofProtections.after(done),
             late,
+            outage: outageAfter(account, outage, owed, sent),
             ...begunAfter(record.told, account, done),
             ...unsentAfter(record.told, account, [...ofProtections.owed, ...repeated], errors),
           });
@@ -177,11 +185,54 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     return new Map(failed.flat());
   }
 
+  /** Updates one file with those of these runs that belong to it. */
+  async function writeMetrics(textfile: string, runs: readonly Account[]): Promise<void> {
+    const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
+      c.services.map((one) => one.name)
+    );
+    await locked([".metrics"], async () => {
+      try {
+        const text = await Deno.readTextFile(textfile).catch((error) => {
+          if (error instanceof Deno.errors.NotFound) return "";
+          throw error;
+        });
+        const named = new Set(names);
+        const mine = runs.filter((account) => named.has(account.service));
+        // Read by another user.
+        const before = samplesIn(text);
+        const samples = updated(before, mine, torn ? undefined : names);
+        await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
+        await recordMetricsWrite(dir, textfile, undefined);
+      } catch (error) {
+        unwritten(`the metrics ${textfile}`, error);
+        const isMissing = error instanceof Deno.errors.NotFound;
+        await recordMetricsWrite(dir, textfile, isMissing ? "its folder did not exist" : reasonOf(error));
+      }
+    });
+  }
+
   return {
     onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
     onProtections(service, protections) {
       const account = accounts.get(service);
       if (account !== undefined) accounts.set(service, { ...account, protections });
+    },
+    async interimMetrics(service) {
+      const textfile = configs.find((c) => c.services.some(({ name }) => name === service))?.metrics
+        ?.textfile;
+      const account = accounts.get(service);
+      if (textfile === undefined || account === undefined) return;
+      // `close` counts the run.
+      const { end: _, ...unended } = account;
+      await writeMetrics(textfile, [unended]);
+    },
+    interimAlerts(service, cures) {
+      const account = accounts.get(service), { alerts, policy } = configured.get(service) ?? {};
+      return async () => {
+        if (alerts === undefined || policy === undefined || account === undefined) return;
+        const interim = withoutProtectionProblems(interimOf(account, cures));
+        await tell([{ account: interim, alerts, alertAfterMs: policy.alertAfterMs }], () => false);
+      };
     },
     async ended(service) {
       const account = accounts.get(service);
@@ -193,28 +244,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     async close() {
       const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
       for (const textfile of textfiles) {
-        const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
-          c.services.map((one) => one.name)
-        );
-        await locked([".metrics"], async () => {
-          try {
-            const text = await Deno.readTextFile(textfile).catch((error) => {
-              if (error instanceof Deno.errors.NotFound) return "";
-              throw error;
-            });
-            const named = new Set(names);
-            const mine = [...accounts.values()].filter((account) => named.has(account.service));
-            // Read by another user.
-            const before = samplesIn(text);
-            const samples = updated(before, mine, torn ? undefined : names);
-            await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
-            await recordMetricsWrite(dir, textfile, undefined);
-          } catch (error) {
-            unwritten(`the metrics ${textfile}`, error);
-            const isMissing = error instanceof Deno.errors.NotFound;
-            await recordMetricsWrite(dir, textfile, isMissing ? "its folder did not exist" : reasonOf(error));
-          }
-        });
+        await writeMetrics(textfile, [...accounts.values()]);
       }
       // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
       const byName = Map.groupBy(common, (one) => one.account.service);
@@ -234,8 +264,8 @@ function unsentAfter(
   const unsent = CHANNELS.flatMap((channel) => {
     const former = before.find((one) => one.channel === channel);
     const own = owed.filter((one) => one.channel === channel);
-    // A run that left the service to another one has not tried again.
-    if (own.length === 0 && end?.outcome === "yielded") return former ?? [];
+    // Neither a run that left the service to another one nor one that continues has tried again.
+    if (own.length === 0 && (end?.outcome === "yielded" || end?.isInterim)) return former ?? [];
     const [why] = own.flatMap((one) => errors.get(one) ?? []);
     return why === undefined ? [] : { channel, since: former?.since ?? time, why };
   });

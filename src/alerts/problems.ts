@@ -97,6 +97,7 @@ function aboutOf({ rule, reason, evidence }: Refusal): unknown {
     case "memberSilent":
       return ["host", reason.node ?? (reason.kind === "memberSilent" ? reason.member : "")];
     case "triedInVain":
+    case "triedJustNow":
       return reason.change;
     case "reachesNobody":
     case "leaseUnknown":

@@ -9,12 +9,14 @@ import { writeAside } from "../state/atomic_write.ts";
 import { fileNameOf } from "../state/store.ts";
 import type { Channel, Incident } from "./incident.ts";
 import type { ProtectionIncident, ProtectionIncidents } from "./protection_incidents.ts";
+import type { RecordedOutage } from "./outage.ts";
 import type { Late } from "./undelivered.ts";
 import { hashOf } from "./problems.ts";
 
 export interface Told {
   readonly incident?: Incident;
   readonly protections?: ProtectionIncidents;
+  readonly outage?: RecordedOutage | undefined;
   readonly late?: Late;
   /** The fingerprint of the message about a change that goes on, by who has got it. */
   readonly begun?: Readonly<Partial<Record<Channel, string>>>;
@@ -52,9 +54,9 @@ export async function recordAt(path: string): Promise<Recorded> {
   const before = spared ?? await textAt(path) ?? "";
   return {
     told: toldIn(before),
-    async keep({ incident, protections = {}, late = {}, begun, unsent }) {
+    async keep({ incident, protections = {}, late = {}, begun, unsent, outage }) {
       const some = (map: object): object | undefined => Object.keys(map).length === 0 ? undefined : map;
-      const all = { ...incident, protections: some(protections), late: some(late), begun, unsent };
+      const all = { ...incident, protections: some(protections), late: some(late), begun, unsent, outage };
       const text = JSON.stringify(all);
       const none = text === "{}";
       const now = none ? "" : text + "\n";
@@ -90,10 +92,11 @@ const removed = (path: string): Promise<void> =>
 
 function toldIn(text: string): Told {
   try {
-    const { protections, late, begun, unsent, ...incident } = JSON.parse(text);
+    const { protections, late, begun, unsent, outage, ...incident } = JSON.parse(text);
     return {
       ...(isIncident(incident) ? { incident } : {}),
       ...(areProtectionIncidents(protections) ? { protections } : {}),
+      ...(isOutage(outage) ? { outage } : {}),
       ...(isLate(late) ? { late } : {}),
       ...(isRecord(begun) ? { begun } : {}),
       ...(Array.isArray(unsent) && unsent.every(isUnsent) ? { unsent } : {}),
@@ -123,6 +126,10 @@ const isProtectionIncident = (value: unknown): value is ProtectionIncident =>
   Object.values(value["problems"]).every((one) =>
     isRecord(one) && typeof one["since"] === "string" && Array.isArray(one["sent"])
   );
+
+const isOutage = (value: unknown): value is RecordedOutage =>
+  isRecord(value) && typeof value["since"] === "string" && typeof (value["until"] ?? "") === "string" &&
+  Array.isArray(value["provisional"] ?? []);
 
 const isUnsent = (value: unknown): value is Unsent =>
   isRecord(value) && ["channel", "since", "why"].every((key) => typeof value[key] === "string");

@@ -19,6 +19,7 @@ import type { HostNode } from "../model/node.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { CertificateStep } from "../model/request.ts";
+import { Baseline } from "../observe/baseline.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { isJoint, quiet } from "../playbook/dsl/effect_traits.ts";
 import { settled } from "../playbook/dsl/probe.ts";
@@ -138,7 +139,7 @@ export class CertificatePass implements Preparation {
 
   /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
   async #restartExpired(): Promise<readonly Refusal[]> {
-    const { run } = this, { view, emit, stop, deadlineAt } = this.#scene, { clock } = run.outside;
+    const { run } = this, { view, stop } = this.#scene, { clock } = run.outside;
     for (const restarted = new Set<HostNode>();;) {
       const checked = await this.#check();
       if (checked === undefined) return [];
@@ -161,9 +162,14 @@ export class CertificatePass implements Preparation {
       // While all members are starting after a joint restart, none answers, and the run would end with a refusal.
       view.forget();
       const until = clock.now() + REJOIN_MS;
-      await view.until(settled(nodes), () => clock.now() > until || stop.aborted);
-      if (jointly !== undefined) return refusals;
-      await stabilize(run, view, emit, stop, deadlineAt);
+      const baseline = new Baseline(checked.seen), own = new Set(nodes.map(({ name }) => name));
+      let isWorse = false;
+      await view.until(settled(nodes), (_, seen) => {
+        isWorse = baseline.worse(seen, clock.now(), own) !== undefined;
+        return isWorse || clock.now() > until || stop.aborted;
+      });
+      if (jointly !== undefined || isWorse) return refusals;
+      await stabilize(this.#scene);
     }
   }
 
@@ -173,7 +179,8 @@ export class CertificatePass implements Preparation {
     own: readonly CertificateStep[],
     issuer?: Partial<Scene>,
   ): Promise<boolean> {
-    const names = nodes.map(({ name }) => name), scene = { ...this.#scene, ...issuer };
+    const names = nodes.map(({ name }) => name), monitored = await this.run.outside.store.readMemory();
+    const scene = { ...this.#scene, ...issuer, monitored };
     const steps = amended(this.run, scene.view.newest, nodes, own);
     // A step that takes one vote away needs the locks of a majority, as in any other change.
     scene.locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);

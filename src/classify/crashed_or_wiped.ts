@@ -6,7 +6,7 @@
  */
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { type Member, memberText, neverStarted } from "../model/observation.ts";
+import { type Member, memberText, neverStarted, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
@@ -35,6 +35,18 @@ export function findRepairs(i: Input): readonly Finding[] {
   return [...found].sort((a, b) => rank(a) - rank(b));
 }
 
+/** The report of a member whose host cannot be reached. */
+export function silentMember(m: Member, { nodes }: Observation): Refusal {
+  const isDead = m.health === "unhealthy", detail = nodes[m.node ?? ""]?.trouble?.detail ?? "unknown";
+  return {
+    rule: isDead ? "S4" : "S24",
+    evidence: `${memberText(m)} cannot be reached over SSH (${detail}), and ` +
+      (isDead ? "the other members say that it does not answer" : "no other member reports its state"),
+    unblock: `bring ${memberText(m)} back, or put another node in its place under \`members:\``,
+    reason: { kind: "memberSilent", member: m.id, node: m.node },
+  };
+}
+
 function outOfOrder(i: Input, m: Member): Finding {
   const n = hostNode(i, m.node);
   const f = n === undefined ? undefined : i.seen.nodes[n.name];
@@ -42,15 +54,12 @@ function outOfOrder(i: Input, m: Member): Finding {
   if (n === undefined || f === undefined || !f.reached) {
     const limit = n && replacementLimit(i, m, n);
     const r: Refusal = {
-      rule: bad ? "S4" : "S24",
-      evidence: `${memberText(m)} cannot be reached over SSH (${f?.trouble?.detail ?? "unknown"}), and ` +
-        (bad ? "the other members say that it does not answer" : "no other member reports its state"),
-      unblock: limit === undefined
-        ? `bring ${memberText(m)} back, or put another node in its place under \`members:\``
-        : `bring ${
+      ...silentMember(m, i.seen),
+      ...limit && {
+        unblock: `bring ${
           memberText(m)
         } back. Quorate cannot replace it: ${limit.evidence}. What helps: ${limit.unblock}`,
-      reason: { kind: "memberSilent", member: m.id, node: m.node },
+      },
       ...(bad && m.node !== undefined && limit === undefined
         ? { remedies: [{ do: "removeMember", node: m.node, replace: true }] }
         : {}),
@@ -102,18 +111,15 @@ export const notYetHealthy = (n: HostNode, f: NodeFacts): Finding =>
   wait(`${n.name} is running but is not healthy yet`, diagnosisOf(n, f, {}));
 
 function tried(i: Input, member: Member, node: HostNode, kind: "repairCrashed" | "repairWiped"): Finding {
-  const stop = triedEnough(i.memory, caseKey(kind, node.name), i.target.policy.repairTries, i.wallMs);
+  const facts = i.seen.nodes[node.name], key = caseKey(kind, node.name);
+  const stop = triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs, facts?.lastError);
   if (stop === undefined) return change({ case: kind, member, node });
-  const { lastError } = i.seen.nodes[node.name] ?? {};
-  const quoted = lastError === undefined
-    ? stop
-    : { ...stop, evidence: `${stop.evidence}; its last error: ${lastError}` };
-  if (kind === "repairWiped") return refusal(quoted);
-  if (stop.actionable !== false) return refusal(orRebuild(i, node, quoted));
-  if (!keepsExiting(i.seen.nodes[node.name])) return refusal(quoted);
+  if (kind === "repairWiped") return refusal(stop);
+  if (stop.reason?.kind === "triedInVain") return refusal(orRebuild(i, node, stop));
+  if (!keepsExiting(facts)) return refusal(stop);
   return refusal(orRebuild(i, node, {
     rule: "S5",
-    evidence: `${node.name} keeps crashing: ${quoted.evidence}`,
+    evidence: `${node.name} keeps crashing: ${stop.evidence}`,
     unblock: `see the service's log on ${node.name}, fix the cause, and run \`quorate apply --retry\``,
     reason: { kind: "notServing", node: node.name },
     remedies: [RETRY],

@@ -22,17 +22,40 @@ const mayBeStalled = (m: Member, f: NodeFacts | undefined): boolean =>
   m.writeFault?.fix === undefined && f?.process === "yes" && (f.unit.active === "active" || isStarting(f)) &&
   f.data.state === "present" && typeof f.data.identity === "object" && f.data.identity.memberId === m.id;
 
-/** Notes since when each such member has made no progress: the same object if nothing changed. */
+/** Since when a process has made no progress, and the work that it had done by then. */
+export type Stall = NonNullable<Memory["stalled"]>[string];
+
+/** `known` if the member has made no progress since, and otherwise a new mark. Undefined if its progress cannot be measured. */
+export function progressMark(
+  known: Stall | undefined,
+  f: NodeFacts,
+  m: Member | undefined,
+  nowMs: number,
+): Stall | undefined {
+  // Until its process exists, a start shows no work at all.
+  const idle = !f.reached
+    ? "unreachable"
+    : f.unit.active === "activating"
+    ? `start ${f.unit.restarts}`
+    : undefined;
+  const { run = idle, workBytes = 0 } = f.activity ?? {};
+  if (run === undefined) return undefined;
+  // A member that answers clients and does not log is busy, but gets nowhere.
+  const isSame = known?.run === run && known.sinceMs <= nowMs &&
+    (m?.writeFault !== undefined || workBytes - known.workBytes < PROGRESS_BYTES);
+  return isSame ? known : { run, workBytes, sinceMs: nowMs };
+}
+
+/** Notes since when each such member, and each learner that is not in sync, has made no progress: the same object if nothing changed. */
 export function countStalls(memory: Memory, seen: Observation, wallMs: number): Memory {
   const { stalled: before = {}, ...rest } = memory;
   const stalled = seen.state !== "held" ? [] : seen.members.flatMap((m) => {
     const f = seen.nodes[m.node ?? ""];
-    if (f?.activity === undefined || !mayBeStalled(m, f)) return [];
-    const { run, workBytes } = f.activity, known = before[f.node];
-    // A member that answers clients and does not log is busy, but gets nowhere.
-    const isSame = known?.run === run && known.sinceMs <= wallMs &&
-      (m.writeFault !== undefined || workBytes - known.workBytes < PROGRESS_BYTES);
-    return [[f.node, isSame ? known : { run, workBytes, sinceMs: wallMs }] as const];
+    const isJoining = m.role === "learner" && m.caughtUp !== "yes" && f?.process === "yes";
+    const awaitsProcess = f?.process === "no" && f.unit.active === "activating";
+    if (f === undefined || !(isJoining || awaitsProcess || mayBeStalled(m, f))) return [];
+    const mark = progressMark(before[f.node], f, m, wallMs);
+    return mark === undefined ? [] : [[f.node, mark] as const];
   });
   const isUnchanged = stalled.length === Object.keys(before).length &&
     stalled.every(([node, one]) => before[node] === one);

@@ -24,7 +24,7 @@ import {
 import { refusalBlock } from "../report/refusal_text.ts";
 import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
-import { duration } from "../report/format.ts";
+import { duration } from "../model/duration.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { compose, type Composed } from "../manager/compose.ts";
 import { confirmed } from "./confirm.ts";

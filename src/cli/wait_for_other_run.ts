@@ -5,7 +5,7 @@
  */
 import { whyStopped } from "../engine/steps/step_context.ts";
 import { CHECK_MS, type OtherRun, otherRunText } from "../engine/lock_wait.ts";
-import { duration } from "../report/format.ts";
+import { duration } from "../model/duration.ts";
 
 export interface ApplyWait {
   /** `--wait`. */

@@ -4,19 +4,21 @@
  * @module
  */
 import type { Input } from "../classify/input.ts";
+import { outageOf } from "../classify/outage.ts";
 import { countStalls } from "../classify/stalled.ts";
 import { type Change, disturbs, subjectOf, type Verdict } from "../model/change.ts";
-import type { Happening } from "../model/event.ts";
+import type { Failure, Happening } from "../model/event.ts";
+import { errorOf } from "../model/failure.ts";
 import type { HostNode } from "../model/node.ts";
-import { type Observation, voters } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
+import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
 import { AFTER_ONE_MS, countOutages } from "../rules/quorum/s06_recent_outage.ts";
-import { expiryTimes } from "../rules/reports/certificate_expiry.ts";
-import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
-import { manageable, standing } from "../rules/reports/refused_writes_and_alarms.ts";
+import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
+import { observedEvent } from "./facts/observed_event.ts";
 import { pollPause } from "./facts/poll_pause.ts";
 import { makeChange } from "./one_change.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -65,12 +67,19 @@ export async function loopOver(
   }
 }
 
+/** It starts members that have stopped, and takes no vote away. */
+const isRepair = (change: Change): boolean => change.case === "restart" || change.case === "repairCrashed";
+
 class Loop {
   readonly #spares: Spares;
   readonly #completed = new Map<string, number>();
   #waitingSince: number | undefined;
   /** Nodes whose start brought no quorum back. */
   #startedInVain: readonly string[] | undefined;
+  /** The wait after the last change was cut short, so only a repair may follow at once (S7). */
+  #isUnstable = false;
+  /** A change has failed, and the run ends with that as soon as the quorum is back. */
+  #failed: Ending | undefined;
   #hasWaitedForRetry = false;
   #hasWaitedForWindow = false;
   #hasWaitedForVoter = false;
@@ -88,7 +97,11 @@ class Loop {
       const end = preparation?.isDue(seen)
         ? await this.#prepare(preparation, seen)
         : await this.#follow(this.#classify(seen), seen);
-      if (end !== undefined) return end;
+      if (end === undefined) continue;
+      const { outage } = this.state.end;
+      return end.outcome === "unfinished" && outage !== undefined
+        ? await this.state.end.quorumLost(outage)
+        : end;
     }
   }
 
@@ -103,6 +116,12 @@ class Loop {
   async #follow(verdict: Verdict, seen: Observation): Promise<Ending | undefined> {
     const { state } = this, { end, stored } = state;
     await reviewSettings(state, seen, verdict.kind !== "steady" && verdict.kind !== "refused");
+    if (this.#failed !== undefined && seen.state === "held") return this.#failed;
+    const needsStable = verdict.kind === "steady" || (verdict.kind === "change" && !isRepair(verdict.change));
+    if (this.#isUnstable && needsStable && seen.state === "held" && !end.isDue()) {
+      this.#isUnstable = !await stabilize(state.scene);
+      return undefined;
+    }
     switch (verdict.kind) {
       case "steady": {
         await stored.write(atRest(stored.now));
@@ -160,20 +179,11 @@ class Loop {
     await stored.write(countOutages({ seen, memory, target: state.run.target, wallMs }, state.changed === 0));
     await this.#spares.countDowntimes(() => this.#input(seen));
     state.window.open(seen, stored.now, clock.wall());
-    const ms = clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
-    const expiries = expiryTimes(seen);
+    const ms = clock.now() - began, verdict = this.#classify(seen);
+    const mayBeElection = verdict.kind === "wait" &&
+      clock.now() - (this.#waitingSince ?? Infinity) < ELECTION_GRACE_MS;
     state.run.outside.onObserved?.(seen);
-    state.emit({
-      event: "observed",
-      case: this.#classify(seen).kind,
-      state: seen.state,
-      quorum: dependableQuorum(seen),
-      ms,
-      manageable: manageable(seen),
-      troubles: standing(seen),
-      ...(expiries && { expiries }),
-      ...(maintenance > 0 && { maintenance }),
-    });
+    state.emit(observedEvent(seen, verdict.kind, ms, mayBeElection ? undefined : outageOf(seen, verdict)));
     return seen;
   }
 
@@ -203,10 +213,13 @@ class Loop {
     const made = await makeChange(this.state, change, seen);
     if (made === undefined) return undefined;
     if (made !== "done") {
-      const { timedOut, ...end } = made;
-      return timedOut && change.case === "restart" ? await this.#lostAfter(change.nodes, end) : end;
+      const { failure, ...end } = made;
+      if (failure === undefined) return end;
+      return failure.cause === "notTrueInTime" && change.case === "restart"
+        ? await this.#lostAfter(change.nodes, end)
+        : await this.#afterFailure(change, failure, end);
     }
-    const { run, view, stored, emit, end: { clock, stop, deadlineAt } } = this.state;
+    const { stored, end: { clock } } = this.state;
     const key = completedKey(change), times = (this.#completed.get(key) ?? 0) + 1;
     this.#completed.set(key, times);
     if (times >= SAME_CHANGE_LIMIT) {
@@ -216,8 +229,27 @@ class Loop {
     }
     // Only a completed change restarts a wait that has timed out; taking the locks does not.
     this.#waitingSince = undefined;
-    if (disturbs(change)) await stabilize(run, view, emit, stop, deadlineAt);
+    if (disturbs(change) && this.#failed === undefined) this.#isUnstable = !await stabilize(this.state.scene);
     return undefined;
+  }
+
+  /** A lost quorum may be why the change has failed. If starts bring it back, they must not wait for the next run. */
+  async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Ending | undefined> {
+    const { end } = this.state;
+    if (end.stop.aborted) return failed;
+    const verdict = this.#classify(await this.#observe());
+    if (verdict.kind === "change" && verdict.change.case === "restart" && change.case !== "restart") {
+      this.#failed = failed;
+      return undefined;
+    }
+    if (end.outage === undefined) return failed;
+    const cause = [failed.why, errorOf(failure)].filter((one) => one !== undefined).join(": ");
+    const evidence = `${end.outage.evidence}; ${change.case} of ${subjectOf(change)} has failed: ${cause}`;
+    return await end.quorumLost({
+      ...end.outage,
+      evidence,
+      ...verdict.kind === "change" && { unblock: failure.next },
+    });
   }
 
   /**

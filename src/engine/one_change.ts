@@ -6,6 +6,7 @@
 import { afterTask } from "../classify/tasks.ts";
 import { caseTraits, type Change, namedChange } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
+import type { Failure } from "../model/event.ts";
 import { runsWithoutData } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -30,8 +31,8 @@ import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft } from "./stored_memory.ts";
 
-/** "done"; the end of the run; or undefined if the nodes must be checked again. `timedOut`: a wait of the change has failed. */
-type Made = "done" | Ending & { readonly timedOut?: boolean } | undefined;
+/** "done"; the end of the run; or undefined if the nodes must be checked again. */
+type Made = "done" | Ending & { readonly failure?: Failure } | undefined;
 
 export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
   const steps = await prepare(state, change, seen);
@@ -55,12 +56,10 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
       return state.end.yielded(end.holder);
     case "interrupted":
       return { outcome: "unfinished", why: end.why };
-    case "failed": {
-      const timedOut = end.failure.cause === "notTrueInTime";
-      return await recordFailure(state, change)
+    case "failed":
+      return await recordFailure(state, change, end.failure)
         ? undefined
-        : { outcome: "failed", why: failureText(end.failure), timedOut };
-    }
+        : { outcome: "failed", why: failureText(end.failure), failure: end.failure };
     case "done":
       await recordSuccess(state, change, seen, steps);
       reportDone();
@@ -142,13 +141,17 @@ async function run(
 }
 
 /** Returns whether the run continues: a start that has failed may prove that the data is damaged, and then a rebuild follows. */
-async function recordFailure({ run, view, stored }: RunState, change: Change): Promise<boolean> {
+async function recordFailure(
+  { run, view, stored }: RunState,
+  change: Change,
+  failure: Failure,
+): Promise<boolean> {
   const node = "node" in change ? change.node : undefined;
-  if (node !== undefined) view.invalidate();
+  view.invalidate();
   const facts = node && (await view.see("all")).nodes[node.name];
   // A known obstacle costs no try. The next run refuses the change for it, and makes it as soon as the obstacle is gone.
   if (noRoomFor(change, facts) === undefined) {
-    await stored.write(failedOnce(stored.now, change, run.outside.clock.wall()));
+    await stored.write(failedOnce(stored.now, change, run.outside.clock.wall(), failure));
   }
   return change.case === "repairCrashed" && facts?.data.state === "damaged";
 }

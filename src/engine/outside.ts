@@ -82,6 +82,8 @@ export interface Outside {
   /** Runs a script on the management node itself, for steps that an operator adds there. */
   here(script: string, options: { readonly timeoutMs: number }): Promise<Reply>;
   readonly clock: Clock;
+  /** Sleeps beside other work. Left out where each sleep advances the clock; then nothing is checked while a command runs. */
+  readonly timer?: Clock["sleep"];
   readonly store: Store;
   /** The lease of this service, where several managers share it; left out: this is the only manager. */
   readonly leases?: Leases;

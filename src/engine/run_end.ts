@@ -25,6 +25,8 @@ export interface Preparation {
 export class RunEnd {
   /** A step has changed something, so an early end leaves the run unfinished. */
   hasActed = false;
+  /** By the newest check, the quorum is lost. Then the run ends with that outcome, whatever else has stopped it. */
+  outage: Refusal | undefined;
 
   constructor(
     readonly clock: ServiceRun["outside"]["clock"],
@@ -65,6 +67,7 @@ export class RunEnd {
   }
 
   async refused(refusals: readonly Refusal[]): Promise<Ending> {
+    if (this.outage !== undefined) return await this.quorumLost(refusals[0] ?? this.outage);
     const other = await this.#takenOver();
     if (other !== undefined) return other;
     this.emit({ event: "refused", refusals: [...this.preparation?.refusals ?? [], ...refusals] });

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
+import { type Happening, outageAfter } from "../model/event.ts";
 import type { Observation, Target } from "../model/observation.ts";
-import type { Request } from "../model/request.ts";
+import { isExclusive, type Request } from "../model/request.ts";
 import { Findings } from "./facts/findings.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
@@ -28,6 +28,7 @@ export class RunState {
   request: Request | undefined;
   /** The number of completed changes. */
   changed = 0;
+  readonly emit: (h: Happening) => void;
   readonly locks: Locks;
   readonly end: RunEnd;
   readonly stored: RunMemory;
@@ -40,12 +41,19 @@ export class RunState {
   constructor(
     readonly configured: ServiceRun,
     { lease, unwritten }: Held,
-    readonly emit: (h: Happening) => void,
+    emit: (h: Happening) => void,
     stop: AbortSignal,
     readonly preparation?: Preparation,
   ) {
     const { target: { policy }, outside: { clock, store } } = this.run = configured;
     this.request = configured.request;
+    this.emit = (h) => {
+      // An operator's request is refused without a quorum, and keeps the exit code of a refusal.
+      if (h.event === "observed" && !isExclusive(this.request)) {
+        this.end.outage = outageAfter(this.end.outage, h);
+      }
+      emit(h);
+    };
     this.locks = nodeLocks(configured);
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
     this.stored = new RunMemory(store, unwritten);
@@ -56,7 +64,7 @@ export class RunState {
 
   get scene(): Scene {
     const { run, view, locks, emit, end: { lease, stop, deadlineAt } } = this;
-    return { run, view, locks, lease, emit, stop, deadlineAt };
+    return { run, view, locks, lease, emit, stop, deadlineAt, monitored: this.stored.now };
   }
 
   /** If other nodes are desired now, a majority of those has to be locked. */

@@ -3,37 +3,43 @@
  *
  * @module
  */
-import type { Happening } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
-import type { ServiceRun } from "./outside.ts";
-import type { View } from "./facts/view.ts";
+import { WHOLE_CHECK_MS } from "./facts/view.ts";
+import { Monitor } from "./steps/monitor.ts";
+import type { Scene } from "./steps/step_context.ts";
 
-/** A cluster that does not come to rest is classified anew: that may be what mends it. */
+/** A cluster that does not become stable is classified again, because another change may be what it needs. */
 const BOUND_MS = 15_000;
 
-/** Waits until nobody who was well after the change has got worse for `policy.stabilize`. */
-export async function stabilize(
-  { target, outside: { clock } }: ServiceRun,
-  view: View,
-  emit: (h: Happening) => void,
-  stop: AbortSignal,
-  deadlineAt: number,
-): Promise<void> {
+/**
+ * Waits until no member that was healthy after the change has failed a check for `policy.stabilize`. Returns false if the service
+ * has no quorum, or became worse.
+ */
+export async function stabilize(scene: Scene): Promise<boolean> {
+  const { run: { target, outside: { clock } }, view, emit, stop, deadlineAt } = scene;
   const ms = target.policy.stabilizeMs;
-  if (ms === 0) return;
+  if (ms === 0) return true;
   emit({ event: "stabilizing", ms });
-  const well = (await view.see("all")).members.filter((m) => m.health === "healthy").map((m) => m.id);
+  const first = await view.see("all");
+  if (first.state !== "held") return false;
+  await using monitor = new Monitor(scene, scene.monitored ?? { attempts: {} });
+  const healthy = first.members.filter((m) => m.health === "healthy").map((m) => m.id);
   const bound = clock.now() + Math.max(3 * ms, BOUND_MS);
   let since = clock.now();
   while (!stop.aborted && clock.now() < Math.min(bound, deadlineAt)) {
+    if (monitor.worse !== undefined) {
+      emit({ event: "warned", text: `${monitor.worse}, so Quorate checks the service again` });
+      return false;
+    }
     const left = since + ms - clock.now();
-    if (left <= 0) return;
-    await clock.sleep(Math.min(left, Math.max(ms / 4, 100)), stop);
+    if (left <= 0) break;
+    await clock.sleep(Math.min(left, Math.max(ms / 4, 100), WHOLE_CHECK_MS), stop);
     view.invalidate();
-    if (!atRest(await view.see("all"), well)) since = clock.now();
+    if (!isStable(await view.see("all"), healthy)) since = clock.now();
   }
+  return true;
 }
 
-const atRest = (o: Observation, well: readonly string[]): boolean =>
+const isStable = (o: Observation, healthy: readonly string[]): boolean =>
   o.state === "held" && o.conflicts.length === 0 &&
-  o.members.every((m) => !well.includes(m.id) || m.health === "healthy");
+  o.members.every((m) => !healthy.includes(m.id) || m.health === "healthy");

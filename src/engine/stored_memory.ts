@@ -5,6 +5,9 @@
  */
 import { caseTraits, type Change } from "../model/change.ts";
 import { joinKey, namedBy, tryKey } from "../model/change_key.ts";
+import type { Failure } from "../model/event.ts";
+import { errorOf } from "../model/failure.ts";
+import { shortened } from "../node/last_error.ts";
 import {
   formerClusters,
   memberOn,
@@ -69,14 +72,16 @@ export const withoutFailures = (memory: Memory): Memory => ({
   attempts: Object.fromEntries(Object.entries(memory.attempts).filter(([, { count }]) => count === 0)),
 });
 
-/** Counts one more failed try. */
-export const failedOnce = (memory: Memory, change: Change, wallMs: number): Memory => ({
-  ...memory,
-  attempts: {
-    ...memory.attempts,
-    [tryKey(change)]: { count: (memory.attempts[tryKey(change)]?.count ?? 0) + 1, lastMs: wallMs },
-  },
-});
+/** Counts one more failed try. A lost connection is not kept as its error, because the next try may well succeed. */
+export function failedOnce(memory: Memory, change: Change, wallMs: number, failure?: Failure): Memory {
+  const key = tryKey(change), count = (memory.attempts[key]?.count ?? 0) + 1;
+  const error = failure === undefined || failure.cause === "lost" || failure.cause === "unreachable"
+    ? undefined
+    : shortened(errorOf(failure) ?? failure.what);
+  const node = error === undefined || failure?.on === "everywhere" ? undefined : failure?.on;
+  const tried = { count, lastMs: wallMs, ...error && { error }, ...node && { node } };
+  return { ...memory, attempts: { ...memory.attempts, [key]: tried } };
+}
 
 /** What is left of the grace of a join on a node (S8): it counts from when the learner was first seen. */
 export function joinTimeLeft(

@@ -1,17 +1,14 @@
 /**
- * Runs the backups that are due after a pass, and keeps repairing the services meanwhile: a timer starts no second run while this
- * process lives.
+ * Runs the backups that are due after a pass, and keeps repairing the services meanwhile.
  *
  * @module
  */
-import { keepService } from "../certs/entry.ts";
-import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
+import { worstExit } from "../model/exit_codes.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { scheduleOf } from "../backup/schedule.ts";
 import { clock, type Composition } from "./compose.ts";
 import type { ManagerSettings, Work } from "./manager.ts";
-
-const REPAIR_EVERY_MS = 30_000;
+import { whileRepairing } from "./while_repairing.ts";
 
 export interface Rounds {
   readonly stop: AbortSignal;
@@ -19,8 +16,8 @@ export interface Rounds {
   isOutdated(): boolean;
   /** Does the work for one service, without alerts. */
   quietly(run: Composition, work: Work): Promise<number>;
-  /** Does the work for all services of the pass, with alerts. */
-  again(work: Work): Promise<number>;
+  /** Applies all services of the pass again, with alerts. */
+  repair(): Promise<unknown>;
 }
 
 /** The work of one backup run. Without the request `backup`, it does only what is due. */
@@ -62,34 +59,22 @@ export async function besideRepairs(
   rounds: Rounds,
 ): Promise<number> {
   if (due.length === 0 || rounds.stop.aborted) return 0;
-  const before = problems(), ended = new AbortController(), outdated = new AbortController();
+  const before = problems(), outdated = new AbortController();
   const stop = AbortSignal.any([rounds.stop, outdated.signal]);
   const repair = async (): Promise<void> => {
     // The next run applies the new config, and does the work.
     if (rounds.isOutdated()) return outdated.abort("the config has changed");
-    await rounds.again(async (run, emit) => exitCodeOf[(await keepService(run, emit, rounds.stop)).outcome]);
+    await rounds.repair();
   };
   const workOnAll = async (): Promise<number> => {
     const codes: number[] = [];
     for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, work(stop)));
     return worstExit(codes);
   };
-  const keepRepairing = async (): Promise<void> => {
-    for (;;) {
-      await clock.sleep(REPAIR_EVERY_MS, ended.signal);
-      if (ended.signal.aborted || stop.aborted) return;
-      await repair();
-    }
-  };
-  const [code, repairs] = await Promise.allSettled([
-    workOnAll().finally(() => ended.abort()),
-    keepRepairing(),
-  ]);
-  if (code.status === "rejected") throw code.reason;
-  if (repairs.status === "rejected") throw repairs.reason;
+  const code = await whileRepairing(workOnAll(), repair, stop);
   // Incidents start and end with a check of the service.
   if (!stop.aborted && problems() !== before) await repair();
-  return code.value;
+  return code;
 }
 
 export async function writeBackupMetrics(

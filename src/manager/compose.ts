@@ -89,6 +89,7 @@ export function compose(
           ask: askOn.bind(undefined, fleet),
           here,
           clock,
+          timer: clock.sleep,
           token,
           holder,
           store,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { keepService } from "../certs/entry.ts";
 import type { Config } from "../config/config.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
@@ -18,7 +19,8 @@ import { dueBackups, type Rounds, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 import { withReadiness } from "./readiness.ts";
-import { withAlarmAlert } from "./alarm_alert.ts";
+import { whileRepairing } from "./while_repairing.ts";
+import { withInterimSignals } from "./interim_signals.ts";
 
 export interface ManagerSettings {
   /** The state directory. */
@@ -41,9 +43,11 @@ interface Pass {
   /** At most so many services at a time. Left out: all. */
   readonly parallel?: number | undefined;
   /** The names of the services. Left out: all. */
-  readonly only?: ReadonlySet<string>;
+  readonly only?: ReadonlySet<string> | undefined;
   /** These services share no node check: a shared check ends only when its slowest service has answered. */
-  readonly apart?: ReadonlySet<string>;
+  readonly apart?: ReadonlySet<string> | undefined;
+  /** While one service takes long, those that have ended are applied again. */
+  readonly repairsMeanwhile?: boolean;
   /** The run of this service has ended, and its alerts are sent. */
   onEnded?(service: string): void;
 }
@@ -52,15 +56,15 @@ export class Manager {
   readonly #isOutdated: () => boolean;
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
-    this.#isOutdated = changeWatch(filesOfBackups(settings.configs));
+    this.#isOutdated = changeWatch(filesOf(settings.configs));
   }
 
   /** Does the work for each service, side by side, then the backups and drills that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
     const { configs } = this.settings, { stop, parallel, only, apart } = pass;
-    const bound = (request?: Request) =>
-      this.composed.runs(request, only).map((run) => apart?.has(run.service.name) ? withOwnChecks(run) : run);
-    const runs = bound(pass.request), serving = new Set<string>(), healthy = new Set<string>();
+    const runs = this.#runs(pass.request, only, apart),
+      serving = new Set<string>(),
+      healthy = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const whole = isCommand ? work : withReadiness(work, this.settings, stop);
@@ -73,13 +77,21 @@ export class Manager {
         }
         emit(h);
       });
-    const code = await this.#round(runs, noting, pass, configs);
+    const ended = new Set<string>();
+    const onEnded = (service: string): void => {
+      ended.add(service);
+      pass.onEnded?.(service);
+    };
+    const round = this.#round(runs, noting, { ...pass, onEnded }, configs);
+    const code = pass.repairsMeanwhile && runs.length > 1
+      ? await whileRepairing(round, () => this.repair({ stop, parallel, only: new Set(ended) }), stop)
+      : await round;
     if (isCommand) return code;
     const rounds: Rounds = {
       stop,
       isOutdated: this.#isOutdated,
       quietly: (run, work) => this.#round([run], work, { stop }, []),
-      again: (work) => this.#round(bound(), work, { stop, parallel }, configs),
+      repair: () => this.repair({ stop, parallel, only, apart }),
     };
     const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), rounds);
     await writeBackupMetrics(runs, this.settings);
@@ -87,6 +99,21 @@ export class Manager {
       ? await (await import("./drill_schedule.ts")).dueDrills(runs, healthy, this.settings, rounds)
       : 0;
     return worstExit([code, backups, drills]);
+  }
+
+  /** Applies the services once more beside other work of this process, without backups and drills. */
+  async repair(pass: Pass): Promise<void> {
+    const { stop, only, apart } = pass;
+    // Another run may have applied the new config already, and the old one would take that back.
+    if (only?.size === 0 || this.#isOutdated()) return;
+    const work: Work = async (run, emit) => exitCodeOf[(await keepService(run, emit, stop)).outcome];
+    await this.#round(this.#runs(undefined, only, apart), work, pass, this.settings.configs);
+  }
+
+  #runs(request: Pass["request"], only: Pass["only"], apart: Pass["apart"]): readonly Composition[] {
+    return this.composed.runs(request, only).map((run) =>
+      apart?.has(run.service.name) ? withOwnChecks(run) : run
+    );
   }
 
   /** `configs`: those whose alerts and metrics are wanted. */
@@ -109,7 +136,7 @@ export class Manager {
 
     const runOne = async (run: Composition): Promise<number> => {
       const record = recorder(journal);
-      const alerts = notifier && withAlarmAlert(notifier);
+      const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {
         const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
         onEvent(withBackupProblems(run, event));
@@ -163,12 +190,9 @@ const withOwnChecks = (run: Composition): Composition => ({
   outside: { ...run.outside, checks: nodeChecks(run.outside.fleet, clock) },
 });
 
-/** The configs and the files of their services, if any service has scheduled backups or drills. */
-function filesOfBackups(configs: readonly Config[]): readonly string[] {
+/** The configs and the files of their services. */
+function filesOf(configs: readonly Config[]): readonly string[] {
   const services = configs.flatMap((one) => one.services);
-  if (!services.some(({ policy }) => (policy.backup && policy.backup.everyMs) || policy.drill?.everyMs)) {
-    return [];
-  }
   return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
 }
 

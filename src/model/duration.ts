@@ -1,5 +1,5 @@
 /**
- * Parses durations such as `5s` and `7d`.
+ * Parses durations such as `5s` and `7d`, and formats them.
  *
  * @module
  */
@@ -20,6 +20,14 @@ export function durationText(ms: number): string {
   const [unit, size] = Object.entries(UNITS).findLast(([, size]) => ms >= size && ms % size === 0) ??
     ["ms", 1];
   return `${ms / size}${unit}`;
+}
+
+/** Milliseconds as "0.2 s", "12.3 s", "2 min 5 s" or "1 h 3 min". */
+export function duration(ms: number): string {
+  if (ms < 59_950) return `${(ms / 1000).toFixed(1)} s`;
+  const s = Math.round(ms / 1000);
+  if (s < 3600) return `${Math.floor(s / 60)} min ${s % 60} s`;
+  return `${Math.floor(s / 3600)} h ${Math.floor(s % 3600 / 60)} min`;
 }
 
 export const A_DURATION = "a duration such as 500ms, 5s, 10m, 1h or 7d";

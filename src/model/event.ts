@@ -37,6 +37,8 @@ export type Happening =
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     /** What needs a person although nothing has to be changed. */
     readonly troubles?: readonly Refusal[];
+    /** The quorum is lost, whatever the run does about it. Left out: it is held, or this may be an election. */
+    readonly outage?: Refusal;
   }
   | {
     readonly event: "changeStarted";
@@ -89,6 +91,12 @@ export type Happening =
     readonly why?: string;
   };
 
+/** The outage after one more check. While the run works on it, a check that might be an election does not end it. */
+export const outageAfter = (
+  before: Refusal | undefined,
+  { state, case: verdict, outage }: Extract<Happening, { readonly event: "observed" }>,
+): Refusal | undefined => outage ?? (state === "lost" && verdict !== "refused" ? before : undefined);
+
 /**
  * How a step failed: what became of its command; or the command ended well, and what the step is for is not so; or what was
  * waited for did not come true, or its service ended.
@@ -107,6 +115,8 @@ export interface Failure {
   readonly on: string;
   /** `what` as data. */
   readonly cause?: FailureCause;
+  /** The member makes no progress. It may still succeed, so its join is not undone. */
+  readonly stalled?: true;
   readonly command?: string;
   readonly what: string;
   /** The last lines of output. */

@@ -168,8 +168,17 @@ export interface Memory {
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
-  /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */
-  readonly attempts: Readonly<Record<string, { readonly count: number; readonly lastMs: number }>>;
+  /** The failed tries by change, such as "repairCrashed:n2". */
+  readonly attempts: Readonly<Record<string, Attempts>>;
+}
+
+export interface Attempts {
+  readonly count: number;
+  /** The wall clock of the last try. */
+  readonly lastMs: number;
+  /** The error of the last try, and the node that had it. Left out: the connection failed. */
+  readonly error?: string;
+  readonly node?: string;
 }
 
 export interface Outage {

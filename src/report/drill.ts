@@ -4,7 +4,7 @@
  * @module
  */
 import { type Drill, type DrillCheck, type DrillPart, verdictOf } from "../model/drill.ts";
-import { duration } from "./format.ts";
+import { duration } from "../model/duration.ts";
 import { blank, type Line, type Style } from "./lines.ts";
 import { COLUMNS, wrap } from "./wrap.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Formats states, durations and sizes for display.
+ * Formats states, counts and sizes for display.
  *
  * @module
  */
@@ -32,14 +32,6 @@ export const failures = (margin: number): string => margin === 0 ? "no failure" 
 /** "quorum held, 3 of 3 voters healthy, tolerates 1 failure"; where no member is known, "no cluster yet". */
 export const quorumLine = (state: string, quorum: Quorum): string =>
   quorum.voters === 0 ? stateText(state) : `${stateText(state)}, ${votersText(quorum)}`;
-
-/** Milliseconds as "0.2 s", "12.3 s", "2 min 5 s" or "1 h 3 min". */
-export function duration(ms: number): string {
-  if (ms < 59_950) return `${(ms / 1000).toFixed(1)} s`;
-  const s = Math.round(ms / 1000);
-  if (s < 3600) return `${Math.floor(s / 60)} min ${s % 60} s`;
-  return `${Math.floor(s / 3600)} h ${Math.floor(s % 3600 / 60)} min`;
-}
 
 /** "1 change", "3 changes". */
 export const count = (n: number, word: string): string => `${n} ${word}${n === 1 ? "" : "s"}`;

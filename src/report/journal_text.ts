@@ -12,7 +12,7 @@ import { needsPerson } from "../model/refusal.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, type Line, type Span, widthOf } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
-import { duration } from "./format.ts";
+import { duration } from "../model/duration.ts";
 import { wrap } from "./wrap.ts";
 
 const clock = (time: string): string => time.replace("T", " ").replace(/\.\d+Z$/, "Z");

@@ -7,7 +7,8 @@ import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "../alerts/head
 import type { Event } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { count, duration } from "./format.ts";
+import { count } from "./format.ts";
+import { duration } from "../model/duration.ts";
 import type { Line } from "./lines.ts";
 
 type End = Extract<Event, { readonly event: "runEnded" }>;

@@ -4,7 +4,8 @@
  * @module
  */
 import type { Happening } from "../model/event.ts";
-import { bytes, duration } from "./format.ts";
+import { bytes } from "./format.ts";
+import { duration } from "../model/duration.ts";
 
 /** The amount, the rate, and the time left if the total is known. */
 export function progressText(e: Extract<Happening, { event: "stepProgress" }>): string {

@@ -7,7 +7,7 @@ import type { Begins } from "../engine/recovery_proposal.ts";
 import type { FromDisk } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Survivor } from "../rules/recovery/s19_survivors.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
-import { duration } from "./format.ts";
+import { duration } from "../model/duration.ts";
 import { hang, type Line } from "./lines.ts";
 
 /** The snapshot of a restore. */

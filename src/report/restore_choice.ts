@@ -6,7 +6,7 @@
 import { isEmptied, lostBy, revisionOf } from "../backup/rebuilt_cluster.ts";
 import type { RestorePoint } from "../backup/restore_points.ts";
 import { isFuture } from "../backup/retention.ts";
-import { duration } from "./format.ts";
+import { duration } from "../model/duration.ts";
 
 /** Why an operator has to choose the snapshot; undefined if the newest one continues all others. `unlisted`: copy targets. */
 export function doubtAboutNewest(

@@ -11,7 +11,8 @@ import { type Course, resultOf } from "./last_line.ts";
 import { progressText } from "./progress.ts";
 import { plain } from "./run_log_lines.ts";
 import type { Line, Span } from "./lines.ts";
-import { count, duration, placeText } from "./format.ts";
+import { count, placeText } from "./format.ts";
+import { duration } from "../model/duration.ts";
 
 export interface Size {
   readonly columns: number;

@@ -11,7 +11,8 @@ import { type Course, lastLine } from "./last_line.ts";
 import { problemText } from "./top_problems.ts";
 import { failureBlock, refusalBlock } from "./refusal_text.ts";
 import { hang, type Line } from "./lines.ts";
-import { count, duration, placeText, quorumLine } from "./format.ts";
+import { count, placeText, quorumLine } from "./format.ts";
+import { duration } from "../model/duration.ts";
 
 interface Loudness {
   /** Only what went wrong. */
@@ -62,6 +63,8 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       }`;
     /** The end of the line of a finished step. */
     const progress = ({ id }: StepName): string => {
+      // A member may be started beside the steps of a change.
+      if (now.titles.size > 0 && !now.titles.has(id)) return "";
       if (now.finished.has(id)) return " (again)";
       now.finished.add(id);
       return ids ? "" : ` (${now.finished.size}/${now.titles.size})`;

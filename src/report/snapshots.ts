@@ -5,7 +5,8 @@
  */
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { blank, columns, type Line, type Span } from "./lines.ts";
-import { bytes, duration } from "./format.ts";
+import { bytes } from "./format.ts";
+import { duration } from "../model/duration.ts";
 
 export interface ListedSnapshot extends SnapshotSight {
   readonly path: string;

@@ -4,7 +4,9 @@
  * @module
  */
 import type { Unsent } from "../alerts/sent_record.ts";
+import { outageOf } from "../classify/outage.ts";
 import type { Verdict } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -15,6 +17,7 @@ import type { Protection, ProtectionName, SpareUse } from "../protections/protec
 import { alarms, standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { checkedSurvivors } from "../rules/recovery/s19_survivors.ts";
+import { failedBefore } from "../rules/retry_backoff.ts";
 import { stateOf } from "./format.ts";
 
 /** One service as it was just seen. */
@@ -269,12 +272,17 @@ export const needsNobody = ({ seen, verdict }: Pick<Looked, "seen" | "verdict">)
   verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
   standing(seen).length === 0;
 
+/** Why the pending change has failed at its last try. */
+export const lastFailureOf = ({ verdict, memory }: Looked): Refusal | undefined =>
+  verdict.kind === "change" && memory !== undefined
+    ? failedBefore(memory, tryKey(verdict.change))
+    : undefined;
+
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
 export function checkCode(looked: Looked): number {
   const { seen, verdict } = looked;
-  const awaitsQuorum = verdict.kind === "wait" &&
-    verdict.refusals.some((r) => r.reason?.kind === "quorumLost");
-  if (verdict.kind === "quorumLost" || awaitsQuorum) return exitCodeOf.quorumLost;
+  if (verdict.kind === "quorumLost" || outageOf(seen, verdict) !== undefined) return exitCodeOf.quorumLost;
+  if (lastFailureOf(looked) !== undefined) return exitCodeOf.refused;
   if (looked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
   if (needsNobody(looked)) return exitCodeOf.unfinished;
   if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;

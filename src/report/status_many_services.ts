@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { outageOf } from "../classify/outage.ts";
 import { failedChanges } from "../model/change_key.ts";
 import { problemsIn } from "../model/readiness.ts";
 import { hang, type Line, type Style } from "./lines.ts";
@@ -40,6 +41,7 @@ const style: Readonly<Record<Urgency, Style>> = {
 const urgencyOf = (glance: Glance): Urgency => {
   if ("failed" in glance) return "failed";
   const { verdict, memory } = glance;
+  if (outageOf(glance.seen, verdict) !== undefined) return "quorum lost";
   const unlessBroken = (calm: Urgency): Urgency =>
     brokenIn(glance).length > 0 ? "with a broken protection" : calm;
   switch (verdict.kind) {

@@ -4,6 +4,7 @@
  * @module
  */
 import { headlineOf } from "../alerts/headline.ts";
+import { outageOf } from "../classify/outage.ts";
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../model/change.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
@@ -19,6 +20,7 @@ import { bytes, stateOf, stateText, votersText } from "./format.ts";
 import { blank, columns, type Line, type Span, type Style } from "./lines.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "./status_warnings.ts";
 import {
+  lastFailureOf,
   type Looked,
   membersOf,
   type MemberStatus,
@@ -49,7 +51,7 @@ interface StatusParts {
 export function statusParts(looked: Looked, verbose: boolean): StatusParts {
   const { target, seen, verdict, uptimes, unsent = [] } = looked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
-  const refusals = [...first, ...rest];
+  const refusals = [...first, ...rest, ...[lastFailureOf(looked) ?? []].flat()];
   const state = stateOf(seen.state, refusals);
   const known = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
@@ -134,7 +136,7 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
 };
 
 function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
-  const { verdict } = looked;
+  const { verdict } = looked, isLost = outageOf(looked.seen, verdict) !== undefined;
   switch (verdict.kind) {
     case "steady": {
       const problems = [
@@ -143,14 +145,17 @@ function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
       ];
       return problems.length === 0 ? "in sync" : ["yellow", `nothing to change, but ${problems.join("; ")}`];
     }
-    case "change":
-      return [
-        "cyan",
-        `pending: ${changeTitle(namedChange(verdict.change))}`,
-      ];
+    case "change": {
+      const pending = `pending: ${changeTitle(namedChange(verdict.change))}`;
+      if (isLost) return ["red", `the quorum is lost; ${pending}`];
+      return lastFailureOf(looked) === undefined
+        ? ["cyan", pending]
+        : ["yellow", `${pending}, which has failed before`];
+    }
     case "wait":
       return ["yellow", `waiting: ${verdict.why}`];
     case "refused":
+      if (isLost) return ["red", `the quorum is lost; ${problemText(verdict.refusals)}`];
       return needsNobody(looked)
         ? [
           "cyan",

@@ -6,7 +6,7 @@
  */
 import type { Case } from "../model/change.ts";
 import { namedBy } from "../model/change_key.ts";
-import type { Memory } from "../model/observation.ts";
+import type { Attempts, Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 
@@ -23,33 +23,69 @@ const slowMs = (kind: Case | undefined, beyond: number): number =>
     ? 86_400_000
     : Math.min(600_000 * 2 ** beyond, 3_600_000);
 
-/** Refuses a change whose last failure is too recent. After `limit` failures, that needs an operator's attention. */
-export function triedEnough(memory: Memory, key: string, limit: number, wallMs: number): Refusal | undefined {
+/**
+ * Refuses a change whose last failure is too recent. An operator is needed after an error, or after `limit` failures of any kind.
+ * `lastError`: what the member's log says now; it replaces the stored error.
+ */
+export function triedEnough(
+  memory: Memory,
+  key: string,
+  limit: number,
+  wallMs: number,
+  lastError?: string,
+): Refusal | undefined {
   const tried = memory.attempts[key];
   if (tried === undefined) return undefined;
-  const since = wallMs - tried.lastMs, { case: kind, subject } = namedBy(key);
+  const since = wallMs - tried.lastMs, { case: kind } = namedBy(key);
   const left = (tried.count >= limit ? slowMs(kind, tried.count - limit) : backoffMs(tried.count)) - since;
   if (since < 0 || left <= 0) return undefined;
-  const failed = `${kind}${kind === "task" ? "" : " of"} ${subject} failed ${
-    tried.count === 1 ? "once" : `${tried.count} times`
-  }`;
-  if (tried.count >= limit) {
-    const next = new Date(wallMs + left).toISOString().slice(0, 16).replace("T", " ");
+  const error = lastError ?? tried.error;
+  if (tried.count < limit) return failedJustNow(key, { ...tried, ...error && { error } }, left);
+  const next = new Date(wallMs + left).toISOString().slice(0, 16).replace("T", " ");
+  return {
+    rule: "S8",
+    evidence: `${failedText(key, tried)}${error === undefined ? "" : `; its last error: ${error}`}`,
+    unblock:
+      "see `quorate journal` and the service's log on the node, fix the cause, and run `quorate apply --retry`. " +
+      `Otherwise the next try is at ${next} UTC`,
+    reason: { kind: "triedInVain", change: key, tries: tried.count },
+    remedies: [RETRY],
+  };
+}
+
+/** The error with which a change has failed last. The next try is due, but is not likely to succeed. */
+export function failedBefore({ attempts }: Memory, key: string): Refusal | undefined {
+  const tried = attempts[key];
+  return tried?.error === undefined ? undefined : failedJustNow(key, tried, 0);
+}
+
+function failedJustNow(key: string, tried: Attempts, waitMs: number): Refusal {
+  const next = waitMs === 0 ? "the next run tries again" : `the next try is in ${Math.ceil(waitMs / 1000)} s`;
+  const evidence = `${failedText(key, tried)}; ${next}`;
+  const reason = { kind: "triedJustNow", change: key, tries: tried.count, waitMs } as const;
+  if (tried.error === undefined) {
     return {
       rule: "S8",
-      evidence: failed,
-      unblock:
-        "see `quorate journal` and the service's log on the node, fix the cause, and run `quorate apply --retry`. " +
-        `Otherwise the next try is at ${next} UTC`,
-      reason: { kind: "triedInVain", change: key, tries: tried.count },
-      remedies: [RETRY],
+      evidence,
+      unblock: "nothing to do: a later run tries again",
+      reason,
+      actionable: false,
     };
   }
   return {
     rule: "S8",
-    evidence: `${failed}; the next try is in ${Math.ceil(left / 1000)} s`,
-    unblock: "nothing to do: a later run tries again",
-    reason: { kind: "triedJustNow", change: key, tries: tried.count, waitMs: left },
-    actionable: false,
+    evidence: `${evidence}; its last error: ${tried.error}`,
+    unblock: `correct that${
+      tried.node === undefined ? "" : ` on ${tried.node}`
+    }, then run \`quorate apply --retry\``,
+    reason,
+    remedies: [RETRY],
   };
+}
+
+function failedText(key: string, { count }: Attempts): string {
+  const { case: kind, subject } = namedBy(key);
+  return `${kind}${kind === "task" ? "" : " of"} ${subject} failed ${
+    count === 1 ? "once" : `${count} times`
+  }`;
 }

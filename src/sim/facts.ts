@@ -78,10 +78,8 @@ export function factsOf(w: World, h: Host): NodeFacts {
 }
 
 /** A process moves a megabyte a second while it loads or fetches data. One whose start hangs moves nothing. */
-const workOf = ({ time }: World, { peer, loadsMs, startedAt }: Host): number =>
-  loadsMs === Infinity
-    ? 0
-    : 1000 * Math.min(time.now, Math.max(startedAt + loadsMs, peer?.fetchedAt ?? 0, 0));
+const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>
+  loadedAt === Infinity ? 0 : 1000 * Math.min(time.now, Math.max(loadedAt, peer?.fetchedAt ?? 0, 0));
 
 function maintenanceOn(w: World, h: Host): Pick<NodeFacts, "maintenanceMark"> {
   const mark = h.marks.get("maintenance");

@@ -92,6 +92,8 @@ export class Host {
   slowMs = 0;
   /** So long a start takes to load the data; one that is infinite hangs. */
   loadsMs = 0;
+  /** When the present process has loaded its data. */
+  loadedAt = 0;
   /** When the unit was last started, how often systemd has done so since somebody else did, and after how long it gives up. */
   startedAt = -Infinity;
   restarts = 0;

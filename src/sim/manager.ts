@@ -176,6 +176,7 @@ export class Run {
         wall: () => manager.clockMs + world.time.now,
         sleep: (ms) => this.move(world.time.sleep(ms)),
       },
+      timer: (ms) => world.time.sleep(ms),
       store,
       token: () => this.random.hex(32),
       holder: `${manager.name}:${this.id}`,

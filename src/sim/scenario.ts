@@ -260,7 +260,7 @@ class Played {
     }
     const outside = run.outside();
     const before = new Set(world.registered);
-    let undone = false;
+    let undone = false, stalled = false;
     let refusals: readonly Refusal[] = [];
     let change = "";
     // A manager that is killed right after a failure may have remembered it.
@@ -280,6 +280,7 @@ class Played {
       }
       // Its start is ended first, and that alone takes nothing back.
       undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));
+      stalled ||= h.event === "stepFailed" && h.failure.stalled === true;
       if (h.event === "stepFailed") failedOn = h.failure.on;
       if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
       run.follow(h);
@@ -296,8 +297,10 @@ class Played {
     if (end.outcome === "steady") this.#managers.forEach((m) => m.failed.clear());
     // A join that is still under way stays if the repair of another member fails.
     const isRepair = change.startsWith("repairCrashed:");
-    if (end.outcome === "failed" && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
-    if (end.outcome === "failed" && !faulty && this.subject.model.isIdeal) this.#judgeFailure(change);
+    // A member that makes no progress keeps its place, and fails each try, until `policy.joinTimeout` is over.
+    const hasFailed = end.outcome === "failed" && !stalled;
+    if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
+    if (hasFailed && !faulty && this.subject.model.isIdeal) this.#judgeFailure(change);
     // Many changes may need more than one run.
     const isOutOfTime = end.outcome === "unfinished" && end.changed > 0 && world.time.now >= deadlineAt;
     const isSmooth = isOutOfTime || ["steady", "converged", "yielded"].includes(end.outcome);

@@ -58,7 +58,7 @@ export async function up(w: World, h: Host, env: ReadonlyMap<string, string>): P
     said = await startAndWait(w, h, 3_000);
     if (said.code === 0) return said;
   }
-  for (const until = w.time.now + 10_000; h.process && h.restarts === 0;) {
+  for (const until = w.time.now + 2_000; h.process && h.restarts === 0;) {
     lengthen(w, h, env);
     if (isUp(w, h)) return ok;
     if (w.time.now >= until) return { code: 75 };

@@ -190,6 +190,7 @@ export class World {
     host.startedAt = this.time.now;
     host.lastError = undefined;
     const tookMs = this.random.int(60, 260) + host.loadsMs;
+    host.loadedAt = this.time.now + host.loadsMs;
     this.#limit(host);
     if (tookMs === Infinity) return true;
     this.time.after(tookMs, () => {

@@ -64,11 +64,9 @@ export class Scene {
   }
   /** The second host loses power in that moment, and is back before the next run. */
   async breakJoin(): Promise<void> {
-    this.whenRecorded((n2) => {
-      switchOff(this.world, n2);
-      this.world.time.after(20_000, () => switchOn(this.world, "n2"));
-    });
+    this.whenRecorded((n2) => switchOff(this.world, n2));
     await this.apply("n1", "n2");
+    switchOn(this.world, "n2");
     await this.rest(60_000);
   }
 }

@@ -199,8 +199,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/apply.ts",
-      "    if (disturbs(change)) await",
-      "    if (disturbs(change) && times > 9) await",
+      "    if (disturbs(change) &&",
+      "    if (disturbs(change) && times > 9 &&",
     ),
   ),
   mutant(
@@ -281,7 +281,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/golden/plan_test.ts", "test/unit/plan"],
     edit(
       "plugins/etcd/late_values.ts",
-      "      return initialCluster(seen, (node) => o === undefined ? node : memberName(node, o));",
+      "      return initialCluster(seen, namesFor(key, o));",
       '      return desired.map((n) => `${n.name}=http://${n.address}:2380`).join(",");',
     ),
   ),
@@ -291,8 +291,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/steps/runner.ts",
-      'if (broken.kind === "failed") await undo(scene, [...tried, ...failed]);',
-      'if (broken.kind === "done") await undo(scene, tried);',
+      "const all = [...tried, ...failed];",
+      "const all = failed.slice(0, 0);",
     ),
   ),
   beyond(

@@ -8,13 +8,14 @@ import { keepService } from "../../certs/entry.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
-import { duration } from "../../report/format.ts";
+import { duration } from "../../model/duration.ts";
 import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { requireNode, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
 import { managerOf, openSession, rebootsOf } from "../session.ts";
+import { whileRepairing } from "../../manager/while_repairing.ts";
 import { changeWatch } from "../../state/file_stamp.ts";
 import { atLeastOne, output, services, time, toggle } from "../flags.ts";
 import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
@@ -98,8 +99,11 @@ export async function applyTo(
 
   const reportsWaiting = isVerbose(flags) || (wait && !flags.quiet);
   const work: Work = (one, emit) => applyInTurn(one, waitOf(one), report, emit, reportsWaiting);
-  const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel, request });
-  const rebooted = request === undefined && await rebootsOf(read)?.(manager, stop.signal);
+  const pass = { stop: stop.signal, parallel: flags.parallel }, isPlain = request === undefined;
+  const code = await manager.pass(work, { ...pass, request, repairsMeanwhile: isPlain });
+  const reboots = isPlain ? rebootsOf(read) : undefined;
+  const rebooted = reboots &&
+    await whileRepairing(reboots(manager, stop.signal), () => manager.repair(pass), stop.signal);
   return withBroken(read, worstExit([code, rebooted || 0]));
 }
 

@@ -6,7 +6,7 @@
 import { Host, whyNot, withRequest } from "../../maintenance/host.ts";
 import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
-import { duration } from "../../report/format.ts";
+import { duration } from "../../model/duration.ts";
 import { type Cli, EXIT, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
 import {

@@ -8,7 +8,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import { subjectOf } from "../../model/change.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { memberText } from "../../model/observation.ts";
-import { duration } from "../../report/format.ts";
+import { duration } from "../../model/duration.ts";
 import { clock, compose } from "../../manager/compose.ts";
 import { type Cli, errorLine, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";

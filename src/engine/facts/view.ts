@@ -41,8 +41,8 @@ const POLL_GROWTH = 1.3;
 const LONGEST_POLL_MS = 1_000;
 /** A long wait pauses for this share of its time instead, until the next check of all nodes is due. */
 const LONG_WAIT_SHARE = 0.1;
-/** While a wait checks only the members that it waits for, the others are checked at this interval. */
-const OTHERS_MS = 3_000;
+/** Whatever a run waits for, it checks the whole service at this interval. */
+export const WHOLE_CHECK_MS = 3_000;
 /** So old may be what was seen on a host that has no part in anything, while the quorum is held. */
 const BYSTANDER_MS = 60_000;
 
@@ -54,6 +54,7 @@ export class View {
   readonly #looks: Looks;
   #concerned: readonly string[] = [];
   #looked = false;
+  readonly #listeners = new Set<(seen: Observation, ms: number) => void>();
 
   constructor(readonly run: ServiceRun) {
     this.#seen = new Seen(run);
@@ -141,13 +142,27 @@ export class View {
     const named = whom === "all" ? [] : [...whom.service, ...whom.host, ...whom.files.map((f) => f.node)];
     // A look may have waited long for one node, and what the others said is old by then: those are asked once more. Where
     // the quorum was held and is not seen any more, the others have a part in it, too.
+    const { clock } = this.run.outside, began = clock.now();
+    let isNew = false;
     for (let looks = 0; looks < 2; looks++) {
       const old = this.#looks.hosts([...this.#voting(), ...named]).filter(({ name }) =>
         (alsoWritten && this.#cache.wrote(name)) || !this.#cache.knowsService(name, maxAgeMs)
       );
+      isNew ||= old.length > 0;
       await this.#looks.at(old, { maxAgeMs });
     }
-    return this.#seen.now;
+    const seen = this.#seen.now;
+    // A step in another lane may have made some of the facts obsolete meanwhile.
+    if (isNew && this.#voting().every((node) => node in seen.nodes)) {
+      for (const listener of this.#listeners) listener(seen, clock.now() - began);
+    }
+    return seen;
+  }
+
+  /** Until the result is disposed, `listener` gets each check of all members that `see` makes, and its duration. */
+  onWholeCheck(listener: (seen: Observation, ms: number) => void): Disposable {
+    this.#listeners.add(listener);
+    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
   }
 
   /** What is known, however old. */
@@ -207,23 +222,31 @@ export class View {
   async until(probe: Probe, giveUp: (answer: Tri, seen: Observation) => boolean, first?: Whom) {
     const { clock } = this.run.outside;
     const began = clock.now();
-    let pauseMs = POLL_MS, wholeAt = 0, only: readonly string[] = [];
+    let pauseMs = POLL_MS, wholeAt = began, only: readonly string[] = [];
     for (let whom = first ?? whomToAsk(probe, this.newest);;) {
-      if (only.length === 0) wholeAt = clock.now();
+      if (whom === "all") wholeAt = clock.now();
       const seen = await this.see(whom, FRESH_MS, true);
       const said = await this.#judge(probe, seen), awaited = unsettledNodes(probe, seen);
       if (only.length === 0 && said === "yes") return seen;
       if (only.length === 0 || awaited.length > 0) {
         if (giveUp(said, seen)) return undefined;
-        const longMs = Math.min((clock.now() - began) * LONG_WAIT_SHARE, wholeAt + OTHERS_MS - clock.now());
+        const longMs = Math.min(
+          (clock.now() - began) * LONG_WAIT_SHARE,
+          wholeAt + WHOLE_CHECK_MS - clock.now(),
+        );
         await clock.sleep(Math.max(pauseMs, Math.ceil(longMs)));
         // Checks load the very members that are waited for.
         pauseMs = Math.min(pauseMs * POLL_GROWTH, LONGEST_POLL_MS);
       }
-      only = clock.now() - wholeAt < OTHERS_MS ? awaited : [];
+      const isWholeDue = clock.now() - wholeAt >= WHOLE_CHECK_MS;
+      only = isWholeDue ? [] : awaited;
       if (only.length === 0) this.invalidate();
       for (const node of only) this.#cache.recheck(node);
-      whom = only.length === 0 ? whomToAsk(probe, this.newest) : { service: only, host: [], files: [] };
+      whom = isWholeDue
+        ? "all"
+        : only.length === 0
+        ? whomToAsk(probe, this.newest)
+        : { service: only, host: [], files: [] };
     }
   }
 

@@ -30,6 +30,7 @@ import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot
 import { untilStarted } from "./slow_start.ts";
 import {
   brokenOff,
+  earlyEnd,
   lastLines,
   leaseForbids,
   type Scene,
@@ -60,9 +61,10 @@ export async function act(
   const began = clock.now();
   if (step.effect.does === "reboots" && wasSent(scene, step.effect.node)) {
     const { node } = step.effect;
+    using _running = scene.monitor?.runs(step.effect, []);
     scene.emit({ event: "stepStarted", step: name, on: node });
     const before = scene.reboot?.before ?? view.newest.nodes[node]?.boot;
-    return await untilRebooted(scene, node, before) ?? done(scene, step, name, began, undefined);
+    return await untilRebooted(scene, name, node, before) ?? done(scene, step, name, began, undefined);
   }
   let told = false;
   const ended = (end: StepEnd): StepEnd =>
@@ -116,16 +118,17 @@ export async function act(
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
     const marked = rebooted === on ? withRebootMark(filled) : filled;
     const progress = progressOf(scene, name);
+    const running = scene.monitor?.runs(step.effect, [on, ...alongside.map((one) => one.on)]);
     const replies = await Promise.all([
       send(scene, step, action, session, marked, source, progress),
       ...others.map(async ([own, of]): Promise<Reply> => {
         const there = { ...step, effect: { ...step.effect, node: of.on } };
         return { ...await send(scene, there, action, own, of.text, "none", progress), of };
       }),
-    ]);
+    ]).finally(() => running?.[Symbol.dispose]());
     const first = replies.find((one) => one.kind !== "exited" || one.code !== 0) ?? replies[0];
     if (rebooted !== undefined && maybeRebooting(first)) {
-      return await untilRebooted(scene, rebooted, boot) ?? done(scene, step, name, began, undefined);
+      return await untilRebooted(scene, name, rebooted, boot) ?? done(scene, step, name, began, undefined);
     }
     if (step.effect.does === "maintains") {
       if (first.kind !== "timedOut" && maybeRebooting(first)) {
@@ -165,7 +168,7 @@ export async function act(
     // delete the former files, which a failed one restores.
     if (isJoint(step.effect) || writesCertificates(step.effect)) return failed;
     // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
-    const broken = brokenOff(scene);
+    const early = earlyEnd(scene);
     if (reply.kind === "lost" || reply.kind === "timedOut") {
       // What hung for its whole deadline is tried once more at most.
       lost += reply.kind === "lost" ? 1 : LOST_TRIES - 1;
@@ -180,7 +183,7 @@ export async function act(
           }
           : failed;
       }
-      if (broken !== undefined) return { kind: "interrupted", why: broken };
+      if (early !== undefined) return early;
       view.invalidate();
       await clock.sleep(LOST_PAUSE_MS);
       continue;
@@ -190,7 +193,7 @@ export async function act(
       retry === undefined || clock.now() - began > retry.forMs ||
       (retry.when !== undefined && !said.includes(retry.when))
     ) return failed;
-    if (broken !== undefined) return { kind: "interrupted", why: broken };
+    if (early !== undefined) return early;
     scene.emit({ event: "stepWaiting", step: name, why: said.split("\n").at(-1) ?? "" });
     await clock.sleep(retry.everyMs);
     view.invalidate();

@@ -24,7 +24,7 @@ import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { whomItConcerns } from "../facts/refresh_scope.ts";
-import { brokenOff, filledIn, type Scene, type StepEnd } from "./step_context.ts";
+import { earlyEnd, filledIn, type Scene, type StepEnd } from "./step_context.ts";
 
 export const VERIFY_MS = 10_000;
 /** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
@@ -115,7 +115,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
     const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
     mayPassUntil ??= forbidden?.passes ? clock.now() + RECHECK_MS : undefined;
     const mayPass = forbidden?.passes === true && clock.now() < (mayPassUntil ?? 0);
-    if ((isEarly || mayPass) && brokenOff(scene) === undefined) {
+    if ((isEarly || mayPass) && earlyEnd(scene) === undefined) {
       await clock.sleep(pollPause(clock.now() - since, 500));
       view.invalidate();
       continue;

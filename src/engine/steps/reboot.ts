@@ -4,9 +4,11 @@
  *
  * @module
  */
+import type { StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
-import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
+import type { Scene, StepEnd } from "./step_context.ts";
+import { Waiting } from "./waiting.ts";
 
 const POLL_MS = 1_000;
 
@@ -27,21 +29,30 @@ export function wasSent({ view, reboot }: Scene, node: string): boolean {
 /** Undefined once the host has another boot id than `before`, and runs the service. */
 export async function untilRebooted(
   scene: Scene,
+  name: StepName,
   node: string,
   before: string | undefined,
 ): Promise<StepEnd | undefined> {
   const { run: { outside: { clock }, target: { policy } }, view } = scene;
+  const waiting = new Waiting(scene, name, `until ${node} is back from its reboot`);
   for (const until = clock.now() + policy.joinTimeoutMs; clock.now() < until;) {
     await clock.sleep(POLL_MS, scene.stop);
     view.invalidate();
-    const { boot = before, process, rebootPending } = (await view.see("all")).nodes[node] ?? {};
+    const seen = await view.see("all"), { boot = before, process, rebootPending } = seen.nodes[node] ?? {};
     if (before !== undefined && boot !== before && !rebootPending && process === "yes") return undefined;
-    const why = brokenOff(scene);
-    if (why !== undefined) return { kind: "interrupted", why };
+    // A host shows no progress while its firmware runs.
+    const end = waiting.judge(seen, [node], []);
+    if (end !== undefined) return end;
   }
   const what = `${node} did not come back from its reboot with a running service within policy.joinTimeout`;
   return {
     kind: "failed",
-    failure: { on: node, cause: "notTrueInTime", what, next: `check the console of ${node}` },
+    failure: {
+      on: node,
+      cause: "notTrueInTime",
+      what,
+      output: waiting.lastSeen,
+      next: `check the console of ${node}`,
+    },
   };
 }

@@ -4,13 +4,18 @@
  * @module
  */
 import type { Failure } from "../../model/event.ts";
+import type { HostNode } from "../../model/node.ts";
+import { type Observation, stepContext } from "../../model/observation.ts";
+import { stepsFor } from "../../plan/requests.ts";
+import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import { act } from "./command_step.ts";
 import { ask } from "./wait_step.ts";
 import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
-import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
-import { stallWatch } from "./no_progress.ts";
+import { brokenOff, outdated, type Scene, type StepEnd } from "./step_context.ts";
+import { Monitor } from "./monitor.ts";
+import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { Trials } from "./preflight_renewal.ts";
 import { followCatchUp } from "./progress.ts";
 import { undo } from "./undo.ts";
@@ -26,8 +31,9 @@ export type ChangeEnd =
 
 /** Runs the steps of one change. */
 export async function runSteps(given: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
-  const dead = given.view.newest.members.find(({ id }) => id === given.dead);
-  const scene = { ...given, stalled: stallWatch(given.run.target, dead, steps, given.knownStalls) };
+  await using monitor = given.monitored &&
+    new Monitor(given, given.monitored, steps, (nodes, seen) => startBeside(given, nodes, seen));
+  const scene = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
   const tried: Step[] = [];
   const trials = new Trials(scene);
   const removed: string[] = [];
@@ -81,10 +87,43 @@ export async function runSteps(given: Scene, steps: readonly Step[]): Promise<Ch
       tried.push(...begun);
       continue;
     }
-    if (broken.kind === "failed") await undo(scene, [...tried, ...failed]);
-    return { ...broken, acted, removed };
+    if (broken.kind === "failed") {
+      const all = [...tried, ...failed];
+      await undo(scene, broken.failure.stalled ? all.filter(rollsBack) : all);
+    }
+    // A rule that refuses because of a new fault must not end the run that can repair that fault.
+    const end = (broken.kind === "refused" && outdated(scene)) || broken;
+    if (end.kind === "outdated" && end.why !== undefined) {
+      const hooks = steps.filter((step) =>
+        step.afterChange && !tried.includes(step) && !begun.includes(step)
+      );
+      scene.emit({ event: "warned", text: gaveWayText(end.why, hooks) });
+    }
+    return { ...end, acted, removed };
   }
   return { kind: "done", acted, removed };
+}
+
+const gaveWayText = (why: string, hooks: readonly Step[]): string =>
+  `${why}, so Quorate interrupts this change and checks the service again` +
+  (hooks.length === 0
+    ? ""
+    : `. If the change is complete by then, run these steps by hand: ${hooks.map((s) => s.id).join(", ")}`);
+
+/** Starts stopped members while a command of another change runs. monitor.ts says why that is safe. */
+async function startBeside(scene: Scene, nodes: readonly HostNode[], seen: Observation): Promise<void> {
+  const { run, locks, lease, emit, stop, deadlineAt } = scene, { service, target } = run;
+  const steps = stepsFor(service, target, { case: "restart", nodes }, stepContext(target, seen));
+  const names = nodes.map((n) => n.name);
+  const isHarmless = ({ effect }: Step): boolean =>
+    effect.does === "nothing" ||
+    (effect.does === "starts" && effect.as === "itself" && names.includes(effect.node));
+  if (!steps.every(isHarmless)) return;
+  emit({
+    event: "warned",
+    text: `the quorum is lost, so Quorate starts ${names.join(", ")} while this step runs`,
+  });
+  await runSteps({ run, view: viewOf(run), locks, lease, emit, stop, deadlineAt }, steps);
 }
 
 const isPlainCommand = (step: Step | undefined): boolean =>

@@ -9,7 +9,8 @@ import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { brokenOff, leaseForbids, type Scene, script, sessionOn, type StepEnd } from "./step_context.ts";
+import { leaseForbids, type Scene, script, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
+import { rollsBack, Waiting } from "./waiting.ts";
 
 /** The exit code of both: EX_TEMPFAIL of sysexits.h, which neither systemctl nor `timeout` ends with. */
 const GOES_ON = 75;
@@ -18,9 +19,6 @@ const PAUSE_MS = 300;
 const LOST_TRIES = 3;
 
 const goesOn = (reply: Reply): boolean => reply.kind === "exited" && reply.code === GOES_ON;
-
-const givesWay = ({ undo }: Step): boolean =>
-  undo?.effect.does === "restarts" || undo?.effect.does === "starts";
 
 interface Sent {
   readonly on: string;
@@ -31,9 +29,8 @@ interface Sent {
 }
 
 /**
- * Asks after a start until it is over: its last answer, and why this run does not wait for it any longer, if it does not.
- * That is never a failure, for which a member that joins would be removed. Another member that was well and is not any more
- * comes first: the start goes on without anybody who waits.
+ * Polls a start until it is over. Returns its last reply, and the end of the step if this run waits no longer. The start then
+ * continues, and a member that joins is not removed.
  */
 export async function untilStarted(
   scene: Scene,
@@ -41,36 +38,32 @@ export async function untilStarted(
   name: StepName,
   { on, text, sentAt, first }: Sent,
 ): Promise<{ readonly reply: Reply; readonly end?: StepEnd }> {
-  const { run, emit, view } = scene;
+  const { run, view } = scene;
   const { clock } = run.outside;
   let reply = first;
   if ((step.effect.does !== "starts" && step.effect.does !== "restarts") || !goesOn(reply)) return { reply };
-  const well = view.newest.members.filter((m) => m.health === "healthy" && m.node !== on).map((m) => m.id);
   const { unit } = placedAt(run.service, run.target.nodes, on);
-  emit({ event: "stepWaiting", step: name, why: `${unit} is still starting` });
+  const waiting = new Waiting(scene, name, `${unit} is still starting`);
+  waiting.report();
   for (let lost = 0;;) {
     await clock.sleep(PAUSE_MS, scene.stop);
-    const why = brokenOff(scene);
-    if (why !== undefined) return { reply, end: { kind: "interrupted", why } };
-    // A program that can give way to its former one has no more time than this, even if its unit allows more.
+    if (scene.stop.aborted) return { reply, end: { kind: "interrupted", why: whyStopped(scene.stop) } };
+    view.invalidate();
+    const end = waiting.judge(await view.see("all"), [on]);
+    if (end !== undefined) return { reply, end };
+    // A binary that can be rolled back has no more time than this, even if its unit allows more.
     const { joinTimeoutMs } = run.target.policy;
-    if (givesWay(step) && clock.now() - sentAt > joinTimeoutMs) {
+    if (rollsBack(step) && clock.now() - sentAt > joinTimeoutMs) {
       const failure: Failure = {
         on,
         command: text,
         cause: "timedOut",
         what: `${unit} did not start within policy.joinTimeout (${joinTimeoutMs / 1000} s)`,
+        output: waiting.lastSeen,
         next: `see the service's log on ${on}; the next run continues from the current state`,
       };
       return { reply, end: { kind: "failed", failure } };
     }
-    view.invalidate();
-    const seen = await view.see("all");
-    if (seen.members.some((m) => well.includes(m.id) && m.health === "unhealthy")) {
-      return { reply, end: { kind: "outdated" } };
-    }
-    const stalled = scene.stalled?.(seen, clock.now());
-    if (stalled !== undefined) return { reply, end: { kind: "failed", failure: stalled } };
     const session = await leaseForbids(scene) ?? await sessionOn(scene, on);
     if ("kind" in session) return { reply, end: session };
     reply = await session.run(script(text, run, on, clock.now() - sentAt), { timeoutMs: step.timeoutMs });

@@ -20,6 +20,16 @@ import type { View } from "../facts/view.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
+/** What steps need of the monitor in monitor.ts. */
+export interface Monitoring {
+  /** Why a wait has to end, by the newest check. */
+  readonly worse: string | undefined;
+  /** A step sends its command to these nodes now. The result is disposed when the command has ended. */
+  runs(effect: Effect, on: readonly string[]): Disposable;
+  /** A wait has seen the cluster settle, so the members that the steps have restarted are watched again. */
+  settled(seen: Observation): void;
+}
+
 export interface Scene {
   readonly run: ServiceRun;
   readonly view: View;
@@ -35,8 +45,11 @@ export interface Scene {
   readonly keptMember?: boolean;
   /** The members that made no progress before the change, with times by the monotonic clock. */
   readonly knownStalls?: Memory["stalled"];
-  /** Why it is no use to wait any longer for the member that the change has started. */
-  readonly stalled?: ((seen: Observation, nowMs: number) => Failure | undefined) | undefined;
+  /** For how long a wait accepts that its member makes no progress. */
+  readonly stallLimitMs?: number;
+  /** The manager's memory, if the whole service is to be checked during waits. Left out where other runs can repair it meanwhile. */
+  readonly monitored?: Memory | undefined;
+  readonly monitor?: Monitoring | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
   /** Steps whose result exists already. */
@@ -63,12 +76,22 @@ export const brokenOff = ({ stop, run, deadlineAt }: Scene): string | undefined 
     ? "policy.deadline has passed"
     : undefined;
 
+/** Ends a wait if the service has become worse meanwhile. */
+export const outdated = ({ monitor }: Scene): Extract<StepEnd, { kind: "outdated" }> | undefined =>
+  monitor?.worse === undefined ? undefined : { kind: "outdated", why: monitor.worse };
+
+/** Why a step must not wait or try any longer. */
+export function earlyEnd(scene: Scene): StepEnd | undefined {
+  const why = brokenOff(scene);
+  return why === undefined ? outdated(scene) : { kind: "interrupted", why };
+}
+
 /** How a step ended. */
 export type StepEnd =
   | { readonly kind: "done" }
   | { readonly kind: "skipped" }
-  /** What the change stands on is not so any more: another look names the next one. */
-  | { readonly kind: "outdated" }
+  /** The reason for the change no longer holds, or the service has become worse (`why`). The next check names the next change. */
+  | { readonly kind: "outdated"; readonly why?: string }
   /** `sent`: an earlier try has asked for a change of the members, which may take effect although it failed. */
   | { readonly kind: "refused"; readonly refusal: Refusal; readonly sent?: true }
   | { readonly kind: "yielded"; readonly holder: string }

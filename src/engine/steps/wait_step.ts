@@ -3,15 +3,17 @@
  *
  * @module
  */
-import type { Failure, StepName } from "../../model/event.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
+import type { StepName } from "../../model/event.ts";
+import { memberById, memberOn, type Observation } from "../../model/observation.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
+import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { hasExpired } from "../../rules/reports/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
-import { type Scene, type StepEnd, whyStopped } from "./step_context.ts";
+import type { Scene, StepEnd } from "./step_context.ts";
+import { Waiting } from "./waiting.ts";
 
 /** What was started and has ended by itself is not waited for; a start that is only queued looks the same for a moment. */
 const ENDED_MS = 5_000;
@@ -55,70 +57,92 @@ export async function ask(
 }
 
 async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
-  const { clock } = scene.run.outside;
-  const began = clock.now();
-  let told = false;
-  let alive = began;
-  let ended: string | undefined;
-  let lastError: string | undefined;
-  let stalled: Failure | undefined;
-  scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
-  const { joinTimeoutMs } = scene.run.target.policy;
-  let limitMs = step.timeoutMs;
+  const { service, target, outside: { clock } } = scene.run;
+  const began = clock.now(), waiting = new Waiting(scene, name, `until ${probeText(until)}`);
   const loopingIn = crashLoops();
-  const over = () => clock.now() - began > limitMs;
-  const seen = await scene.view.until(until, (_, seen) => {
-    if (!told) scene.emit({ event: "stepWaiting", step: name, why: `until ${probeText(until)}` });
-    told = true;
-    limitMs = onlyStarts(until, seen) ? Math.max(step.timeoutMs, joinTimeoutMs) : step.timeoutMs;
-    const looping = loopingIn(awaited(until, seen), seen);
-    ended = looping ?? endedOn(until, seen);
-    if (ended === undefined) alive = clock.now();
-    lastError = seen.nodes[ended ?? ""]?.lastError;
-    stalled = scene.stalled?.(seen, clock.now());
-    if (looping !== undefined) return true;
-    if (stalled !== undefined || seen.nodes[ended ?? ""]?.data.state === "damaged") return true;
-    return scene.stop.aborted || clock.now() > scene.deadlineAt || over() || clock.now() - alive > ENDED_MS;
-    // What is waited for is mostly there at the first look, and what comes next then needs no look of its own.
-  }, "all");
-  const ms = clock.now() - began;
-  if (seen !== undefined) {
-    scene.emit({ event: "stepDone", step: name, ms });
-    return { kind: "done" };
-  }
-  if (scene.stop.aborted) return { kind: "interrupted", why: whyStopped(scene.stop) };
-  if (stalled !== undefined) return { kind: "failed", failure: stalled };
-  if (ended !== undefined) {
+  let runningAt = began;
+  const exited = (on: string, { nodes }: Observation): StepEnd => {
+    const output = nodes[on]?.lastError;
+    const logs = service.supervisor?.logs ?? `journalctl -u ${placedAt(service, target.nodes, on).unit}`;
+    const next = `see its log on ${on} (${logs}); the next run continues from the current state`;
     return {
       kind: "failed",
       failure: {
-        on: ended,
+        on,
         cause: "serviceEnded",
         what: "the service has exited again",
-        ...(lastError === undefined ? {} : { output: lastError }),
-        next: `see its log on ${ended} (${
-          scene.run.service.supervisor?.logs ??
-            `journalctl -u ${placedAt(scene.run.service, scene.run.target.nodes, ended).unit}`
-        }); the next run continues from the current state`,
+        ...output && { output },
+        next,
       },
     };
-  }
-  if (!over()) return { kind: "interrupted", why: "policy.deadline has passed" };
-  const troubles = awaited(until, scene.view.newest).flatMap((node) => {
-    const trouble = scene.view.newest.nodes[node]?.view?.trouble;
-    return trouble === undefined ? [] : [`${node}: ${trouble}`];
-  });
-  return {
-    kind: "failed",
-    failure: {
-      on: "everywhere",
-      cause: "notTrueInTime",
-      what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
-      ...(troubles.length === 0 ? {} : { output: troubles.join("\n") }),
-      next:
-        "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
-    },
   };
+  const judge = (seen: Observation): StepEnd | undefined => {
+    const pending = pendingNodes(until, seen), own = subjectsOf(until);
+    // Nothing is known about what a playbook's own condition depends on, so only its timeout ends such a wait.
+    const early = waiting.judge(seen, pending, pending.filter((node) => own.includes(node)));
+    if (early?.kind === "outdated" || scene.stop.aborted) return early;
+    const looping = loopingIn(awaited(until, seen), seen), ended = looping ?? endedOn(until, seen);
+    if (ended === undefined) runningAt = clock.now();
+    const limitMs = onlyStarts(until, seen)
+      ? Math.max(step.timeoutMs, target.policy.joinTimeoutMs)
+      : step.timeoutMs;
+    const isOver = clock.now() - began > limitMs;
+    const isFinal = looping !== undefined || seen.nodes[ended ?? ""]?.data.state === "damaged" ||
+      clock.now() - runningAt > ENDED_MS || isOver || early !== undefined;
+    if (ended !== undefined && isFinal) return exited(ended, seen);
+    if (!isOver || early?.kind === "failed") return early;
+    return {
+      kind: "failed",
+      failure: {
+        on: "everywhere",
+        cause: "notTrueInTime",
+        what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
+        ...waiting.lastSeen !== "" && { output: waiting.lastSeen },
+        next:
+          "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
+      },
+    };
+  };
+  scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
+  let end: StepEnd | undefined;
+  // The first check usually brings the result, and then the next step needs no check of its own.
+  const seen = await scene.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
+  if (end !== undefined) return end;
+  if (seen !== undefined && until.ask === "settled") scene.monitor?.settled(seen);
+  scene.emit({ event: "stepDone", step: name, ms: clock.now() - began });
+  return { kind: "done" };
+}
+
+/** The nodes whose members keep the probe from being true. A wait for the quorum depends on all members. */
+function pendingNodes(probe: Probe, seen: Observation): readonly string[] {
+  switch (probe.ask) {
+    case "quorum":
+      return Object.values(seen.nodes).flatMap((f) => f.reached && f.latch === "none" ? [] : f.node);
+    case "settled":
+      return [...new Set(awaited(probe, seen))].filter((node) => memberOn(seen, node)?.health !== "healthy");
+    case "all":
+    case "any":
+      return [...new Set(probe.probes.flatMap((p) => pendingNodes(p, seen)))];
+    default:
+      return evaluate(probe, seen) === "yes" ? [] : awaited(probe, seen);
+  }
+}
+
+/** The nodes whose members have to become healthy or catch up. */
+function subjectsOf(probe: Probe): readonly string[] {
+  switch (probe.ask) {
+    case "settled":
+      return probe.well.flatMap((of) => "node" in of ? [of.node] : []);
+    case "fact":
+      return (probe.fact === "healthy" || probe.fact === "caughtUp") && "node" in probe.of
+        ? [probe.of.node]
+        : [];
+    case "all":
+    case "any":
+      return probe.probes.flatMap(subjectsOf);
+    default:
+      return [];
+  }
 }
 
 /**
@@ -160,25 +184,11 @@ function endedOn(until: Probe, seen: Observation): string | undefined {
   });
 }
 
-/**
- * The nodes whose service has to run for a probe to become true: also those that were well before the change, because
- * one of them that has ended meanwhile is the next run's to repair, and costs margin as long as it is waited for.
- */
+/** The nodes whose service has to run for a probe to become true: also those whose members were healthy before the change. */
 function awaited(probe: Probe, seen: Observation): readonly string[] {
-  switch (probe.ask) {
-    case "settled":
-      return [
-        ...probe.well.flatMap((of) => "node" in of ? [of.node] : []),
-        ...probe.before.flatMap((id) => memberById(seen, id)?.node ?? []),
-      ];
-    case "fact":
-      return (probe.fact === "healthy" || probe.fact === "caughtUp") && "node" in probe.of
-        ? [probe.of.node]
-        : [];
-    case "all":
-    case "any":
-      return probe.probes.flatMap((p) => awaited(p, seen));
-    default:
-      return [];
-  }
+  if (probe.ask === "all" || probe.ask === "any") return probe.probes.flatMap((p) => awaited(p, seen));
+  const others = probe.ask === "settled"
+    ? probe.before.flatMap((id) => memberById(seen, id)?.node ?? [])
+    : [];
+  return [...subjectsOf(probe), ...others];
 }

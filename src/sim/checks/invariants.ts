@@ -75,7 +75,9 @@ export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w
 
 /** A run begins a change. Its subject names the nodes; a joining node is the last one. */
 export function begins(w: World, by: RunHistory, kind: Case, subject: string): void {
-  if (w.time.now - by.disturbed < by.target.policy.stabilizeMs) {
+  // To start a member that has stopped takes no vote away, and must not wait.
+  const isStart = kind === "restart" || kind === "repairCrashed";
+  if (!isStart && w.time.now - by.disturbed < by.target.policy.stabilizeMs) {
     w.violate(
       "the cluster comes to rest between two changes",
       `${kind} begins ${w.time.now - by.disturbed} ms after`,

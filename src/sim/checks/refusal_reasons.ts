@@ -60,6 +60,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
     "unsupported",
   ],
   S3: ["dataMissing", "unreadable", "wrongData", "contradicts", "foreignData", "memberTwice", "twoClusters"],
+  S5: ["notServing"],
   S6: ["serverNeeded", "quorumAtRisk", "restartStopsAll", "listsApart"],
   // Some server cannot be spared yet: that is a reason of its own, which has to stand beside the last two.
   S7: ["marginAtRisk", "stillCounted", "listNotSeen"],
@@ -172,6 +173,11 @@ function isDiverged(t: Truth, minority: readonly string[]): boolean {
 function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
   const at = (node: string): Host | undefined => t.world.hosts.get(node);
   switch (reason.kind) {
+    case "notServing": {
+      // A server whose list lacks the leader cannot follow it, and no list is changed while the data is in dispute (S27).
+      const peer = at(reason.node)?.peer;
+      return peer !== undefined && !serves(t, peer.id) && listsDiffer(t) && isDiverged(t, []);
+    }
     case "latched":
       return mark(at(reason.node), "latch", "memberId") === reason.member &&
         mark(at(reason.node), "latch", "clusterId") === reason.cluster && lost(t);

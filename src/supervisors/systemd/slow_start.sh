@@ -13,9 +13,9 @@ quorate_up() {
 		124auto-restart*) timeout 3 systemctl restart -- "$2" && { quorate_limit "$2"; return 0; } ;;
 		esac
 	}
-	# Who asks hears of the start at the end of $quorate_patience, too.
+	# A run checks the other members every two seconds, and hears of the start at the end of $quorate_patience.
 	quorate_most=$((2 * (${quorate_patience:-1800} - ${quorate_waited:-0})))
-	[ "$quorate_most" -ge 0 ] && [ "$quorate_most" -lt 20 ] || quorate_most=20
+	[ "$quorate_most" -ge 0 ] && [ "$quorate_most" -lt 4 ] || quorate_most=4
 	while quorate_goes_on "$2"; do
 		[ "$quorate_tries" -gt 0 ] || quorate_limit "$2" "${quorate_patience:-1800}"
 		quorate_tries=$((quorate_tries + 1))

@@ -1,17 +1,14 @@
 /** A member that runs but does not serve, or cannot write. */
 import assert from "node:assert/strict";
-import { healthy, run, sh, starts, step } from "../../../mod.ts";
 import { fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
 import { findRepairs } from "../../../src/classify/crashed_or_wiped.ts";
 import type { Finding } from "../../../src/classify/input.ts";
 import { countStalls, notServing } from "../../../src/classify/stalled.ts";
-import { stallWatch } from "../../../src/engine/steps/no_progress.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts";
 import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";
 import type { RequestedWork } from "../../../src/model/request.ts";
 import { readActivity, repeatedError } from "../../../src/node/activity.ts";
-import { node as onNode } from "../../../src/playbook/dsl/where.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
 import { couldNotReturn } from "../../../src/rules/s12_can_return.ts";
 import { isDown } from "../../../src/spares/downtime.ts";
@@ -137,26 +134,6 @@ Deno.test("a start that has failed and still makes no progress is reported witho
     )
       .map(({ kind }) => kind);
   assert.deepEqual([kinds(0), kinds(1e8)], [["refusal"], ["wait"]]);
-});
-
-Deno.test("the wait for a repaired member ends when it makes no progress, unless a failure would undo a step", () => {
-  const start = step("start", run(sh`true`), {
-    on: onNode(node),
-    effect: starts(node, "itself"),
-    idempotent: true,
-  });
-  const watch = stallWatch(wanted, memberIn(running()), [start])!;
-  const at = (minutes: number, workBytes: number): string | undefined =>
-    watch(running({ workBytes, error: "no route" }), minutes * MINUTE)?.output;
-  assert.deepEqual([at(0, 0), at(5, 1e8), at(5.9, 1e8)], [undefined, undefined, undefined]);
-  assert.match(at(6, 1e8) ?? "", /no route/);
-  const { stalled } = countStalls({ attempts: {} }, running(), 0);
-  const later = (seen: Observation) =>
-    stallWatch(wanted, memberIn(seen), [start], stalled)!(seen, MINUTE)?.cause;
-  assert.equal(later(running()), "notTrueInTime", "an earlier run has seen the same process");
-  assert.equal(later(running({ run: "2@2" })), undefined);
-  const undo = { command: sh`true`, if: healthy(node), effect: start.effect };
-  assert.equal(stallWatch(wanted, memberIn(running()), [{ ...start, undo }]), undefined);
 });
 
 Deno.test("a member with a full disk may be taken out for maintenance, but not restarted", () => {

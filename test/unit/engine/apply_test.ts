@@ -214,14 +214,14 @@ Deno.test("S9: replacements that have joined are no removals", async () => {
   assert.equal(w.names, "n3 n4 n5");
 });
 
-Deno.test("S7: what happens between two steps counts: another member dies, and the removal does not run", async () => {
+Deno.test("S7: what happens between two steps counts: another member dies, and is started before the removal", async () => {
   const w = world("n1 n2 n3 n4", "n1 n2 n3 n4 n5");
   w.leader = "a5";
   w.onRun = (command) => {
     if (command === "hand-over a5") w.kill("n2");
   };
-  await ends(w, "unfinished", 0);
-  assert.deepEqual([w.log.map((l) => l.split(": ")[1]), w.refusedBy()], [["hand-over a5"], ["S7"]]);
+  await ends(w, "converged", 2);
+  assert.deepEqual(w.log.map((l) => l.split(": ")[1]).slice(0, 3), ["hand-over a5", "start n2", "remove a5"]);
 });
 
 Deno.test("S3: a conflict that appears between two steps stops the change", async () => {
@@ -250,7 +250,7 @@ Deno.test("S24: a guard that cannot be answered stops the case; it neither skips
 });
 
 Deno.test("an election between two steps is waited out; one that does not end stops the change", async () => {
-  for (const [forMs, outcome] of [[4_000, "converged"], [1e9, "unfinished"]] as const) {
+  for (const [forMs, outcome] of [[4_000, "converged"], [1e9, "quorumLost"]] as const) {
     const w = world("n1 n2 n3 n4");
     let until = 0;
     w.onRun = (command) => {

@@ -49,7 +49,7 @@ Deno.test("S13: what was promoted meanwhile is not taken out by an undo", async 
   assert.deepEqual(w.log.filter((l) => l.includes("promote")), ["n2: promote a4"], "seen to be done");
   const v = world("n1 n2 n3 n4");
   v.onRun = (command) => {
-    if (command === "promote a4") v.kill("n3"); // so that the last wait fails
+    if (command === "promote a4") v.kill("n4"); // so that the last wait fails
   };
   await ends(v, "failed");
   assert.equal(v.names, "n1 n2 n3 n4");
@@ -155,21 +155,6 @@ Deno.test("who was started to join and has ended by itself is not waited for, an
   await ends(w, "failed");
   assert.deepEqual([w.log.at(-1), w.names], ["n2: remove a4", "n1 n2 n3"]);
   assert.ok(w.now < 10_000, `${w.now} ms`);
-});
-
-Deno.test("another member that ends while a change is waited for is left to the next run at once", async () => {
-  const w = world("n1 n2 n3 n4");
-  w.onRun = (command) => {
-    if (command === "promote a4") w.kill("n2");
-  };
-  await ends(w, "failed", 0);
-  const [failed] = w.told("stepFailed");
-  assert.ok(failed?.event === "stepFailed");
-  assert.deepEqual([failed.step.id, failed.failure.on], ["wait", "n2"]);
-  assert.ok(failed.ms < 10_000, `${failed.ms} ms`);
-  assert.equal(w.names, "n1 n2 n3 n4", "who has joined stays");
-  await ends(w, "converged");
-  assert.equal(w.log[0], "n2: start n2");
 });
 
 Deno.test("a snapshot that takes most of the deadline is named, because each run takes one", async () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { columns, cut, ink, plainText } from "../../../src/report/lines.ts";
-import { bytes, count, duration } from "../../../src/report/format.ts";
+import { bytes, count } from "../../../src/report/format.ts";
+import { duration } from "../../../src/model/duration.ts";
 
 Deno.test("colours are written only where they are wanted", () => {
   const line = ["a ", ["red", "b"]] as const;

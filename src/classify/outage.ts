@@ -1,0 +1,51 @@
+/**
+ * Decides whether the quorum is lost, whatever Quorate plans to do about it. A planned repair, a pause or a refusal must not hide
+ * an outage from the exit code, the metrics and the alerts.
+ *
+ * @module
+ */
+import type { Verdict } from "../model/change.ts";
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The report of a lost quorum. Undefined if the quorum is held, or if its loss is not proven (S24). */
+export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefined {
+  if (verdict.kind === "quorumLost") return verdict.refusal;
+  if (verdict.kind === "wait") return verdict.refusals.find((r) => r.reason?.kind === "quorumLost");
+  if (seen.state !== "lost" || verdict.kind === "steady") return undefined;
+  const facts = Object.values(seen.nodes);
+  const starts = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
+  const latched = facts.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0) ||
+    (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1"));
+  if (mayBeForeign) return undefined;
+  const names = new Set([
+    ...latched,
+    ...starts.map((n) => n.name),
+    ...seen.members.flatMap((m) => m.node ?? []),
+  ]);
+  const members = facts.filter((f) => names.has(f.node) || f.process === "yes");
+  const voters = seen.quorum.voters || Math.max(names.size, members.length), { needed } = quorumOf(voters, 0);
+  if (starts.length === 0 && members.filter(mayServe).length >= needed) return undefined;
+  const missing = members.filter((f) => f.process !== "yes" && f.unit.active !== "activating");
+  const starting = members.filter((f) => f.unit.active === "activating");
+  return {
+    rule: "S19",
+    evidence: [
+      "the cluster serves neither reads nor writes",
+      ...missing.map((f) => `${f.node} ${f.reached ? "is not running" : "cannot be reached"}`),
+      ...starting.map((f) => `${f.node} is still starting`),
+    ].join("; "),
+    unblock: starts.length === 0
+      ? "see `quorate status`"
+      : `\`quorate apply\` starts ${starts.map((n) => n.name).join(", ")}`,
+    reason: { kind: "quorumLost", missing: missing.map((f) => f.node), needed, voters },
+  };
+}
+
+/** The member may be part of a quorum that this manager cannot read, for example for lack of credentials. */
+const mayServe = ({ reached, process, unit, view }: NodeFacts): boolean =>
+  !reached ||
+  (process !== "no" && unit.active !== "activating" && view?.linearizable !== "no" && view?.local !== "no");

@@ -1,0 +1,36 @@
+/**
+ * Builds the event that reports one check of a service. Metrics and alerts follow these events.
+ *
+ * @module
+ */
+import type { Verdict } from "../../model/change.ts";
+import type { Happening } from "../../model/event.ts";
+import { type Observation, voters } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { expiryTimes } from "../../rules/reports/certificate_expiry.ts";
+import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
+import { manageable, standing } from "../../rules/reports/refused_writes_and_alarms.ts";
+
+type Observed = Extract<Happening, { readonly event: "observed" }>;
+
+/** `ms`: how long the check took. */
+export function observedEvent(
+  seen: Observation,
+  verdict: Verdict["kind"],
+  ms: number,
+  outage?: Refusal,
+): Observed {
+  const maintenance = voters(seen).filter((m) => m.maintenance).length, expiries = expiryTimes(seen);
+  return {
+    event: "observed",
+    case: verdict,
+    state: seen.state,
+    quorum: dependableQuorum(seen),
+    ms,
+    manageable: manageable(seen),
+    troubles: standing(seen),
+    ...(expiries && { expiries }),
+    ...(maintenance > 0 && { maintenance }),
+    ...(outage && { outage }),
+  };
+}

@@ -1,0 +1,193 @@
+/**
+ * Keeps checking the whole service while a run waits, and reports what it finds. A wait that polls ends as soon as the service is
+ * worse than before. A command cannot be ended safely, so a lost quorum is repaired beside it.
+ *
+ * That repair only starts stopped members on their own data, and only on nodes that the change does not act on. A unit with
+ * `Restart=always` may do the same at any time, so every rule already allows for it.
+ *
+ * @module
+ */
+import { classify } from "../../classify/classify.ts";
+import { outageOf } from "../../classify/outage.ts";
+import { silentMember } from "../../classify/crashed_or_wiped.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberById, type Memory, type Observation, voters } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { Baseline, ELECTION_GRACE_MS } from "../../observe/baseline.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
+import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { observedEvent } from "../facts/observed_event.ts";
+import { viewOf, WHOLE_CHECK_MS } from "../facts/view.ts";
+import { inputOf } from "../read_only_check.ts";
+import type { Monitoring, Scene } from "./step_context.ts";
+
+/** An unchanged state is reported this often, because some alerts depend on how long a problem has lasted. */
+const REPEAT_MS = 30_000;
+
+type Monitored = Pick<Scene, "run" | "view" | "emit">;
+
+/** Starts these members. It must not throw for a problem on a node. */
+type StartMembers = (nodes: readonly HostNode[], seen: Observation) => Promise<void>;
+
+export class Monitor implements Monitoring, AsyncDisposable {
+  worse: string | undefined;
+  #baseline: Baseline;
+  /** The nodes whose members the steps have stopped, started or removed since the baseline. */
+  readonly #touched = new Set<string>();
+  /** The node of each command that is running. */
+  readonly #busy: string[] = [];
+  readonly #started = new Set<string>();
+  readonly #starts: Promise<void>[] = [];
+  readonly #ended = new AbortController();
+  readonly #listener: Disposable;
+  /** Counts the events that make a check in progress obsolete. */
+  #turn = 0;
+  #checkedAt: number;
+  #reported: { readonly at: number; readonly news: string };
+  /** Since when stopped members have been needed for the quorum. */
+  #neededSince: number | undefined;
+  #lostSince: number | undefined;
+  #defect: { readonly error: unknown } | undefined;
+
+  /** `memory` can only forbid a start (S4). */
+  constructor(
+    readonly scene: Monitored,
+    readonly memory: Memory,
+    readonly steps: readonly Step[] = [],
+    readonly start?: StartMembers,
+  ) {
+    const { newest } = scene.view;
+    this.#baseline = new Baseline(newest);
+    this.#checkedAt = this.#now;
+    this.#lostSince = newest.state === "held" ? undefined : this.#now;
+    this.#reported = { at: this.#now, news: newsOf(newest) };
+    this.#listener = scene.view.onWholeCheck((seen, ms) => this.#judge(seen, ms));
+    this.#checkBesideCommands().catch((error) => this.#defect ??= { error });
+  }
+
+  get #now(): number {
+    return this.scene.run.outside.clock.now();
+  }
+
+  runs(effect: Effect, on: readonly string[]): Disposable {
+    if (!quiet(effect)) {
+      for (const node of nodesOf(effect, this.#baseline.seen)) this.#touched.add(node);
+    }
+    this.#busy.push(...on);
+    return {
+      [Symbol.dispose]: () => {
+        for (const node of on) this.#busy.splice(this.#busy.indexOf(node), 1);
+        this.#turn++;
+      },
+    };
+  }
+
+  settled(seen: Observation): void {
+    this.#baseline = new Baseline(seen);
+    this.#touched.clear();
+    this.worse = undefined;
+    this.#turn++;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#ended.abort();
+    this.#listener[Symbol.dispose]();
+    await Promise.all(this.#starts);
+    if (this.#defect !== undefined) throw this.#defect.error;
+  }
+
+  /** It has a view of its own, so that no step sees its facts discarded. */
+  async #checkBesideCommands(): Promise<void> {
+    const { run } = this.scene, { timer } = run.outside, { signal } = this.#ended;
+    if (timer === undefined) return;
+    for (const view = viewOf(run);;) {
+      // A wait that polls checks sooner than this, and then no other check is needed.
+      await timer(this.#checkedAt + WHOLE_CHECK_MS + 500 - this.#now, signal);
+      if (signal.aborted) return;
+      if (this.#now - this.#checkedAt <= WHOLE_CHECK_MS) continue;
+      const [turn, began] = [this.#turn, this.#now];
+      view.concern(this.#baseline.seen.members.flatMap((m) => m.node ?? []));
+      view.invalidate();
+      const seen = await view.see("all");
+      if (signal.aborted) return;
+      this.#checkedAt = this.#now;
+      if (turn === this.#turn) this.#judge(seen, this.#now - began);
+    }
+  }
+
+  #judge(seen: Observation, ms: number): void {
+    const now = this.#checkedAt = this.#now, excused = new Set([...this.#touched, ...this.#busy]);
+    const verdict = seen.state === "lost"
+      ? classify(inputOf({ ...this.scene.run, request: undefined }, seen, this.memory, true))
+      : undefined;
+    const due = verdict?.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
+    const stopped = due.filter(({ name }) =>
+      seen.nodes[name]?.process === "no" && !excused.has(name) && !this.#isKnownStop(name)
+    );
+    const found = this.#baseline.worse(seen, now, excused);
+    const what = found?.what ??
+      (stopped.length === 0 ? undefined : `${stopped.map((n) => n.name).join(", ")} must be started`);
+    const hasReturned = seen.state === "held" && this.#lostSince !== undefined;
+    this.#lostSince = seen.state === "held" ? undefined : this.#lostSince ?? now;
+    // A planned election is no outage.
+    const isLasting = what !== undefined || now - (this.#lostSince ?? now) >= ELECTION_GRACE_MS;
+    const outage = verdict && isLasting ? outageOf(seen, verdict) : undefined;
+    // Only the undo of a failed step could bring such a quorum back, so the wait runs to its own end.
+    const needsUndo = found?.mayBeOwnFault && seen.state !== "held" && stopped.length === 0 &&
+      this.steps.some(({ undo }) => undo);
+    const worse = what === undefined || needsUndo
+      ? undefined
+      : `${what}${outage ? ", and the quorum is lost" : ""}`;
+    const isUrgent = hasReturned || worse !== this.worse;
+    this.worse = worse;
+    this.#report(seen, ms, outage, isUrgent);
+    this.#startBeside(stopped.filter(({ name }) => !this.#started.has(name)), seen);
+  }
+
+  /** The run knew of this stop when it chose its change: it starts that member itself, or has tried to. */
+  #isKnownStop(node: string): boolean {
+    const { state, nodes } = this.#baseline.seen;
+    return nodes[node]?.process === "no" && (state !== "held" || this.#isPlanned(node));
+  }
+
+  /** A wait that polls ends at once, and then the loop starts the members. So this acts only if the steps go on. */
+  #startBeside(nodes: readonly HostNode[], seen: Observation): void {
+    const since = this.#neededSince = nodes.length === 0 ? undefined : this.#neededSince ?? this.#now;
+    if (since === undefined || this.#now - since < WHOLE_CHECK_MS || this.start === undefined) return;
+    for (const { name } of nodes) this.#started.add(name);
+    this.#starts.push(this.start(nodes, seen).catch((error) => void (this.#defect ??= { error })));
+  }
+
+  #report(seen: Observation, ms: number, outage: Refusal | undefined, isUrgent: boolean): void {
+    const news = newsOf(seen, outage), sinceMs = this.#now - this.#reported.at;
+    if (!isUrgent && sinceMs < (news === this.#reported.news ? REPEAT_MS : WHOLE_CHECK_MS)) return;
+    this.#reported = { at: this.#now, news };
+    const event = observedEvent(seen, "change", ms, outage);
+    // A run reports its refusals only when no change is left, and that may take many runs.
+    const silent = voters(seen).filter(({ node = "", health, maintenance }) =>
+      health === "unhealthy" && !maintenance && seen.nodes[node]?.reached === false &&
+      !this.#isPlanned(node) &&
+      this.scene.run.target.desired.some((n) => n.name === node)
+    );
+    const troubles = [...event.troubles ?? [], ...silent.map((m) => silentMember(m, seen))];
+    this.scene.emit({ ...event, troubles });
+  }
+
+  /** A step of the change acts on the member of this node. */
+  #isPlanned(node: string): boolean {
+    return this.steps.some(({ effect }) =>
+      !quiet(effect) && nodesOf(effect, this.#baseline.seen).includes(node)
+    );
+  }
+}
+
+const newsOf = ({ state, quorum }: Observation, outage?: Refusal): string =>
+  JSON.stringify([state, quorum, outage !== undefined]);
+
+/** The nodes whose members may stop because of this effect. */
+function nodesOf(effect: Effect, seen: Observation): readonly string[] {
+  if (isJoint(effect)) return Object.keys(seen.nodes);
+  if ("node" in effect) return [effect.node];
+  return effect.does === "removes" ? [memberById(seen, effect.member)?.node ?? []].flat() : [];
+}

@@ -1,0 +1,115 @@
+/**
+ * One wait of a step. It reports what it waits for and what it last saw. It ends early if the service gets worse, or if a member
+ * that it waits for makes no progress: a member that is cut off from the others looks like one that loads its data.
+ *
+ * @module
+ */
+import { diagnosisOf, progressMark, type Stall } from "../../classify/stalled.ts";
+import type { Failure, StepName } from "../../model/event.ts";
+import { memberOn, type Observation, type Policy } from "../../model/observation.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { brokenOff, outdated, type Scene, type StepEnd } from "./step_context.ts";
+
+/** A member that has just started may be idle during an election, however short `policy.restartAfter` is. */
+const LEAST_STALL_MS = 30_000;
+/** Applies if `policy.restartAfter` is off. */
+const DEFAULT_STALL_MS = 60_000;
+/** A wait reports what it sees at most this often. */
+const REPORT_MS = 10_000;
+
+/** Whether a failure of the step puts the former binary back. */
+export const rollsBack = ({ undo }: Step): boolean =>
+  undo?.effect.does === "restarts" || undo?.effect.does === "starts";
+
+/** For how long a member may make no progress. A rollback is a restart, so it needs `policy.restartAfter`. */
+export const stallLimitMs = ({ restartAfterMs }: Policy, steps: readonly Step[]): number =>
+  restartAfterMs !== undefined
+    ? Math.max(restartAfterMs, LEAST_STALL_MS)
+    : steps.some(rollsBack)
+    ? Infinity
+    : DEFAULT_STALL_MS;
+
+export class Waiting {
+  /** The state of the awaited members at the last check; empty if there is nothing to say. */
+  lastSeen = "";
+  readonly #stalls: Map<string, Stall>;
+  #reported: { readonly at: number; readonly words: string } | undefined;
+
+  /** `why` follows the word "waiting:", as in "until n4 is in sync". */
+  constructor(readonly scene: Scene, readonly name: StepName, readonly why: string) {
+    // Without the stalls of earlier checks, runs with a near deadline would never report the member.
+    this.#stalls = new Map(Object.entries(scene.knownStalls ?? {}));
+  }
+
+  /** Reports the wait, and again when `lastSeen` has changed in more than its numbers. */
+  report(): void {
+    const now = this.scene.run.outside.clock.now(), words = this.lastSeen.replaceAll(/\d+/g, "");
+    const before = this.#reported;
+    if (before !== undefined && (now - before.at < REPORT_MS || before.words === words)) return;
+    // Most waits end within seconds, and their first check says nothing of use.
+    this.#reported = { at: now, words: before === undefined ? "" : words };
+    this.scene.emit({ event: "stepWaiting", step: this.name, why: before ? this.#text : this.why });
+  }
+
+  /**
+   * Judges a check that has not brought the result. `pending`: the nodes that it is waited for. Only those in `working` have to
+   * make progress. Returns the end of the step, if it must not wait any longer.
+   */
+  judge(seen: Observation, pending: readonly string[], working = pending): StepEnd | undefined {
+    const { scene } = this, now = scene.run.outside.clock.now(), limitMs = scene.stallLimitMs ?? Infinity;
+    this.lastSeen = [
+      ...seen.state === "lost" ? ["no quorum"] : [],
+      ...pending.flatMap((node) => this.#stateOf(seen, node) ?? []),
+    ].join("; ");
+    this.report();
+    for (const node of working) {
+      const facts = seen.nodes[node];
+      if (facts === undefined) continue;
+      const stall = progressMark(this.#stalls.get(node), facts, memberOn(seen, node), now);
+      if (stall === undefined) this.#stalls.delete(node);
+      else this.#stalls.set(node, stall);
+    }
+    const early = outdated(scene) ?? this.#interrupted();
+    const stalled = working.find((node) => now - (this.#stalls.get(node)?.sinceMs ?? now) >= limitMs);
+    if (early?.kind === "outdated" || scene.stop.aborted || stalled === undefined) return early;
+    const failure: Failure = {
+      on: stalled,
+      cause: "notTrueInTime",
+      stalled: true,
+      what: `the member has made no progress for ${limitMs / 1000} s`,
+      output: this.#stateOf(seen, stalled) ?? this.lastSeen,
+      next: `check the service's log, the network and the disk on ${stalled}; its process keeps running`,
+    };
+    return { kind: "failed", failure };
+  }
+
+  #interrupted(): StepEnd | undefined {
+    const why = brokenOff(this.scene);
+    if (why === undefined) return undefined;
+    return { kind: "interrupted", why: this.scene.stop.aborted ? why : `${why} (waiting: ${this.#text})` };
+  }
+
+  get #text(): string {
+    return this.lastSeen === "" ? this.why : `${this.why}; last seen: ${this.lastSeen}`;
+  }
+
+  #stateOf(seen: Observation, name: string): string | undefined {
+    const node = this.scene.run.target.nodes.find((n) => n.name === name), f = seen.nodes[name];
+    if (node === undefined || f === undefined) return undefined;
+    if (!f.reached) return `${name} cannot be reached${f.trouble ? ` (${f.trouble.detail})` : ""}`;
+    if (f.process === "no") {
+      const state = f.unit.active === "activating"
+        ? "is still starting, and has no process yet"
+        : "is not running";
+      return `${name} ${state}${f.lastError === undefined ? "" : `; its last error: ${f.lastError}`}`;
+    }
+    const member = memberOn(seen, name);
+    if (member?.health !== "healthy") return diagnosisOf(node, f, member ?? {}).evidence;
+    if (member.role !== "learner") return `${name} is healthy`;
+    const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.view;
+    const error = f.view?.trouble ?? f.activity?.error;
+    return `${name} is a learner at position ${f.view?.index ?? "unknown"}, and the leader is at ${
+      leader?.index ?? "an unknown one"
+    }${error === undefined ? "" : `: ${error}`}`;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Compares a service with its state at the start of a wait. It uses the facts of each node, because there is no member list
+ * without a quorum.
+ *
+ * @module
+ */
+import { type Member, memberOn, type Observation } from "../model/observation.ts";
+
+/**
+ * For this long, members may fail their checks because of a planned election. Ceph's monitors are the slowest: they wait 10 s for
+ * a member that has stopped, and elect for 5 s.
+ */
+export const ELECTION_GRACE_MS = 20_000;
+
+/** How a service is worse than its baseline. */
+interface Deterioration {
+  /** A clause such as "n2 has stopped". */
+  readonly what: string;
+  /** The members run and their hosts answer, so the run's own change may be the cause. */
+  readonly mayBeOwnFault?: true;
+}
+
+export class Baseline {
+  /** The members that were healthy, by node. */
+  readonly #healthy: ReadonlyMap<string, Member>;
+  /** Since when each of them has failed every check. */
+  readonly #failingSince = new Map<string, number>();
+
+  constructor(readonly seen: Observation) {
+    const members = seen.state === "held" ? seen.members : [];
+    this.#healthy = new Map(
+      members.flatMap((m) => m.health === "healthy" && m.node !== undefined ? [[m.node, m] as const] : []),
+    );
+  }
+
+  /** `excused`: the nodes whose members the run itself may have stopped. `nowMs`: the monotonic clock. */
+  worse(
+    seen: Observation,
+    nowMs: number,
+    excused: ReadonlySet<string> = new Set(),
+  ): Deterioration | undefined {
+    const isHeld = seen.state === "held";
+    const watched = [...this.#healthy.keys()].filter((node) =>
+      !excused.has(node) && (!isHeld || memberOn(seen, node) !== undefined)
+    );
+    const stopped = watched.filter((node) => seen.nodes[node]?.reached && seen.nodes[node].process === "no");
+    if (stopped.length > 0) return deterioration(stopped, "has stopped", "have stopped");
+    // If the excused members are needed for the quorum, no member serves without them.
+    const isLossExpected = watched.filter((node) => this.#healthy.get(node)?.role === "voter").length <
+      this.seen.quorum.needed;
+    const isFailing = (node: string): boolean =>
+      isHeld
+        ? memberOn(seen, node)?.health !== "healthy"
+        : !isLossExpected || seen.nodes[node]?.reached === false;
+    for (const node of this.#healthy.keys()) {
+      if (!watched.includes(node) || !isFailing(node)) this.#failingSince.delete(node);
+      else if (!this.#failingSince.has(node)) this.#failingSince.set(node, nowMs);
+    }
+    const failing = watched.filter((node) =>
+      nowMs - (this.#failingSince.get(node) ?? nowMs) >= ELECTION_GRACE_MS
+    );
+    if (failing.length === 0) return undefined;
+    const silent = failing.filter((node) => seen.nodes[node]?.reached === false);
+    return silent.length > 0
+      ? deterioration(silent, "does not answer", "do not answer")
+      : { ...deterioration(failing, "is no longer healthy", "are no longer healthy"), mayBeOwnFault: true };
+  }
+}
+
+const deterioration = (nodes: readonly string[], one: string, several: string): Deterioration => ({
+  what: `${nodes.join(", ")} ${nodes.length === 1 ? one : several}`,
+});

@@ -1,0 +1,100 @@
+/** A wait keeps checking the whole service, says what it sees, and ends if nothing progresses. */
+import assert from "node:assert/strict";
+import { ends, type World, world } from "./world.ts";
+
+const warnings = (w: World) => w.told("warned").map((e) => e.event === "warned" ? e.text : "");
+const outages = (w: World) => w.told("observed").filter((e) => e.event === "observed" && e.outage);
+
+/** Does something once, at the first check after this time has passed. */
+function after(w: World, ms: number, act: () => void): void {
+  let at = w.now + ms;
+  w.onLook = () => {
+    if (w.now < at) return;
+    at = Infinity;
+    act();
+  };
+}
+
+Deno.test("a member that stops while a change is waited for is started by the same run", async () => {
+  const w = world("n1 n2 n3 n4");
+  w.onRun = (command) => {
+    if (command === "promote a4") w.kill("n2");
+  };
+  await ends(w, "converged");
+  assert.deepEqual([w.log.includes("n2: start n2"), w.told("stepFailed"), w.memory.attempts], [true, [], {}]);
+  assert.match(warnings(w).join(), /^n2 has stopped, so Quorate interrupts this change/);
+  assert.deepEqual(outages(w), []);
+});
+
+Deno.test("a member that stops during policy.stabilize is started at once, and the wait is repeated", async () => {
+  const w = world("n1 n2 n3 n4 n5", "n1 n2 n3", { stabilizeMs: 60_000 });
+  const times = new Map<string, number>();
+  w.onRun = (command) => {
+    times.set(command, w.now);
+    if (command === "promote a4") after(w, 10_000, () => w.kill("n2"));
+  };
+  await ends(w, "converged");
+  const since = (first: string, second: string) => (times.get(second) ?? NaN) - (times.get(first) ?? NaN);
+  assert.ok(since("promote a4", "start n2") < 20_000, `${since("promote a4", "start n2")}`);
+  assert.ok(since("start n2", "register n5") >= 60_000);
+});
+
+Deno.test("a lost quorum is reported before the starts that bring it back", async () => {
+  const w = world("n1 n2 n3");
+  w.kill("n1");
+  w.kill("n2");
+  await ends(w, "converged");
+  const [first] = outages(w);
+  assert.ok(first?.event === "observed");
+  assert.match(first.outage?.evidence ?? "", /n1 is not running; n2 is not running/);
+  assert.ok(w.events.indexOf(first) < w.events.findIndex((e) => e.event === "changeStarted"));
+});
+
+Deno.test("a lost quorum is the outcome, also if the service is paused or a start fails", async () => {
+  const paused = world("n1 n2 n3", "n1 n2 n3", { paused: true }), failing = world("n1 n2 n3");
+  failing.luck = (command) => command.startsWith("start") ? { says: "no such user" } : undefined;
+  for (const [w, cause] of [[paused, /paused/], [failing, /no such user/]] as const) {
+    w.kill("n1");
+    w.kill("n2");
+    await ends(w, "quorumLost", 0);
+    assert.match(JSON.stringify(w.told("quorumLost")), cause);
+  }
+});
+
+/** n4 joins, and its process does this much work in a second without ever being seen in sync. */
+function withLearner(bytesPerSecond: number, deadlineMs: number): World {
+  const w = world("n1 n2 n3 n4", "n1 n2 n3", { deadlineMs, joinTimeoutMs: 1_800_000 });
+  const check = w.check.bind(w);
+  w.check = async (node) => {
+    const facts = await check(node);
+    if (node.name !== "n4" || facts.process !== "yes") return facts;
+    const activity = { run: "7@1", workBytes: bytesPerSecond * w.now / 1000, error: "invalid auth token" };
+    return { ...facts, view: undefined, activity };
+  };
+  return w;
+}
+
+Deno.test("a wait without progress ends with its evidence long before the deadline, and the learner stays", async () => {
+  const w = withLearner(100, 600_000);
+  await ends(w, "failed", 0);
+  assert.ok(w.now < 90_000, `${w.now}`);
+  assert.match(JSON.stringify(w.told("stepFailed")), /no progress for 60 s.*invalid auth token/);
+  assert.match(JSON.stringify(w.told("stepWaiting")), /last seen: n4 .*invalid auth token/);
+  assert.deepEqual(w.told("undone"), []);
+  assert.match(w.memory.attempts["add:n4"]?.error ?? "", /invalid auth token/);
+});
+
+Deno.test("runs with a near deadline add up the time without progress", async () => {
+  const w = withLearner(100, 25_000), outcomes = [];
+  for (let runs = 0; runs < 4; runs++) outcomes.push((await w.apply()).outcome);
+  assert.deepEqual(outcomes, ["unfinished", "unfinished", "unfinished", "failed"]);
+});
+
+Deno.test("a member that makes progress is waited for until the deadline, which says what was last seen", async () => {
+  const w = withLearner(1e6, 300_000);
+  await ends(w, "unfinished", 0);
+  assert.match(
+    JSON.stringify(w.told("runEnded")),
+    /policy.deadline has passed \(waiting: until .*; last seen: n4/,
+  );
+});

@@ -64,7 +64,7 @@ const HANGING = `#!/bin/sh
 case "$*" in "start "*quorate-trial*) exec sleep 60 ;; esac
 `;
 /** Kills that, and all that waits for it, up to the connection; the first of them first, so that none can clean up. */
-const KILL = `p=$(pidof sleep) all=
+const KILL = `p=$(pgrep -fx 'sleep 60') all=
 while [ "$p" -gt 1 ] && [ "$(cat /proc/$p/comm)" != sshd ]; do all="$p $all" p=$(cut -d ' ' -f 4 /proc/$p/stat); done
 kill -KILL $all`;
 
@@ -151,7 +151,7 @@ furtherTest("members of any form come back, and none is removed for a node that 
       // A run that dies, and with it all that it has started on the node.
       await lab.shadow("n4", "systemctl", HANGING);
       await using run = site.start(replaced, "apply", "-o", "json");
-      await lab.awaits("n4", "pidof sleep", 60_000);
+      await lab.awaits("n4", "pgrep -fx 'sleep 60'", 60_000);
       run.kill("SIGKILL");
       await lab.must("n4", `rm /usr/local/bin/systemctl; ${KILL}`);
       assert.match(await left("n4"), /trial/);

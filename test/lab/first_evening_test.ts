@@ -49,6 +49,14 @@ Deno.test("hosts names what is missing on each host, and apply works once that i
     await lab.must("n2", "mv /root/.ssh/aside /root/.ssh/authorized_keys");
     await lab.must("n3", HARDENED);
     await logins({ n3: "ops", n5: "ops" });
+    await lab.must("n5", "echo Defaults requiretty >/etc/sudoers.d/hardened");
+    const refused: HostsDocument = JSON.parse((await site.quorate(path, "hosts", "-o", "json")).out);
+    const advice = refused.hosts[4]?.troubles[0]?.unblock.split("of this user there: ")[1] ?? "";
+    // The operator has a terminal.
+    await lab.must("n5", `cat >/tmp/advice && script -qec "runuser -u ops -- sh /tmp/advice" /dev/null`, {
+      stdin: advice,
+    });
+    assert.match(await lab.must("n5", "runuser -u ops -- sudo -nl"), /!requiretty, !log_input, !log_output/);
     const { out } = await site.exits(path, 0, "hosts");
     assert.match(out, /^5 hosts: 5 can be managed\n/);
   });

@@ -78,6 +78,7 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
     (await lab.must("n1", `cat /etc/kafka/${file}`)).replaceAll("\n", " \\\n  ");
   const working = {
     JKS: [],
+    "a listener on 0.0.0.0": ["listeners=CONTROLLER://0.0.0.0:9093", "advertised.listeners="],
     PKCS12: [...store("keystore", "PKCS12", "own.p12"), ...store("truststore", "PKCS12", "ca.pkcs12")],
     PEM: [...store("keystore", "PEM", "own.pem"), ...store("truststore", "PEM", "ca.crt")],
     "PEM in the properties": [

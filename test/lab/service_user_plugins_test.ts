@@ -180,11 +180,8 @@ furtherTest(
     await t.step("a lost quorum is recovered", async () => {
       await plantLinks();
       await wipe(site, ["n2", "n3"]);
-      await until(
-        "the quorum is lost",
-        async () => (await site.quorate(config, "status")).code === 4,
-        60_000,
-      );
+      const status = "ceph -c /dev/null --admin-daemon /run/ceph/ceph-mon.n1.asok mon_status";
+      await lab.awaits("n1", `${status} | grep -qE '"state": "(probing|electing)"'`, 60_000);
       await site.exits(config, 0, "recover storage --yes-lose-writes");
       await mustBeWhole(site, config);
       await planted.mustBeHarmless([]);

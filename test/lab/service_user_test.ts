@@ -9,8 +9,8 @@ import { links, mark, marker, Planted, SECRET, VICTIM } from "./service_user_kit
 
 const HOME = "/opt/etcd";
 const TOOLS = ["etcd", "etcdctl", "etcdutl"];
-/** Programs that Quorate uses if a host has them. */
-const OPTIONAL = ["gnutimeout", "gnusync"];
+/** Quorate prefers these programs with the prefix `gnu`, if a host has them. */
+const OPTIONAL = ["timeout", "sync"];
 const WITNESS = "/root/etcdctl";
 const CLIENT = { clientCert: "/root/client.crt", clientKey: "/root/client.key" };
 
@@ -25,7 +25,7 @@ const unpack = (owner: string, user: string): string => `
 
 const PROGRAMS = [
   ...TOOLS.map((name) => marker(`${HOME}/${name}`, `${HOME}/real/${name}`)),
-  ...OPTIONAL.map((name) => marker(`${HOME}/${name}`)),
+  ...OPTIONAL.map((name) => marker(`${HOME}/gnu${name}`, `/usr/bin/${name}`)),
   `printf '%s\\n' '${mark("ctl.env")}' ETCDCTL_API=3 >${HOME}/ctl.env`,
 ].join("\n");
 
@@ -126,7 +126,7 @@ for (
         };
       await site.applied(site.config(THREE, { version, policy, options: { ...options, archives } }), 300_000);
       for (const host of THREE) assert.match((await site.etcdctl(host, "endpoint status")).out, /3\.6\.17/);
-      await planted.mustBeHarmless(["etcdutl"]);
+      await planted.mustBeHarmless(["ctl.env"]);
     });
   });
 }

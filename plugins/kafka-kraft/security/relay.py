@@ -138,7 +138,9 @@ def file_in_memory():
     """The descriptor of a file without a name. RHEL 8 has Python 3.6, and memfd_create came with 3.8."""
     if hasattr(os, "memfd_create"):
         return os.memfd_create("keystore")
-    return os.open("/dev/shm", os.O_TMPFILE | os.O_RDWR, 0o600)
+    import tempfile
+    with tempfile.TemporaryFile(dir="/dev/shm") as file:
+        return os.dup(file.fileno())
 
 
 def tls_of(client):

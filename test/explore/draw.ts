@@ -6,12 +6,13 @@
  */
 import { Random } from "../../src/sim/random.ts";
 import { conditions } from "./conditions.ts";
-import { conflictIn, eventsOf, lineOf, ROLES, serviceOf, wordsOf } from "./scenario.ts";
+import { conflictIn, eventsOf, lineOf, nameOf, ROLES, serviceOf, wordsOf } from "./scenario.ts";
 import { services } from "./services.ts";
 import type { Scenario, Table } from "./types.ts";
 
 const CANDIDATES = 40;
 const MOST_STEPS = 9;
+const MOST_OVERLAP_STEPS = 6;
 
 /** What the choice among the candidates must not decide: it would always prefer more values. */
 interface Size {
@@ -46,6 +47,33 @@ export function* draw(seed: number, among = Object.keys(services)): Generator<Sc
     drawn.add(lineOf(best.scenario));
     yield best.scenario;
   }
+}
+
+/** The events after which Quorate usually has steps to run. */
+const CAUSE_STEPS = [
+  ...[
+    "stop",
+    "wipe",
+    "crash-loop",
+    "add-member",
+    "remove-member",
+    "replace-member",
+    "change-setting",
+    "upgrade",
+  ],
+  ...["fatal-setting", "restart", "rebuild", "defrag", "backup", "reboot-request"],
+];
+
+/** Those scenarios of `draw` whose last two events can overlap, each with a point at which they do. */
+export function drawOverlapping(seed: number, among?: string[]): IteratorObject<Scenario> {
+  // With a generator of its own, the sequence of `draw` stays the same.
+  const random = new Random(seed);
+  return draw(seed, among).filter(({ events }) => CAUSE_STEPS.includes(nameOf(events.at(-2) ?? "")))
+    .map((scenario): Scenario => {
+      const steps = scenario.events.at(-2)?.startsWith("stop@") ? 1 : MOST_OVERLAP_STEPS;
+      return { ...scenario, overlap: random.percent(50) ? "wait" : random.int(1, steps) };
+    })
+    .filter((scenario) => conflictIn(scenario) === undefined);
 }
 
 /** Each value, and each pair of values. A role counts only with its own event or condition. */

@@ -189,7 +189,7 @@ export const events: Table = {
     const remove = async () => void await scene.quorate("maintain", host, "--done");
     scene.fault({ hosts: [host], byQuorate: true, remove });
   }, { aimed: true }),
-  "restore": managed(restore),
+  "restore": managed(restore, { alone: true }),
 
   "killed-in-repair": {
     aimed: true,

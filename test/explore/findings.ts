@@ -15,6 +15,10 @@ const DANGEROUS = {
   "false-status": true,
   /** Without Quorate the cluster ends with a quorum or with all writes, and with Quorate it does not. */
   "worse": true,
+  /** Writes have stopped during a run, which has continued as if it still had a quorum. */
+  "blind-wait": true,
+  /** Runs keep ending without a change, a failure or a refusal. */
+  "no-progress": false,
   /** The faults are gone and all remedies were followed, but the cluster is not healthy. */
   "no-convergence": false,
   "incident": false,

@@ -27,6 +27,7 @@ const keepsWriting = async (scene: Scene): Promise<boolean> =>
 export const flappingLink: Value = {
   aimed: true,
   managed: true,
+  alone: true,
   // The other two members must be sound, and no spare may end the flapping.
   fits: ({ condition, events: [first, ...later], spare }) =>
     condition === "none" && !spare && first?.startsWith("flapping-link") === true &&

@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { exists } from "../../lab/place.ts";
 import { reportFigures } from "../figures.ts";
 import { conditions } from "./conditions.ts";
-import { draw } from "./draw.ts";
+import { draw, drawOverlapping } from "./draw.ts";
 import { keptScenarios } from "./kept.ts";
 import { type Program, programAt } from "./program.ts";
 import { readResults, type Result, resultOf, resultText, summaryOf } from "./results.ts";
@@ -26,6 +26,7 @@ Without any, scenarios are drawn. Each takes a minute or more.
 
   --seed N          the seed of the draw [default: 1]
   --numbers A-B     which of the drawn scenarios to play [default: 1-20]
+  --overlap         draw only scenarios whose last event happens while Quorate works on the one before
   --only WORD       of these, only those with this service or value, such as etcd, wipe or mode=watch;
                     if repeated, those with all of them. kafka-kraft is drawn only if it is named here
   --without WORD    none with this service or value; can be repeated
@@ -68,6 +69,7 @@ const valuesText = (): string =>
     ),
     `The first value is the default. Not all values can be combined. ROLE is leader, follower or other.
 event= has no default, and can be repeated.
+overlap=N lets the last event happen at the Nth step that follows the event before it, and overlap=wait at the first wait.
 step=N names the step at which an event kills the manager. A prompt operator follows remedies while the faults exist.`,
   ].join("\n\n");
 
@@ -76,7 +78,7 @@ const names = (word: string, value: string): boolean =>
   [value, value.replace(/@.*/, "")].some((one) => one === word || one.endsWith(`=${word}`));
 
 const isKnown = (word: string): boolean =>
-  /^step=\d+$/.test(word) ||
+  /^(step=\d+|overlap=(\d+|wait))$/.test(word) ||
   valueLists().some(([service, lists]) =>
     service === word ||
     Object.entries(lists).some(([key, values]) =>
@@ -116,6 +118,7 @@ function read() {
       jobs: { ...text, default: "1" },
       quorate: text,
       results: text,
+      overlap: flag,
       failed: flag,
       shrink: flag,
       keep: flag,
@@ -141,9 +144,11 @@ function read() {
     throw new RangeError("--failed and --summary need --results with a file that exists");
   }
   const named = namedBy(positionals);
-  if (named.length > 0 && (values.failed || values.only.length + values.without.length > 0)) {
+  if (
+    named.length > 0 && (values.failed || values.overlap || values.only.length + values.without.length > 0)
+  ) {
     throw new RangeError(
-      "--only, --without and --failed choose scenarios, so they cannot be used with a SCENARIO",
+      "--only, --without, --overlap and --failed choose scenarios, so they cannot be used with a SCENARIO",
     );
   }
   return {
@@ -157,17 +162,22 @@ function read() {
 }
 type Options = ReturnType<typeof read>;
 
-function choose({ named, seed, first, last, only, without, failed, results }: Options): readonly Chosen[] {
+function choose(options: Options): readonly Chosen[] {
+  const { named, seed, first, last, only, without, overlap, failed, results } = options;
   if (named.length > 0) return named.map((scenario) => ({ scenario }));
   const earlier = results === undefined ? [] : readResults(results);
   const judged = new Map(earlier.filter((r) => r.outcome !== "harness").map((r) => [r.scenario, r]));
   const apart = only.find((word) => services[word]?.share === 0);
+  const sequence: IteratorObject<Scenario> = (overlap ? drawOverlapping : draw)(
+    seed,
+    apart === undefined ? undefined : [apart],
+  );
   const all: readonly Chosen[] = failed
     ? [...judged.values()].filter((r) => r.outcome !== "passed").map(({ scenario, seed, number }) => ({
       scenario: scenarioOf(scenario),
       ...seed !== undefined && number !== undefined && { drawn: { seed, number } },
     }))
-    : draw(seed, apart === undefined ? undefined : [apart]).take(last).map((scenario, at) => ({
+    : sequence.take(last).map((scenario, at) => ({
       scenario,
       drawn: { seed, number: at + 1 },
     })).drop(

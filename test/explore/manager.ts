@@ -149,6 +149,19 @@ export class Manager {
     return exists(this.alertsFile) ? jsonLines<Message>(Deno.readTextFileSync(this.alertsFile)) : [];
   }
 
+  /** Returns a function that gives the events since a time of day. It is cheap enough to poll, because it parses each line once. */
+  follower(): (sinceMs: number) => readonly Event[] {
+    const read = new Map<Running, number>(), events: Event[] = [];
+    return (sinceMs) => {
+      for (const { running } of this.processes) {
+        const out = running.stdout(), end = out.lastIndexOf("\n") + 1;
+        events.push(...jsonLines<Event>(out.slice(read.get(running), end)));
+        read.set(running, end);
+      }
+      return events.filter(({ time }) => Date.parse(time) >= sinceMs);
+    };
+  }
+
   /** Kills the process that starts the `step`th step from now on; undefined cancels that. */
   killAt(step: number | undefined): void {
     this.#killAtStep = step;

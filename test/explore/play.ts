@@ -9,9 +9,10 @@ import * as check from "./checks.ts";
 import { Violation } from "./findings.ts";
 import { type RunEnd, sleep } from "./manager.ts";
 import { Operator } from "./operator.ts";
+import { overlapped } from "./overlap.ts";
 import { roleOf, valuesOf } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
-import { type Setting, Skip } from "./types.ts";
+import { type Choice, type Setting, Skip, type Value } from "./types.ts";
 import { eventually, surveyText } from "./witness.ts";
 
 /** Refusals that stay the same for this long are final. */
@@ -145,19 +146,40 @@ async function adopt(stage: Stage, operator: Operator): Promise<void> {
 
 /** The condition and the events. `after` gets the voters before each, and its time. */
 async function happen(stage: Stage, after: (voters: readonly string[], since: number) => Promise<void>) {
-  for (const [choice, value] of valuesOf(stage.scenario)) {
-    if (value.managed && !stage.managed) continue;
-    const host = stage.host(roleOf(choice) ?? "follower"), { voters } = stage.witness, since = Date.now();
-    stage.log(`=== ${choice}${value.aimed ? ` (${host})` : ""}`);
-    try {
-      if (value.aimed && !value.managed && stage.isDown(host)) throw new Skip(`${host} is down`);
-      await stage.disturb(() => value.happen(stage, host));
-    } catch (error) {
-      if (!(error instanceof Skip)) throw error;
-      stage.log(`skipped: ${error.message}`);
-      stage.notes.add(`${choice} was skipped: ${error.message}`);
+  const values = valuesOf(stage.scenario).filter(([, value]) => stage.managed || !value.managed);
+  const { overlap } = stage.scenario;
+  const last = overlap !== undefined && stage.managed ? values.pop() : undefined;
+  for (const [at, [choice, value]] of values.entries()) {
+    const { voters } = stage.witness, since = Date.now();
+    const first = async (arm?: () => void): Promise<void> => {
+      // A request runs its steps before it returns. A fault has to be complete before the next one begins.
+      if (value.managed) arm?.();
+      await inject(stage, choice, value);
+      if (!value.managed) arm?.();
+      await stage.settled();
+      await after(voters, since);
+    };
+    if (overlap === undefined || last === undefined || at < values.length - 1) {
+      await first();
+      continue;
     }
-    await after(voters, since);
+    if (!await overlapped(stage, overlap, first, () => inject(stage, ...last))) {
+      stage.notes.add(`the overlap was skipped: no run reached that point after ${choice}`);
+    }
+    await after(stage.witness.voters, since);
+  }
+}
+
+async function inject(stage: Stage, choice: Choice, value: Value): Promise<void> {
+  const host = stage.host(roleOf(choice) ?? "follower");
+  stage.log(`=== ${choice}${value.aimed ? ` (${host})` : ""}`);
+  try {
+    if (value.aimed && !value.managed && stage.isDown(host)) throw new Skip(`${host} is down`);
+    await stage.disturb(() => value.happen(stage, host));
+  } catch (error) {
+    if (!(error instanceof Skip)) throw error;
+    stage.log(`skipped: ${error.message}`);
+    stage.notes.add(`${choice} was skipped: ${error.message}`);
   }
 }
 

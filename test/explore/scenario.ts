@@ -42,6 +42,10 @@ export function conflictIn(s: Scenario): string | undefined {
       return `${choice} does not fit the other values`;
     }
   }
+  if (s.overlap === undefined) return undefined;
+  if (s.events.length < 2) return "overlap needs two events";
+  const [alone] = valuesOf(s).slice(-2).find(([, value]) => value.alone) ?? [];
+  return alone && `${alone} cannot overlap with another event`;
 }
 
 /** The scenario of a service with the simplest value of everything. */
@@ -62,6 +66,7 @@ export const wordsOf = (s: Scenario): readonly string[] => [
   ...Object.entries(s.setUp).map(([name, value]) => `${name}=${value}`),
   `condition=${s.condition}`,
   ...s.events.map((one) => `event=${one}`),
+  ...s.overlap === undefined ? [] : [`overlap=${s.overlap}`],
   `step=${s.step ?? 1}`,
   `mode=${s.mode}`,
   `spare=${s.spare ? "yes" : "no"}`,
@@ -96,6 +101,11 @@ function withWord(s: Scenario, word: string): Scenario {
         throw new RangeError(`step must be a whole number above 0: it is "${value}"`);
       }
       return { ...s, step: Number(value) };
+    case "overlap":
+      if (!/^([1-9]\d*|wait)$/.test(value)) {
+        throw new RangeError(`overlap must be wait, or a whole number above 0: it is "${value}"`);
+      }
+      return { ...s, overlap: value === "wait" ? value : Number(value) };
     case "mode":
       return { ...s, mode: oneOf(["timer", "watch"]) };
     case "spare":

@@ -6,6 +6,7 @@
 import type { Lab } from "../../lab/mod.ts";
 import { Violation } from "./findings.ts";
 import { endOf, Manager, type RunEnd } from "./manager.ts";
+import { noWaitIsBlind, runsMakeProgress } from "./progress.ts";
 import type { Program } from "./program.ts";
 import type { Cluster, Fault, Ran, Role, Scenario, Scene, Setting } from "./types.ts";
 import { eventually, Witness } from "./witness.ts";
@@ -13,8 +14,14 @@ import { eventually, Witness } from "./witness.ts";
 interface Tracked extends Fault {
   /** When it began, and after its removal when it ended. */
   at: number;
+  isInjecting: boolean;
   isRemoved: boolean;
 }
+
+/** Less than two runs that last until the `policy.deadline` of a scenario. */
+const NO_PROGRESS_S = 150;
+/** A run repeats an unchanged check after 30 s, whatever the service. */
+const BLIND_MS = 60_000;
 
 const names = (value: unknown): readonly string[] => Array.isArray(value) ? value.map(String) : [];
 
@@ -28,6 +35,10 @@ export class Stage implements Scene {
   readonly notes = new Set<string>();
   /** Since this time, the scenario has not broken or healed anything. Infinity while it does. */
   quietSince = 0;
+  /** How many events are in progress. */
+  #disturbing = 0;
+  /** The event that overlaps with a run. */
+  #beside: Promise<unknown> | undefined;
   #roles: readonly string[] = [];
   #witness: Witness | undefined;
 
@@ -95,22 +106,35 @@ export class Stage implements Scene {
   }
 
   fault(fault: Fault): void {
-    this.faults.push({ ...fault, at: Date.now(), isRemoved: false });
+    this.faults.push({ ...fault, at: Date.now(), isInjecting: true, isRemoved: false });
     if (!fault.byQuorate && fault.hosts.length > 0) this.quietSince = Infinity;
   }
 
   /** Runs something that may register faults. */
   async disturb(work: () => Promise<void>): Promise<void> {
     const before = this.faults.length;
+    this.#disturbing++;
     try {
       await work();
     } finally {
-      if (this.quietSince === Infinity) this.quietSince = Date.now();
-      for (const fault of this.faults.slice(before)) {
+      if (--this.#disturbing === 0 && this.quietSince === Infinity) this.quietSince = Date.now();
+      for (const fault of this.faults.slice(before).filter((f) => f.isInjecting)) {
+        fault.isInjecting = false;
         fault.at = Date.now();
         if (fault.losesData) this.witness.dataWasLost(fault.hosts);
       }
     }
+  }
+
+  /** Runs an event while Quorate is at work. `settled` waits for it. */
+  beside(event: () => Promise<void>): Promise<void> {
+    const running = event();
+    this.#beside = running.catch(() => {});
+    return running;
+  }
+  /** No check may ask the hosts while an event changes them. */
+  async settled(): Promise<void> {
+    await this.#beside;
   }
 
   writesContinue(): Promise<boolean> {
@@ -123,8 +147,13 @@ export class Stage implements Scene {
   quorate(...args: readonly string[]): Promise<Ran> {
     return this.manager.run(...args);
   }
-  runOnce(): Promise<RunEnd> {
-    return this.manager.runOnce();
+  async runOnce(): Promise<RunEnd> {
+    const end = await this.manager.runOnce();
+    await this.settled();
+    const events = this.manager.events();
+    noWaitIsBlind(events, this.witness.writes(), BLIND_MS);
+    runsMakeProgress(events, this.patience(NO_PROGRESS_S));
+    return end;
   }
   unwatched<T>(work: () => Promise<T>): Promise<T> {
     return this.manager.suspended(work);
@@ -134,10 +163,10 @@ export class Stage implements Scene {
   }
 
   async request(...args: readonly string[]): Promise<Ran> {
-    const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
     const served = args[0] === "restart" ? [...(await this.witness.survey()).keys()] : [];
-    const began = Date.now();
+    const began = Date.now(), before = this.faults.length;
     const ran = await this.quorate(...args, "-o", "json"), text = `${args.join(" ")}: ${endOf(ran).text}`;
+    const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
     if (isUndisturbed && ran.code === 1) throw new Violation("request", `without any fault, ${text}`);
     if (isUndisturbed && ![0, 5, 137].includes(ran.code)) this.notes.add(`without any fault, ${text}`);
     // Without the request, a member that cannot start again would have kept running.
@@ -156,7 +185,9 @@ export class Stage implements Scene {
       const survey = await this.witness.survey();
       return (lost = served.filter((host) => !survey.has(host) && !failsAnyway(host))).length === 0;
     };
-    if (served.length > 0 && ran.code !== 137 && !await eventually(areBack, this.patience(15))) {
+    // A fault that overlaps with the request may have cost the quorum.
+    const isToBlame = served.length > 0 && ran.code !== 137 && this.faults.length === before;
+    if (isToBlame && !await eventually(areBack, this.patience(15))) {
       throw new Violation(
         "request",
         `${lost.join(", ")} served before the request, and not after it: ${text}`,

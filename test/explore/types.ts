@@ -2,8 +2,9 @@
  * The shapes of the tables from which scenarios are drawn, and of the scene on which a scenario is played.
  *
  * A scenario runs in this order: `Service.up`, each value's `prepare`, `Cluster.start`, the writing client, `init --from`
- * and the first `apply`, the condition, the events. Quorate runs after the condition and after each event. Then the faults
- * are removed in the order in which they began, and the runs must converge.
+ * and the first `apply`, the condition, the events. Quorate runs after the condition and after each event; with
+ * `Scenario.overlap`, the last event happens during such a run. Then the faults are removed in the order in which they began,
+ * and the runs must converge.
  *
  * @module
  */
@@ -33,7 +34,12 @@ export interface Scenario {
   readonly operator: "prompt" | "late";
   /** An event that kills the manager does so at the start of this step of a change. @default 1 */
   readonly step?: number;
+  /** The last event happens when Quorate has reached this point of its work on the event before. Left out: afterwards. */
+  readonly overlap?: Overlap;
 }
+
+/** The start of the step with this number, or of the first wait. */
+export type Overlap = number | "wait";
 
 /** What a value may ask of the lab. */
 export type LabNeeds = Partial<Omit<LabOptions, "name" | "hosts">>;
@@ -145,6 +151,8 @@ export interface Value {
   readonly lab?: LabNeeds;
   /** It is an action of Quorate or on Quorate, so the control without Quorate leaves it out. */
   readonly managed?: true;
+  /** It runs or suspends Quorate in several stages, so it overlaps with no other event. */
+  readonly alone?: true;
   /** Runs before the first member starts, for example to mount a disk. `Scene.host` and Quorate are not available yet. */
   prepare?(cluster: Cluster): Promise<void>;
   /** Makes it happen. `host` is the member that it is aimed at, or else the first follower. Throw `Skip` if it cannot. */

@@ -20,6 +20,7 @@ const QUOTA_KIB = 16_384;
 const events: Table = {
   // Clients overwrite their keys, and nothing compacts the history. Source: https://github.com/autobase-tech/autobase/issues/528
   "quota-exceeded": {
+    alone: true,
     managed: true,
     // All members must restart with the small quota.
     fits: ({ condition, events }) => condition === "none" && events.lastIndexOf("quota-exceeded") === 0,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { draw, pairsOf } from "../../explore/draw.ts";
+import { draw, drawOverlapping, pairsOf } from "../../explore/draw.ts";
 import { keptScenarios } from "../../explore/kept.ts";
 import { type Result, summaryOf } from "../../explore/results.ts";
 import { eventsOf, lineOf, scenarioOf } from "../../explore/scenario.ts";
@@ -11,6 +11,17 @@ Deno.test("a seed always draws the same scenarios, and all differ", () => {
   assert.deepEqual(draw(1).take(10).map(lineOf).toArray(), lines.slice(0, 10));
   assert.notDeepEqual(draw(2).take(10).map(lineOf).toArray(), lines.slice(0, 10));
   assert.equal(new Set(lines).size, lines.length);
+});
+
+Deno.test("scenarios that overlap are drawn apart, so a seed that has found a fault keeps its scenarios", () => {
+  assert.match(
+    draw(90210).drop(3).take(1).map(lineOf).toArray().join(),
+    /auth=password .* event=restore event=reboot@leader event=killed-in-replace@leader mode=watch spare=yes$/,
+  );
+  assert.ok(drawn.every(({ overlap }) => overlap === undefined));
+  const overlapping = drawOverlapping(1).take(8).toArray();
+  assert.deepEqual(new Set(overlapping.map(({ overlap }) => typeof overlap)), new Set(["string", "number"]));
+  for (const scenario of overlapping) assert.equal(scenarioOf(lineOf(scenario)).overlap, scenario.overlap);
 });
 
 Deno.test("the first hundred have every event of etcd, and each covers a new pair", () => {
@@ -38,11 +49,14 @@ Deno.test("a wrong line is refused with the choices", () => {
   assert.throws(() => scenarioOf("etcd tls=some"), /no tls "some". Use one of: none, mutual/);
   assert.throws(() => scenarioOf("etcd event=wipe"), /wipe needs one of @leader/);
   assert.throws(() => scenarioOf("etcd auth=certificate"), /cannot be combined/);
+  assert.throws(() => scenarioOf("etcd event=backup overlap=1"), /overlap needs two events/);
+  assert.throws(() => scenarioOf("etcd event=backup event=restore overlap=1"), /restore cannot overlap/);
+  assert.throws(() => scenarioOf("etcd event=backup event=backup overlap=0"), /overlap must be wait, or/);
 });
 
 Deno.test("a failure shrinks to the values that cause it", async () => {
   const failing = scenarioOf(
-    "etcd version=3.7 tls=mutual discovery=srv condition=slow-link@other event=backup event=wipe@leader mode=watch",
+    "etcd version=3.7 tls=mutual discovery=srv condition=slow-link@other event=backup event=wipe@leader overlap=2 mode=watch",
   );
   const smallest = await shrink(
     failing,

@@ -1,7 +1,7 @@
 # A bash script that queries etcd's HTTP gateway.
 # URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS are on this node's disk, and prints its answers; see gateway.ts.
-# CLUSTER lists voters as NAME=PEERURL,…, and PORT is their client port. Without IDS any member may answer.
-# With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER.
+# CLUSTER lists voters, each as =CLIENTURL, or as NAME=PEERURL with PORT as its client port. Without IDS any member may answer.
+# With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER. With `token`, a token of URL is printed.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
 url=$1 ids=$2 cluster=$3 port=$4 token='' requests=''
@@ -87,6 +87,11 @@ next() {
 		no 'an answer of another member'
 }
 
+use_token() {
+	granted=$1 token="Authorization: $1"$'\r\n'
+	echo 'authentication is on' >&2
+}
+
 # URL: sets $token, with which requests go as ETCDCTL_USER. Without authentication none is needed.
 login() {
 	local name=$ETCDCTL_USER password=$ETCDCTL_PASSWORD
@@ -95,19 +100,34 @@ login() {
 	post auth/authenticate "{\"name\":\"${name//\"/\\\"}\",\"password\":\"${password//\"/\\\"}\"}" close
 	talk "$1"
 	if [[ $said =~ \"token\":\ ?\"([^\"]+)\" ]]; then
-		token="Authorization: ${BASH_REMATCH[1]}"$'\r\n'
-		echo 'authentication is on' >&2
+		use_token "${BASH_REMATCH[1]}"
 	else
 		[[ $said == *'authentication is not enabled'* ]]
 	fi
 }
 
+# URL: adds it to $cluster, once.
+add_voter() {
+	[[ ,$cluster, == *",=$1,"* ]] || cluster+=${cluster:+,}=$1
+}
+
+if [ "$ids" = token ]; then
+	login "$url" && [ -n "$token" ] && printf '%s\n' "$granted"
+	exit
+fi
+
 if [ "$ids" = voters ]; then
 	requests=$'GET /members HTTP/1.0\r\n\r\n'
 	talk "$url"
 	while [[ $said =~ \"peerURLs\":\[\"([^\"]+)\"([^}]*)(.*) ]]; do
-		said=${BASH_REMATCH[3]}
-		[[ ${BASH_REMATCH[2]} == *'"isLearner":true'* ]] || cluster+=${cluster:+,}voter=${BASH_REMATCH[1]}
+		peer=${BASH_REMATCH[1]#*://} member=${BASH_REMATCH[2]} said=${BASH_REMATCH[3]}
+		[[ $member != *'"isLearner":true'* && $member =~ \"clientURLs\":\[\"(.*)\"\] ]] || continue
+		IFS=, read -r -a stated <<<"${BASH_REMATCH[1]//\"/}"
+		# Each member may have its own port. Its client URL may name a host that only clients can reach, or localhost.
+		for other in "${stated[@]%/}"; do
+			add_voter "${other%%://*}://${peer%:*}:${other##*:}"
+			[[ $other =~ //(localhost|127\.[0-9.]+|0\.0\.0\.0|\[::1?\]): ]] || add_voter "$other"
+		done
 	done
 	[ -n "$cluster" ] || no 'no voters'
 	printf '%s\n' "$cluster"
@@ -119,11 +139,19 @@ if [ -n "$ETCDCTL_USER" ] && ! login "$url"; then
 	[[ $said == *'not supported for learner'* ]] || no "no login: ${said##*$'\r\n'}"
 	[ -n "$cluster" ] || no 'a learner needs the token of a voter'
 	IFS=, read -r -a cluster <<<"$cluster"
+	voters=()
 	for other in "${cluster[@]}"; do
-		other=${other#*://}
-		other=${url%%://*}://${other%:*}:$port
-		[ "$other" = "$url" ] || ! login "$other" || break
+		[[ $other == =* ]] || { other=${other#*://} && other==${url%%://*}://${other%:*}:$port; }
+		[ "$other" = "=$url" ] || voters+=("${other#=}")
 	done
+	# All at once, because a voter that is down or cut off must not hide the others.
+	exec 4< <(
+		for other in "${voters[@]}"; do
+			timeout -k 1 2 bash -c "$BASH_EXECUTION_STRING" - "$other" token </dev/null 2>/dev/null &
+		done
+	)
+	IFS= read -r -u 4 granted || no "a learner needs the token of a voter, but none was given at ${voters[*]}"
+	use_token "$granted"
 fi
 post maintenance/status '{}'
 # Listing the alarms is an entry in the log, and changes nothing. A member that cannot store it answers no later request.

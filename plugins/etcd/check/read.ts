@@ -224,6 +224,11 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
     return `${why}: before versions 3.5.32 and 3.6.12, etcd reports its status only to a user with the role root`;
   }
+  if (failed.err.includes("not supported for learner") && asks.gateway !== undefined) {
+    const overHttp = asks.gateway.err.trim().split("\n").at(-1);
+    const cause = asks.gateway.code === "timedOut" ? "no answer in time" : overHttp;
+    return `the learner accepts no login, and its status could not be read over HTTP: ${cause}`;
+  }
   if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
     return `etcd does not accept the user and the password in ${ctlEnv}`;
   }

@@ -211,14 +211,52 @@ Deno.test("a learner that lets nobody log in is asked with the token of a voter,
   assert.deepEqual(s.readPeers(readAsks(bytes, s) ?? {}, members), { c43a67ce07cdef7a: "yes" });
 });
 
+Deno.test("a learner gets its token at each voter's own port, also while other voters are down or silent", async () => {
+  const refuses =
+    'HTTP/1.0 503 Service Unavailable\r\n\r\n{"error":"etcdserver: rpc not supported for learner"}';
+  const itself = status.replace(/\}$/, ',"isLearner":true}');
+  await using voter = await host(() => answer('{"header":{},"token":"voters.7"}'));
+  await using one = await host((requests) =>
+    requests.includes("Authorization: voters.7") ? answer(itself) : refuses
+  );
+  using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const closed = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  closed.close();
+  const program = one.write("gateway", gatewayShell);
+  const ask = (...ports: readonly number[]) =>
+    one.sh(
+      `ETCDCTL_USER=root:pw bash -c "$(cat ${program})" - http://127.0.0.1:${one.port} '' ${
+        ports.map((port) => `=http://127.0.0.1:${port}`)
+      } ${one.port} </dev/null\n`,
+    );
+  assert.equal((await ask(closed.addr.port, silent.addr.port, voter.port)).out, `${itself}\n`);
+  assert.match((await ask(closed.addr.port)).err, /needs the token of a voter, but none was given at http:/);
+});
+
 Deno.test("the voters are read without waiting for the peer port to close the connection", async () => {
   await using one = new EtcdHost(healthy);
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const program = one.write("gateway", gatewayShell);
   const ran = one.sh(`bash ${program} http://127.0.0.1:${listener.addr.port} voters </dev/null\n`);
   using connection = await listener.accept();
-  await connection.write(new TextEncoder().encode(answer('[{"id":1,"peerURLs":["http://a:2380"]}]\n')));
-  assert.equal((await ran).out, "voter=http://a:2380\n");
+  await connection.write(new TextEncoder().encode(answer(`${
+    JSON.stringify([
+      { id: 1, peerURLs: ["http://a:2180"], name: "a", clientURLs: ["http://a:2179"] },
+      {
+        id: 2,
+        peerURLs: ["http://b:2280"],
+        name: "b",
+        clientURLs: ["https://front:2279/", "http://localhost:4001"],
+      },
+      { id: 3, peerURLs: ["http://c:2380"], isLearner: true, name: "c", clientURLs: ["http://c:2379"] },
+      { id: 4, peerURLs: ["http://[::4]:2380"], name: "d", clientURLs: ["http://0.0.0.0:2479"] },
+      { id: 5, peerURLs: ["http://unstarted:2380"] },
+    ])
+  }\n`)));
+  assert.equal(
+    (await ran).out,
+    "=http://a:2179,=https://b:2279,=https://front:2279,=http://b:4001,=http://[::4]:2479\n",
+  );
 });
 
 Deno.test("an intermediate CA as the trusted file is enough, as it is for etcd", async () => {
@@ -241,7 +279,7 @@ issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.
     },
     () =>
       new Response(
-        '[{"id":1,"peerURLs":["https://a:2380"]},{"id":2,"peerURLs":["https://b:2380"],"isLearner":true}]',
+        '[{"id":1,"peerURLs":["https://a:2380"],"clientURLs":["https://a:2379"]},{"id":2,"peerURLs":["https://b:2380"],"isLearner":true}]',
       ),
   );
   const program = one.write("gateway", gatewayShell);
@@ -249,10 +287,10 @@ issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.
     (await one.sh(
       `ETCDCTL_CACERT=${ca} ${more} bash ${program} https://127.0.0.1:${server.addr.port} voters </dev/null\n`,
     )).out;
-  assert.equal(await voters("middle.crt"), "voter=https://a:2380\n");
+  assert.equal(await voters("middle.crt"), "=https://a:2379\n");
   assert.equal(await voters("other.crt"), "");
   assert.equal(await voters("other.crt", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=false"), "");
-  assert.equal(await voters("other.crt", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true"), "voter=https://a:2380\n");
+  assert.equal(await voters("other.crt", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true"), "=https://a:2379\n");
 });
 
 Deno.test("a comparison asks etcdctl only for the hash if the member answers over HTTP", async () => {

@@ -9,6 +9,11 @@ import type { Overlap } from "./types.ts";
 
 const POLL_MS = 20;
 
+/** A step reports that it waits only if its first check has not brought the result. */
+const isWait = (
+  { event, step }: { readonly event: string; readonly step: { readonly id: string } },
+): boolean => event === "stepWaiting" || step.id.startsWith("wait-");
+
 /** Runs `second` as soon as a run reaches the point, or after `first` if none does. Returns whether the two have overlapped. */
 export async function overlapped(
   stage: Stage,
@@ -22,7 +27,7 @@ export async function overlapped(
     for (; !isOver; await sleep(POLL_MS)) {
       const events = reached(armedAt);
       const event = point === "wait"
-        ? events.find((e) => e.event === "stepWaiting")
+        ? events.filter((e) => e.event === "stepWaiting" || e.event === "stepStarted").find(isWait)
         : events.filter((e) => e.event === "stepStarted")[point - 1];
       if (event === undefined) continue;
       stage.log(`overlap: Quorate is at the step ${event.step.id}`);

@@ -4,10 +4,9 @@
  * @module
  */
 
+import { oneAtATime } from "quorate";
 /** For a service that has a config. */
-export const ONE_AT_A_TIME =
-  "one member at a time, and only while `quorate status` shows all others as healthy";
+export const ONE_AT_A_TIME = oneAtATime("quorate status");
 
 /** The same before `init --from` has written a config. */
-export const ONE_AT_A_TIME_BY_HAND =
-  "one member at a time, and only while `etcdctl endpoint health --cluster` shows all others as healthy";
+export const ONE_AT_A_TIME_BY_HAND = oneAtATime("etcdctl endpoint health --cluster");

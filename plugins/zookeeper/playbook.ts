@@ -83,7 +83,10 @@ export const zookeeperPlaybook = q.playbook<Bound>()({
   repairCrashed: (f) => [...restoreLostFiles(f.node, contextOf(f)), ...startOrRollBack(f.node, contextOf(f))],
   // To stop a leader causes an election. Its data is set aside, in the last step, only when the others have won that.
   rebuild: (f) => {
-    const steps = standard.rebuild(f), mayRun = f.seen.nodes[f.node.name]?.process !== "no";
+    const mayRun = f.seen.nodes[f.node.name]?.process !== "no";
+    // A server that has diverged before its first latch has no name beside its data yet.
+    const steps = standard.rebuild(f)
+      .flatMap((s) => f.member.diverged && s.effect.does === "latches" ? latch(f.node, contextOf(f)) : [s]);
     return [
       ...withElection(f.member, contextOf(f), steps.slice(0, -1)),
       ...given(mayRun, () => [q.waitQuorum("wait until the other servers hold the quorum")]),

@@ -91,7 +91,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   const unseen = all.flatMap((host, i) =>
     host.trouble === undefined ? [] : [{ name: last.names[i] ?? host.name, trouble: host.trouble }]
   );
-  const best = await bestOf(outside, last.texts);
+  const best = await bestOf(outside, plugin, last.texts);
   if ("kind" in best) return best;
   const stopped = all.flatMap((host, i) => host.isStopped ? [last.names[i] ?? host.name] : []);
   const unlike = stopped.flatMap((node) => otherUnit(node, best.plan.seen));
@@ -110,6 +110,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
         now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
       ...stopped.map(stoppedNote),
+      ...identityNotes(best.plan),
       ...advice(best.plan),
       ...versionNotes(readYaml(best.text)),
       ...best.readiness === undefined ? missingPrograms(best.plan) : readinessNotes(best.readiness),
@@ -172,6 +173,14 @@ const outNote = (seen: Observation): Remark => ({
   what: `the other members hold the quorum, so the member list was read from them: ${whyUnread(seen)}`,
   now: "see the service's log there, and restart no other member until this member serves again",
 });
+
+const identityNotes = ({ seen }: ServicePlan): readonly Remark[] =>
+  (seen.notices ?? []).filter(({ code }) => code === "identity").map(({ text }) => ({
+    kind: "note",
+    what: text,
+    now:
+      "before the first apply, check with the service's own client that each member has this cluster's data",
+  }));
 
 /** What the first look at the members has to say of their versions. */
 const advice = ({ seen }: ServicePlan): readonly Remark[] =>
@@ -295,11 +304,15 @@ interface Candidate {
  * Of the configs whose plan only writes latches, the first with the fewest failed checks: credentials that can read the status may
  * still lack the rights for a repair. If there is no such config, the likeliest one.
  */
-async function bestOf({ plan, readiness }: Adopting, texts: readonly string[]): Promise<Refused | Candidate> {
+async function bestOf(
+  { plan, readiness }: Adopting,
+  { adopt }: Adopter,
+  texts: readonly string[],
+): Promise<Refused | Candidate> {
   const failures = (one: Candidate): number => failuresIn(one.readiness).length;
   let likeliest: Refused | Candidate | undefined, best: Candidate | undefined;
   for (const text of texts) {
-    const planned = await patiently(plan, text);
+    const planned = await patiently(plan, adopt, text);
     const one = "kind" in planned
       ? planned
       : { text, plan: planned, readiness: await readiness(text, planned.seen) };

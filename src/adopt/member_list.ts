@@ -6,7 +6,9 @@
  */
 import { causesIn } from "../model/causes.ts";
 import type { NodeFacts } from "../model/node.ts";
-import type { Member, Observation } from "../model/observation.ts";
+import { type Member, memberOn, type Observation } from "../model/observation.ts";
+import type { Adopt } from "../playbook/contract/adopt.ts";
+import { toEqualLists, truthful } from "../rules/s02_member_list.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 
 /** On a busy host a service may answer later than a check waits for it. */
@@ -22,14 +24,25 @@ interface MemberOut {
 }
 
 /** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
-export async function patiently(plan: Adopting["plan"], text: string): ReturnType<Adopting["plan"]> {
+export async function patiently(
+  plan: Adopting["plan"],
+  adopt: Adopt,
+  text: string,
+): ReturnType<Adopting["plan"]> {
   let before: string | undefined;
   for (let checks = 1;; checks++) {
     const planned = await onceUnpacked(plan, text);
     if ("kind" in planned) return planned;
+    // A cluster that shares no member with this one is only a wrong --from, which adopt.ts reports.
+    const split = planned.seen.conflicts.find(({ reason }) =>
+      reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
+    );
+    if (split !== undefined) return stop(split.evidence, `${split.unblock}. ${adopt.rejoin ?? REJOIN}`);
     const lists = differentLists(planned.seen);
     if (checks === CHECKS) {
-      return lists !== undefined && lists === before ? lastingDifference(lists) : planned;
+      return lists !== undefined && lists === before
+        ? lastingDifference(lists, planned.seen, adopt)
+        : planned;
     }
     if (lists === undefined && !isLate(planned.seen)) return planned;
     before = lists;
@@ -58,12 +71,19 @@ function differentLists({ conflicts, nodes }: Observation): string | undefined {
   ).join("; ");
 }
 
-const lastingDifference = (lists: string): Refused =>
-  stop(
-    `the members have different member lists, and the lists did not change between checks: ${lists}`,
-    "give all members the same list, with the same spelling of each address. Make sure that all members serve. Then restart " +
-      "the changed members one at a time. After each restart, wait until the member serves again",
+function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Adopt): Refused {
+  const { advice, strangers } = toEqualLists(
+    Object.values(nodes).flatMap(({ node, view }) =>
+      view !== undefined && truthful(view) ? [[node, view]] : []
+    ),
   );
+  return stop(
+    `the members have different member lists, and the lists did not change between checks: ${lists}`,
+    strangers.length === 0 ? advice : `${advice}. ${rejoin ?? REJOIN}`,
+  );
+}
+
+const REJOIN = "Then run init again: its plan shows how such a node joins with empty data";
 
 /** The members, as those say who hold the quorum; or why they cannot be read. */
 export async function readRecord(
@@ -73,7 +93,7 @@ export async function readRecord(
 ): Promise<readonly Member[] | MemberOut | Refused> {
   let seen: Observation | undefined;
   for (const text of texts) {
-    const planned = await patiently(plan, text);
+    const planned = await patiently(plan, adopt, text);
     if ("kind" in planned) return planned;
     ({ seen } = planned);
     // Who is there to listen and never votes is nobody that a config could name.

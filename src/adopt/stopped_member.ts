@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Remark } from "../playbook/contract/adopt.ts";
 
@@ -11,7 +12,7 @@ export const stoppedNote = (node: string): Remark => ({
   what:
     `the member on ${node} is not running, so its set-up could not be read. The config gives it the options of the other members`,
   now:
-    `before the first apply, check that ${node} uses the same unit and data directory. If it does not, start that member and run init again`,
+    `before the first apply, check that ${node} uses the same unit and data directory. If it does not, start that member and run init again. ${ONLY_ON_OWN_DATA}`,
 });
 
 /**
@@ -26,6 +27,6 @@ export function otherUnit(node: string, seen: Observation): readonly Remark[] {
     what:
       `the member on ${node} is not running, and the unit that the other members use is not enabled there. It may have another unit and data directory`,
     now:
-      `start the member on ${node} with its own unit, or enable that unit if it is the same. Then run init again`,
+      `start the member on ${node} with its own unit, or enable that unit if it is the same. Then run init again. ${ONLY_ON_OWN_DATA}`,
   }];
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { oneAtATime } from "../model/manual_work.ts";
 import { asRestart } from "../classify/tasks.ts";
 import type { AuditFinding } from "../model/audit.ts";
 import { forbidsChange } from "../rules/changes.ts";
@@ -75,7 +76,7 @@ export const powerLoss = (s: Situation): readonly AuditFinding[] =>
           outcome: "dangerous",
           trap: "noFlush",
           evidence: `acknowledged writes are lost (${unflushed})`,
-          fix: `remove ${unflushed}, and restart the members in turn`,
+          fix: `remove ${unflushed}, and restart ${oneAtATime()}`,
         } as const,
       ],
       ...bootFaults(voter, tests),

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { movingDataAside } from "../model/manual_work.ts";
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
@@ -218,7 +219,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
         : `${n.name} holds data that is not from a former member of this cluster`,
       unblock: isFormer
         ? `Quorate sets that data aside first; \`quorate plan\` shows what keeps it from retiring ${n.name}`
-        : `inspect that data; if nobody needs it, move it out of the data directory`,
+        : `inspect that data; if nobody needs it, ${movingDataAside(n.name)}`,
       reason: { kind: "holdsData", node: n.name, member, cluster },
     };
   }

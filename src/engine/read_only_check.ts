@@ -14,7 +14,13 @@ import { flappingNotices } from "../rules/quorum/s06_recent_outage.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { backupsForbid, backupStatusOf } from "./facts/backups_check.ts";
-import { checkNetwork, compareData, isInDoubt, together } from "./facts/data_and_network_checks.ts";
+import {
+  checkNetwork,
+  compareData,
+  isInDoubt,
+  together,
+  withIdentity,
+} from "./facts/data_and_network_checks.ts";
 import { refuseWherever, testSettings } from "./facts/settings_test.ts";
 import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
@@ -72,7 +78,7 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   const joiners = change === undefined ? [] : joinersOf(change);
   const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change, checked));
   const [data, network] = await Promise.all([
-    comparing ? compareData(run, view, checked) : {},
+    comparing ? compareData(run, view, checked).then(withIdentity) : {},
     checked.state === "held" || joiners.length > 0
       ? checkNetwork({ ...run, target: spared.input.target }, checked, joiners, false)
       : undefined,

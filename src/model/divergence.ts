@@ -63,6 +63,18 @@ function pointsOf(
   });
 }
 
+/** The voters whose complete fingerprints link them to a majority of the voters. */
+export function provenEqual(voters: readonly string[], hashes: Fingerprints): readonly string[] {
+  const complete = (id: string) => (hashes[id] ?? []).filter(({ partial }) => partial === undefined);
+  const agree = (a: string, b: string): boolean =>
+    complete(a).some((x) => complete(b).some((y) => x.at === y.at && x.is === y.is));
+  return voters.filter((id) => {
+    const linked = new Set([id]);
+    for (const one of linked) for (const other of voters) if (agree(one, other)) linked.add(other);
+    return linked.size >= quorumOf(voters.length, 0).needed;
+  });
+}
+
 /** The usual case, which every observation asks about. */
 function allAgree(fingerprints: Fingerprints): boolean {
   const values = new Map<string, string>();

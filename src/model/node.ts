@@ -119,6 +119,8 @@ export interface Fingerprint {
   readonly is: string;
   /** The two parts may have been read a moment apart. A difference proves nothing, and only starts a thorough comparison. */
   readonly approximate?: true;
+  /** Why it does not cover all data. A difference counts, but equality does not prove that two members belong together. */
+  readonly partial?: string;
 }
 
 /** Why a member that runs, and may answer reads, does not count as a voter (S5). */
@@ -199,6 +201,7 @@ export interface Notice {
     | "zone"
     | "zonesSurvived"
     | "aside"
+    | "identity"
     | "backup";
   readonly text: string;
   /** Nothing is wrong: only `--verbose` shows it. */

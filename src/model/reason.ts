@@ -60,6 +60,8 @@ export interface Reasons {
   readonly notThisService: { readonly nodes: readonly string[]; readonly cluster?: string | undefined };
   /** This manager has seen the service formed, and no host shows a trace of it. */
   readonly vanished: { readonly cluster: string };
+  /** Members with one cluster id follow different leaders. `nodes`: those that do not follow the leader of the largest group. */
+  readonly twoLeaders: { readonly nodes: readonly string[] };
   readonly twoClusters: { readonly clusters: readonly string[]; readonly nodes: readonly string[] };
   /** One member id on several nodes. */
   readonly memberTwice: { readonly member: string; readonly nodes: readonly string[] };

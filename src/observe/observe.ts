@@ -18,6 +18,7 @@ import {
   selfContradiction,
   twoClusters,
 } from "../rules/s03_identity.ts";
+import { followings, twoLeaders } from "../rules/s03_leaders.ts";
 import { healthOf, writeFaultOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
@@ -35,6 +36,8 @@ export interface Seen {
   /** The manager's monotonic clock, in milliseconds. */
   readonly at: number;
   readonly inspection?: Inspection;
+  /** The keys of the groups that have followed different leaders in several checks in a row (S3). */
+  readonly lastingLeaders?: readonly string[];
 }
 
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
@@ -63,8 +66,15 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
   const isAlone = (v: ServiceView): number => Number(v.alwaysAlone === true);
   const truths = byNode.filter(([, v]) => truthful(v))
     .sort(([, a], [, b]) => latchesOf(b) - latchesOf(a) || isAlone(a) - isAlone(b));
+  const hasOwnId = (v: ServiceView): boolean => v.identity?.clusterId === truths[0]?.[1].identity?.clusterId;
+  const byIds = [
+    ...twoClusters(truths, Object.values(seen.facts)),
+    ...sameIdsOtherData(truths, Object.values(seen.facts)),
+  ];
+  const groups = byIds.length > 0 ? [] : followings(truths, seen.lastingLeaders ?? []);
+  const strangers = groups.slice(1).flatMap(({ nodes }) => nodes);
   const rivals = new Set(
-    truths.filter(([, v]) => v.identity?.clusterId !== truths[0]?.[1].identity?.clusterId).map(([, v]) => v),
+    truths.filter(([node, v]) => !hasOwnId(v) || strangers.includes(node)).map(([, v]) => v),
   );
   const trusted = truths.map(([, v]) => v).filter((v) => !rivals.has(v));
   const views = byNode.map(([, v]) => v).filter((v) => !rivals.has(v));
@@ -120,9 +130,8 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
       : quorumOf(members.filter((m) => m.role === "voter").length, 0),
     nodes: seen.facts,
     conflicts: [
-      ...twoClusters(truths, Object.values(seen.facts)),
-      ...sameIdsOtherData(truths, Object.values(seen.facts)),
-      ...listsDiffer(truths),
+      ...byIds,
+      ...groups.length > 0 ? twoLeaders(groups) : listsDiffer(truths),
       ...matched.conflicts,
       ...Object.values(seen.facts).flatMap(selfContradiction),
       ...foreignData(cluster, Object.values(seen.facts), former),
@@ -131,6 +140,14 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
     ...(blocked === undefined ? {} : { blocked }),
     ...(notices === undefined ? {} : { notices }),
   });
+}
+
+/** The keys of the groups that follow different leaders, unless two clusters are proven already. It may be an election. */
+export function rivalLeaders({ nodes, conflicts }: Observation): readonly string[] {
+  if (conflicts.some(({ reason }) => reason?.kind === "twoClusters" || reason?.kind === "twoLeaders")) {
+    return [];
+  }
+  return followings(viewsOf(nodes).filter(([, v]) => truthful(v))).map(({ key }) => key);
 }
 
 /** Adds the learners that only their own nodes report. `clusterId` is undefined without a quorum. */

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { movingDataAside, ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import type { HostNode, Intent, NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
@@ -95,7 +96,7 @@ function trace(
           : `the service already answers on ${n.name}${
             f.view.trouble === undefined ? "" : `: ${f.view.trouble}`
           }`,
-        "identify that service; if nobody needs it, stop it and move its data away",
+        `identify that service; if nobody needs it, ${movingDataAside(n.name)}`,
       ),
     ];
   }
@@ -118,7 +119,9 @@ function trace(
       s1(
         { kind: "holdsData", node: n.name, member, cluster },
         `${n.name} holds data${whose}`,
-        "start this member together with the other members; or, if nobody needs the data, move it away",
+        `start this member together with the other members. ${ONLY_ON_OWN_DATA}. If nobody needs the data, ${
+          movingDataAside(n.name)
+        }`,
       ),
     ];
   }
@@ -145,7 +148,7 @@ export function serviceOfAnother(target: Target, seen: Observation): readonly Re
     } (cluster ${seen.clusterId}). Quorate has never managed it as ` +
       `${target.service}, and most configured members do not belong to that cluster`,
     `if that cluster is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
-      "Otherwise stop that cluster and move its data away",
+      `Otherwise, if nobody needs that cluster, ${movingDataAside(names || "each of its hosts")}`,
     ...(nodes.length === 0 ? [] : [{ do: "set", key: "members", value: nodes } as const]),
   )];
 }
@@ -213,8 +216,10 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
       wiped.join(", ")
     }, but the data there has since been lost. Starting again could lose ` +
       "acknowledged writes",
-    `if nothing was written yet, stop the service, and delete its data and /var/lib/quorate/${target.service} on all ` +
-      "nodes. Then run the command again",
+    `if nothing was written yet, ${
+      movingDataAside("each node")
+    }, and also /var/lib/quorate/${target.service}. ` +
+      "Then run the command again",
   ));
 }
 

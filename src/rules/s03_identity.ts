@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { movingDataAside } from "../model/manual_work.ts";
 import type { Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -32,7 +33,9 @@ export function twoClusters(
   return [{
     rule: "S3",
     evidence: `two clusters serve at once: ${described.join("; ")}`,
-    unblock: "decide which cluster holds your data; stop the other cluster and move its data directory away",
+    unblock: `decide which cluster holds your data. Then ${
+      movingDataAside("each node of the other cluster")
+    }`,
     reason: { kind: "twoClusters", clusters: [...ids.keys()], nodes: [...ids.values()] },
   }];
 }
@@ -64,9 +67,11 @@ export function sameIdsOtherData(
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
         `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
       unblock:
-        `stop the service on ${name}. If its data disk was mounted too late, start the service again; otherwise move its data away. ` +
-        `If you restored ${name} on purpose, delete the latch in /var/lib/quorate on all nodes instead, and move the data away on ` +
-        others.join(", "),
+        `if the data disk of ${name} was mounted too late, restart the service there. Otherwise ${
+          movingDataAside(name)
+        }. ` +
+        `If you restored ${name} on purpose, delete the latch in /var/lib/quorate on all nodes instead, and ` +
+        movingDataAside(others.join(", ")),
       reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
     }];
   });
@@ -81,7 +86,7 @@ const unprovenRemoval = (node: string, others: readonly string[]): Refusal => ({
     `left the cluster, or whether ${node} started on an empty disk`,
   unblock:
     `run the command again, because a busy database may change during the read. If that does not help, check that ${node} has your data. ` +
-    `Then delete the latch in /var/lib/quorate on all nodes, and move the data away on ${others.join(", ")}`,
+    `Then delete the latch in /var/lib/quorate on all nodes, and ${movingDataAside(others.join(", "))}`,
   reason: { kind: "unreadable", node, what: "data" },
 });
 
@@ -93,7 +98,7 @@ export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): 
   }`,
   unblock:
     "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which node is a " +
-    "copy. On that node, stop the service, and move away the data and the latch (in /var/lib/quorate)",
+    `copy. Then ${movingDataAside("that node")}, and also its latch (in /var/lib/quorate)`,
   reason: { kind: "memberTwice", member: m.id, nodes },
 });
 
@@ -126,7 +131,9 @@ const differ = (node: string, a: string, x: Identity, b: string, y: Identity): R
     `${node} has two identities: ${a} is member ${x.memberId} of cluster ${x.clusterId}, ${b} is member ` +
     `${y.memberId} of cluster ${y.clusterId}`,
   unblock:
-    `find out which identity is right. Then move away the wrong data or the wrong latch (in /var/lib/quorate) on ${node}`,
+    `find out which identity is right. If the latch is wrong, move it out of /var/lib/quorate on ${node}. If the data is wrong, ${
+      movingDataAside(node)
+    }`,
   reason: {
     kind: "contradicts",
     node,
@@ -169,7 +176,7 @@ export function foreignData(
       `${other.node} holds data or a latch of cluster ${other.clusterId}, but this service is cluster ${own}`,
     unblock: dataOrLatch(other.node, nodes, former) ??
       `if ${other.node} belongs to another service, remove the node from this service. If the other cluster is gone for ` +
-        `good, stop the service on ${other.node}, and move its data and its latch in /var/lib/quorate away`,
+        `good, ${movingDataAside(other.node)}, and also its latch in /var/lib/quorate`,
     reason,
   }];
 }
@@ -182,8 +189,7 @@ const leftovers = (nodes: string, clusterId: string): Pick<Refusal, "evidence" |
   evidence:
     `the data on ${nodes} is not from cluster ${clusterId}, and cannot serve any other cluster as it is. ` +
     "A failed attempt to add a member leaves such data",
-  unblock:
-    `unless another service needs that data, stop the service on ${nodes}, and move the data directory away. ` +
+  unblock: `unless another service needs that data, ${movingDataAside(nodes)}. ` +
     "Then run `quorate apply`",
 });
 
@@ -214,5 +220,5 @@ function dataOrLatch(
     .map((one) => one.node).join(", ");
   return `check with the service's own client which cluster has your data. If it is ${own.held}, for example after a rebuild ` +
     `by hand, keep the data, and move only this service's latch in /var/lib/quorate away on ${alike}. If it is ${own.latched}, ` +
-    `keep the latch, stop the service on ${alike}, and move only the data away`;
+    `keep the latch: ${movingDataAside(alike)}`;
 }

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { VersionChange } from "../model/change.ts";
 import type { Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -28,7 +29,7 @@ export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
     evidence:
       `Quorate does not change ${service}, because the service is set to read-only: ${policy.readOnly}`,
     unblock:
-      "make the change by hand. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting",
+      `make the change by hand. ${CHANGING_MEMBERS}. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting`,
     reason: { kind: "readOnly" },
   };
 

@@ -7,6 +7,7 @@
  * - While it has a vote, the only changes are those that take its data away, and those that copy no data and take no vote.
  * - Nothing joins while it leads, because a new member copies the leader's data.
  * - If no group is a majority, only an operator can tell which data is right.
+ * - It gets no first latch, because its data may be that of another cluster (S3).
  *
  * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
  *
@@ -38,7 +39,11 @@ export function diverged(seen: Observation): Refusal | undefined {
       evidence: `the members hold different data, and no majority has the same data (${facts})`,
       unblock: "if a member is down, bring it back, so that there is " +
         "a majority. Otherwise find out which member has the right data. Then run `systemctl disable --now` for the service on all members, and run " +
-        `\`quorate recover ${service} --from NODE\``,
+        `\`quorate recover ${service} --from NODE\`${
+          Object.values(seen.nodes).some(({ latch }) => typeof latch === "object")
+            ? ""
+            : ". If it cannot identify the data, because no member has a latch yet, see S27 in docs/refusals.md"
+        }`,
       reason,
     };
   }
@@ -56,17 +61,22 @@ export function diverged(seen: Observation): Refusal | undefined {
       : observers.length > 0
       ? `Quorate does not manage observers. Stop ${
         named(observers)
-      } by hand, and resynchronize that data from the voters`
+      } by hand, move that data aside, and let the observer copy the voters' data`
       : "add the member's host under `nodes:`, so that Quorate can remove the member",
     reason,
     ...(remedies.length === 0 ? {} : { remedies }),
   };
 }
 
+/** The change records the identity of a member whose data Quorate has not put there. */
+export const isFirstLatch = (change: Change, seen: Observation): boolean =>
+  change.case === "repairConfig" && change.latchOnly && seen.nodes[change.node.name]?.latch === "none";
+
 /** Refuses a change that could spread diverged data, or weaken the majority. */
 export function whileDiverged(seen: Observation, change: Change): Refusal | undefined {
+  const isUndecided = isFirstLatch(change, seen) && seen.divergence?.minority.length === 0;
   const isHarmless = change.case === "repairCrashed" || change.case === "retire" ||
-    (change.case === "repairConfig" && change.latchOnly);
+    (change.case === "repairConfig" && change.latchOnly && !isUndecided);
   const discards = (change.case === "remove" || change.case === "replace" || change.case === "rebuild") &&
     (change.member.diverged === true || change.member.role === "learner");
   return isHarmless || discards ? undefined : diverged(seen);
@@ -97,12 +107,12 @@ export function copiesDiverged(seen: Observation): Refusal | undefined {
 }
 
 /**
- * Whether the members' data is compared by its hashes before this change: it drops a copy, makes a new one, or takes a snapshot.
+ * Whether the members' data is compared by its hashes before this change: it drops a copy, makes a new one, adopts one, or takes a snapshot.
  * A dead member is no exception. Its successor copies the leader's data, and two such copies of three are a majority.
  * An upgrade takes its snapshot at the beginning. Later the members run different versions, whose hashes need not agree.
  */
 export const needsComparison = (change: Change, seen: Observation): boolean =>
-  caseTraits(change.case).renewsData ||
+  caseTraits(change.case).renewsData || isFirstLatch(change, seen) ||
   (change.case === "repairConfig" && change.peerUrl !== undefined) ||
   ((change.case === "upgrade" || change.case === "downgrade") &&
     voters(seen).every((m) => m.version === change.from));

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Objection, Observation } from "quorate";
+import { CHANGING_MEMBERS, type HostNode, type Objection, type Observation } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
@@ -38,7 +38,7 @@ export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection 
     rule: "S22",
     evidence: "the storage cluster is in stretch mode, where a new monitor needs a location",
     unblock:
-      `add the monitor on ${name} by hand, with its location; Quorate manages the monitor from then on`,
+      `add the monitor on ${name} by hand, with its location; Quorate manages the monitor from then on. ${CHANGING_MEMBERS}`,
     reason: { kind: "unsupported", what: "stretchMode", node: name },
   };
 

@@ -25,6 +25,7 @@ import { identityOf } from "./member_list.ts";
 import { detailsOf } from "../details.ts";
 
 const MOST_INDEXES = 16;
+const ONLY_REVISIONS = "a member gave its revision, but no hash of its keys";
 
 const answerOf = (asked: Asked | undefined) => parseJson(outputOf(asked) ?? "");
 
@@ -93,7 +94,8 @@ function readComparison(given: Asks): readonly Fingerprint[] {
   const [memberId, wanted] = asks.wanted?.out.split(" ") ?? [];
   const status = objectOf(objectOf(listOf(answerOf(asks.status))[0]).Status);
   const later = wholeOf(objectOf(answerOf(asks.later)).raftAppliedIndex);
-  const pair = revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get, later);
+  const pair = (revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get, later))
+    .map((print) => ({ ...print, partial: ONLY_REVISIONS }));
   const revision = wholeOf(wanted);
   if (!revision) return pair;
   // Under load no two members report the same index, and a member that is behind has no hash of this revision.
@@ -101,6 +103,7 @@ function readComparison(given: Asks): readonly Fingerprint[] {
   const reached = read === undefined ? [] : [{
     at: `a read after revision ${revision}`,
     is: read >= revision ? `revision ${revision} or later` : "an earlier revision",
+    partial: ONLY_REVISIONS,
   }];
   const answer = objectOf(objectOf(listOf(answerOf(asks.hash))[0]).HashKV);
   const compacted = wholeOf(answer.compact_revision);

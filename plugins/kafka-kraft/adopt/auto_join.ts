@@ -4,12 +4,19 @@
  *
  * @module
  */
-import type { Change, HostNode, Member, Objection, Observation } from "quorate";
+import {
+  type Change,
+  type HostNode,
+  type Member,
+  type Objection,
+  type Observation,
+  oneAtATime,
+} from "quorate";
 import { anyVoter, given, node, nothing, run, sh, step, tries } from "quorate";
 import { nodeIdIn } from "../options.ts";
 
 const KEY = "controller.quorum.auto.join.enable";
-export const AUTO_JOIN_FIX = `set ${KEY}=false there, and restart that controller`;
+export const AUTO_JOIN_FIX = `set ${KEY}=false there, and restart that controller: ${oneAtATime()}`;
 
 export const hasAutoJoin = (settings: Readonly<Record<string, string>> | undefined): boolean =>
   settings?.[KEY]?.toLowerCase() === "true";

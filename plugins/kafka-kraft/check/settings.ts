@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, type HostNode, lastErrorOf, outputOf } from "quorate";
+import { type Asks, type HostNode, lastErrorOf, oneAtATime, outputOf } from "quorate";
 import { otherCommand, overridesIn } from "../adopt/start.ts";
 import { isBroker, isCombined, listIn, metadataDirIn } from "../broker/broker.ts";
 import type { Unsupported } from "../details.ts";
@@ -72,7 +72,7 @@ function otherQuorum(file: string, settings: Settings): Unsupported | undefined 
     what: "idleInterval",
     evidence:
       `${file} sets metadata.max.idle.interval.ms=${idle}, but Quorate needs a record each second to prove the quorum`,
-    unblock: "delete that line, and restart that controller",
+    unblock: `delete that line, and restart that controller: ${oneAtATime()}`,
   };
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import { node, run, sh, step } from "quorate";
+import { node, oneAtATime, run, sh, step } from "quorate";
 import { advertisedWith, advertising } from "../advertised.ts";
 import type { Bound } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -49,7 +49,7 @@ export function unadvertised(
     return {
       why: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
       fix: overridesAdvertised
-        ? `use \`--override advertised.listeners=${value}\` in ${o.unit} on ${node}, and restart that controller`
+        ? `use \`--override advertised.listeners=${value}\` in ${o.unit} on ${node}, and restart that controller: ${oneAtATime()}`
         : `set advertised.listeners=${value} in ${o.config} on ${node}`,
     };
   }

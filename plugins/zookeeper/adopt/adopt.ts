@@ -47,6 +47,10 @@ export const adoptZooKeeper: Adopt = {
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
     "fix the reported error. Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config",
+  // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
+  rejoin:
+    "To let such a server join, give it a data directory with only `myid` and an empty version-2, and an empty dataLogDir if it has one. " +
+    "Write the list of the others and db.autocreate=false into its zoo.cfg, and start it while the others serve. Then run init again",
   read,
 };
 

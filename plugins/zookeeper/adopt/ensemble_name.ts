@@ -11,6 +11,7 @@ import {
   node,
   nothing,
   type Observation,
+  ONLY_ON_OWN_DATA,
   type Refusal,
   run,
   sh,
@@ -41,7 +42,8 @@ export function beforeItsName(change: Change, seen: Observation): Refusal | unde
       (away.length === 0 ? "" : `; not known to be serving: ${away.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: away.length === 0
       ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
-      : "start ZooKeeper on each server that is not serving, or remove that server from the ensemble by hand; then apply",
+      : `start ZooKeeper on each server that is not serving. ${ONLY_ON_OWN_DATA}. If a server is gone for good, keep it stopped, and ` +
+        `remove it from the ensemble by hand, one server at a time. Then apply`,
     reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
     ...(away.length === 0
       ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Remark, Wishes } from "quorate";
+import { CHANGING_MEMBERS, type Remark, type Wishes } from "quorate";
 import { giveRights, withConf, WORDS } from "../manual_advice.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./discovery.ts";
@@ -131,7 +131,7 @@ export function notesOf(
     (names) =>
       `${names} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
       "change its members",
-    "nothing is required. If you need other members, change them by hand, then update `members` in this config",
+    `nothing is required. If you need other members, change them by hand, then update \`members\` in this config. ${CHANGING_MEMBERS}`,
   );
   noteOn(
     (zk) =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, type Wishes } from "quorate";
+import { isPath, oneAtATime, type Wishes } from "quorate";
 import {
   boundTo,
   type Found,
@@ -60,7 +60,7 @@ export function limitsOf(zk: Found, wishes: Wishes, inEnsemble: boolean): readon
   } else if (isNested) {
     found.push(readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
-      "stop the server, move the inner directory out of the outer one, and correct dataDir and dataLogDir in zoo.cfg",
+      `stop the server, move the inner directory out of the outer one, correct dataDir and dataLogDir in zoo.cfg, and start it. Do this ${oneAtATime()}`,
     ));
   }
   if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {

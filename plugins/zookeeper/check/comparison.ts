@@ -30,6 +30,9 @@ const COUNT = "00000009";
 /** `srvr` counts the root twice, under the names "" and "/"; `getAllChildrenNumber` does not count it. */
 const ROOTS = 2;
 
+const ONLY_COUNTED =
+  "only the znodes were counted. A full comparison needs the word `hash` in 4lw.commands.whitelist, and digests turned on";
+
 const counted = (zxid: bigint, znodes: number): Fingerprint => ({
   at: `zxid 0x${zxid.toString(16)}`,
   is: `${znodes} znodes`,
@@ -84,5 +87,6 @@ function countsIn({ counts }: Asks): readonly Fingerprint[] {
     .filter((packet) =>
       packet.length === 40 && packet.startsWith(COUNT) && packet.slice(24, 32) === "00000000"
     )
-    .map((packet) => counted(BigInt(`0x${packet.slice(8, 24)}`), parseInt(packet.slice(32), 16) + ROOTS));
+    .map((packet) => counted(BigInt(`0x${packet.slice(8, 24)}`), parseInt(packet.slice(32), 16) + ROOTS))
+    .map((count) => ({ ...count, partial: ONLY_COUNTED }));
 }

@@ -8,9 +8,11 @@ import {
   alsoInContainers,
   type Binding,
   type Change,
+  CHANGING_MEMBERS,
   type Described,
   inContainer,
   inImage,
+  oneAtATime,
   type Refusal,
 } from "quorate";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
@@ -55,7 +57,8 @@ const unverified = (change: Change): Refusal | undefined =>
     : {
       rule: "S22",
       evidence: `this kind of change (${change.case}) is not verified for ZooKeeper in containers: ${LIMIT}`,
-      unblock: "make this change by hand, then update the config to match",
+      unblock:
+        `make this change by hand, then update the config to match. Restart ${oneAtATime()}. ${CHANGING_MEMBERS}`,
       reason: { kind: "unsupported", what: "container" },
     };
 
@@ -65,7 +68,10 @@ const LIMIT = "Quorate only starts the servers, repairs wiped ones, and takes ba
 export const adoptContainers = (plain: Adopt): Adopt =>
   alsoInContainers(plain, {
     called: "ZooKeeper",
-    note: { what: `in containers, ${LIMIT}`, now: "change the members and the settings by hand" },
+    note: {
+      what: `in containers, ${LIMIT}`,
+      now: `change the members and the settings by hand. ${CHANGING_MEMBERS}`,
+    },
     probe,
     options: ({ user: _root, ...found }) => found,
   });

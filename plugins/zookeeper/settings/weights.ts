@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Change, type Observation, type Refusal, voters } from "quorate";
+import { type Change, CHANGING_MEMBERS, type Observation, type Refusal, voters } from "quorate";
 import { detailsOf } from "../details.ts";
 
 type Settings = Readonly<Record<string, string>>;
@@ -81,7 +81,7 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
     return {
       rule: "S22",
       evidence: `${node} counts votes by ${key}, and Quorate supports only plain majorities`,
-      unblock: "change the members of this ensemble by hand",
+      unblock: `change the members of this ensemble by hand. ${CHANGING_MEMBERS}`,
       reason,
     };
   }

@@ -6,6 +6,7 @@
  */
 import {
   type Change,
+  CHANGING_MEMBERS,
   type HostNode,
   type Member,
   memberOn,
@@ -206,7 +207,9 @@ export function unfinished(
       `the list of servers in zoo.cfg on ${edited.node} differs from the list that the running server uses`,
     unblock:
       `all servers need the same list: restore the list in zoo.cfg on ${edited.node}; no restart is needed. To change ` +
-      `the list by hand, ${withRestarts("write the same list into every zoo.cfg", votersIn(seen))}`,
+      `the list by hand, ${
+        withRestarts("write the same list into every zoo.cfg", votersIn(seen))
+      }. ${CHANGING_MEMBERS}`,
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
   };
 }

@@ -118,8 +118,9 @@ const apart = (list: Ids, next: Ids): Refusal => ({
     told(next)
   }: each group could elect its own leader`,
   unblock:
-    "write the same list into zoo.cfg of all servers, and restart them one by one. Then remove the list from /quorate: " +
-    forgetList,
+    "restarts in turn could split the ensemble, so change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on all " +
+    "servers of both lists. Write the same list into each zoo.cfg. It may name only servers that served until the stop, and must include the last leader. " +
+    `Start the leader and then the other servers of that list, and keep the rest stopped. Remove the list from /quorate: ${forgetList}. Finally, remove policy.paused`,
   reason: { kind: "listsApart", lists: [[...list].sort(), [...next].sort()] },
 });
 
@@ -138,8 +139,8 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
       : former.length > 0
       ? `server ${
         told(former)
-      } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, remove that ` +
-        "server from each zoo.cfg, and restart the servers"
+      } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, keep that ` +
+        "server stopped, stop all others, remove it from each zoo.cfg, and start them"
       : "first repair other servers; `quorate status` names the unhealthy ones",
     reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
   };

@@ -26,6 +26,7 @@ export class Seen {
   /** The members when the quorum was last seen to be held in this run. */
   served: readonly Member[] | undefined;
   #inspection: Inspection = {};
+  #lastingLeaders: readonly string[] = [];
   /** To compare all vantages is most of the work between two looks, and is asked for again and again. */
   #last: Compared | undefined;
   #newest: Compared | undefined;
@@ -36,6 +37,11 @@ export class Seen {
 
   set inspection(inspection: Inspection) {
     this.#inspection = inspection;
+    this.#last = this.#newest = undefined;
+  }
+
+  set lastingLeaders(keys: readonly string[]) {
+    this.#lastingLeaders = keys;
     this.#last = this.#newest = undefined;
   }
 
@@ -85,6 +91,7 @@ export class Seen {
       facts: Object.fromEntries(ordered.map((k) => [k.facts.node, k.facts])),
       peers,
       inspection: this.#inspection,
+      lastingLeaders: this.#lastingLeaders,
       at: Math.min(...known.map((k) => k.at)),
     });
   }

@@ -8,7 +8,7 @@ import type { BlockedPath } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { divergenceOf, type Fingerprints } from "../../model/divergence.ts";
+import { divergenceOf, type Fingerprints, provenEqual } from "../../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -36,6 +36,8 @@ export const coverageOf = (run: ServiceRun, seen: Observation): string =>
 interface DataFindings extends Inspection {
   /** Every voter was compared, so the absence of a difference proves that there is none. */
   readonly complete?: true;
+  /** Names the members without a latch whose data is not proven to be the majority's. */
+  readonly unproven?: Notice;
 }
 
 /** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
@@ -56,7 +58,15 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
     }
     const divergence = divergenceOf(seen.members, found, hashes);
     const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
-    if (alone.length === 0 || round === ROUNDS) {
+    const proven = provenEqual(voters(seen).map(({ id }) => id), hashes);
+    const doubtful = asked.filter(({ member, node }) =>
+      seen.nodes[node.name]?.latch === "none" && !proven.includes(member.id) &&
+      divergence?.minority.length !== 0 && !divergence?.minority.includes(member.id)
+    );
+    // Complete hashes that differ in their point of the history may share one in the next round.
+    const mayProve = isThorough && doubtful.length > 0 && divergence === undefined &&
+      Object.values(hashes).every((prints) => prints.some(({ partial }) => partial === undefined));
+    if (alone.length === 0 && !mayProve || round === ROUNDS) {
       const left = voters(seen).filter((m) =>
         !asked.some(({ member }) => member.id === m.id) || alone.some(({ member }) => member.id === m.id)
       );
@@ -68,12 +78,31 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
         ...(divergence && { divergence }),
         ...(missed.length > 0 && { notices: [{ code: "alarm", text }] }),
         ...(left.length === 0 && { complete: true }),
+        ...(doubtful.length > 0 &&
+          { unproven: unproven(run, doubtful.map(({ node }) => node.name), hashes) }),
       };
     }
     view.invalidate();
     seen = await view.see("all");
   }
 }
+
+function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fingerprints): Notice {
+  const limited = Object.values(hashes).find((prints) => prints.length > 0 && prints.every((p) => p.partial));
+  const why = service.comparison === undefined
+    ? "Quorate cannot compare the data of this service"
+    : limited?.[0]?.partial ?? "too few members gave a hash that can be compared";
+  return {
+    code: "identity",
+    text: `the identity of ${
+      nodes.toSorted().join(", ")
+    } is unproven, because the members' data was not compared in full: ${why}`,
+  };
+}
+
+/** The findings for a run that may write a first latch. */
+export const withIdentity = ({ unproven, ...found }: DataFindings): DataFindings =>
+  unproven === undefined ? found : { ...found, notices: [...found.notices ?? [], unproven] };
 
 const isCompared = (id: string, all: Fingerprints): boolean =>
   Object.entries(all).some(([other, prints]) =>

@@ -9,12 +9,12 @@ import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Inspection } from "../../observe/observe.ts";
-import { needsComparison } from "../../rules/s27_diverged.ts";
+import { isFirstLatch, needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { RunMemory } from "../run_memory.ts";
 import { afterComparison } from "../stored_memory.ts";
 import type { Unable } from "../steps/failed_preflight.ts";
-import { checkNetwork, compareData, coverageOf, together } from "./data_and_network_checks.ts";
+import { checkNetwork, compareData, coverageOf, together, withIdentity } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
 export class Findings {
@@ -22,6 +22,8 @@ export class Findings {
   #data: string | undefined;
   #network: string | undefined;
   #found: Inspection = {};
+  /** Which voters were last found without a difference. It outlasts changes, so that the first latches share one comparison. */
+  #equal: string | undefined;
 
   constructor(
     readonly view: View,
@@ -34,9 +36,10 @@ export class Findings {
   async compare(run: ServiceRun, seen: Observation): Promise<Observation> {
     const voting = coverageOf(run, seen);
     if (this.#data === voting) return seen;
-    const found = await compareData(run, this.view, seen);
+    const found = withIdentity(await compareData(run, this.view, seen));
     const { divergence: _outdated, ...rest } = this.#found;
     this.#data = voting;
+    this.#equal = found.divergence === undefined ? voting : undefined;
     this.#found = rest;
     // The member that differed may just be down.
     if (found.divergence !== undefined || found.complete) {
@@ -54,7 +57,8 @@ export class Findings {
   ): Promise<boolean> {
     const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(run, seen)];
     const key = `${joining} ${voting}`;
-    const comparing = needsComparison(change, seen) && this.#data !== voting;
+    const comparing = needsComparison(change, seen) && this.#data !== voting &&
+      !(isFirstLatch(change, seen) && this.#equal === voting);
     const checking = this.#network !== key && disturbs(change) && change.case !== "restart" &&
       change.case !== "repairCrashed";
     const [compared, network] = await Promise.all([

@@ -10,11 +10,12 @@
 import type { NodeFacts } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
-import type { Inspection } from "../../observe/observe.ts";
+import { type Inspection, rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { truthful } from "../../rules/s02_member_list.ts";
+import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { pollPause } from "./poll_pause.ts";
 import { Looks } from "./refresh.ts";
@@ -67,6 +68,20 @@ export class View {
    * host that does not answer once all who hold the quorum have said that its member is dead; it counts as not reached.
    */
   async observe(hasty = false): Promise<Observation> {
+    let seen = await this.#observeOnce(hasty), leaders = rivalLeaders(seen);
+    for (let checks = 1; leaders.length > 1; checks++) {
+      if (checks === LEADER_CHECKS) {
+        this.#seen.lastingLeaders = leaders;
+        return this.#seen.now;
+      }
+      this.invalidate();
+      seen = await this.#observeOnce(hasty);
+      leaders = rivalLeaders(seen).filter((key) => leaders.includes(key));
+    }
+    return seen;
+  }
+
+  async #observeOnce(hasty: boolean): Promise<Observation> {
     const { nodes } = this.run.target, first = !this.#looked;
     this.#looked = true;
     // Nothing was found on the others when the run began, and nothing that is done concerns them: only time makes that old,

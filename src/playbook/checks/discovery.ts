@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { oneAtATime } from "../../model/manual_work.ts";
 import type { Remark, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 
@@ -68,13 +69,13 @@ export function runningOn(
     return stop(
       `${called} runs in a container that was not created by a systemd unit. The container runtime may start the container at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
-      `run ${called} from a systemd unit, as docs/containers.md says. Convert one member at a time, then adopt the cluster`,
+      `run ${called} from a systemd unit, as docs/containers.md says. Convert ${oneAtATime()}. Then adopt the cluster`,
     );
   }
   if (own.length === 0 && processes.length > 0) {
     return stop(
       `${called} runs under a per-user systemd instance`,
-      "run the service from a system-wide unit, then adopt the cluster",
+      `run the service from a system-wide unit. Convert ${oneAtATime()}. Then adopt the cluster`,
     );
   }
   const named = wishes.unit === undefined ? own : own.filter((p) => p.unit === wishes.unit);
@@ -99,7 +100,7 @@ export function runningOn(
   if (one.unit === "-") {
     return acceptsNoUnit ? one : stop(
       `${called} was started by hand, not by a systemd unit`,
-      "write a systemd unit, and restart the members under that unit one at a time. Then adopt the cluster",
+      `write a systemd unit, and restart the service under that unit: ${oneAtATime()}. Then adopt the cluster`,
     );
   }
   if (!isUnit(one.unit)) {

@@ -59,6 +59,11 @@ export interface Adopt {
   runs(asks: Asks): boolean;
   /** Advice for the operator if the service runs, but its member list cannot be read. */
   readonly unread: string;
+  /**
+   * Advice, in whole sentences, on how a node joins after it has been stopped and the data of another cluster has been moved aside.
+   * Left out: the first `apply` lets it join.
+   */
+  readonly rejoin?: string;
   /** It must be pure, and accept any answers. `yaml` parses a YAML or JSON file, and returns undefined for any other text. */
   read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Adopted;
 }

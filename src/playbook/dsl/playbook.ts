@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { movingDataAside, oneAtATime } from "../../model/manual_work.ts";
 import {
   type Case,
   caseNames,
@@ -191,7 +192,7 @@ const without = (kind: Case): readonly Step[] => [
       }`,
       unblock: `add the case ${kind} to the playbook, or ${
         kind === "rebuild"
-          ? "stop the member and move its data out of the data directory"
+          ? `${movingDataAside("its node")}: ${oneAtATime()}`
           : "remove version: from the service"
       }`,
       reason: { kind: "stepForbids", step: kind },

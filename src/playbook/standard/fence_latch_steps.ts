@@ -350,7 +350,11 @@ export const nodesToLatch = (
     joined.includes(n) ||
     (seen.nodes[n.name]?.reached && typeof seen.nodes[n.name]?.intent !== "object" &&
       !hasNothing(seen.nodes[n.name]) &&
-      seen.members.some((m) => m.node === n.name && m.role === "voter" && m.id !== left?.id))
+      seen.members.some((m) =>
+        m.node === n.name && m.role === "voter" && m.id !== left?.id &&
+        // Its data may be that of another cluster (S27).
+        !(m.diverged && seen.nodes[n.name]?.latch === "none")
+      ))
   );
 
 /** The voter's data was not found. A latch would claim that the data is there. */

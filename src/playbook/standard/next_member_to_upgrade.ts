@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { oneAtATime } from "../../model/manual_work.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -155,7 +156,7 @@ function upgradeOf(
       "path",
       `Quorate cannot upgrade ${called} from ${from} to ${text}. Quorate can upgrade only ${known}, or to a later patch release`,
       first === undefined
-        ? "upgrade the service by hand, or set `version:` to another version"
+        ? `set \`version:\` to another version, or upgrade the service by hand, ${oneAtATime()}`
         : `set \`version:\` to "${first}" first`,
     );
   }

@@ -59,7 +59,16 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
     "unreadable",
     "unsupported",
   ],
-  S3: ["dataMissing", "unreadable", "wrongData", "contradicts", "foreignData", "memberTwice", "twoClusters"],
+  S3: [
+    "dataMissing",
+    "unreadable",
+    "wrongData",
+    "contradicts",
+    "foreignData",
+    "memberTwice",
+    "twoClusters",
+    "twoLeaders",
+  ],
   S5: ["notServing"],
   S6: ["serverNeeded", "quorumAtRisk", "restartStopsAll", "listsApart"],
   // Some server cannot be spared yet: that is a reason of its own, which has to stand beside the last two.
@@ -243,6 +252,8 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
           mark(at(node), "latch", "memberId") === reason.member ||
           (named !== undefined && t.world.nodeOf(named)?.name === node);
       });
+    case "twoLeaders":
+      return t.world.leaders().length > 1;
     case "twoClusters":
       return new Set(t.world.leaders().map((l) => l.disk.realm)).size > 1;
     case "serverNeeded": {

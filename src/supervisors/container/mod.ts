@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { oneAtATime } from "../../model/manual_work.ts";
 import type { Change } from "../../model/change.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -117,7 +118,7 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
   return change.case === "upgrade" || change.case === "downgrade"
     ? refusal(
       "Quorate does not change the image of a container",
-      "remove the version key from the config. Change the image in each unit, and restart one member at a time",
+      `remove the version key from the config. Change the image in each unit, and restart ${oneAtATime()}`,
     )
     : undefined;
 }

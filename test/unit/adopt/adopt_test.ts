@@ -314,10 +314,25 @@ Deno.test("member lists that differ in the same way at each check are reported a
   const { end } = await adopting({ hosts: three, plan: () => differ }, "n1");
   assert.equal(end.kind, "unkeepable");
   assert.match(end.remarks[0]?.what ?? "", /n1 has a1=https:\/\/10\.0\.0\.11:2380; n2 has a2=/);
-  assert.match(end.remarks[0]?.now ?? "", /one at a time/);
+  assert.match(end.remarks[0]?.now ?? "", /^all members follow the same leader, .*one member at a time/);
   let checks = 0;
   const passing = await adopting({ hosts: three, plan: () => ++checks === 1 ? differ : planned({}) }, "n1");
   assert.equal(passing.end.kind, "config");
+});
+
+Deno.test("a member that may follow another leader gets the list of the others only with a proof, or without its data", async () => {
+  const nodes = Object.fromEntries([1, 2, 3].map((n) => [`n${n}`, {
+    ...absent,
+    node: `n${n}`,
+    view: view({ members: n === 3 ? [member(1)] : [member(1), member(2)], term: n === 3 ? 9n : 1n }),
+  }]));
+  const reason = { kind: "listsDiffer", nodes: ["n1", "n3"] } as const;
+  const plan = () => planned({ nodes, conflicts: [{ rule: "S2", evidence: "", unblock: "", reason }] });
+  const { end } = await adopting({ hosts: three, plan }, "n1");
+  assert.match(
+    end.remarks[0]?.now ?? "",
+    /^n3 may belong to another cluster than n1, n2\. Before you change any list, .* stop the service on n3, .*data aside/,
+  );
 });
 
 Deno.test("a member that works and has not answered in time is asked again", async () => {

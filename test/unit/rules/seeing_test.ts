@@ -240,7 +240,10 @@ Deno.test("S3: the leftovers of a failed join are not called another cluster, an
     ...f,
     latch: "none" as const,
   }));
-  assert.match(foreignData(clusterId, nodes)[0]?.unblock ?? "", /stop the service on n4, n5, and move/);
+  assert.match(
+    foreignData(clusterId, nodes)[0]?.unblock ?? "",
+    /stop the service on n4, n5, keep it stopped, and move/,
+  );
   const latched = { ...stopped, ...latch(identity) };
   assert.match(foreignData(clusterId, [latched])[0]?.evidence ?? "", /holds data or a latch of cluster ffff/);
 });
@@ -255,7 +258,7 @@ Deno.test("S3: with data of one cluster and a latch of another, only one of the 
       advice,
       new RegExp(`If it is ${clusterId}, [^.]* keep the data, [^.]* latch [^.]* on n1, n2\\.`),
     );
-    assert.match(advice, /If it is ffff, keep the latch, .* move only the data away$/);
+    assert.match(advice, /If it is ffff, keep the latch: stop .* move all its data aside$/);
   }
 });
 

@@ -48,7 +48,9 @@ Deno.test("counts are read once for each zxid; errors and answers that are cut o
     }${error}${count}`;
   const hex = answer(5, "00000007").repeat(2) + answer(6, "", "ffffff9a") + answer(7, "00000008") +
     answer(8, "00");
-  assert.deepEqual(comparison.read({ counts: answered(hex) }, node("n1")), [
+  const counts = comparison.read({ counts: answered(hex) }, node("n1"));
+  assert.ok(counts.every(({ partial }) => partial?.includes("`hash`")));
+  assert.deepEqual(counts.map(({ at, is }) => ({ at, is })), [
     { at: "zxid 0x5", is: "9 znodes" },
     { at: "zxid 0x7", is: "10 znodes" },
   ]);

@@ -1,0 +1,62 @@
+/** Advice for work by hand states the conditions under which that work is safe (src/model/manual_work.ts). */
+import assert from "node:assert/strict";
+import { files } from "./imports.ts";
+
+/** Each kind of work, by the words that ask for it, and what must stand in the same paragraph of code. */
+const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = {
+  "changes a member list": [
+    /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand/i,
+    /CHANGING_MEMBERS|movingDataAside|short outage|one server at a time|follow the same leader/,
+  ],
+  "restarts a working member": [
+    /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each|all)\b/i,
+    /oneAtATime|ONE_AT_A_TIME|withRestarts|outage|clients can wait|Before each restart/,
+  ],
+  "takes a member's data away": [
+    /\b(move|delete) (only )?(its|the|their) data( directory)? (away|aside|out|and)\b/i,
+    /movingDataAside/,
+  ],
+  "starts a member that Quorate has not identified": [
+    /(?<!stop or )\bstart (that|this) (member|server)\b|\bstart (the member|ZooKeeper) on (each|\$\{node\} with)/,
+    /ONLY_ON_OWN_DATA|docs\/recovery\.md/,
+  ],
+};
+
+/** So many lines before and after the words belong to the same advice. */
+const NEAR = 6;
+
+function unsafeIn(source: string): readonly string[] {
+  const lines = source.split("\n").map((line) => /^\s*(\/?\*|\/\/|import |title:)/.test(line) ? "" : line);
+  return lines.flatMap((line, at) =>
+    Object.entries(WORK).flatMap(([work, [asks, safeIf]]) =>
+      asks.test(line) && !safeIf.test(lines.slice(Math.max(0, at - NEAR), at + NEAR + 1).join("\n"))
+        ? [`${at + 1}: ${work}`]
+        : []
+    )
+  );
+}
+
+Deno.test("advice that lacks its condition is found", () => {
+  for (
+    const advice of [
+      "give all members the same list",
+      "change the members of this ensemble by hand",
+      "delete that line, and restart that controller",
+      "stop the service, and delete its data and its marks",
+      "start ZooKeeper on each server that is not serving",
+    ]
+  ) assert.equal(unsafeIn(`unblock: "${advice}"`).length, 1, advice);
+  assert.deepEqual(unsafeIn("unblock: `restart that controller: ${oneAtATime()}`"), []);
+});
+
+Deno.test("all advice for work by hand states its condition", () => {
+  const advising = files.filter((file) => !/^src\/(sim|cli\/help)\/|manual_work/.test(file));
+  assert.deepEqual(
+    advising.flatMap((file) =>
+      unsafeIn(Deno.readTextFileSync(new URL(`../../${file}`, import.meta.url))).map((one) =>
+        `${file}:${one}`
+      )
+    ),
+    [],
+  );
+});

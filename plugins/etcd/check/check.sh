@@ -319,7 +319,7 @@ etcd_asked() {
 	etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json
 	if [ -z "$answered" ] && grep -q 'not supported for learner' status.err; then
 		etcd_find_voters "$7"
-		others=$(printf '%s\n' "$etcd_cluster" | tr , '\n' | sed "s/^[^=]*=//;s/:[0-9]*\$/:$2/" | grep -vxF -- "$3")
+		others=$(printf '%s\n' "$etcd_cluster" | tr , '\n' | sed "s/^=//;t;s/^[^=]*=//;s/:[0-9]*\$/:$2/" | grep -vxF -- "$3")
 		etcd_status etcd_learner "$etcd_endpoint" "$others" 2
 	fi
 	[ -n "$answered" ] || return

@@ -64,6 +64,8 @@ export async function play(stage: Stage): Promise<void> {
   if (!hasFaults) await check.statusIsTrue(stage);
   check.historyIsLinearizable(stage);
   check.nothingCrashed(stage);
+  const pauses = stage.witness.writes().map(({ at }, index, all) => at - (all[index - 1]?.at ?? at));
+  stage.log(`the longest pause of the writes: ${pauses.reduce((a, b) => Math.max(a, b), 0)} ms`);
 }
 
 /** The same faults without Quorate. */

@@ -20,8 +20,8 @@ interface Tracked extends Fault {
 
 /** Less than two runs that last until the `policy.deadline` of a scenario. */
 const NO_PROGRESS_S = 150;
-/** A run repeats an unchanged check after 30 s, whatever the service. */
-const BLIND_MS = 60_000;
+/** A run must have reported a lost quorum by then, whatever it waits for. */
+const BLIND_S = 30;
 
 const names = (value: unknown): readonly string[] => Array.isArray(value) ? value.map(String) : [];
 
@@ -151,7 +151,7 @@ export class Stage implements Scene {
     const end = await this.manager.runOnce();
     await this.settled();
     const events = this.manager.events();
-    noWaitIsBlind(events, this.witness.writes(), BLIND_MS);
+    noWaitIsBlind(events, this.witness.writes(), this.patience(BLIND_S));
     runsMakeProgress(events, this.patience(NO_PROGRESS_S));
     return end;
   }

@@ -40,9 +40,10 @@ export function progressMark(
     : undefined;
   const { run = idle, workBytes = 0 } = f.activity ?? {};
   if (run === undefined) return undefined;
-  // A member that answers clients and does not log is busy, but gets nowhere.
+  // A member that cannot store what it receives is busy, but gets nowhere: a learner on a full disk fetches snapshots without end.
+  const cannotStore = m?.writeFault !== undefined || full({ name: f.node }, f) !== undefined;
   const isSame = known?.run === run && known.sinceMs <= nowMs &&
-    (m?.writeFault !== undefined || workBytes - known.workBytes < PROGRESS_BYTES);
+    (cannotStore || workBytes - known.workBytes < PROGRESS_BYTES);
   return isSame ? known : { run, workBytes, sinceMs: nowMs };
 }
 

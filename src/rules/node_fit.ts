@@ -57,7 +57,7 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
 const FULL_BYTES = 1024 ** 2;
 
 /** Why nothing can be started on this node although it can be acted on, or undefined. */
-export function full(n: HostNode, f: NodeFacts | undefined): Refusal | undefined {
+export function full(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refusal | undefined {
   if (f?.disk === undefined || f.disk.freeBytes >= FULL_BYTES) return undefined;
   const [oldest] = f.aside;
   const kept = oldest && ` (data of former members is kept there, the oldest in ${oldest.path})`;

@@ -84,6 +84,18 @@ Deno.test("a wait without progress ends with its evidence long before the deadli
   assert.match(w.memory.attempts["add:n4"]?.error ?? "", /invalid auth token/);
 });
 
+Deno.test("a learner that keeps receiving data on a full disk makes no progress", async () => {
+  const w = withLearner(1e6, 600_000), check = w.check.bind(w);
+  w.check = async (node) => {
+    const facts = await check(node);
+    return facts.activity === undefined
+      ? facts
+      : { ...facts, disk: { freeBytes: 4096, totalBytes: 1e9, readOnly: false } };
+  };
+  await ends(w, "failed", 0);
+  assert.match(JSON.stringify(w.told("stepFailed")), /no progress for 60 s/);
+});
+
 Deno.test("runs with a near deadline add up the time without progress", async () => {
   const w = withLearner(100, 25_000), outcomes = [];
   for (let runs = 0; runs < 4; runs++) outcomes.push((await w.apply()).outcome);

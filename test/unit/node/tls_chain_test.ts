@@ -29,7 +29,8 @@ async function pki() {
   free.close();
   const args = `s_server -accept 127.0.0.1:${port} -cert server.crt -key server.key -CAfile root.crt ` +
     "-verify_return_error -Verify 2 -HTTP";
-  const answer = 'HTTP/1.0 200 OK\r\n\r\n[{"id":1,"peerURLs":["https://a:2380"]}]';
+  const answer =
+    'HTTP/1.0 200 OK\r\n\r\n[{"id":1,"peerURLs":["https://a:2380"],"clientURLs":["https://a:2379"]}]';
   for (const file of ["version", "members"]) host.write(file, answer);
   const server = new Deno.Command("openssl", {
     args: args.split(" "),
@@ -66,7 +67,7 @@ const checks: Readonly<Record<string, readonly [command: string, shell: string]>
     `${askingShell(etcdOptions)}
     ETCDCTL_CACERT=root.crt ETCDCTL_CERT=$pem ETCDCTL_KEY=$pem
     export ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
-    etcd_voters "https://$at" | grep -q a:2380`,
+    etcd_voters "https://$at" | grep -q a:2379`,
     etcdShell,
   ],
   "ZooKeeper's node check": [

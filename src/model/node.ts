@@ -94,6 +94,8 @@ export interface DataFacts {
   readonly place: DataPlace | undefined;
   /** `state` is unknown only because the files cannot be read: they are there, and in the right place. */
   readonly unreadable?: true;
+  /** `state` is damaged only by an error in a log, which a fault of the host can cause too. */
+  readonly suspected?: true;
   /** Why `state` is unknown, or the error that proves the damage. */
   readonly why?: string;
 }

@@ -87,6 +87,8 @@ export interface Reasons {
   readonly dataMissing: { readonly node: string; readonly member: string };
   /** The member cannot use its data, and is not rebuilt automatically. */
   readonly dataDamaged: { readonly node: string };
+  /** An error suggests damage, and the tests before an unattended rebuild have not confirmed it. */
+  readonly damageUnproven: { readonly node: string };
   /** The members' data differs. `groups` are member ids; `minority` is empty where no group is a majority. */
   readonly diverged: {
     readonly groups: readonly (readonly string[])[];

@@ -77,7 +77,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S9: ["enoughRemoved"],
   S10: ["keepsNobody"],
   S12: ["wrongStep", "unsupported"],
-  S15: ["unreadable", "holdsData", "dataDamaged"],
+  S15: ["unreadable", "holdsData", "dataDamaged", "damageUnproven"],
   S16: ["wrongStep"],
   S18: ["wrongStep"],
   S19: ["quorumLost"],
@@ -311,6 +311,8 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return votersOf(record(t)).every((m) =>
         t.target.desired.every((n) => n.name !== t.world.nodeOf(m)?.name)
       );
+    case "damageUnproven":
+      return at(reason.node) !== undefined;
     case "dataDamaged":
       return disk(at(reason.node))?.damage !== undefined;
     case "stepForbids":

@@ -226,10 +226,10 @@ Deno.test("whoever waits hears of a start in time to end it when joinTimeout is 
       ? host.read("sleeps").split("\n").reduce((sum, s) => sum + Number(s), 0)
       : 0;
   };
-  assert.equal(await waits("quorate_waited=13 quorate_patience=15"), 2);
+  assert.equal(await waits("quorate_waited=14 quorate_patience=15"), 1);
   assert.equal(await waits("quorate_waited=15 quorate_patience=15"), 0);
-  assert.equal(await waits(AGAIN), 10);
-  assert.equal(await waits("quorate_waited=700 quorate_patience=600"), 10, "its unit may give it longer");
+  assert.equal(await waits(AGAIN), 2);
+  assert.equal(await waits("quorate_waited=700 quorate_patience=600"), 2, "its unit may give it longer");
 });
 
 Deno.test("a first start that goes on, or has failed later, is seen by the next look; one that never began fails with systemd's reason", async () => {

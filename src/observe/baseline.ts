@@ -33,11 +33,15 @@ export class Baseline {
     );
   }
 
-  /** `excused`: the nodes whose members the run itself may have stopped. `nowMs`: the monotonic clock. */
+  /**
+   * `excused`: the nodes whose members the run itself may have stopped. `nowMs`: the monotonic clock. `checkMs`: how long the check
+   * took, which is all the time that it has waited for a host that does not answer.
+   */
   worse(
     seen: Observation,
     nowMs: number,
     excused: ReadonlySet<string> = new Set(),
+    checkMs = 0,
   ): Deterioration | undefined {
     const isHeld = seen.state === "held";
     const watched = [...this.#healthy.keys()].filter((node) =>
@@ -54,7 +58,9 @@ export class Baseline {
         : !isLossExpected || seen.nodes[node]?.reached === false;
     for (const node of this.#healthy.keys()) {
       if (!watched.includes(node) || !isFailing(node)) this.#failingSince.delete(node);
-      else if (!this.#failingSince.has(node)) this.#failingSince.set(node, nowMs);
+      else if (!this.#failingSince.has(node)) {
+        this.#failingSince.set(node, seen.nodes[node]?.reached === false ? nowMs - checkMs : nowMs);
+      }
     }
     const failing = watched.filter((node) =>
       nowMs - (this.#failingSince.get(node) ?? nowMs) >= ELECTION_GRACE_MS

@@ -125,7 +125,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const stopped = due.filter(({ name }) =>
       seen.nodes[name]?.process === "no" && !excused.has(name) && !this.#isKnownStop(name)
     );
-    const found = this.#baseline.worse(seen, now, excused);
+    const found = this.#baseline.worse(seen, now, excused, ms);
     const what = found?.what ??
       (stopped.length === 0 ? undefined : `${stopped.map((n) => n.name).join(", ")} must be started`);
     const hasReturned = seen.state === "held" && this.#lostSince !== undefined;

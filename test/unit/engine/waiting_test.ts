@@ -1,5 +1,6 @@
 /** A wait keeps checking the whole service, says what it sees, and ends if nothing progresses. */
 import assert from "node:assert/strict";
+import { applyService } from "../../../src/engine/apply.ts";
 import { ends, type World, world } from "./world.ts";
 
 const warnings = (w: World) => w.told("warned").map((e) => e.event === "warned" ? e.text : "");
@@ -37,6 +38,30 @@ Deno.test("a member that stops during policy.stabilize is started at once, and t
   const since = (first: string, second: string) => (times.get(second) ?? NaN) - (times.get(first) ?? NaN);
   assert.ok(since("promote a4", "start n2") < 20_000, `${since("promote a4", "start n2")}`);
   assert.ok(since("start n2", "register n5") >= 60_000);
+});
+
+Deno.test("the time that a check has waited for a dead host counts, so a second slow check is not needed", async () => {
+  const w = world("n1 n2 n3", "n1 n2 n3", { deadlineMs: 100_000 }), check = w.check.bind(w);
+  let diedAt = Infinity, reportedAt = Infinity;
+  w.kill("n1");
+  w.loads.set("n1", Infinity);
+  w.onRun = () =>
+    after(w, 5_000, () => {
+      diedAt = w.now;
+      w.kill("n2");
+      w.silent.add("n2");
+      w.electing = true;
+    });
+  let hasTimedOut = false;
+  w.check = (node) => {
+    // SSH gives up on a dead host after this time, and later checks do not wait for it again.
+    if (w.silent.has(node.name) && !hasTimedOut) [hasTimedOut, w.now] = [true, w.now + 22_000];
+    return check(node);
+  };
+  await applyService(w.run, (h) => {
+    if (h.event === "observed" && h.outage) reportedAt = Math.min(reportedAt, w.now);
+  }, w.stop.signal);
+  assert.ok(reportedAt - diedAt <= 30_000, `${reportedAt - diedAt}`);
 });
 
 Deno.test("a lost quorum is reported before the starts that bring it back", async () => {

@@ -35,6 +35,8 @@ export interface Signals {
   interimAlerts(service: string, cures?: "alarm"): () => Promise<void>;
   /** Sends the alerts of a run that has ended. */
   ended(service: string): Promise<void>;
+  /** Writes the metrics of the runs that have ended, and sends the alerts that waited for other runs. Each is done only once. */
+  flush(): Promise<void>;
   /** All runs have ended. */
   close(): Promise<void>;
 }
@@ -93,7 +95,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
     await work().finally(() => files.forEach((file) => file?.close()));
   }
-  const accounts = new Map<string, Account>();
+  const accounts = new Map<string, Account>(), hasEnded = new Set<string>();
   const configured = new Map(
     configs.flatMap(({ alerts, services }) =>
       services.map(({ name, policy }) => [name, { alerts, policy }] as const)
@@ -211,6 +213,17 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     });
   }
 
+  async function finish(services: readonly string[]): Promise<void> {
+    const finished = services.flatMap((name) => accounts.get(name) ?? []);
+    const byName = Map.groupBy(common.splice(0), (one) => one.account.service);
+    for (const name of services) accounts.delete(name);
+    const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
+    for (const textfile of textfiles) await writeMetrics(textfile, finished);
+    // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
+    const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
+    if (inOrder.length > 0) await tell(inOrder, () => false);
+  }
+
   return {
     onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
     onProtections(service, protections) {
@@ -237,20 +250,18 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     async ended(service) {
       const account = accounts.get(service);
       const { alerts, policy } = configured.get(service) ?? {};
-      if (alerts === undefined || policy === undefined || account?.end === undefined) return;
-      const one = { account: withoutProtectionProblems(account), alerts, alertAfterMs: policy.alertAfterMs };
-      if (!await tell([one], waitsForOthers)) common.push(one);
-    },
-    async close() {
-      const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
-      for (const textfile of textfiles) {
-        await writeMetrics(textfile, [...accounts.values()]);
+      if (alerts !== undefined && policy !== undefined && account?.end !== undefined) {
+        const one = {
+          account: withoutProtectionProblems(account),
+          alerts,
+          alertAfterMs: policy.alertAfterMs,
+        };
+        if (!await tell([one], waitsForOthers)) common.push(one);
       }
-      // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
-      const byName = Map.groupBy(common, (one) => one.account.service);
-      const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
-      if (inOrder.length > 0) await tell(inOrder, () => false);
+      hasEnded.add(service);
     },
+    flush: () => finish([...hasEnded]),
+    close: () => finish([...accounts.keys()]),
   };
 }
 

@@ -77,15 +77,7 @@ export class Manager {
         }
         emit(h);
       });
-    const ended = new Set<string>();
-    const onEnded = (service: string): void => {
-      ended.add(service);
-      pass.onEnded?.(service);
-    };
-    const round = this.#round(runs, noting, { ...pass, onEnded }, configs);
-    const code = pass.repairsMeanwhile && runs.length > 1
-      ? await whileRepairing(round, () => this.repair({ stop, parallel, only: new Set(ended) }), stop)
-      : await round;
+    const code = await this.#round(runs, noting, pass, configs);
     if (isCommand) return code;
     const rounds: Rounds = {
       stop,
@@ -120,7 +112,7 @@ export class Manager {
   async #round(
     runs: readonly Composition[],
     work: Work,
-    { stop, parallel, onEnded }: Pass,
+    { stop, parallel, onEnded, repairsMeanwhile }: Pass,
     configs: readonly Config[],
   ): Promise<number> {
     const { dir, version, torn, onEvent, warn } = this.settings;
@@ -134,6 +126,13 @@ export class Manager {
       ? work
       : (await import("./protections.ts")).withProtections(work, dir, notifier.onProtections);
 
+    const ended = new Set<string>();
+    const repairEnded = async (): Promise<void> => {
+      const only = new Set(ended);
+      // At the end of this round, their results would replace newer ones.
+      await notifier?.flush();
+      await this.repair({ stop, parallel, only });
+    };
     const runOne = async (run: Composition): Promise<number> => {
       const record = recorder(journal);
       const alerts = notifier && withInterimSignals(notifier, clock);
@@ -170,12 +169,14 @@ export class Manager {
         return exitCodeOf.failed;
       } finally {
         await alerts?.ended(run.service.name);
+        ended.add(run.service.name);
         onEnded?.(run.service.name);
       }
     };
     try {
       // A defect in one service must not interrupt a change of another.
-      const ends = await sideBySide(shuffled(runs), parallel ?? runs.length, clock, runOne);
+      const all = sideBySide(shuffled(runs), parallel ?? runs.length, clock, runOne);
+      const ends = await (repairsMeanwhile && runs.length > 1 ? whileRepairing(all, repairEnded, stop) : all);
       const broken = ends.find((end) => end.status === "rejected");
       if (broken !== undefined) throw broken.reason;
       return worstExit(ends.flatMap((end) => end.status === "fulfilled" ? [end.value] : []));

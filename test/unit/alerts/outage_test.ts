@@ -69,10 +69,12 @@ function manager() {
       at,
       settle,
       pass: () => (timers.splice(0).forEach((wake) => wake()), settle()),
-      async end(seconds: number, outcome: Outcome) {
+      notifier,
+      /** `last` is `flush` if the runs of other services go on. */
+      async end(seconds: number, outcome: Outcome, last: "close" | "flush" = "close") {
         at(seconds, { event: "runEnded", outcome, changed: 0, ms: 1 });
         await live.ended("db");
-        await notifier.close();
+        await notifier[last]();
       },
     };
   }
@@ -164,4 +166,16 @@ Deno.test("a check that falls into a planned election changes no metric, and sen
   await run.pass();
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [[], "1"]);
   await run.end(9, "unfinished");
+});
+
+Deno.test("a pass that ends late does not replace the metrics of a newer run", async () => {
+  await using m = manager();
+  const early = m.run(), newer = m.run();
+  early.at(10, held);
+  await early.end(10, "steady", "flush");
+  newer.at(25, lost, { event: "quorumLost", refusal: outage });
+  await newer.end(25, "quorumLost");
+  await early.notifier.close();
+  const metrics = ["quorum_held", "run_timestamp_seconds", 'runs_total{service="db",outcome="steady"}'];
+  assert.deepEqual(metrics.map((name) => m.metric(`quorate_${name}`)), ["0", "25", "1"]);
 });

@@ -35,11 +35,21 @@ export const firstFaults: Readonly<Record<string, (world: World, target: Target)
   upgrade: (world, target) => ({ ...target, version: world.model.wanted?.at(-1) ?? "" }),
 };
 
+/** Times since the second fault. Infinity: it never happened. */
+export interface Loss {
+  readonly repairedMs: number;
+  readonly reportedMs: number;
+  /** Until Quorate had started a crashed member. A kubelet may be faster. */
+  readonly startedMs: number;
+  /** Until the command that was slowed down has exited; 0 if none was running. */
+  readonly commandMs: number;
+}
+
 export interface Played {
   /** The id of each step that began, and `stabilize`. */
   readonly waits: readonly string[];
   /** Undefined: the second fault did not fit into this wait. */
-  readonly loss?: { readonly repairedMs: number; readonly reportedMs: number };
+  readonly loss?: Loss;
   readonly violation: string | undefined;
   readonly trace: string;
 }
@@ -60,8 +70,9 @@ export async function playSecondFault(
   };
   let target = { ...subject.target, policy };
   const world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
-  const waits = new Set<string>(), actedOn = new Set<string>();
+  const waits = new Set<string>(), actedOn = new Set<string>(), crashed = new Set<string>();
   let lostAt: number | undefined, repairedMs = Infinity, reportedMs = Infinity, isDue = during !== undefined;
+  let startedMs = Infinity, commandEndsAt = 0;
 
   const crashOthers = (): void => {
     const voters = world.record()?.filter((m) => m.role === "voter") ?? [];
@@ -72,9 +83,11 @@ export async function playSecondFault(
     const victims = serving.filter(({ name }) => !actedOn.has(name)).slice(0, spare + 1);
     if (spare < 0 || victims.length <= spare || !writes(world)) return;
     lostAt = world.time.now;
+    // The repair may have to restart these too, and its time must not include a slow start.
+    for (const host of serving) host.loadsMs = 0;
     for (const host of victims) {
       world.fault(host.name, "crashes", "a second fault");
-      host.loadsMs = 0;
+      crashed.add(host.name);
       world.end(host, "exit-code");
     }
     const tryWrite = (): void => {
@@ -95,9 +108,10 @@ export async function playSecondFault(
     if (h.event === "stepStarted") actedOn.add(h.on);
     world.time.after(random.int(1_000, 9_000), crashOthers);
   };
+  const isSlow = (id: string): boolean => id === during && lostAt === undefined;
   const apply = (): Promise<unknown> => {
     const run = newRun(world, manager, random.fork(), target);
-    const outside = withSlowStep(run.outside(), world, (id) => id === during && lostAt === undefined);
+    const outside = withSlowStep(run.outside(), world, isSlow, (at) => commandEndsAt = at);
     return applyService(
       { service, target, outside },
       (h) => (run.follow(h), onEvent(h)),
@@ -117,6 +131,9 @@ export async function playSecondFault(
   isDue = during !== undefined;
   world.begins = (host, effect) => {
     if (!["starts", "restarts", "pauses", "fences", "removes"].includes(effect.does)) return;
+    if (lostAt !== undefined && effect.does === "starts" && crashed.has(host.name)) {
+      startedMs = Math.min(startedMs, world.time.now - lostAt);
+    }
     const leaving = [...world.hosts.values()].find((h) => "member" in effect && h.peer?.id === effect.member);
     actedOn.add((leaving ?? host).name);
     if (lostAt === undefined && "node" in effect) host.loadsMs = SLOW_MS;
@@ -135,7 +152,8 @@ export async function playSecondFault(
   await finished(world, watch());
   return {
     waits: [...waits],
-    ...lostAt !== undefined && { loss: { repairedMs, reportedMs } },
+    ...lostAt !== undefined &&
+      { loss: { repairedMs, reportedMs, startedMs, commandMs: Math.max(0, commandEndsAt - lostAt) } },
     violation: world.violation && `${world.violation.invariant}: ${world.violation.story}`,
     trace: world.trace.join("\n"),
   };
@@ -148,14 +166,22 @@ function writes(world: World): boolean {
 }
 
 /** The command of this step has its effect, and then takes long to exit. A start is slow in its own way. */
-function withSlowStep(outside: Outside, world: World, isSlow: (step: string) => boolean): Outside {
+function withSlowStep(
+  outside: Outside,
+  world: World,
+  isSlow: (step: string) => boolean,
+  onDelay: (endsAt: number) => void,
+): Outside {
   const lock: Outside["fleet"]["lock"] = async (node, path) => {
     const reply = await outside.fleet.lock(node, path);
     if (reply.kind !== "held") return reply;
     const { session } = reply, run = session.run.bind(session);
     session.run = async (script, options) => {
       const isDelayed = isSlow(options.about?.step ?? ""), answer = await run(script, options);
-      if (isDelayed && answer.kind === "exited" && answer.code === 0) await world.time.sleep(SLOW_MS);
+      if (isDelayed && answer.kind === "exited" && answer.code === 0) {
+        onDelay(world.time.now + SLOW_MS);
+        await world.time.sleep(SLOW_MS);
+      }
       return answer;
     };
     return reply;

@@ -1,8 +1,21 @@
 /** No wait is blind. `--long` plays more seeds. */
 import assert from "node:assert/strict";
 import { scope, variants } from "../lab/scope.ts";
-import { firstFaults, LIMIT_MS, playSecondFault } from "./second_fault.ts";
+import { firstFaults, LIMIT_MS, type Loss, playSecondFault } from "./second_fault.ts";
 import { subjects } from "./subject.ts";
+
+/** The time that has to stay within the limit. */
+function lateness(
+  name: string,
+  wait: string,
+  { repairedMs, reportedMs, startedMs, commandMs }: Loss,
+): number {
+  // The kubelet restarts a pod within seconds, and a check may not fall into that time.
+  if (name === "pods" && startedMs === Infinity && repairedMs < 5_000) return repairedMs;
+  // While a new list of servers is rolled out, a running server may need a restart too. Beside a command, Quorate only starts.
+  const needsRestart = name === "static" && wait.startsWith("reload:") && commandMs > 0;
+  return Math.max(reportedMs, needsRestart ? Math.max(startedMs, repairedMs - commandMs) : repairedMs);
+}
 
 for (
   const [name, test] of variants(
@@ -22,7 +35,7 @@ for (
         for (const wait of new Map(waits.toReversed().map((id) => [id.replace(/:.*/, ""), id])).values()) {
           const { loss, violation, trace } = await playSecondFault(subject, fault, seed, wait);
           if (loss !== undefined) hit.add(wait.replace(/:.*/, ""));
-          const isLate = loss !== undefined && Math.max(loss.repairedMs, loss.reportedMs) > LIMIT_MS;
+          const isLate = loss !== undefined && lateness(name, wait, loss) > LIMIT_MS;
           if (!isLate && violation === undefined) continue;
           wrong.push(`seed ${seed}, ${fault}, during ${wait}: ${violation ?? JSON.stringify(loss)}`);
           if (wrong.length === 1) console.log(trace);

@@ -78,7 +78,8 @@ export class Waiting {
       stalled: true,
       what: `the member has made no progress for ${limitMs / 1000} s`,
       output: this.#stateOf(seen, stalled) ?? this.lastSeen,
-      next: `check the service's log, the network and the disk on ${stalled}; its process keeps running`,
+      next:
+        `check the service's log, the network and the disk on ${stalled}. If it only needs more time, raise policy.restartAfter`,
     };
     return { kind: "failed", failure };
   }

@@ -13,7 +13,7 @@ import { monitorForbids } from "./forbids.ts";
 import { nameTwice, noSuchNode } from "./settings/monitor_names.ts";
 import { monitorEffective } from "./settings/inspection.ts";
 import { badAddress } from "./settings/public_network.ts";
-import { hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
+import { addressesOf, hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import { cephMonPlaybook } from "./playbook.ts";
 import { electionOf, readMonitor, readPeers } from "./check/read.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
@@ -82,6 +82,12 @@ export const cephMon = definePlugin({
       comparison: storeComparison,
       startCheck: (node) => sh`ceph_can_return ${monitorOn(node, options)}`,
       fatalLine,
+      damageTests: (node) => ({
+        data: sh`ceph_test_data`,
+        emptyStart: sh`ceph_starts_empty ${monitorOn(node, options)} ${
+          addressesOf(node, options)
+        } ${options.port}`,
+      }),
     },
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
     readiness: monitorReadiness(name, options),

@@ -10,6 +10,7 @@ import check from "./check/check.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
 import copy from "./check/store_copy.sh" with { type: "text" };
 import { provesDamageShell } from "./check/damage.ts";
+import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import osds from "./recovery/osds.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
@@ -20,6 +21,7 @@ import upgrade from "./upgrade/install.sh" with { type: "text" };
 export const cephMonShell: string = [
   check,
   copy,
+  damageTests,
   provesDamageShell,
   settings,
   comparison,

@@ -100,6 +100,7 @@ ceph_stage() {
 	id -u ceph >/dev/null 2>&1 || { quorate_fail "there is no user ceph here: install ceph-mon"; return; }
 	# The daemon loads plugins of this package, and Debian 13's does not depend on it.
 	command -v monmaptool >/dev/null || { quorate_fail "monmaptool is missing: install ceph-base"; return; }
+	quorate_clear_remains "$ceph_dir" ceph_disk_id "$ceph_unit" ceph-mon 'store.db/*' || return
 	ceph_home && { [ -d "$ceph_dir" ] || quorate_make_dir "$ceph_dir" 750 ceph:ceph; } &&
 		(quorate_enter "$ceph_dir" && chown ceph:ceph .) && ceph_bare "$ceph_dir" && quorate_stage "$1" "$ceph_unit" "$ceph_dir" &&
 		quorate_enable ceph-mon.target

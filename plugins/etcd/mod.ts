@@ -16,6 +16,7 @@ import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
 import { lostSettings } from "./settings/member_settings.ts";
 import { etcdWrites } from "./settings/steps.ts";
 import { etcdFatalLine } from "./check/damage.ts";
+import { damageTestsOf } from "./check/damage_tests.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
 import { type EtcdOptions, ON_NODE, peerUrl, withScheme } from "./options.ts";
@@ -125,6 +126,7 @@ export const etcd = definePlugin({
       diagnostics: diskLatency(options),
       startCheck: startCheckOf(options),
       fatalLine: etcdFatalLine,
+      damageTests: damageTestsOf(options),
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

@@ -4,6 +4,7 @@
  * @module
  */
 import { diskIdShell } from "./check/disk_identity.ts";
+import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import once from "./settings/join_wrapper.sh" with { type: "text" };
 import told from "./settings/sources.sh" with { type: "text" };
 import known from "./preflight/known_obstacles.sh" with { type: "text" };
@@ -19,4 +20,4 @@ import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}\n${tools}`;
+  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;

@@ -9,6 +9,7 @@ etcd_unit() {
 # SERVICE UNIT DIR BINARY: quorate_stage, if etcd is installed.
 etcd_stage() {
 	command -v "$4" >/dev/null || { quorate_fail "there is no $4 here: install etcd"; return 1; }
+	quorate_clear_remains "$3" etcd_disk_id "$2" etcd 'member/*' || return
 	[ -z "${quorate_log_dir-}" ] || etcd_log_folders "$2" || return
 	quorate_stage "$1" "$2" "$3"
 }

@@ -53,6 +53,15 @@ export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
     ],
   );
 
+/** The directory of a broker stays as it is. */
+export function stage(n: HostNode, c: Context) {
+  const { service, options: { unit, dataDir } } = c;
+  const clear = combinedOn(n, c.seen)
+    ? sh``
+    : sh`quorate_clear_remains ${dataDir} kafka_disk_id ${unit} java '[_b]*' && `;
+  return q.stageNode(n, layout(c), sh`${clear}quorate_stage ${service} ${unit} ${dataDir}`);
+}
+
 /** `forbids` refuses a node without an id, so the placeholder only appears in explanations. */
 export const nodeIdOf = (n: HostNode, c: Cluster): string =>
   nodeIdFor(n.name, c.options, c.seen) ?? `<node.id of ${n.name}>`;

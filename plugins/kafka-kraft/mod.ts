@@ -6,7 +6,6 @@
 import { definePlugin, type Observation, sh, voters } from "quorate";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
-import { controllerReadiness } from "./adopt/readiness.ts";
 import brokerShell from "./broker/broker.sh" with { type: "text" };
 import { stopCheck } from "./broker/steps.ts";
 import checkShell from "./check/check.sh" with { type: "text" };
@@ -18,7 +17,9 @@ import { endpoint } from "./options.ts";
 import { kafkaKraftOptions } from "./options_spec.ts";
 import { kafkaKraftPlaybook } from "./playbook.ts";
 import protocolShell from "./protocol.sh" with { type: "text" };
-import { fatalLine } from "./recovery/damage.ts";
+import { controllerReadiness, readinessShell } from "./readiness/needs.ts";
+import { damageTestsOf, fatalLine } from "./recovery/damage.ts";
+import damageShell from "./recovery/damage_tests.sh" with { type: "text" };
 import recoveryShell from "./recovery/recovery.sh" with { type: "text" };
 import surveyShell from "./recovery/survey.sh" with { type: "text" };
 import { controllerSurvey } from "./recovery/survey.ts";
@@ -45,6 +46,8 @@ const shell = [
   protocolShell,
   settingsShell,
   knownKeysShell,
+  readinessShell,
+  damageShell,
   recoveryShell,
   surveyShell,
   stepsShell,
@@ -85,6 +88,7 @@ export const kafkaKraft = definePlugin({
     readiness: controllerReadiness(options),
     inspection: {
       fatalLine,
+      damageTests: damageTestsOf(options),
       ports: () => [{ port: options.port, use: "peer" }],
       startCheck: ({ name }, seen) =>
         seen.nodes[name]?.settings?.["controller.quorum.voters"]

@@ -13,7 +13,7 @@ import { keepRole, lacksRole, restartBroker } from "./broker/role.ts";
 import { inPlace, joinCheck, release } from "./broker/steps.ts";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { detailsOf } from "./details.ts";
-import { configure, configureNew, nodeIdOf, preflight, startNew, writeUnit } from "./first_start.ts";
+import { configure, configureNew, nodeIdOf, preflight, stage, startNew, writeUnit } from "./first_start.ts";
 import { recover } from "./recovery/recovery.ts";
 import { addBootstrapServers, reconfigure, resume, withBootstrapServers } from "./settings/steps.ts";
 import { testLogin } from "./security/security.ts";
@@ -77,7 +77,7 @@ const operations = {
   ],
   stage: (n, c, change) => [
     ...change.case === "bootstrap" ? writeUnit(n, c) : q.clearLatch(n, c.seen, layout(c)),
-    q.stageNode(n, layout(c)),
+    stage(n, c),
   ],
   configure: (n, c) => [configure(n, c), ...restartBroker(n, c)],
   // A join that is resumed after `policy.joinTimeout` has 1 s left, in which no JVM starts.

@@ -10,6 +10,7 @@ import { zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
 import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { derive, lateShell } from "./late_values.ts";
+import { damageTestsOf } from "./check/damage_tests.ts";
 import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
 import { portsForbid, zookeeperForbids } from "./forbids.ts";
 import { zookeeperForecast } from "./settings/forecast.ts";
@@ -144,6 +145,7 @@ export const zookeeper = definePlugin({
       comparison: zookeeperComparison(options),
       startCheck: startCheckOf(name, options),
       fatalLine,
+      damageTests: damageTestsOf(options),
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

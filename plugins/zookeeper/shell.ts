@@ -11,6 +11,7 @@ import { sessionsAreLocal } from "./check/read.ts";
 import again from "./recovery/recovery.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
+import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import ownLine from "./settings/wildcard_address.sh" with { type: "text" };
 import txnLog from "./recovery/txn_log.sh" with { type: "text" };
 import list from "./static/server_list.sh" with { type: "text" };
@@ -23,6 +24,7 @@ import trial from "./preflight/preflight.sh" with { type: "text" };
 export const zookeeperShell: string = [
   checkShell,
   failure,
+  damageTests,
   comparison,
   steps,
   restart,

@@ -18,6 +18,7 @@ zk_stage() {
 	command -v "$5" >/dev/null || { quorate_fail "there is no $5 here: install a Java runtime, 9 or later"; return 1; }
 	zk_native "$2" || return
 	zk_has_server "$6" || { quorate_fail "ZooKeeper is not in the class path $6: install it"; return 1; }
+	[ ! -d "$3/version-2" ] || { quorate_clear_remains "$3" zk_disk_id "$2" java 'version-2/*' && zk_version_2 "$3"; } || return
 	# The next start reads zoo.cfg.
 	zk_super "$1" ${8:+"$8"} && quorate_stage "$1" "$2" "$3" && quorate_unmark "$1" restart || return
 	[ "$7" != dynamic ] || zk_owned "$2" "${4%/*}"
@@ -245,7 +246,7 @@ zk_reads() (
 # CLASSPATH WHERE: Netty is there.
 zk_has_netty() {
 	zk_find_jar "$1" 'netty-handler*.jar' >/dev/null ||
-		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it), and apply again"
+		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it while all other servers serve), and apply again"
 }
 
 # SERVICE CONFIG KEY=VALUE…: a restart is due until it has been made, also after a crash in between.
@@ -373,7 +374,7 @@ zk_complain() {
 	case $zk_said in
 	*'Insufficient permission'* | *NoAuth*)
 		if [ ! -r "$zk_auth" ] && zk_by_login; then
-			quorate_fail "the user that $zk_jaas names may not do that: set superUser to that name in zoo.cfg of every server and restart them one by one, or name a file with a super user: options.auth"
+			quorate_fail "the user that $zk_jaas names may not do that: set superUser to that name in zoo.cfg of every server, and restart one at a time, only while all others serve; or name a file with a super user: options.auth"
 			return
 		fi
 		quorate_fail "the server here refuses the credentials in $zk_auth: they have to be those of its super user (superDigest, which it reads when it starts), or of the user who created /quorate"

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { lackingNodes } from "../engine/facts/join_needs.ts";
 import { nodeLocks } from "../engine/node_locks.ts";
 import type { Ending, Preparation } from "../engine/run_end.ts";
 import type { Held } from "../engine/run_lock.ts";
@@ -124,7 +125,9 @@ export class CertificatePass implements Preparation {
     this.refusals.push(...refusals);
     if (s === undefined) return;
     let hasFailed = false;
-    for (const work of nodes) {
+    // Nothing is written to a node that could not join. The loop reports what it lacks.
+    const lacking = nodes.length === 0 ? {} : await lackingNodes(run, seen);
+    for (const work of nodes.filter(({ on }) => !(on.node.name in lacking))) {
       // After a failure, members whose files still work keep them.
       if (hasFailed && !isUrgent(work)) continue;
       const { steps, ...issuer } = await installation(run, s, work, seen);

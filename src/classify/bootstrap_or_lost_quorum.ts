@@ -7,7 +7,7 @@
 import { causesIn } from "../model/causes.ts";
 import type { Verdict } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { formerClusters } from "../model/observation.ts";
+import { formerClusters, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
@@ -279,12 +279,19 @@ const isLate = (f: NodeFacts | undefined): boolean => f?.latch === "none" && f.f
 const isLatchedVoter = (i: Input, node: string): boolean =>
   Object.values(i.seen.nodes).some((f) => typeof f.latch !== "string" && f.latch.voters.includes(node));
 
+/** A fault of the host may have caused an error that suggests damage, and may have ended since. A start shows that, and does no harm. */
+function givenAStart({ seen, startedInVain }: Input, { name }: HostNode): Observation {
+  const f = seen.nodes[name];
+  if (!f?.data.suspected || startedInVain?.includes(name)) return seen;
+  return { ...seen, nodes: { ...seen.nodes, [name]: { ...f, data: { ...f.data, state: "present" } } } };
+}
+
 function startable(
   i: Input,
   n: HostNode,
 ): { readonly is: "up" | "down" } | { readonly is: "out"; readonly why: string } {
   const f = i.seen.nodes[n.name];
-  const why = cannotRun(i.seen, n);
+  const why = cannotRun(givenAStart(i, n), n);
   if (why !== undefined || f === undefined) return { is: "out", why: why ?? `${n.name} was not checked` };
   if (f.data.state === "unknown" || f.hold !== undefined) return { is: "up" };
   if (i.startedInVain?.includes(n.name)) {

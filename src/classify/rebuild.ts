@@ -1,23 +1,40 @@
 /**
- * `rebuild`: a member gives up its data and gets a new copy from the others. Quorate does that automatically for data that the
- * service's own error proves to be damaged, and for any other data at an operator's request.
+ * `rebuild`: a member gives up its data and gets a new copy from the others. Quorate does that automatically for data that
+ * tests prove to be damaged, and for any other data at an operator's request.
  *
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
-import { plain } from "../model/refusal.ts";
+import { plain, type Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
+import { damageError, dataStays } from "../rules/s15_unproven_damage.ts";
 import { orRebuild } from "./advice.ts";
 import { toRebuild } from "../model/request.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 
-/** The repair of a member whose data is damaged. Without proof that the data is this member's, an operator decides. */
+/** The refusal while the last tests of this member's data count, if they have not allowed its rebuild. */
+export function unprovenDamage(i: Input, member: Member, node: HostNode): Refusal | undefined {
+  const key = caseKey("rebuild", node.name), { unproven, error = "" } = i.memory.attempts[key] ?? {};
+  if (!unproven) return undefined;
+  const isRecent = i.judge.refused?.({ case: "rebuild", member, node }) ??
+    triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs);
+  return isRecent && dataStays(i.target.service, node.name, error, damageError(i.seen.nodes[node.name]));
+}
+
+/** The repair of a member whose data seems damaged. Without proof that the data is this member's, an operator decides. */
 export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
   const { identity, why } = f.data;
   const isOwn = typeof identity !== "string" && identity.memberId === member.id;
+  const unproven = isOwn ? unprovenDamage(i, member, node) : undefined;
+  if (unproven !== undefined) {
+    // The error may be that of a host fault which has ended since. Only a start shows that.
+    const key = caseKey("repairCrashed", node.name);
+    const mayStart = triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs) === undefined;
+    return mayStart ? change({ case: "repairCrashed", member, node }) : refusal(unproven);
+  }
   const stop = isOwn
     ? triedEnough(i.memory, caseKey("rebuild", node.name), i.target.policy.repairTries, i.wallMs)
     : undefined;
@@ -64,5 +81,7 @@ export function requestedRebuild(i: Input): Finding | undefined {
   const rejoin = member.health !== "unhealthy"
     ? i.judge.forbids({ case: "repairWiped", member, node }, i.seen)
     : undefined;
-  return rejoin === undefined ? change({ case: "rebuild", member, node }) : refusal(plain(rejoin));
+  return rejoin === undefined
+    ? change({ case: "rebuild", member, node, requested: true })
+    : refusal(plain(rejoin));
 }

@@ -12,6 +12,7 @@ import { full, heldByPerson, isStarting, unfit } from "../rules/node_fit.ts";
 import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild } from "./advice.ts";
 import { change, type Finding, type Input, refusal, wait } from "./input.ts";
+import { unprovenDamage } from "./rebuild.ts";
 
 /** More than a process causes that only logs errors, and less than one moves in seconds when it loads or receives data. */
 const PROGRESS_BYTES = 4 * 1024 ** 2;
@@ -84,7 +85,8 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
   const later = (r: Refusal): Finding => wait(`${node.name} is running but is not healthy yet`, r);
   const advised = (text: string): Refusal => ({ ...diagnosis, unblock: `${diagnosis.unblock}. ${text}` });
   const rebuild = (): Finding => {
-    const stop = triedEnough(i.memory, caseKey("rebuild", node.name), repairTries, i.wallMs);
+    const stop = unprovenDamage(i, member, node) ??
+      triedEnough(i.memory, caseKey("rebuild", node.name), repairTries, i.wallMs);
     return stop === undefined ? change({ case: "rebuild", member, node }) : refusal(stop);
   };
   // With Restart=always, a check almost never finds a crashing member without a process. One more restart would not help.

@@ -18,6 +18,7 @@ import { AFTER_ONE_MS, countOutages } from "../rules/quorum/s06_recent_outage.ts
 import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
+import { withAllMissing } from "./facts/join_needs.ts";
 import { observedEvent } from "./facts/observed_event.ts";
 import { pollPause } from "./facts/poll_pause.ts";
 import { makeChange } from "./one_change.ts";
@@ -142,7 +143,8 @@ class Loop {
         ) {
           return undefined;
         }
-        return await end.refused([...refusals, ...await this.#publish(seen)]);
+        const all = await withAllMissing(state.run, seen, refusals);
+        return await end.refused([...all, ...await this.#publish(seen)]);
       }
       case "quorumLost":
         return await end.quorumLost(verdict.refusal);

@@ -4,7 +4,7 @@
  * @module
  */
 import { afterTask } from "../classify/tasks.ts";
-import { caseTraits, type Change, namedChange } from "../model/change.ts";
+import { caseTraits, type Change, isUnattendedRebuild, namedChange, subjectOf } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import type { Failure } from "../model/event.ts";
 import { runsWithoutData } from "../model/node.ts";
@@ -18,9 +18,11 @@ import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
+import { dataStays } from "../rules/s15_unproven_damage.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { unfound } from "./facts/dns_check.ts";
+import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
 import { causeInConfig, refuseWherever, testSettings } from "./facts/settings_test.ts";
 import { publishingFirst } from "./publish.ts";
 import type { Ending } from "./run_end.ts";
@@ -29,7 +31,7 @@ import { awaitSettings } from "./settings_review.ts";
 import { reusedSnapshot } from "./spares.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
-import { bootBefore, failedOnce, joinTimeLeft } from "./stored_memory.ts";
+import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
 
 /** "done"; the end of the run; or undefined if the nodes must be checked again. */
 type Made = "done" | Ending & { readonly failure?: Failure } | undefined;
@@ -43,6 +45,8 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   const end = await run(state, change, seen, steps);
   state.end.hasActed ||= end.acted;
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));
+  const finding = unprovenBy(change, end);
+  if (finding !== undefined) return await recordUnproven(state, change, finding);
   switch (end.kind) {
     case "outdated":
       return undefined;
@@ -98,6 +102,12 @@ async function prepare(
   if (forbidden !== undefined) return state.end.refused([forbidden]);
   const lost = await unfound(run, change, seen);
   if (lost !== undefined) return refuse(state, change, lost);
+  const lacking = afterOwnSteps(steps) === undefined ? await lackingFor(run, change, seen) : undefined;
+  if (lacking !== undefined) {
+    return isUnattendedRebuild(change)
+      ? await recordUnproven(state, change, `${lacking.evidence} (${lacking.unblock})`)
+      : refuse(state, change, lacking);
+  }
   const { refusal, warning } = await testSettings(run, change, seen);
   if (refusal !== undefined) return refuseSettings(state, change, refusal);
   if (warning !== undefined) state.emit({ event: "warned", text: warning });
@@ -134,13 +144,34 @@ async function run(
         stored.write({ ...stored.now, reboot: { change: tryKey(change), boot, atMs: clock.wall() } }),
     },
     beforeStep: publishingFirst(run, view, change),
+    lateNeeds: {
+      before: afterOwnSteps(steps),
+      check: async () => lackingFor(run, change, await view.see("all")),
+    },
     lateNetworkCheck: checksNetworkLate(change, steps)
       ? () => late ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
       : undefined,
   }, steps);
 }
 
-/** Returns whether the run continues: a start that has failed may prove that the data is damaged, and then a rebuild follows. */
+/** What the tests of an unattended rebuild have found, if they have not allowed it. They come before all steps with an effect. */
+function unprovenBy(change: Change, end: ChangeEnd): string | undefined {
+  if (!isUnattendedRebuild(change) || end.acted) return undefined;
+  if (end.kind === "failed") return `a test did not finish: ${failureText(end.failure)}`;
+  return end.kind === "refused" && end.refusal.rule === "S12" ? end.refusal.evidence : undefined;
+}
+
+/** The run continues, because the member may start on its data by now. */
+async function recordUnproven(state: RunState, change: Change, finding: string): Promise<undefined> {
+  const { run, stored, unable, view } = state, name = subjectOf(change);
+  const advice = `If the data is unusable, run \`quorate rebuild ${run.target.service} ${name}\``;
+  state.emit({ event: "warned", text: `the data on ${name} stays in place: ${finding}. ${advice}` });
+  await stored.write(unprovenOnce(stored.now, change, run.outside.clock.wall(), finding));
+  unable.refuse(change, name, dataStays(run.target.service, name, finding));
+  view.invalidate();
+}
+
+/** Returns whether the run continues: a start that has failed may suggest that the data is damaged, and then a rebuild follows. */
 async function recordFailure(
   { run, view, stored }: RunState,
   change: Change,

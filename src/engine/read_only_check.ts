@@ -5,6 +5,7 @@
  */
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
+import { withLacking } from "../classify/missing_needs.ts";
 import { tasksBeside } from "../classify/tasks.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { Notice } from "../model/node.ts";
@@ -21,6 +22,7 @@ import {
   together,
   withIdentity,
 } from "./facts/data_and_network_checks.ts";
+import { lackingNodes, withAllMissing } from "./facts/join_needs.ts";
 import { refuseWherever, testSettings } from "./facts/settings_test.ts";
 import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
@@ -77,10 +79,12 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   const change = first.kind === "change" ? first.change : undefined;
   const joiners = change === undefined ? [] : joinersOf(change);
   const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change, checked));
-  const [data, network] = await Promise.all([
+  const joining = { ...run, target: spared.input.target };
+  const [lacking, data, network] = await Promise.all([
+    lackingNodes(joining, checked),
     comparing ? compareData(run, view, checked).then(withIdentity) : {},
     checked.state === "held" || joiners.length > 0
-      ? checkNetwork({ ...run, target: spared.input.target }, checked, joiners, false)
+      ? checkNetwork(joining, checked, joiners, false)
       : undefined,
   ]);
   const context = { seen: checked, desired: spared.input.target.desired, backup: false, joinTimeoutMs: 0 };
@@ -106,8 +110,9 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   }
   const input = inputOf(run, seen, memory, false);
   const { input: final, notices: ofSpares, explained } = withSpares(
-    { ...input, judge: unable.judge(input.judge) },
+    { ...input, judge: withLacking(unable.judge(input.judge), lacking) },
   );
+  const verdict = explained(classify(final));
   const notices = [
     ...Object.values(seen.nodes).flatMap(({ node, hold }) =>
       hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) } as const]
@@ -124,7 +129,10 @@ async function checkService(run: ServiceRun): Promise<Looked> {
     memory,
     wallMs,
     target: final.target,
-    verdict: explained(classify(final)),
+    ...Object.keys(lacking).length > 0 && { lacking },
+    verdict: verdict.kind === "refused"
+      ? { ...verdict, refusals: await withAllMissing(joining, seen, verdict.refusals, lacking) }
+      : verdict,
   };
 }
 

@@ -83,6 +83,13 @@ export function failedOnce(memory: Memory, change: Change, wallMs: number, failu
   return { ...memory, attempts: { ...memory.attempts, [key]: tried } };
 }
 
+/** Counts a rebuild that its tests have not allowed, so that the next runs neither copy the data again nor forget the finding. */
+export function unprovenOnce(memory: Memory, change: Change, wallMs: number, finding: string): Memory {
+  const key = tryKey(change), count = (memory.attempts[key]?.count ?? 0) + 1;
+  const tried = { count, lastMs: wallMs, error: finding.slice(0, 600), unproven: true } as const;
+  return { ...memory, attempts: { ...memory.attempts, [key]: tried } };
+}
+
 /** What is left of the grace of a join on a node (S8): it counts from when the learner was first seen. */
 export function joinTimeLeft(
   memory: Memory,

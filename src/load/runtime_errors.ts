@@ -153,6 +153,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     sampleDetails: () => ({}),
     ports: () => [],
     fatalLine: () => undefined,
+    damageTests: () => undefined,
     exchanged: () => false,
     upgrades: () => [],
     backupData: () => undefined,

@@ -33,9 +33,9 @@ export interface Changes {
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
   /**
    * The data of a current member is set aside while the other members hold the quorum, because it is damaged or because an
-   * operator asked for it. `repairWiped` follows.
+   * operator has `requested` it. Without that request, the damage is tested first. `repairWiped` follows.
    */
-  readonly rebuild: { readonly member: Member; readonly node: HostNode };
+  readonly rebuild: { readonly member: Member; readonly node: HostNode; readonly requested?: true };
   readonly repairConfig: {
     readonly member: Member;
     readonly node: HostNode;
@@ -178,6 +178,9 @@ export const disturbs = (c: Change): boolean =>
 
 /** One change: its case, and what the case is about. */
 export type Change = { readonly [K in Case]: { readonly case: K } & Changes[K] }[Case];
+
+/** No operator has asked for this rebuild, so the damage has to be proven. */
+export const isUnattendedRebuild = (c: Change): boolean => c.case === "rebuild" && !c.requested;
 
 /** What classify makes of an observation. */
 export type Verdict =

@@ -83,7 +83,7 @@ export interface DataFacts {
    * lost one of its two disks. It must not start under its old id: it could vote a second time, because it has forgotten its
    * votes.
    *
-   * `damaged`: the data is there, and the service's own error proves that the service cannot use it. If the data no longer
+   * `damaged`: the data is there, and an error says that the service cannot use it. If the data no longer
    * says whose it is, `identity` comes from the latch.
    */
   readonly state: "present" | "empty" | "pristine" | "blank" | "damaged" | "unknown";
@@ -96,7 +96,7 @@ export interface DataFacts {
   readonly unreadable?: true;
   /** `state` is damaged only by an error in a log, which a fault of the host can cause too. */
   readonly suspected?: true;
-  /** Why `state` is unknown, or the error that proves the damage. */
+  /** Why `state` is unknown, or the error that points to damage. */
   readonly why?: string;
 }
 
@@ -266,7 +266,7 @@ export interface Activity {
   readonly stopped?: true;
   /** The error that its log repeats most often. Only read while it does not serve. */
   readonly error?: string;
-  /** The log of this very process proves that its data is damaged. */
+  /** The log of this very process suggests that its data is damaged. */
   readonly damage?: string;
   /** The process is young, and its supervisor has just restarted it repeatedly. `line`: why the process before it exited. */
   readonly crashLoop?: { readonly line?: string; readonly damaged: boolean };

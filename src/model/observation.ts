@@ -179,6 +179,8 @@ export interface Attempts {
   /** The error of the last try, and the node that had it. Left out: the connection failed. */
   readonly error?: string;
   readonly node?: string;
+  /** The change is a rebuild, and its tests have not allowed it. `error` says what they found. */
+  readonly unproven?: true;
 }
 
 export interface Outage {

@@ -16,6 +16,8 @@ export interface Looked {
   /** Has the spares that stand in for members. Left out: the target of the config. */
   readonly target?: Target;
   readonly memory: Memory;
+  /** By node: what it lacks to join. */
+  readonly lacking?: Readonly<Record<string, Refusal>>;
   /** The wall clock of the look, milliseconds since 1970. */
   readonly wallMs: number;
 }

@@ -17,6 +17,7 @@ import base from "./shell/base.sh" with { type: "text" };
 import boot from "./shell/boot.sh" with { type: "text" };
 import canReturn from "./shell/can_return.sh" with { type: "text" };
 import cephOsds from "./shell/ceph_osds.sh" with { type: "text" };
+import damageTests from "./shell/damage_tests.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
@@ -54,6 +55,7 @@ const core = [
   boot,
   canReturn,
   cephOsds,
+  damageTests,
   data,
   dependents,
   files,

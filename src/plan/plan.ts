@@ -4,6 +4,7 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
+import { concerns, withLacking, withMore } from "../classify/missing_needs.ts";
 import type { Verdict } from "../model/change.ts";
 import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
 import type { Looked, PlannedChange, ServicePlan } from "../model/plan.ts";
@@ -30,7 +31,7 @@ export function planService(
   looked: Looked,
   request?: Request,
 ): ServicePlan {
-  const { target = configured } = looked;
+  const { target = configured, lacking = {} } = looked;
   const changes: PlannedChange[] = [];
   const settled = new Settled();
   let votersAtStart = voters(looked.seen).length;
@@ -63,10 +64,10 @@ export function planService(
       memory,
       request,
       tasks: tasksBeside(request, service),
-      judge: {
+      judge: withLacking({
         ...service,
         drift: (facts, node, m, o) => settled.rest(m, node.name, () => service.drift(facts, node, m, o)),
-      },
+      }, lacking),
       wallMs: looked.wallMs,
       token: "<token>",
       removals: { done: removed, votersAtStart },
@@ -82,14 +83,15 @@ export function planService(
     }
   }
   // What a plugin asks of a service that is stopped is not known before it runs: so its objections are none yet.
-  const open = restarted && refusalsOf(verdict).some((r) => r.rule === "S22");
+  const refusals = refusalsOf(verdict), open = restarted && refusals.some((r) => r.rule === "S22");
+  const isOfJoiner = Object.keys(lacking).some((node) => refusals.some((r) => concerns(r, node)));
   return {
     name: service.name,
     plugin: service.plugin,
     case: changes[0]?.change.case ?? (verdict.kind === "wait" ? "waiting" : verdict.kind),
     seen: looked.seen,
     changes,
-    refusals: open ? [] : refusalsOf(verdict),
+    refusals: open ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
     // Stopped members do not report their versions, nor the addresses in their member list.
     ...(restarted || verdict.kind === "change") && { isPartial: true },
   };

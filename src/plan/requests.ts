@@ -18,6 +18,7 @@ import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { healthy } from "../playbook/dsl/probe.ts";
 import { restartStep, stopStep } from "../playbook/standard/steps.ts";
 import { node } from "../playbook/dsl/where.ts";
+import { withDamageTests } from "./damage_tests.ts";
 import { withStartChecks } from "./start_check.ts";
 import { withStopChecks } from "./stop_check.ts";
 
@@ -32,7 +33,8 @@ export function stepsFor(
     : service.steps(change, context);
   const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
   const checked = withStopChecks([...kill, ...steps], service, target, change, context.seen);
-  return withStartChecks(checked, service, target, change, context.seen);
+  const startable = withStartChecks(checked, service, target, change, context.seen);
+  return withDamageTests(startable, service, change, context.seen);
 }
 
 const TASK_NAMES = {

@@ -1,12 +1,5 @@
 # Tests what the emergencies of every service need on a node. They change nothing; see node_tests.ts.
 
-# DIR: root can create files there, or in the nearest directory above it that exists.
-quorate_needs_writable() {
-	quorate_near "$1" || return
-	[ -w "$quorate_near" ] ||
-		quorate_refuse "$quorate_near is not writable" "mount its file system read-write, and remove the immutable attribute if \`lsattr -d\` shows one"
-}
-
 # DIR…: data is set aside, and a recovery is prepared, next to these directories; in a mount point, inside it.
 quorate_needs_renaming() {
 	for quorate_one; do

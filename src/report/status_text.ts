@@ -82,7 +82,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
           name,
           facts?.reached ? "ok" : ["red", facts?.trouble?.code ?? "unreachable"],
           unitText(facts),
-          facts?.data.state ?? "unknown",
+          facts?.data.suspected ? "damaged?" : facts?.data.state ?? "unknown",
           facts?.disk === undefined ? dash : bytes(facts.disk.freeBytes),
         ];
       }),

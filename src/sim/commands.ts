@@ -57,6 +57,18 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
       h.wasStartChecked = said.code === 0;
       return said;
     },
+    quorate_clear_remains: () => ok,
+    quorate_prove_damage: async () => {
+      await w.time.sleep(w.random.int(200, 3_000));
+      return (h.volume.disk?.damage?.proof ?? "none") === "none"
+        ? failed("quorate-refuses\na copy of the data is intact\nfind the cause")
+        : ok;
+    },
+    quorate_prove_empty_start: async () => {
+      const said = h.startsEmpty ? ok : await tried(w, h);
+      h.wasStartedEmpty = said.code === 0;
+      return said;
+    },
     quorate_start_new: () => startNew(w, h),
     quorate_latch: async ([, , , member = "", , ...lines]) => {
       const at = place(h);

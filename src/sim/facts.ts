@@ -118,10 +118,17 @@ function dataOf(
   if (disk === undefined) return bare("empty", "none");
   const identity = disk.damage?.nameless ? undefined : w.cluster.identity(h, view);
   const isLatchedHere = latch !== "none" && latch.mount === place.mount;
-  if (!h.process && (disk.damage?.proof === "check" || (disk.damage && lastErrorOn(h) === DAMAGE_ERROR))) {
+  const isFound = disk.damage?.proof === "check";
+  if (!h.process && (isFound || lastErrorOn(h) === DAMAGE_ERROR)) {
     const whose = identity ?? (isLatchedHere ? latch : undefined);
     const ids = whose && { clusterId: whose.clusterId, memberId: whose.memberId };
-    return { state: "damaged", identity: ids ?? "unknown", place, why: DAMAGE_ERROR };
+    return {
+      state: "damaged",
+      identity: ids ?? "unknown",
+      place,
+      why: DAMAGE_ERROR,
+      ...!isFound && { suspected: true },
+    };
   }
   if (identity === undefined) {
     return {

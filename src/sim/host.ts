@@ -69,6 +69,10 @@ export class Host {
   full = false;
   /** Why the service ends at each start, e.g. a key that it may not read. Who runs goes on. */
   broken: string | undefined;
+  /** That fault is a limit which a start on empty data stays within. */
+  startsEmpty = false;
+  /** A manager has seen the unit start on empty data, so it cannot know of a later fault. */
+  wasStartedEmpty = false;
   /** A manager has tested the next start, so it cannot know of a later fault. */
   wasStartChecked = false;
   /** Why the last start has failed. */

@@ -16,7 +16,7 @@ import { judgeEnd } from "./checks/final_state.ts";
 import { injectFault } from "./faults/random_faults.ts";
 import type { Host } from "./host.ts";
 import { planLastingFaults } from "./faults/lasting_faults.ts";
-import { planLatentFault } from "./faults/latent_faults.ts";
+import { planFalseDamage, planLatentFault } from "./faults/latent_faults.ts";
 import { Manager, Run } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
 import { isVoter } from "./peer.ts";
@@ -67,6 +67,8 @@ const RUN_MS = 3_600_000;
 const LASTING_PERCENT = 40;
 /** Of the other schedules with faults, so many have one that a running member hides. */
 const LATENT_PERCENT = 20;
+/** Of the rest, so many have a fault of a host that logs damage. */
+const FALSE_DAMAGE_PERCENT = 15;
 const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
@@ -116,6 +118,8 @@ class Played {
     if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
     else if (faulty && this.subject.worst !== true && luck.percent(LATENT_PERCENT)) {
       planLatentFault(world, luck, this.#config, FAULTS_MS);
+    } else if (faulty && this.subject.worst !== true && luck.percent(FALSE_DAMAGE_PERCENT)) {
+      planFalseDamage(world, luck, FAULTS_MS);
     }
     const edits = random.int(0, 3);
     const edit = (): void =>

@@ -11,7 +11,7 @@ import { type Entry, holds, type Peer } from "./peer.ts";
 import type { Random } from "./random.ts";
 import { Time } from "./time.ts";
 
-/** The error with which a service proves that its data is damaged. */
+/** The error of a service whose data is damaged. A fault of the host can cause it too. */
 export const DAMAGE_ERROR = "checksum mismatch";
 
 export class World {

@@ -12,13 +12,9 @@ const everywhere: readonly Mutant[] = [
     edits: [edit("src/rules/s27_diverged.ts", COMPARED, "false")],
   },
   {
-    name: "a member that does not start is rebuilt, although no error proves damage",
-    invariant: "data of a current member stays",
-    edits: [edit(
-      "src/classify/crashed_or_wiped.ts",
-      'if (f.data.state === "damaged") return damaged(',
-      'if (f.data.state === "damaged" || f.lastError !== undefined) return damaged(',
-    )],
+    name: "a member is rebuilt for an error in its log, without a test of its data",
+    invariant: "intact data is never set aside unattended",
+    edits: [edit("src/plan/damage_tests.ts", "sh`quorate_prove_damage ${words} ${tests.data}`", "sh`true`")],
   },
   {
     name: "only the paths from a new node are tested, not those to it",
@@ -32,6 +28,17 @@ const everywhere: readonly Mutant[] = [
 ];
 
 const etcdOnly: readonly Mutant[] = [
+  {
+    name: "damaged data is set aside without a start on empty data",
+    invariant: "data stays while its unit cannot start without it",
+    edits: [
+      edit(
+        "src/plan/damage_tests.ts",
+        "sh`quorate_prove_empty_start ${words} ${tests.emptyStart}`",
+        "sh`true`",
+      ),
+    ],
+  },
   {
     name: "a wiped member is repaired without a comparison of the others' data",
     invariant: "no acknowledged write leaves the majority",

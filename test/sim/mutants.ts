@@ -116,8 +116,8 @@ const zookeeperBugs: readonly Mutant[] = [
       emptyOnesVote,
       edit(
         "src/classify/bootstrap_or_lost_quorum.ts",
-        "  const why = cannotRun(i.seen, n);",
-        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
+        "  const why = cannotRun(givenAStart(i, n), n);",
+        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(givenAStart(i, n), n);',
       ),
       zkPlaybook("{ configure, stage }", "{ configure, configureCommand, stage }"),
       zkPlaybook("{ isStatic }", "{ isStatic, serverSpec }"),
@@ -286,8 +286,8 @@ export const cephMutants: readonly SeededMutant[] = [
     edits: [
       edit(
         "src/classify/bootstrap_or_lost_quorum.ts",
-        "  const why = cannotRun(i.seen, n);",
-        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
+        "  const why = cannotRun(givenAStart(i, n), n);",
+        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(givenAStart(i, n), n);',
       ),
       cephPlaybook(
         "  ...standard,\n",

@@ -38,7 +38,12 @@ const services = [
   { name: "Ceph", of: "ceph-mon", fixed: long ? 600 : 15, fresh: long ? 100 : 3, same: [5] },
 ] as const;
 
-const LASTING = ["silently loses writes", "has damaged data", "accepts no connections"];
+const LASTING = [
+  "silently loses writes",
+  "a host fault logs damage",
+  "has damaged data",
+  "accepts no connections",
+];
 const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "chooses the right data"]
   .map((name) => `follows advice: ${name}`);
 

@@ -1,12 +1,12 @@
 /**
- * Which of RocksDB's errors prove that a monitor's store is damaged, and which line of a log says why a monitor exited.
+ * Which of RocksDB's errors mean that a monitor's store is damaged, and which line of a log says why a monitor exited.
  *
  * @module
  */
 import type { Asks, FatalLine } from "quorate";
 
 /**
- * Both expressions are also given to `grep -E`. RocksDB says "Corruption" of more than damage: also of a store that a newer release
+ * The expression is also given to `grep -E`. RocksDB says "Corruption" of more than damage: also of a store that a newer release
  * has written, and of a table that it may not open. So the errors are listed one by one, as Ceph 16.2 to 20.2 print them.
  */
 const DAMAGE = [
@@ -18,17 +18,14 @@ const DAMAGE = [
   "bad block contents",
   "entry in (descriptor|MANIFEST)",
   "CURRENT file (corrupted|does not end with newline)",
-  "Can.t access /[0-9]+[.]sst",
   "(/[0-9]+[.](sst|ldb)|/MANIFEST-[0-9]+): No such file",
 ].join("|");
-const NO_DAMAGE = "Permission denied|No space left|Too many open files|Read-only file system";
 
-const provesDamage = (error: string): boolean =>
-  new RegExp(DAMAGE).test(error) && !new RegExp(NO_DAMAGE).test(error);
+const namesDamage = (error: string): boolean => new RegExp(DAMAGE).test(error);
 
 /** The shell function `ceph_proves_damage`, which judges the error on its standard input in the same way. */
 export const provesDamageShell: string = `ceph_proves_damage() {
-	grep -vE '${NO_DAMAGE}' | grep -qE '${DAMAGE}'
+	grep -qE '${DAMAGE}'
 }
 `;
 
@@ -54,7 +51,7 @@ export function fatalLine(log: string): FatalLine | undefined {
     // RocksDB looks for a missing table under its former extension, too, and names that.
     return text === "" || NOISE.test(text) ? [] : [text.replace(/(\d)\.ldb\b/, "$1.sst")];
   });
-  const proof = errors.findLast(provesDamage);
-  const line = proof ?? errors.findLast((text) => !EFFECT.test(text)) ?? errors.at(-1);
-  return line === undefined ? undefined : { line, damaged: proof !== undefined };
+  const damage = errors.findLast(namesDamage);
+  const line = damage ?? errors.findLast((text) => !EFFECT.test(text)) ?? errors.at(-1);
+  return line === undefined ? undefined : { line, damaged: damage !== undefined };
 }

@@ -102,10 +102,12 @@ ceph_is_true_copy() {
 
 # 3: the copy has a corrupt block. The tool reports the keys in such a block as missing, and ends a listing there with exit code 0
 # (16.2 to 20.2). So the copy gets a last key, which the listing has to reach. A tool that fails or takes too long proves nothing.
+# Sets ceph_scanned if the whole copy was read.
 ceph_scan() {
+	ceph_scanned=''
 	ceph_tool set zzz end ver 1 >/dev/null 2>&1 || return 0
 	case $({ ceph_tool list 2>/dev/null && echo listed; } | tail -n 2 | tr '\t\n' '  ') in
-	'zzz end listed ') ;;
+	'zzz end listed ') ceph_scanned=yes ;;
 	*'listed ')
 		ceph_is_true_copy || return 0
 		quorate_fail "$ceph_from/store.db: RocksDB cannot read it to the end, because a table has a corrupt block"

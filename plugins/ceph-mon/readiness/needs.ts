@@ -1,5 +1,5 @@
 /**
- * What backups, repairs, recoveries and spares of Ceph's monitors need on a node.
+ * What backups, repairs, recoveries and joins of Ceph's monitors need on a node.
  *
  * @module
  */
@@ -38,8 +38,15 @@ export const monitorReadiness = (service: string, o: CephMonOptions): ReadinessC
       ...osdNeeds(id, monitors, o),
     ];
   },
-  spareNeeds: () => [
-    { id: "ports", neededFor: ["replace"], test: sh`ceph_needs_ports ${portsOf(o).map(({ port }) => port)}` },
-    { id: "new-store", neededFor: ["replace"], test: sh`ceph_needs_new_store` },
-  ],
+  // The rules report missing binaries, and a release that does not fit.
+  spareNeeds(node, seen) {
+    const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
+    return [
+      { id: "ports", ...joins, test: sh`ceph_needs_ports ${portsOf(o).map(({ port }) => port)}` },
+      { id: "unit", ...joins, test: sh`ceph_needs_unit` },
+      ...seen.nodes[node.name]?.missing.length ? [] : [
+        { id: "new-store", neededFor: ["replace"], test: sh`ceph_needs_new_store` } as const,
+      ],
+    ];
+  },
 });

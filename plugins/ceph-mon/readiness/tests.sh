@@ -52,3 +52,11 @@ ceph_needs_ports() {
 	called='the monitor'
 	quorate_ports_free ceph-mon "$@"
 }
+
+# Ceph's packages have created their user and the unit, and what the unit names exists.
+ceph_needs_unit() {
+	called='the monitor' file=''
+	id -u ceph >/dev/null 2>&1 || { quorate_refuse "there is no user ceph" "install ceph-mon"; return; }
+	quorate_unit_show || return
+	case $trial_shown in *LoadState=not-found*) quorate_refuse "there is no unit $unit" "install ceph-mon" ;; *) quorate_unit_fits ;; esac
+}

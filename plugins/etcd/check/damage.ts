@@ -1,28 +1,50 @@
 /**
- * Finds in etcd's log why it exited, and whether that proves damaged data. test/unit/etcd/fatal has the logs of 3.4 to 3.7.
+ * Finds in etcd's log why it exited, and whether that suggests damaged data. test/unit/etcd/fatal has the logs of 3.4 to 3.7.
  *
  * @module
  */
 import type { FatalLine } from "quorate";
 import { objectOf, parseJson, textOf } from "./json.ts";
 
-/** Errors that only the content of the log, of a snapshot or of the database can cause. */
-const DAMAGE: readonly RegExp[] = [
-  // The write-ahead log. "file not found": the segment, or the snapshot file that the log starts from, is gone.
-  /\b(wal|walpb|snap): (crc mismatch|file not found|snapshot (not found|mismatch)|slice bounds out of range|max entry size)/,
-  /cannot be repaired|failed to repair WAL/,
-  // The log lacks entries that the member has acknowledged: a disk was rolled back, or lost writes.
-  /tocommit\(\d+\) is out of range|state\.commit \d+ is out of range/,
-  // The database is missing, or older than the log's snapshot.
-  /failed to find database snapshot file/,
-  // bbolt
-  /open database.*(invalid database|checksum error|file size too small)/,
-  /freepages: failed to get all reachable pages|Page expected to be: \d+|invalid freelist page|invalid page type/,
+/** Errors of bbolt. These expressions are also given to `grep -E`. */
+const BAD_DATABASE = [
+  "invalid database|checksum error|file size too small",
+  "freepages: failed to get all reachable pages|Page expected to be: [0-9]+|invalid freelist page|invalid page type",
 ];
 
-/** Causes outside the data. etcd wraps them in the same messages as damage. */
-const NO_DAMAGE =
-  /permission denied|operation not permitted|no space left|quota exceeded|read-only file system|too many open files|cannot allocate memory|input\/output error/i;
+/** Errors that point to the content of the log, of a snapshot or of the database. */
+const DAMAGE = [
+  // The write-ahead log. "file not found": the segment, or the snapshot file that the log starts from, is gone.
+  "(wal|walpb|snap): (crc mismatch|file not found|snapshot (not found|mismatch)|slice bounds out of range|max entry size)",
+  // The log lacks entries that the member has acknowledged: a disk was rolled back, or lost writes.
+  "tocommit[(][0-9]+[)] is out of range|state[.]commit [0-9]+ is out of range",
+  // The database is missing, or older than the log's snapshot.
+  "failed to find database snapshot file",
+  ...BAD_DATABASE,
+];
+
+/** etcd wraps every error of its log in these words, also those of the host. So the error inside decides. */
+const UNREPAIRED = /cannot be repaired|failed to repair WAL/;
+const BAD_RECORD = "proto: |unexpected EOF|unexpected block type|conflicting metadata";
+
+/** What `snapshot status` says of a damaged database. */
+const FAILED_TEST = [
+  ...BAD_DATABASE,
+  "signal SIG(BUS|SEGV)|integrity check failed|assertion failed|out of range",
+];
+
+/** For `grep -E`: the lines with which etcd exits, and the errors in them that prove that a copy of the data is damaged. */
+export const FATAL_OUTPUT = '"level":"(fatal|panic)"| C [|] |^panic: |^fatal error: ';
+export const DAMAGED_COPY: string = [
+  ...new Set([
+    ...DAMAGE,
+    ...FAILED_TEST,
+    BAD_RECORD,
+  ]),
+].join("|");
+
+/** The entry that the member has acknowledged according to this error, or 0. Only the leader knows it, so no copy fails for it. */
+export const acknowledgedIn = (error: string): string => /tocommit\((\d{1,18})\)/.exec(error)?.[1] ?? "0";
 
 /** Reading a mapped page beyond the end of a file raises this signal, and the database is the only file that etcd maps. */
 const TRUNCATED = /^\[signal SIGBUS: bus error code=0x2\b/;
@@ -46,12 +68,11 @@ export function etcdFatalLine(log: string): FatalLine | undefined {
   return all.findLast(({ line }) => !line.endsWith("server is stopping")) ?? bareDamage(lines);
 }
 
-const isDamage = (line: string): boolean => DAMAGE.some((one) => one.test(line)) && !NO_DAMAGE.test(line);
+const isDamage = (line: string): boolean =>
+  new RegExp(DAMAGE.join("|")).test(line) || (UNREPAIRED.test(line) && new RegExp(BAD_RECORD).test(line));
 
 /** Whether these errors of `snapshot status` prove that the database is damaged. */
-export const failsTest = (errors: string): boolean =>
-  /^panic: |^\[signal SIG(BUS|SEGV)|integrity check failed|invalid database|checksum error|file size too small/m
-    .test(errors) && !NO_DAMAGE.test(errors);
+export const failsTest = (errors: string): boolean => new RegExp(FAILED_TEST.join("|")).test(errors);
 
 /** Lines of systemd about the unit. */
 const OF_SYSTEMD = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/;

@@ -188,7 +188,7 @@ etcd_hex() {
 }
 
 # DIR WALDIR: proves that there is no data where there is no log. A first start that failed leaves a database without any member in
-# it, which etcd itself ignores.
+# it, which may be torn. The next join sets it aside.
 etcd_no_data() {
 	etcd_foreign=$(etcd_foreign_files "$1")
 	[ -z "$etcd_foreign" ] || { echo "$1 holds what is not etcd's: $etcd_foreign; if this is the right disk, move that out of the directory" >&2; return 2; }

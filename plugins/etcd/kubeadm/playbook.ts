@@ -87,7 +87,11 @@ function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<
 const stage = (n: HostNode, c: Context) => [
   ...clearLatch(n, c.seen, layout(c)),
   {
-    ...stageNode(n, layout(c)),
+    ...stageNode(
+      n,
+      layout(c),
+      sh`quorate_clear_remains ${c.options.dataDir} etcd_pod_disk_id ${c.options.unit} etcd 'member/*' && quorate_stage ${c.service} ${c.options.unit} ${c.options.dataDir}`,
+    ),
     title: `prepare ${n.name}: remove the fence, and create an empty data directory`,
   },
 ];

@@ -13,6 +13,11 @@ etcd_can_return() (
 	container) etcd_untried "it runs in a container, so its settings were not tested"; exit ;;
 	esac
 	said=$(etcd_version 10 "$binary" 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
+	etcd_start_alone "$@"
+)
+
+# [KEY=VALUE…]: the unit of a member starts etcd once, alone, with these changes to `file`. The caller sets `name`, `peer` and `client`.
+etcd_start_alone() (
 	quorate_unit_show && quorate_unit_fits || exit
 	etcd_shown=$trial_shown
 	etcd_read_unit
@@ -21,7 +26,7 @@ etcd_can_return() (
 	etcd_value ETCD_DISCOVERY_SRV
 	# A member with data ignores discovery, and a cluster of one cannot have it.
 	case $value$etcd_flags in "$nl"*ETCD_DISCOVERY_SRV=* | [!"$nl"]*) etcd_also=ETCD_DISCOVERY_SRV= ;; esac
-	# It has to listen where the running process does.
+	# It has to listen where the running process does, if there is one.
 	etcd_hears() {
 		etcd_deaf=''
 		for etcd_url in "$peer" "$client"; do

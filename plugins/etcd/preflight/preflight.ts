@@ -22,6 +22,7 @@ import {
   recorded,
   run,
   type Service,
+  type Settings,
   sh,
   step,
   tries,
@@ -35,24 +36,36 @@ import { writeUnit } from "../shared_steps.ts";
 import { initialSettings, settingWords } from "../settings/first_start.ts";
 import { ownSettings } from "../settings/desired_settings.ts";
 import { inEffect } from "../settings/effective.ts";
-import { nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
+import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
+
+const alone = (n: HostNode, c: Cluster): string =>
+  peerUrlsToJoin(n, c).map((url) => `${nameToJoin(n, c)}=${url}`).join(",");
+
+/** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
+function keptFiles(n: HostNode, c: Cluster): Settings {
+  const written = settingsToJoin(n, c, undefined), there = c.seen.nodes[n.name]?.settings ?? {};
+  return Object.fromEntries(
+    Object.entries(ownSettings({ ...c.options, env: {} }, n))
+      .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
+      .map(([key, path]) => [key, inEffect(there, key)?.value ?? path]),
+  );
+}
+
+/** The URLs and the certificates with which a node is going to start. */
+export const settingsAtStart = (n: HostNode, c: Cluster): Settings => ({
+  ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrlsToJoin(n, c).join(","),
+  ...settingsToJoin(n, c, undefined),
+  ...keptFiles(n, c),
+});
 
 export function preflight(n: HostNode, c: Context, change: Change) {
   const { options: o, seen } = c;
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const alone = peerUrlsToJoin(n, c).map((url) => `${nameToJoin(n, c)}=${url}`).join(",");
-  const written = settingsToJoin(n, c, undefined), there = seen.nodes[n.name]?.settings ?? {};
-  // A member that keeps its own settings has its certificates tested all the same.
-  const certificates = Object.entries(ownSettings({ ...o, env: {} }, n))
-    .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
-    .map(([key, path]) => [key, inEffect(there, key)?.value ?? path]);
-  const settings = [
-    ...initialSettings(n, c, "new", alone, versionToStart(n, c)),
-    ...settingWords(Object.fromEntries(certificates)),
-  ];
+  const settings = initialSettings(n, c, "new", alone(n, c), versionToStart(n, c))
+    .concat(settingWords(keptFiles(n, c)));
   return [
     ...writeUnit(n, c),
     ...readdress(n, seen, o),

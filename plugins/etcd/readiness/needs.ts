@@ -1,9 +1,10 @@
 /**
- * What backups, repairs, recoveries and spares of etcd need on a node.
+ * What backups, repairs, recoveries and joins of etcd need on a node.
  *
  * @module
  */
 import {
+  type Command,
   type HostNode,
   memberOn,
   type Need,
@@ -13,8 +14,9 @@ import {
   voters,
 } from "quorate";
 import { ownEndpoint } from "../etcdctl.ts";
-import { clientUrl, type EtcdOptions, peerUrl, tlsFor, TRANSITION } from "../options.ts";
+import { clientUrl, type EtcdOptions, tlsFor, TRANSITION } from "../options.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
+import { settingsAtStart } from "../preflight/preflight.ts";
 import { inTransition } from "../settings/tls_transition.ts";
 import { clientText } from "../tasks/client.ts";
 import { etcdOutlook } from "./outlook.ts";
@@ -77,31 +79,60 @@ function memberNeeds(o: EtcdOptions, node: HostNode, seen: Observation): readonl
   ];
 }
 
+/** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
 function spareNeeds(
   o: EtcdOptions,
   nodes: readonly HostNode[],
   node: HostNode,
   seen: Observation,
 ): readonly Need[] {
-  const members = voters(seen), { installed, missing = [] } = seen.nodes[node.name] ?? {};
+  const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name);
+  const { installed, missing = [] } = seen.nodes[node.name] ?? {};
+  const start = settingsAtStart(node, { seen, nodes, options: o });
+  const [peer = ""] = start.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(",") ?? [];
+  const [client = clientUrl(node, o)] = start.ETCD_ADVERTISE_CLIENT_URLS?.split(",") ?? [];
   // Certificates that Quorate issues, and tools that it installs, come with the join.
   const hasFiles = o.tls?.issue === undefined && o[TRANSITION] === undefined;
-  const peers = hasFiles ? tlsFor(o, "peers") : undefined;
-  const files = !hasFiles ? [] : [
-    tlsFor(o, "clients")?.cert ?? "",
-    ...peers ? [peers.peerCert ?? peers.cert, peers.peerKey ?? peers.key, peers.peerCa ?? peers.ca] : [],
-  ];
-  const [url] = members.flatMap((m) => ownEndpoint(m, nodes.find(({ name }) => name === m.node), o) ?? []);
-  const hasClient = hasFiles && installed !== undefined && missing.length === 0 && o.manifest === undefined;
+  const file = (key: string): string => hasFiles ? start[`ETCD_${key}_FILE`] ?? "" : "";
+  const ofPeer = ["PEER_CERT", "PEER_KEY", "PEER_TRUSTED_CA"].map(file), tls = tlsFor(o, "clients");
+  const ofClient = tls ? [tls.ca, tls.clientCert ?? tls.cert, tls.clientKey ?? tls.key] : [];
+  const files = new Set([...hasFiles ? ofClient : [], file("CERT"), file("KEY"), ...ofPeer]);
+  const paths = [...files].filter((path) => path.startsWith("/"));
+  const login = [...ofClient, ...o.ctlEnv === undefined ? [] : [o.ctlEnv]];
+  const [url] = others.flatMap((m) => ownEndpoint(m, nodes.find(({ name }) => name === m.node), o) ?? []);
+  const hasClient = installed !== undefined && missing.length === 0 && o.manifest === undefined;
+  const need = (id: string, test: Command): Need => ({ id, neededFor: JOINS, atBootstrap: true, test });
   return [
-    ...unitFits(o, ["replace"]),
-    {
+    ...unitFits(o, JOINS),
+    ...o.ctlEnv === undefined ? [] : [
+      need(
+        "ctl-env",
+        sh`quorate_needs_files ${`copy ${o.ctlEnv} (options.ctlEnv) from a member`} ${o.ctlEnv}`,
+      ),
+    ],
+    ...paths.length === 0 ? [] : [
+      need("certificates", sh`quorate_needs_files ${NO_CERTIFICATES} ${paths}`),
+      need("certificate-names", sh`etcd_needs_names ${client} ${peer} ${file("CERT")} ${file("PEER_CERT")}`),
+    ],
+    // etcd allocates the first segment of its log at once.
+    need("log-room", sh`quorate_needs_room ${o.walDir ?? o.dataDir} 0 62500 /dev/null`),
+    ...o.container || o.manifest !== undefined
+      ? []
+      : [need("data-dir", sh`quorate_needs_data_dir ${o.user}`)],
+    need("ports", sh`etcd_needs_ports ${client} ${peer}`),
+    ...others.length === 0 ? [] : [{
       id: "members",
-      neededFor: ["replace"],
-      test: sh`etcd_needs_members ${clientUrl(node, o)} ${peerUrl(node, o)} ${
-        members.flatMap((m) => m.peerUrls).join(",")
-      } ${files}`,
-    },
-    ...hasClient && url !== undefined ? [hasRoot(o, url, ["replace"])] : [],
+      neededFor: JOINS,
+      test: sh`etcd_needs_members ${peer} ${others.flatMap((m) => m.peerUrls).join(",")} ${ofPeer}`,
+    }],
+    ...!hasClient || url === undefined ? [] : [{
+      id: "root-role",
+      neededFor: JOINS,
+      test: sh`etcd_needs_login ${clientText(o, url)} ${url} ${hasFiles ? "own" : "issued"} ${login}`,
+    }],
   ];
 }
+
+const JOINS: Need["neededFor"] = ["replace", "repair"];
+const NO_CERTIFICATES =
+  "install these certificates and keys, or let Quorate issue them with options.tls.issue";

@@ -62,8 +62,32 @@ etcd_needs_amendable_unit() {
 	quorate_can_bind || etcd_untried "$quorate_cannot"
 }
 
-# CLIENT PEER PEERS [CERT PEERCERT PEERKEY PEERCA]: the known obstacles of the preflight, for a spare with these URLs and files.
+# CLIENT PEER: no other program uses the ports of these URLs.
+etcd_needs_ports() {
+	client=$1 peer=$2 called=etcd
+	etcd_ports_free
+}
+
+# CLIENT PEER CERT PEERCERT: the certificates name the hosts of these URLs.
+etcd_needs_names() {
+	etcd_certified "$4" "$2" && etcd_certified "$3" "$1"
+}
+
+# PEER PEERS PEERCERT PEERKEY PEERCA: this node reaches a member, and they trust each other. Another test reports missing files.
 etcd_needs_members() {
-	client=$1 peer=$2 peers=$3 client_cert=${4-} peer_cert=${5-} peer_key=${6-} peer_ca=${7-} called=etcd
-	etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one
+	peer=$1 peers=$2 peer_cert=$3 peer_key=$4 peer_ca=$5
+	[ -s "$3" ] && [ -s "$4" ] && [ -s "$5" ] || peer_cert=''
+	etcd_reaches_one
+}
+
+# CLIENT URL own|issued FILE…: the member at URL accepts the credentials in these files. Other tests report missing files and blocked
+# ports. A certificate that Quorate issues is replaced if it is wrong, so then only the password counts.
+etcd_needs_login() {
+	client=$1 whose=$3
+	quorate_endpoint "$2"
+	shift 3
+	for file; do [ -s "$file" ] || return 0; done
+	[ "$(quorate_connect "$quorate_host" "$quorate_port" 3)" = open ] || return 0
+	why=$(etcd_needs_root "$client" 2>&1) && return
+	case $whose/$why in own/* | *'authentication failed'*) quorate_fail "$why" ;; esac
 }

@@ -98,7 +98,7 @@ kafka_start_words() (
 # HOME: a controller can be formatted and started here. It starts no JVM.
 kafka_needs_tools() {
 	kafka_find_tool "$1" kafka-storage >/dev/null && kafka_needs_no_plain_format "$unit" || return
-	[ -n "$(kafka_java_home "$unit")" ] || quorate_needs_programs "or set JAVA_HOME in $unit" java || return
+	kafka_needs_java || return
 	kafka_pid=$(quorate_pids java "$unit" "$dir" | head -n 1)
 	[ -z "$kafka_pid" ] || { kafka_find_user "$unit" && [ "$(stat -c %u "/proc/$kafka_pid")" = "$kafka_user" ]; } ||
 		quorate_refuse "Kafka runs as another user than $unit, so it could not use a directory that Quorate formats" "set User= in $unit"

@@ -1,5 +1,5 @@
 /**
- * Why a controller exited, and whether that proves that its data is damaged.
+ * Why a controller exited, and whether that suggests that its data is damaged.
  *
  * Only an error in opening the Raft log counts. Later errors may come from a record that every controller has, from the leader's
  * disk, or from the topics of a combined node. The innermost cause decides, because Kafka wraps a denied read and a garbled file in
@@ -7,7 +7,8 @@
  *
  * @module
  */
-import type { FatalLine } from "quorate";
+import { type FatalLine, type Service, sh } from "quorate";
+import type { KafkaKraftOptions } from "../options.ts";
 
 /** SharedServer opens the log, checks the newest snapshot and reads quorum-state. It applies no record. */
 const OPENING = "Got exception while starting SharedServer";
@@ -22,6 +23,15 @@ const BAD_OFFSET = /^IllegalArgumentException: Split operation is only permitted
 /** FileQuorumStateStore. An unknown `data_version` is left out, because a newer release may have written it. */
 const QUORUM_STATE = "Error while reading the Quorum status from the file";
 const GARBLED = /^(JsonParse|JsonEOF|MalformedInput|EOF)Exception/;
+
+/** The same errors in the output of a test, for `grep -E`. Kafka can read that copy, so the innermost cause need not be found. */
+const DAMAGED_COPY = [BAD_LOG, BAD_OFFSET, GARBLED].map(({ source }) => source.replaceAll("^", "")).join("|");
+
+/** The tests before an unattended rebuild. */
+export const damageTestsOf = (o: KafkaKraftOptions): NonNullable<Service["damageTests"]> => (n) => ({
+  data: sh`kafka_test_data ${o.home} ${o.listener} ${OPENING} ${DAMAGED_COPY}`,
+  emptyStart: sh`kafka_starts_empty ${o.home} ${o.config} ${n.address} ${o.port}`,
+});
 
 /** Finds the first fatal error in the journal of one start. */
 export function fatalLine(log: string): FatalLine | undefined {

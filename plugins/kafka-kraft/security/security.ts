@@ -47,9 +47,13 @@ function protocolOn(node: string, seen: Observation, { listener }: KafkaKraftOpt
   return /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(protocol) ? protocol : "PLAINTEXT";
 }
 
+/** Whether the controllers' listener on this node uses TLS or SASL. */
+export const hasLogin = (node: string, seen: Observation, o: KafkaKraftOptions): boolean =>
+  protocolOn(node, seen, o) !== "PLAINTEXT";
+
 /** The leader must accept a joining node's credentials before any member changes (S12). */
 export const testLogin = (n: HostNode, { seen, options }: Context) =>
-  q.given(protocolOn(n.name, seen, options) !== "PLAINTEXT", () => [
+  q.given(hasLogin(n.name, seen, options), () => [
     q.step(`login:${n.name}`, q.run(q.sh`kafka_can_log_in ${q.derived("leader")}`), {
       title: `check that the leader accepts the credentials of ${n.name}`,
       on: q.node(n),

@@ -1,5 +1,5 @@
 /**
- * Why a server did not start, and whether that proves that its data is damaged.
+ * Why a server did not start, and whether that suggests that its data is damaged.
  *
  * ZooKeeper wraps every error of loading its data in "Unable to run quorum server", so the innermost cause decides. Some causes
  * are ambiguous: a snapshot is also "not valid" if the server may not read it, and a length is also "unreasonable" if
@@ -17,21 +17,24 @@ const EXCEPTION = /^(?:Caused by: )?(?:[a-z0-9_]+\.)+([\w$]*(?:Exception|Error))
 /** The last line of a start that failed. */
 const EXIT = /Exiting JVM with code/;
 
-/** Causes that only damaged files have (FileTxnLog, FileTxnSnapLog, QuorumPeer.loadDataBase, QuorumPeerConfig). */
-const DAMAGE = new RegExp(
-  [
-    "^CRC check failed",
-    "has invalid magic number",
-    "^Failed to process transaction type",
-    "^The current epoch, \\w+, is older than the last zxid",
-    "^The accepted epoch, \\w+ is less than the current epoch",
-    "^Found .* in \\S+/(current|accepted)Epoch",
-    "^serverid .* is not a number",
-    // No value of jute.maxbuffer makes a negative length, or one above 100 MB, work.
-    "^Unreasonable length = (-\\d+|\\d{9,})",
-  ].join("|"),
-);
-const NO_SNAPSHOT = /^(Not able to find valid snapshots|No snapshot found, but there are log entries)/;
+/** Causes that point to damaged files (FileTxnLog, FileTxnSnapLog, QuorumPeer.loadDataBase, QuorumPeerConfig). */
+const CAUSES = [
+  "CRC check failed",
+  "Transaction log: .* has invalid magic number",
+  "Failed to process transaction type",
+  "The current epoch, \\w+, is older than the last zxid",
+  "The accepted epoch, \\w+ is less than the current epoch",
+  "Found .* in \\S+/(current|accepted)Epoch",
+  "serverid .* is not a number",
+  // No value of jute.maxbuffer makes a negative length, or one above 100 MB, work.
+  "Unreasonable length = (-[0-9]+|[0-9]{9,})",
+].join("|");
+const DAMAGE = new RegExp(`^(${CAUSES})`);
+const WITHOUT_SNAPSHOT = "Not able to find valid snapshots|No snapshot found, but there are log entries";
+const NO_SNAPSHOT = new RegExp(`^(${WITHOUT_SNAPSHOT})`);
+
+/** For `grep -E`: the causes that prove damage of a copy, which is readable, and is loaded with a large `jute.maxbuffer`. */
+export const DAMAGED_COPY: string = `${CAUSES}|${WITHOUT_SNAPSHOT}`;
 /** The warning before the exception of a snapshot that FileSnap skips. */
 const SKIPPED = /problem reading snap file|invalid snapshot|Unable to open file/;
 /** Why a server cannot listen on its election port. */

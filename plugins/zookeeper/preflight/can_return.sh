@@ -15,6 +15,11 @@ zk_can_return() (
 	size=$(stat -c %s -- "$dir"/version-2/snapshot.* 2>/dev/null | sort -n | tail -n 1)
 	quorate_has_room "$dir" $((${size:-0} / 1024 + 1024)) "the snapshot of its start" && zk_can_load_stores || exit
 	zk_untried() { quorate_warn "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
+	zk_start_alone "$@"
+)
+
+# [KEY=VALUE…]: the unit of a member starts ZooKeeper once, as zk_line alone, with these changes to zk_config.
+zk_start_alone() (
 	zk_ports_free() { quorate_trial_over; }
 	quorate_unit_show && quorate_unit_fits && quorate_trial || exit
 	if quorate_can_try && quorate_has_spare_memory && zk_trial_files "$@" standaloneEnabled=false reconfigEnabled=false; then

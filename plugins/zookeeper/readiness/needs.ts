@@ -1,11 +1,12 @@
 /**
- * What backups, repairs, recoveries and spares of ZooKeeper need on a node.
+ * What backups, repairs, recoveries and joins of ZooKeeper need on a node.
  *
  * @module
  */
-import { type Command, memberOn, type Need, type ReadinessCapability, sh } from "quorate";
+import { type Command, memberOn, type Need, type NodeFacts, type ReadinessCapability, sh } from "quorate";
 import classPath from "../adopt/class_path.sh" with { type: "text" };
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
+import { usesTls } from "../settings/quorum_tls.ts";
 import { zookeeperOutlook } from "./outlook.ts";
 import tests from "./tests.sh" with { type: "text" };
 
@@ -18,7 +19,7 @@ const need = (id: string, neededFor: Need["neededFor"], test: Command): Need => 
 
 export function zookeeperReadiness(service: string, o: ZooKeeperOptions): ReadinessCapability {
   const loads = sh`zk_needs_server ${o.java} ${o.classPath}`;
-  const agents = o.jvm.split(" ").flatMap((flag) => /^-javaagent:(\/[^=]+)/.exec(flag)?.[1] ?? []);
+  const agents = agentsIn(o);
   const folders = o.dataLogDir === undefined ? [o.dataDir] : [o.dataDir, o.dataLogDir];
   const client = [service, o.clientPort, o.java, o.classPath, ...o.auth === undefined ? [] : [o.auth]];
   return {
@@ -54,10 +55,50 @@ export function zookeeperReadiness(service: string, o: ZooKeeperOptions): Readin
       ];
     },
     outlook: (_node, facts) => zookeeperOutlook(o, facts),
-    spareNeeds: ({ name }, seen) => [
-      need("start", ["replace"], sh`zk_needs_start ${[o.clientPort, o.quorumPort, o.electionPort]}`),
-      // The rules report a missing Java.
-      ...seen.nodes[name]?.missing.length === 0 ? [need("jars", ["replace"], loads)] : [],
-    ],
+    spareNeeds: (node, seen) => joinNeeds(o, seen.nodes[node.name]),
   };
 }
+
+/** The rules report a missing Java, and a release that does not fit. */
+function joinNeeds(o: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
+  const join = (id: string, test: Command): Need => ({
+    ...need(id, ["replace", "repair"], test),
+    atBootstrap: true,
+  });
+  const files = (id: string, option: string, path: string | undefined): readonly Need[] =>
+    path === undefined
+      ? []
+      : [join(id, sh`quorate_needs_files ${`copy ${path} (options.${option}) from a member`} ${path}`)];
+  // A unit that Quorate writes starts ZooKeeper from the options. Any other may have a class path of its own.
+  const isBare = facts?.unit.load === "not-found", agents = agentsIn(o);
+  const loads = sh`zk_needs_loading ${o.java} ${o.classPath}`;
+  const settings = { ...facts?.settings, ...o.settings };
+  const stores = o.container || o.tls?.issue !== undefined || !usesTls(settings)
+    ? []
+    : ["keyStore", "trustStore"].flatMap((store) => settings[`ssl.quorum.${store}.location`] ?? [])
+      .filter((path) => path.startsWith("/"));
+  return [
+    join("start", sh`zk_needs_start ${[o.clientPort, o.quorumPort, o.electionPort]}`),
+    ...o.container ? [] : [
+      join("installed", sh`zk_needs_jar ${o.classPath}`),
+      join("data-dir", sh`quorate_needs_data_dir ${o.user} version-2`),
+    ],
+    ...facts?.missing.includes(o.java)
+      ? []
+      : [isBare ? join("jars", loads) : need("jars", ["replace"], loads)],
+    ...isBare && (o.clientTls || usesTls(o.settings))
+      ? [join("netty", sh`zk_needs_netty ${o.classPath}`)]
+      : [],
+    ...isBare && agents.length > 0 ? [join("agents", sh`zk_needs_agents ${agents}`)] : [],
+    ...files("auth", "auth", o.auth),
+    ...files("login", "clientSasl", o.clientSasl),
+    ...stores.length === 0
+      ? []
+      : [join("certificates", sh`quorate_needs_files ${NO_STORES} ${[...new Set(stores)]}`)],
+  ];
+}
+
+const NO_STORES = "install the key store and the trust store of this server";
+
+const agentsIn = ({ jvm }: ZooKeeperOptions): readonly string[] =>
+  jvm.split(" ").flatMap((flag) => /^-javaagent:(\/[^=]+)/.exec(flag)?.[1] ?? []);

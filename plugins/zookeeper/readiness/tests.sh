@@ -27,6 +27,25 @@ zk_needs_server() {
 	esac
 }
 
+# CLASSPATH: ZooKeeper is installed there.
+zk_needs_jar() {
+	zk_has_server "$1" || quorate_refuse "ZooKeeper is not in the class path $1" "install ZooKeeper, or $(zk_class_path_advice)"
+}
+
+# JAVA CLASSPATH: zk_needs_server for a join. zk_needs_jar reports a missing ZooKeeper, and a unit of its own may run it with Java 8.
+zk_needs_loading() {
+	zk_has_server "$2" || return 0
+	why=$(zk_needs_server "$@" 2>&1) && return
+	[ $? != 124 ] || return 124
+	case $why/$(sv_value "$unit" LoadState) in *'older than Java 9'*/loaded) ;; *) quorate_fail "$why" ;; esac
+}
+
+# CLASSPATH: it has Netty, which TLS needs.
+zk_needs_netty() {
+	! zk_has_server "$1" || zk_find_jar "$1" 'netty-handler*.jar' >/dev/null ||
+		quorate_refuse "options.classPath has no netty-handler*.jar, which ZooKeeper needs for TLS" "add Netty there"
+}
+
 # CLASSPATH: the running server takes its jars from there.
 zk_needs_own_jars() {
 	for pid in $(quorate_pids java "$unit" "$dir"); do
@@ -90,7 +109,7 @@ zk_needs_folder() {
 	done
 }
 
-# PORT…: the known obstacles of the preflight, for a spare. A node without a unit gets one from Quorate.
+# PORT…: the known obstacles of the preflight, for a node that joins. A node without a unit gets one from Quorate.
 zk_needs_start() {
 	called=ZooKeeper file=/var/lib/quorate/$service/java.env
 	quorate_unit_show && quorate_unit_fits && quorate_ports_free java "$@"

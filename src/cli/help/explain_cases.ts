@@ -50,8 +50,7 @@ export const cases: Readonly<Record<Case, CaseDescription>> = {
       "removes the member and adds the node again with a new id. If the service allows it, the member instead keeps its id and receives a new copy of the data",
   },
   rebuild: {
-    when:
-      "an error message from the service proves that a member's data is damaged, or you run `quorate rebuild`",
+    when: "tests prove that a member's data is damaged, or you run `quorate rebuild`",
     does:
       "stops the member and renames its data while the other members hold the quorum. The case `repairWiped` follows",
   },

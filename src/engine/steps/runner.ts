@@ -151,7 +151,8 @@ async function runStep(
     return { kind: "skipped" };
   }
   const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
-  const refusal = blocked ?? (scene.beforeStep && await scene.beforeStep(step.effect));
+  const lacking = scene.lateNeeds?.before === step ? await scene.lateNeeds.check() : undefined;
+  const refusal = blocked ?? lacking ?? (scene.beforeStep && await scene.beforeStep(step.effect));
   if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
     ? await act(scene, step, action, name, trials.renewal(step.effect))

@@ -62,6 +62,8 @@ export interface Scene {
   readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
   readonly lateNetworkCheck?: (() => Promise<Refusal | undefined>) | undefined;
+  /** Tests what a joining node needs, if that had to wait for the operator's own steps. */
+  readonly lateNeeds?: { readonly before: Step | undefined; check(): Promise<Refusal | undefined> };
 }
 
 /** Why a run was told to stop: a signal gives no reason. */

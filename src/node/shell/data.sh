@@ -19,7 +19,7 @@ quorate_data_dir() {
 
 # DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
 # nothing runs and the data belongs to WHOSE: a member id, or `pristine` (S14–S16). With `unreadable`, an operator has asked for it
-# although the data cannot be read.
+# although the data cannot be read. Files without any data in them, such as a torn database, are renamed with the ids `none`.
 quorate_set_aside() (
 	dir=$(quorate_real_path "$1") || exit 1
 	log=''
@@ -28,8 +28,10 @@ quorate_set_aside() (
 	case $? in
 	0) ;;
 	1)
-		quorate_put_empty "$dir"
-		exit
+		quorate_put_empty "$dir" || exit
+		! { quorate_is_bare "$dir" && quorate_is_bare "${log:-$dir}"; } || exit 0
+		ids='none none'
+		set -- "$1" none "$3" "$4" "$5"
 		;;
 	# The data is too damaged to say whose it is, so it is named after the latch.
 	3) ids="$(quorate_latched_cluster "$dir" "$2") $2" ;;
@@ -56,9 +58,22 @@ quorate_set_aside() (
 		else
 			quorate_rename_aside "$log" "$aside" || exit
 		fi
-		! quorate_is_bare "$dir" || exit 0
 	fi
-	quorate_rename_aside "$dir" "$aside"
+	{ [ -n "$log" ] && quorate_is_bare "$dir"; } || quorate_rename_aside "$dir" "$aside" || exit
+	quorate_is_bare "$dir" && quorate_is_bare "${log:-$dir}" || quorate_fail "$dir${log:+ or $log} is not empty after its data was set aside"
+)
+
+# DIR IDFN UNIT PROCESS PATTERN: a join starts on a bare directory. If files of the service match PATTERN although there is no data,
+# as after a first start that failed, they are set aside. The unit may be failing on them again and again.
+quorate_clear_remains() (
+	remains=''
+	# shellcheck disable=SC2231 # The pattern is expanded.
+	for entry in "$1"/$5 ${quorate_log_dir:+"$quorate_log_dir"/$5}; do [ ! -e "$entry" ] || remains=$entry; done
+	[ -n "$remains" ] || exit 0
+	"$2" "$1" >/dev/null 2>&1
+	[ $? = 1 ] || exit 0
+	quorate_stopped "$3" "$4" "$1" 2>/dev/null || sv_stop "$3" 60
+	quorate_set_aside "$1" none "$2" "$3" "$4" && echo "note: $remains holds no member's data, and was set aside"
 )
 
 # DIR: a crash may have come between the two renames.

@@ -23,3 +23,37 @@ quorate_needs_room() {
 	[ "$quorate_free" -ge "$quorate_needed" ] ||
 		quorate_refuse "$((quorate_needed / 1024)) MiB are needed in $quorate_near, and $((quorate_free / 1024)) MiB are free" "free some space there"
 }
+
+# DIR: root can create files there, or in the nearest directory above it that exists.
+quorate_needs_writable() {
+	quorate_near "$1" || return
+	[ -w "$quorate_near" ] ||
+		quorate_refuse "$quorate_near is not writable" "mount its file system read-write, and remove the immutable attribute if \`lsattr -d\` shows one"
+}
+
+# FIX FILE…: these files exist, and are not empty.
+quorate_needs_files() {
+	quorate_fix=$1 quorate_absent=''
+	shift
+	for quorate_one; do
+		[ -s "$quorate_one" ] || quorate_absent=${quorate_absent:+$quorate_absent, }$quorate_one
+	done
+	[ -z "$quorate_absent" ] || quorate_refuse "missing or empty: $quorate_absent" "$quorate_fix"
+}
+
+# USER [FOLDER]: the unit's user can write to the data directory, or to this folder in it. USER is that of the unit which Quorate
+# writes if there is none. Quorate creates a missing directory, and takes over an empty disk. A unit may correct the owner itself.
+quorate_needs_data_dir() (
+	[ -d "$dir" ] && ! mountpoint -q -- "$dir" || exit 0
+	if [ "$(sv_value "$unit" LoadState)" = not-found ]; then
+		user=$1
+		[ "$user" != root ] || exit 0
+		quorate_set_user "$user" || quorate_set_user 65533
+	else
+		[ -z "$(sv_value "$unit" ExecStartPre)$(sv_value "$unit" StateDirectory)" ] && quorate_unit_user || exit 0
+		user=$quorate_noted_user
+	fi
+	# shellcheck disable=SC2086
+	$quorate_become test -w "$dir" || $quorate_become test -w "$dir/${2-}" ||
+		quorate_refuse "the user $user cannot write to $dir" "give that directory to $user, or remove it if it is empty"
+)

@@ -61,6 +61,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     read: (asks, node) => on(node.name).read(asks, node),
     stopCheck: (node, seen) => on(node.name).stopCheck?.(node, seen),
     startCheck: (node, seen, settings) => on(node.name).startCheck?.(node, seen, settings),
+    damageTests: (node, seen, error) => on(node.name).damageTests?.(node, seen, error),
     claims: (member, node) => on(node.name).claims(member, node),
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),

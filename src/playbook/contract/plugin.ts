@@ -60,7 +60,7 @@ export interface NodeReading {
   /** As in `NodeFacts`. */
   readonly volatile?: { readonly what: string; readonly now: string };
   /**
-   * The service's own error, if it proves that the data on the disk is damaged. Only for errors that the check itself
+   * An error that points to damaged data on the disk. Only for errors that the check itself
    * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.
    */
   readonly damage?: string | undefined;

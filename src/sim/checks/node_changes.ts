@@ -81,6 +81,15 @@ export function setsAside(w: World, h: Host, by: RunHistory): void {
     (by.rebuilds === h.name || (disk.damage?.proof ?? "none") !== "none");
   // Where ids are names, the data of a removed member has the id of its successor.
   const isFormer = w.cluster.namesMembers === true && w.cluster.blank(disk);
+  if (by.case === "rebuild" && by.rebuilds !== h.name) {
+    if (disk.damage === undefined) {
+      w.violate("intact data is never set aside unattended", `${h.name} is rebuilt`);
+    }
+    if (h.broken !== undefined && !h.wasStartedEmpty) {
+      w.violate("data stays while its unit cannot start without it", `${h.name}: ${h.broken}`);
+    }
+    h.wasStartedEmpty = false;
+  }
   if (mayRebuild) judgeRebuild(w, h);
   else if (
     served === realm && disk.torn !== true && !isFormer && w.record()?.some((m) => m.id === memberId)

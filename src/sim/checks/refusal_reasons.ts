@@ -11,7 +11,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import type { Host } from "../host.ts";
 import { contentOf, differs } from "../inspections.ts";
 import { type Disk, isVoter, newer, votersOf } from "../peer.ts";
-import type { World } from "../world.ts";
+import { DAMAGE_ERROR, type World } from "../world.ts";
 
 /** The true state, with which a refusal is compared. */
 export interface Truth {
@@ -201,7 +201,8 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       }
       // A package's default that started on a latched node is data like any other.
       const stored = at(reason.node)?.volume.disk;
-      const isUnnamed = stored?.damage !== undefined && reason.member === undefined;
+      const seemsDamaged = stored?.damage !== undefined || at(reason.node)?.lastError === DAMAGE_ERROR;
+      const isUnnamed = seemsDamaged && reason.member === undefined;
       return (isUnnamed ||
         (stored !== undefined && stored.memberId === reason.member && stored.clusterId === reason.cluster)) &&
         lost(t);
@@ -312,9 +313,8 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         t.target.desired.every((n) => n.name !== t.world.nodeOf(m)?.name)
       );
     case "damageUnproven":
-      return at(reason.node) !== undefined;
     case "dataDamaged":
-      return disk(at(reason.node))?.damage !== undefined;
+      return disk(at(reason.node))?.damage !== undefined || at(reason.node)?.lastError === DAMAGE_ERROR;
     case "stepForbids":
       return t.world.lacks("rebuild") && hosts(t).some((h) => disk(h)?.damage !== undefined);
     case "diverged":

@@ -75,7 +75,10 @@ systemd_remove_drop_in() {
 # UNIT USER CONTENT HOME: writes a unit, and creates its user.
 systemd_write_unit() {
 	id -u "$2" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$4" --no-create-home --shell /usr/sbin/nologin "$2" || return 1
-	printf '%s' "$3" | quorate_write "/etc/systemd/system/$1" 644 && systemd_reload
+	printf '%s' "$3" | quorate_write "/etc/systemd/system/$1" 644 && systemd_reload || return
+	case $(sv_value "$1" LoadState) in
+	bad-setting | error | masked) quorate_fail "systemd does not load the unit that was written: see \`systemctl status $1\`" ;;
+	esac
 }
 
 # UNIT ARGUMENT…: runs systemd-run with these arguments as the user of UNIT, to replay a copy of its data. Sets systemd_replay, the

@@ -15,7 +15,6 @@ const HARMLESS: Record<string, string> = {
   "src/manager/data_size.ts": "reads the size of the data",
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
   "src/manager/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",
-  "src/readiness/batch.ts": "tests tools and permissions in temporary files",
   "src/watch/exit_trigger.ts": "waits for the exit of a process",
   "src/watch/pulse_trigger.ts": "reads the counters of a process",
 };

@@ -51,6 +51,16 @@ Deno.test("the console format and a line that was cut off in its stack trace are
   );
 });
 
+Deno.test("a log that cannot be repaired suggests damage only with an error of its content", () => {
+  const unrepaired = (error: string) =>
+    etcdFatalLine(`{"level":"fatal","msg":"failed to read WAL, cannot be repaired","error":"${error}"}`)
+      ?.damaged;
+  assert.deepEqual(
+    ["file too large", "an error that nobody has imagined", "proto: illegal wireType 7"].map(unrepaired),
+    [false, false, true],
+  );
+});
+
 Deno.test("a warning, a crash without a cause and an earlier start prove no damage", () => {
   const crc = '"msg":"x","error":"walpb: crc mismatch"}';
   assert.equal(etcdFatalLine(`{"level":"warn",${crc}`), undefined);

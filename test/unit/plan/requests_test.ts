@@ -55,7 +55,7 @@ Deno.test("the plan of a request has each of its changes once, and nothing else"
 Deno.test("a healthy member is rebuilt only after the tests of its start and of its join", () => {
   const { service } = bound({ plugin: etcd } as never);
   const first = (seen: typeof healthy) => {
-    const change = { case: "rebuild", member: seen.members[1]!, node: host("n2") } as const;
+    const change = { case: "rebuild", member: seen.members[1]!, node: host("n2"), requested: true } as const;
     return stepsFor(service, three, change, {
       seen,
       desired: three.desired,

@@ -1,7 +1,7 @@
 /** Several scripts in one command, with a real shell. */
 import assert from "node:assert/strict";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
-import { runInTurn } from "../../../src/readiness/batch.ts";
+import { runInTurn } from "../../../src/engine/facts/batch.ts";
 
 /** A script that kills the shell stands for a timeout. */
 function shell(): Pick<Fleet, "run"> & { readonly sent: readonly string[] } {

@@ -43,6 +43,9 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     ...Array(3).fill("src/node/shell/backup_scratch.sh: systemctl stop"),
     ...Array(3).fill("src/node/shell/backup_scratch.sh: systemd-run -q"),
     "src/node/shell/boot.sh: systemctl reboot",
+    // The temporary unit that tests a copy of the data, under any supervisor.
+    "src/node/shell/damage_tests.sh: systemctl show",
+    "src/node/shell/damage_tests.sh: systemd-run -q",
   ]);
 });
 

@@ -26,6 +26,19 @@ export interface InspectionCapability {
   stopCheck?(node: HostNode, seen: Observation): Command | undefined;
   /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
+  /** The tests that precede an unattended rebuild. `error` has suggested the damage. Left out: only an operator rebuilds a member. */
+  damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
+}
+
+/** Each is one call of a shell function, which may use `$service`, `$node`, `$unit` and `$dir`. Neither may change the member's data. */
+interface DamageTests {
+  /**
+   * Tests a copy of the data outside the limits of the unit. It returns 0 if the data is intact, 3 if it is damaged, and another code
+   * if the test could not run. The last line on standard error says why.
+   */
+  readonly data: Command;
+  /** Starts the member's unit on empty data, isolated from the cluster. If it fails or calls `quorate_warn`, the data stays. */
+  readonly emptyStart: Command;
 }
 
 /** A TCP port at a node's address. Members talk to each other on `peer` ports. */
@@ -38,7 +51,7 @@ export interface ServicePort {
 export interface FatalLine {
   /** Without timestamps and stack traces. Quorate shortens it. */
   readonly line: string;
-  /** The line proves that the data is damaged. Wrong permissions, a full disk and wrong settings are no damage. */
+  /** The line suggests that the data is damaged. A fault of the host may cause the same line, so `damageTests` decide. */
   readonly damaged: boolean;
 }
 

@@ -7,7 +7,10 @@ import type { Command } from "../../dsl/command.ts";
 export interface ReadinessCapability {
   /** The tests for the node of a healthy voter. */
   memberNeeds?(node: HostNode, seen: Observation): readonly Need[];
-  /** The tests for a spare that is not a member. */
+  /**
+   * The tests for a node that is to join: a spare, a new member, or one that has lost its data. They run before the first write to
+   * that node: those for `replace` before an `add` or a `replace`, and those for `repair` before a `rebuild` or a `repairWiped`.
+   */
   spareNeeds?(node: HostNode, seen: Observation): readonly Need[];
   /** What `quorate audit` needs to know about the settings of a healthy voter. */
   outlook?(node: HostNode, facts: NodeFacts, seen: Observation): Outlook;
@@ -38,6 +41,8 @@ export interface Need {
   /** Lower-case letters and hyphens. */
   readonly id: string;
   readonly neededFor: readonly Emergency[];
+  /** One of `spareNeeds` that the members of a new cluster have too. `seen` has no members then. */
+  readonly atBootstrap?: true;
   /** It compares with a healthy member, or reads its data. So `recover` and `restore` do not repeat it before they start. */
   readonly ofRunningMember?: true;
   /** An obstacle is a limit of an ordinary, healthy cluster. `init` and `audit` report it, and `status` does not warn. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Fleet, Reply } from "../model/fleet.ts";
-import { quote } from "../playbook/dsl/render.ts";
+import type { Fleet, Reply } from "../../model/fleet.ts";
+import { quote } from "../../playbook/dsl/render.ts";
 
 /** A line on standard error, with the exit code of the script before it. */
 const ENDED = "quorate-test-ended";

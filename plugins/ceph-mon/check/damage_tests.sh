@@ -1,0 +1,27 @@
+# The tests before an unattended rebuild of a monitor.
+
+# 3 if the store has lost its file CURRENT, or if Ceph's tool finds a copy of it damaged.
+ceph_test_data() {
+	ceph_has_store "$dir" || { [ $? = 3 ] && return 3; return 2; }
+	ceph_patience=900
+	ceph_copy "$dir" || return 2
+	ceph_key monitor magic
+	ceph_scan && { [ -n "$ceph_scanned" ] || quorate_fail "ceph-kvstore-tool did not read the copy to its end"; }
+}
+
+# ID ADDRESSES PORT: the unit starts a monitor once, as the only one of a cluster of its own.
+ceph_starts_empty() {
+	called='the monitor' file='' trial_fill=ceph_trial_store
+	quorate_unit_show && quorate_unit_fits && quorate_trial && ceph_trial_id=$1 ceph_trial_at=$2 || return
+	quorate_can_try && quorate_trial_files && quorate_trial_unit 'TemporaryFileSystem=/run/ceph:mode=1777 /var/log/ceph:mode=1777' ||
+		{ quorate_warn "$unit cannot be tested: ${quorate_cannot:-${trial_why:-its files cannot be written}}"; return; }
+	quorate_trial_listens "$3"
+}
+
+# Fills the empty data directory of that test with a new store.
+ceph_trial_store() (
+	ceph_work && made=$ceph_work/made && mkdir "$made" && ceph_new_key "$ceph_work/keyring" &&
+		ceph_first_map "$ceph_work/map" "$ceph_trial_id" "$ceph_trial_at" </proc/sys/kernel/random/uuid && ceph_user && ceph_share made made.log || exit
+	(ceph_program "$ceph_trial_id" "$made" --mkfs --monmap "$ceph_work/map" --keyring "$ceph_work/keyring") &&
+		quorate_reclaim "$made" && cp -R -- "$made/." /proc/self/fd/6/
+)

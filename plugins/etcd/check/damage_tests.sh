@@ -1,0 +1,51 @@
+# The tests before an unattended rebuild of a member; see damage_tests.ts.
+
+# BINARY FATAL DAMAGE ACKNOWLEDGED: 3 if the data cannot be identified, if its log ends before the entry ACKNOWLEDGED, or if etcd
+# finds a copy of it damaged.
+etcd_test_data() {
+	etcd_disk_id "$dir" >/dev/null || { [ $? = 3 ] && return 3; return 2; }
+	if etcd_read_end "$dir" && [ "$etcd_end_index" -lt "$4" ]; then
+		quorate_fail "its log ends at entry $etcd_end_index, but the member has acknowledged entry $4"
+		return 3
+	fi
+	# A unit that keeps restarting etcd cannot open the database while this lock is held.
+	if [ -f "$dir/member/snap/db" ] && quorate_open "$dir/member/snap/db"; then exec 4<&8 8<&- && flock -s -w 5 4; fi
+	# etcd allocates the next segment of its log at once.
+	quorate_test_copy etcd_data_files 131072 || return
+	exec 4<&-
+	etcd_test_run "$1" "$2" "$3" --force-new-cluster || return
+	# etcd may not read a bad page at its start.
+	etcd_restorer 2>/dev/null && quorate_reclaim /proc/self/fd/6/data || return 0
+	etcd_why=$(etcd_test_database 600 "$quorate_test_dir/data/member/snap/db" 2>&1 | grep -aoE -m 1 "($3).*") || return 0
+	quorate_fail "$etcd_why"
+	return 3
+}
+
+# Prints the files that etcd reads at its start, for quorate_test_copy. The copy has its log inside.
+etcd_data_files() {
+	etcd_find_log "$dir"
+	printf 'member/snap %s\n' "$dir"/member/snap/db "$dir"/member/snap/*.snap "$dir"/member/snap/*.snap.db
+	printf 'member/wal %s\n' "$etcd_wal"/*.wal
+}
+
+# BINARY FATAL DAMAGE [FLAG]: runs etcd in the folder of a test.
+etcd_test_run() {
+	quorate_service_user "$1"
+	quorate_test_run etcd_test_serves "$2" "$3" env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr \
+		--quota-backend-bytes=-1 --heartbeat-interval=20 --election-timeout=100 ${4:+"$4"}
+}
+
+etcd_test_serves() {
+	grep -qaF 'ready to serve client requests' "$quorate_test_log"
+}
+
+# FILE NAME PEERURL CLIENTURL: the unit starts etcd once, alone.
+etcd_starts_empty() {
+	file=$1 called=etcd name=$2 peer=$3 client=$4
+	etcd_start_alone
+}
+
+# BINARY: a pod or a container cannot be started in isolation, so the binary of its image is.
+etcd_image_starts_empty() {
+	quorate_test_folder && etcd_test_run "$1" '^$' '^$'
+}

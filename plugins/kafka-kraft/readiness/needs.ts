@@ -1,0 +1,49 @@
+/**
+ * What repairs and joins need on a node, and what `quorate audit` needs to know about a controller.
+ *
+ * @module
+ */
+import { derived, type ReadinessCapability, sh } from "quorate";
+import { detailsOf } from "../details.ts";
+import type { KafkaKraftOptions } from "../options.ts";
+import { emptyStart } from "../adopt/start.ts";
+import { hasLogin } from "../security/security.ts";
+
+export { default as readinessShell } from "./tests.sh" with { type: "text" };
+
+export const controllerReadiness = (o: KafkaKraftOptions): ReadinessCapability => ({
+  memberNeeds: () => [{ id: "tools", neededFor: ["repair"], test: sh`kafka_needs_tools ${o.home}` }],
+  spareNeeds({ name }, seen) {
+    const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
+    // Where there is a unit, the preflight's `format` tests the release before anything is written, and a repair saves a JVM.
+    const release = seen.nodes[name]?.unit.load === "not-found" ? joins : { neededFor: ["replace"] } as const;
+    return [
+      { id: "tools", ...joins, test: sh`kafka_find_tool ${o.home} kafka-storage >/dev/null` },
+      { id: "java", ...joins, test: sh`kafka_needs_java` },
+      { id: "release", ...release, test: sh`kafka_needs_release ${o.home}` },
+      { id: "unit", ...joins, test: sh`kafka_needs_unit` },
+      { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${o.user}` },
+      { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${o.port}` },
+      ...hasLogin(name, seen, o)
+        ? [{ id: "login", neededFor: joins.neededFor, test: sh`kafka_can_log_in ${derived("leader")}` }]
+        : [],
+    ];
+  },
+  outlook(_node, facts) {
+    const { settings = {} } = facts, { format } = detailsOf(facts);
+    // The default map names every protocol, also those that no listener has.
+    const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`;
+    const tls = [...protocols.toUpperCase().matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)];
+    const listeners = settings.listeners?.toUpperCase().match(/[\w-]+(?=:\/\/)/g) ?? [];
+    return {
+      usesTls: listeners.some((listener) => tls.some(([, name]) => name === listener)),
+      ...format &&
+        {
+          emptyStart: emptyStart(
+            format === "none" ? undefined : format,
+            !!settings["controller.quorum.voters"],
+          ),
+        },
+    };
+  },
+});

@@ -1,0 +1,29 @@
+# Tests what a controller needs to join; see needs.ts. They write only to a temporary folder in memory.
+
+kafka_needs_java() {
+	[ -n "$(kafka_java_home "$unit")" ] || quorate_needs_programs "or set JAVA_HOME in $unit" java
+}
+
+# HOME: this Java runs this Kafka, which can format an observer. Other tests report that one of them is missing.
+kafka_needs_release() (
+	tool=$(kafka_find_tool "$1" kafka-storage 2>/dev/null) && kafka_needs_java 2>/dev/null || exit 0
+	kafka_tool_user "$unit" "$1" && work=$(mktemp -d /run/quorate-tool-XXXXXX) && cd -- "$work" || exit
+	trap 'rm -rf -- "$work"' EXIT
+	trap 'exit 1' HUP INT TERM
+	said=$(kafka_run_tool "$work" timeout 15 "$tool" format --help 2>&1)
+	case $?/$said in
+	*--no-initial-controllers*) ;;
+	124/*) exit 124 ;;
+	0/*) quorate_refuse "the Kafka in $1 is older than 3.9, and cannot join a dynamic quorum" "install the release of the other controllers" ;;
+	*)
+		quorate_refuse "$tool does not run: $(printf '%s\n' "$said" | grep . | tail -n 1 | sed 's/^[[:space:]]*//' | cut -c 1-300)" \
+			"install a Java that this Kafka supports, and all files of Kafka"
+		;;
+	esac
+)
+
+# What the unit names exists, and it can start a controller that joins. A node without a unit gets one from Quorate.
+kafka_needs_unit() {
+	called=Kafka file=''
+	quorate_unit_show && quorate_unit_fits && kafka_needs_no_plain_format "$unit"
+}

@@ -1,0 +1,54 @@
+# The tests before an unattended rebuild of a server; see damage_tests.ts.
+
+# JAVA CLASSPATH JVM DAMAGE: 3 if ZooKeeper finds a copy of the data damaged.
+zk_test_data() {
+	quorate_test_copy zk_data_files 65536 || return
+	# Any number will do as the id of a server that is alone.
+	! grep -qsxE '[0-9]+[[:space:]]*' /proc/self/fd/6/data/myid && [ -e /proc/self/fd/6/data/myid ] || echo 1 >/proc/self/fd/6/data/myid
+	zk_test_run "$@"
+}
+
+# Prints the files that ZooKeeper reads at its start, for quorate_test_copy.
+zk_data_files() (
+	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir") || exit
+	case $needed in *snapshot.*) ;; *) needed="$needed $(cd -- "$dir/version-2" && zk_newest snapshot | sed 's|^|version-2/|;q')" ;; esac
+	printf '. %s\n' "$dir/myid"
+	for file in $needed version-2/currentEpoch version-2/acceptedEpoch version-2/currentEpoch.tmp; do
+		case $file in version-2/log.*) printf 'version-2 %s\n' "$logs/$file" ;; *) printf 'version-2 %s\n' "$dir/$file" ;; esac
+	done
+)
+
+# JAVA CLASSPATH JVM DAMAGE: runs ZooKeeper in the folder of a test. It logs to standard output, whichever library it logs with, and
+# takes znodes of any plausible size.
+zk_test_run() {
+	zk_test=/proc/self/fd/6/data
+	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd standaloneEnabled=false admin.enableServer=false \
+		extendedTypesEnabled=true clientPort=2181 server.1=127.0.0.1:2888:3888 >"$zk_test/zoo.cfg" &&
+		printf 'log4j.%s\n' rootLogger=WARN,out appender.out=org.apache.log4j.ConsoleAppender \
+			appender.out.layout=org.apache.log4j.SimpleLayout >"$zk_test/log4j.properties" &&
+		printf '%s\n' '<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender">' \
+			'<encoder><pattern>%level %msg%n</pattern></encoder></appender>' \
+			'<root level="WARN"><appender-ref ref="out"/></root></configuration>' >"$zk_test/logback.xml" || return
+	# shellcheck disable=SC2086
+	zk_java_user "$1" "$2" $3
+	# shellcheck disable=SC2086
+	quorate_test_run zk_test_listens 'exiting abnormally' "$4" "$1" $3 -Djute.maxbuffer=49999999 -Dorg.slf4j.simpleLogger.logFile=System.out \
+		-Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dlog4j.configuration=file:/proc/self/cwd/log4j.properties \
+		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
+}
+
+# PID: a server opens its election port when it has loaded its data.
+zk_test_listens() {
+	quorate_listens "$1" '' 3888
+}
+
+# CONFIG QUORUMPORT SERVER [JAVA CLASSPATH JVM]: the unit starts ZooKeeper once, as SERVER alone. An init script cannot be started in
+# isolation, so with the last three words ZooKeeper is started without it.
+zk_starts_empty() {
+	called=ZooKeeper file=/var/lib/quorate/$service/java.env zk_quorum=$2 zk_line=$3 zk_words=''
+	zk_config=$(quorate_real_path "$1" read) || return
+	case $#/$(sv_value "$unit" SourcePath) in
+	6/*/init.d/*) quorate_test_folder && echo 1 >/proc/self/fd/6/data/myid && zk_test_run "$4" "$5" "$6" '^$' ;;
+	*) zk_start_alone ;;
+	esac
+}

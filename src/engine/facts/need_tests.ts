@@ -1,0 +1,70 @@
+/**
+ * Tests needs on a node. Each test is sent like the command of a step, with the same functions, PATH and credentials, so it fails
+ * where that step would fail.
+ *
+ * @module
+ */
+import type { Reply } from "../../model/fleet.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { ReadinessResult } from "../../model/readiness.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import type { Need } from "../../playbook/contract/plugin.ts";
+import { sh } from "../../playbook/dsl/command.ts";
+import { tries } from "../../playbook/dsl/effect.ts";
+import { run as running, step } from "../../playbook/dsl/step.ts";
+import { node as onNode } from "../../playbook/dsl/where.ts";
+import type { ServiceRun } from "../outside.ts";
+import { saysNo } from "../steps/failed_preflight.ts";
+import { filledIn, script } from "../steps/step_context.ts";
+import { runInTurn } from "./batch.ts";
+
+const TIMEOUT_MS = 20_000;
+/** The exit code of `timeout`. */
+const TIMED_OUT = 124;
+
+/** Runs the tests one after the other, so that a member's host has little extra load. */
+export async function testNeeds(
+  run: ServiceRun,
+  seen: Observation,
+  node: HostNode,
+  needs: readonly Need[],
+): Promise<readonly ReadinessResult[]> {
+  const { service } = run, { name, unit, dataDir } = placedOn(service, node);
+  const tests = needs.flatMap((need) => {
+    const command =
+      sh`quorate_checking=yes service=${name} node=${node.name} unit=${unit} dir=${dataDir}\n${need.test}`;
+    const text = filledIn(command, seen, run);
+    return text === undefined ? [] : [{ need, text: script(text, run, node.name) }];
+  });
+  const replies = await runInTurn(run.outside.fleet, node.name, tests.map(({ text }) => text), TIMEOUT_MS);
+  return needs.map((need) => resultOf(need, node, replies[tests.findIndex((one) => one.need === need)]));
+}
+
+function resultOf(
+  { id, neededFor, test, byDesign }: Need,
+  node: HostNode,
+  reply: Reply | undefined,
+): ReadinessResult {
+  const about = { check: id, node: node.name, neededFor };
+  if (reply?.kind !== "exited" || reply.code === TIMED_OUT) {
+    return {
+      ...about,
+      result: "unknown",
+      evidence: "the test gave no answer",
+      unblock: "check the load and the disks of the host, and run `quorate status` again",
+    };
+  }
+  if (reply.code === 0) return { ...about, result: "ok" };
+  const refusal = saysNo(
+    step(id, running(test), { on: onNode(node), effect: tries(node), idempotent: true }),
+    reply,
+  );
+  const said = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1);
+  return {
+    ...about,
+    ...byDesign && refusal !== undefined ? { result: "unsupported", byDesign } : { result: "fails" },
+    evidence: (refusal?.evidence ?? (said || `the test ${id} exited with ${reply.code}`)).slice(0, 600),
+    unblock: refusal?.unblock.slice(0, 1200) ?? "correct that on the host",
+  };
+}

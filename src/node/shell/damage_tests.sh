@@ -1,0 +1,111 @@
+# The tests before an unattended rebuild (S15); see src/plan/damage_tests.ts. They only read the member's data.
+
+# SERVICE NODE UNIT DIR COMMAND…: refuses unless COMMAND returns 3, for damaged data. It returns 0 for intact data.
+quorate_prove_damage() (
+	service=$1 node=$2 unit=$3 dir=$4
+	shift 4
+	said=$("$@" 2>&1)
+	code=$? why=$(printf '%s\n' "$said" | tail -n 1 | cut -c 1-400)
+	case $code in
+	3) printf '%s\n' "the data is damaged: $why" ;;
+	0) quorate_refuse "a copy of the data is intact when it is tested outside the limits of $unit" "find the cause on $node" ;;
+	*) quorate_refuse "the test of the data could not run: ${why:-exit code $code}" "correct that on $node" ;;
+	esac
+)
+
+# SERVICE NODE UNIT DIR COMMAND…: refuses unless COMMAND has seen the service start on empty data. A warning says that it has not.
+quorate_prove_empty_start() (
+	service=$1 node=$2 unit=$3 dir=$4
+	shift 4
+	if said=$("$@" 2>&1); then
+		why=$(printf '%s\n' "$said" | sed -n 's/^warning: //p' | tail -n 1)
+		[ -n "$why" ] || exit 0
+	else
+		why=$(printf '%s\n' "$said" | sed -n '/^quorate-refuses$/{n;p;}' | tail -n 1)
+		[ -n "$why" ] || why=$(printf '%s\n' "$said" | tail -n 1)
+	fi
+	quorate_refuse "the data is damaged, but a test start on empty data has not succeeded either: $why" "correct that on $node"
+)
+
+# Creates the empty folder /proc/self/fd/6/data on the disk of the data. It is deleted when this shell exits.
+quorate_test_folder() {
+	quorate_next "$dir" || return
+	quorate_test_dir=${quorate_next%next}test quorate_test_unit=quorate-test-$service.service quorate_test_log=/run/quorate-test-$service.log
+	quorate_test_end
+	trap quorate_test_end EXIT
+	trap 'exit 1' HUP INT PIPE TERM
+	quorate_private_dir "$quorate_test_dir" && mkdir /proc/self/fd/6/data
+}
+
+# Removes a test, also that of a run which was killed.
+quorate_test_end() {
+	sv_stop "$quorate_test_unit" 60 2>/dev/null
+	rm -rf --one-file-system -- "$quorate_test_dir" "$quorate_test_log"
+}
+
+# LISTFN KIB: copies files into that folder, if KIB stay free. LISTFN prints a line `FOLDER PATH` for each. A unit that keeps
+# restarting may write to them meanwhile, and a torn copy would pass for damage.
+quorate_test_copy() {
+	quorate_test_folder && quorate_files=$("$1") || return
+	quorate_used=$(printf '%s\n' "$quorate_files" | cut -d ' ' -f 2- | tr '\n' '\000' | du -ckD --files0-from=- 2>/dev/null | sed -n '$s/[^0-9].*//p')
+	quorate_why=$(quorate_needs_room "$quorate_test_dir" 0 $((${quorate_used:-0} + $2)) /dev/null 2>&1) ||
+		{ quorate_fail "$(printf '%s\n' "$quorate_why" | sed -n 2p)"; return; }
+	for _ in 1 2 3 4 5; do
+		quorate_before=$(quorate_test_stamps "$1")
+		rm -rf /proc/self/fd/6/data && mkdir /proc/self/fd/6/data || return
+		quorate_why=$("$1" | while read -r folder file; do
+			case $file in /*) [ -f "$file" ] || [ -L "$file" ] || continue ;; *) continue ;; esac
+			mkdir -p -- "/proc/self/fd/6/data/$folder" && quorate_copy "$file" "/proc/self/fd/6/data/$folder/${file##*/}" 2>&1 || exit
+		done)
+		set -- "$1" $?
+		[ "$(quorate_test_stamps "$1")" = "$quorate_before" ] || continue
+		[ "$2" = 0 ] || { quorate_fail "the data cannot be copied: $quorate_why"; return; }
+		chmod -R u+rwX /proc/self/fd/6/data
+		return
+	done
+	quorate_fail "the data keeps changing while it is copied"
+}
+
+# LISTFN: prints the sizes and times of these files.
+quorate_test_stamps() {
+	"$1" | cut -d ' ' -f 2- | tr '\n' '\000' | xargs -0 stat -L -c '%n %s %y %i' -- 2>&1
+}
+
+# READYFN FATAL DAMAGE COMMAND…: runs the service in that folder, which it reaches as /proc/self/cwd, as the chosen user and without the
+# unit's limits. 0: READYFN has succeeded for its process id. 3: it has exited, and from a line that matches FATAL on, its output
+# matches DAMAGE. A copy has the member's identity, so it never runs in the network of the host.
+quorate_test_run() {
+	quorate_is_ready=$1 quorate_fatal=$2 quorate_damage=$3
+	shift 3
+	quorate_give /proc/self/fd/6/data && (umask 077 && : >"$quorate_test_log") && quorate_scratch_network || return
+	# shellcheck disable=SC2016,SC2086
+	timeout 60 systemd-run -q --collect --unit="$quorate_test_unit" --service-type=exec -p "$quorate_network" \
+		-p WorkingDirectory="$quorate_test_dir/data" -p RuntimeMaxSec=900 -p Nice=10 -p OOMScoreAdjust=1000 -p KillSignal=SIGKILL \
+		-p LimitNOFILE=65536 -p LimitFSIZE=infinity -p LimitAS=infinity -p LimitDATA=infinity -p LimitCORE=0 -p TasksMax=infinity \
+		-p StandardOutput="append:$quorate_test_log" -p StandardError=inherit ${quorate_holder:+nsenter -n -t "$quorate_holder" --} \
+		/bin/sh -c 'readlink /proc/self/ns/net | grep -vqF "$$0" || { echo there is no private network; exit 1; }; exec "$$@"' \
+		"$(readlink /proc/self/ns/net)" $quorate_become "$@" || return 1
+	quorate_test_pid=$(timeout 10 systemctl show -p MainPID --value -- "$quorate_test_unit")
+	while [ -e "/proc/${quorate_test_pid:-0}" ]; do
+		[ "/proc/$quorate_test_pid/ns/net" -ef /proc/self/ns/net ] || ! "$quorate_is_ready" "$quorate_test_pid" 2>/dev/null ||
+			{ sv_stop "$quorate_test_unit" 60; return 0; }
+		sleep 0.2
+	done
+	quorate_why=$(sed -nE "/$quorate_fatal/,\$p" "$quorate_test_log" | grep -aoE -m 1 "($quorate_damage)[^\"]*" | head -n 1)
+	[ -z "$quorate_why" ] || { quorate_fail "$quorate_why"; return 3; }
+	quorate_fail "the service has exited without a sign of damage: $(grep -av '^[[:space:]]' "$quorate_test_log" | tail -n 1 | sed 's/,"stacktrace".*//')"
+}
+
+# PORT: starts the unit of a preflight, and refuses unless its process listens on PORT and still runs a second later.
+quorate_trial_listens() {
+	quorate_trial_start
+	trial_pid=$(sv_value "$trial_unit" MainPID)
+	while [ -e "$trial_dir" ] && [ -e "/proc/${trial_pid:-0}" ]; do
+		[ "/proc/$trial_pid/ns/net" -ef /proc/self/ns/net ] || ! quorate_listens "$trial_pid" '' "$1" ||
+			{ sleep 1 && [ -e "/proc/$trial_pid" ] && quorate_trial_over && return; }
+		sleep 0.25
+	done
+	quorate_trial_tells 1 .
+	quorate_refuse "$called does not start when $unit starts it: $(printf '%s\n' "$trial_said" | grep -av '^[[:space:]]' | tail -n 2 | tr '\n' ' ' | cut -c 1-400)" \
+		"correct that on $node"
+}

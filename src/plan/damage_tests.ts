@@ -1,0 +1,62 @@
+/**
+ * The steps before an unattended rebuild (S15). A fault of the host can make a service log the same error as damaged data does, and
+ * then the member returns as soon as that fault ends. So a copy of the data must fail outside the unit's limits, and the unit must
+ * start on empty data. They come before the steps of any playbook, and no policy turns them off.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { Observation } from "../model/observation.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
+import { tries } from "../playbook/dsl/effect.ts";
+import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
+import { node } from "../playbook/dsl/where.ts";
+import { damageError } from "../rules/s15_unproven_damage.ts";
+
+/** The copy of a large database takes minutes. */
+const DATA_MS = 1_800_000;
+const START_MS = 300_000;
+
+export function withDamageTests(
+  steps: readonly Step[],
+  service: Service,
+  change: Change,
+  seen: Observation,
+): readonly Step[] {
+  if (change.case !== "rebuild" || change.requested || steps.some(({ action }) => action.do === "refuse")) {
+    return steps;
+  }
+  const n = change.node, tests = service.damageTests?.(n, seen, damageError(seen.nodes[n.name]) ?? "");
+  if (tests === undefined) {
+    const why = `the plugin ${service.plugin} has no test that proves that the data on ${n.name} is damaged`;
+    return [
+      step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${n.name}\``)),
+    ];
+  }
+  const { unit, dataDir } = placedOn(service, n), words = [service.name, n.name, unit, dataDir];
+  const test = (id: string, title: string, command: Command, timeoutMs: number): Step =>
+    step(`${id}:${n.name}`, run(command), {
+      title,
+      on: node(n),
+      effect: tries(n),
+      idempotent: true,
+      timeoutMs,
+    });
+  return [
+    test(
+      "test-data",
+      `check on a copy that the data on ${n.name} is damaged`,
+      sh`quorate_prove_damage ${words} ${tests.data}`,
+      DATA_MS,
+    ),
+    test(
+      "test-empty-start",
+      `check that the service starts on ${n.name} with empty data`,
+      sh`quorate_prove_empty_start ${words} ${tests.emptyStart}`,
+      START_MS,
+    ),
+    ...steps,
+  ];
+}

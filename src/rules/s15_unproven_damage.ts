@@ -1,0 +1,27 @@
+/**
+ * S15: an error in a log only suggests damage. Data is set aside unattended only after the tests of `src/plan/damage_tests.ts`.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import { RETRY } from "./retry_backoff.ts";
+
+/** The error that suggests that the data on a node is damaged. */
+export const damageError = (f: NodeFacts | undefined): string | undefined =>
+  f?.data.state === "damaged" ? f.data.why : f?.activity?.damage ?? f?.activity?.crashLoop?.line;
+
+/** `finding`: why the tests have not allowed the rebuild. */
+export const dataStays = (service: string, node: string, finding: string, error?: string): Refusal => ({
+  rule: "S15",
+  evidence: `${node} fails with an error that suggests damaged data${
+    error === undefined ? "" : ` (${error})`
+  }, but Quorate leaves the data in place: ${finding}`,
+  unblock:
+    `check the limits and drop-ins of the unit, the disk and the service's log on ${node}, fix the cause, and run ` +
+    `\`quorate apply --retry\`. If the data is unusable, run \`quorate rebuild ${service} ${node}\`, which renames the data ` +
+    "directory and copies the data from the other members",
+  reason: { kind: "damageUnproven", node },
+  remedies: [RETRY, quorate("rebuild", service, node)],
+});

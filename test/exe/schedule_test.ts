@@ -162,7 +162,7 @@ async function byCron(lab: Lab): Promise<void> {
   assert.match(await on("quorate journal"), /converged .* restart n4$/m);
 }
 
-/** With a state directory in which nothing more fits, a run looks, says no and touches nothing; with room it repairs. */
+/** With a state directory in which nothing more fits, a run reports the lost quorum and changes nothing; with room it repairs. */
 async function fullDisk(lab: Lab): Promise<void> {
   const apply = `quorate apply --state /mnt/state -c ${SHELL_CONFIG}`;
   await lab.must(
@@ -172,8 +172,8 @@ async function fullDisk(lab: Lab): Promise<void> {
   );
   await kill(lab, "n4");
   const full = await lab.on(CRON, apply);
-  assert.equal(full.code, 3, full.stderr);
-  assert.match(full.stderr, /refused by a safety rule\n {2}state {2}Cannot write \S+: no room is left/);
+  assert.equal(full.code, 4, full.stderr);
+  assert.match(full.stderr, /the quorum is lost\n {2}state {2}Cannot write \S+: no room is left/);
   assert.match(full.stderr, /the journal in \/mnt\/state could not be written/);
   assert.notEqual((await lab.on("n4", "systemctl is-active etcd")).code, 0, "nothing was touched");
   await lab.must(

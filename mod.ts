@@ -94,6 +94,7 @@ export {
   type Arg,
   type Command,
   derived,
+  judged,
   type Late,
   latesOf,
   memberId,
@@ -243,6 +244,7 @@ export type {
   Diagnostics,
   FatalLine,
   InspectionCapability,
+  Judgement,
   ServicePort,
 } from "./src/playbook/contract/capabilities/inspection.ts";
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";

@@ -137,6 +137,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     claims: () => false,
     startCheck: () => undefined,
     stopCheck: () => undefined,
+    judge: () => ({ is: "failed", why: "the plugin threw" }),
     forbids: () => undefined,
     derived: () => undefined,
     caughtUp: () => "unknown",

@@ -64,7 +64,13 @@ export interface Session {
    */
   run(
     script: string,
-    options: { readonly timeoutMs: number; readonly notAfterMs?: number; readonly about?: About },
+    options: {
+      readonly timeoutMs: number;
+      readonly notAfterMs?: number;
+      readonly about?: About;
+      /** The bytes of output that are kept, in place of the fleet's limit. */
+      readonly maxOutput?: number;
+    },
   ): Promise<Reply>;
   /**
    * The agent that holds the lock has answered within the last `withinMs`, or answers now. It lets the lock go only long

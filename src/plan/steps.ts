@@ -204,6 +204,9 @@ function runbookText(
   service: Service,
   target: Target,
 ): string {
+  if (command.judged !== undefined) {
+    return `# check this yourself: ${command.judged.byHand}`.replaceAll("\n", " ");
+  }
   const text = renderCommand(command, (late) => {
     const value = knownValue(late, seen, service, target);
     return value === undefined ? `"$(${service.lateShell(late, seen, target.desired)})"` : quote(value);

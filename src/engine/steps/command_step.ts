@@ -18,6 +18,7 @@ import { placedAt } from "../../playbook/contract/placement.ts";
 import { probeText } from "../../playbook/dsl/probe.ts";
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
 import { fetchFile } from "./download.ts";
+import { runJudged } from "./judged_command.ts";
 import { shown, type Source, withInput } from "./piped_input.ts";
 import type { ServiceRun } from "../outside.ts";
 import { putFile } from "./upload.ts";
@@ -290,6 +291,7 @@ async function send(
   if (session === undefined) return await scene.run.outside.here(text, { timeoutMs: step.timeoutMs });
   if (action.do === "fetch") return await fetchFile(scene.run, session, action, step.timeoutMs, progress);
   if (action.do === "put") return await putFile(scene.run, session, action, step.timeoutMs, progress);
+  if (action.command.judged !== undefined) return await runJudged(scene, step, session, action.command);
   const { clock } = scene.run.outside;
   const latest = clock.now() + NOT_AFTER_MS;
   const own = script(text, scene.run, session.node);

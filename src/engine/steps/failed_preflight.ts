@@ -12,7 +12,7 @@ import { triedBy } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
 /** A line on standard error; then comes what is wrong, then what helps. */
-const REFUSES = "quorate-refuses";
+export const REFUSES = "quorate-refuses";
 
 /** Why a node refuses to take a seat, if it does. Nothing has failed then: the change is not counted as tried. */
 export function saysNo({ effect }: Step, reply: Reply): Refusal | undefined {

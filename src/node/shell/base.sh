@@ -17,6 +17,11 @@ quorate_warn() {
 	printf 'warning: %s\n' "$1"
 }
 
+# Fails unless the plugin's `judge` gets the output of this command (src/engine/steps/judged_command.ts).
+quorate_judged() {
+	[ -n "${quorate_has_judge-}" ] || quorate_fail "this command only fetches facts, so it has to be the whole command of a step"
+}
+
 # SECONDS COMMAND…: up to 0.8, uutils' timeout sees only every 0.1 s whether the command has ended. Ubuntu, which has it, keeps
 # GNU's beside it.
 timeout() {

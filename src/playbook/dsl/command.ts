@@ -28,6 +28,8 @@ export type Arg = string | number | Late | Text | Command | readonly Arg[];
 export interface Command {
   readonly sh: readonly string[];
   readonly args: readonly Arg[];
+  /** Set by {@linkcode judged}. */
+  readonly judged?: { readonly question: object; readonly byHand: string };
 }
 
 /**
@@ -46,6 +48,15 @@ export interface Command {
 export const sh = (parts: TemplateStringsArray, ...args: readonly Arg[]): Command => ({
   sh: [...parts],
   args,
+});
+
+/**
+ * A command that only fetches facts. The plugin's `judge` gets `question`, which is plain data, with the output, and decides how the
+ * step ends. It must be the whole command of a step, and fails anywhere else. `byHand` tells the reader of a runbook what to check.
+ */
+export const judged = (command: Command, question: object, byHand: string): Command => ({
+  ...sh`quorate_judged && ${command}`,
+  judged: { question, byHand },
 });
 
 /** One word or one file content made of pieces. */

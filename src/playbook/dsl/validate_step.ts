@@ -88,6 +88,10 @@ export function flawOf(step: unknown): string | undefined {
   if (act.alongside !== undefined && fieldsOf(effect)?.jointly === undefined) {
     return "only the joint restart runs on several nodes: write one step for each node";
   }
+  const onlyFetches = fieldsOf(effect)?.does === "nothing" && fieldsOf(on)?.on !== "management" && !act.input;
+  if (fieldsOf(act.command)?.judged !== undefined && !onlyFetches) {
+    return "a judged command only fetches facts: run it on a node, without input, and with the effect nothing or tries(n)";
+  }
   return lacks(fields) ?? wrongPlace(on) ?? wrongEffect(effect) ?? wrongGuard(fields) ??
     (act.do === "run" ? wrongCommand(act.command) : undefined);
 }

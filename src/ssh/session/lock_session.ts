@@ -90,19 +90,25 @@ class AgentSession implements Session {
 
   async run(
     script: string,
-    { timeoutMs, notAfterMs = START_WITHIN_MS }: { readonly timeoutMs: number; readonly notAfterMs?: number },
+    { timeoutMs, notAfterMs = START_WITHIN_MS, maxOutput = this.#manner.maxOutput }: Parameters<
+      Session["run"]
+    >[1],
   ): Promise<Reply> {
     const latest = performance.now() + notAfterMs;
     let begun = 0;
-    const answer = await this.#ask((tag) => {
-      begun = performance.now();
-      // The node read its clock before its reply arrived. So at the time `latest`, its uptime is at least this value.
-      const notAfter = this.#uptime + (latest - this.#repliedAt) / 10;
-      return runFrame(tag, script, timeoutMs, Math.max(1, Math.floor(notAfter)));
-    }, notAfterMs + timeoutMs + GRACE_MS);
+    const answer = await this.#ask(
+      (tag) => {
+        begun = performance.now();
+        // The node read its clock before its reply arrived. So at the time `latest`, its uptime is at least this value.
+        const notAfter = this.#uptime + (latest - this.#repliedAt) / 10;
+        return runFrame(tag, script, timeoutMs, Math.max(1, Math.floor(notAfter)));
+      },
+      notAfterMs + timeoutMs + GRACE_MS,
+      maxOutput,
+    );
     if (isTrouble(answer)) return unreachable(answer);
     if ("kind" in answer) return lost(endingText(answer));
-    return replyOf(answer, begun, timeoutMs, this.#manner);
+    return replyOf(answer, begun, timeoutMs, { ...this.#manner, maxOutput });
   }
 
   async alive(withinMs: number): Promise<boolean> {
@@ -125,14 +131,18 @@ class AgentSession implements Session {
   }
 
   /** Sends one request at a time, because the agent reads the next request only after it has replied. */
-  #ask(frame: (tag: string) => Uint8Array, timeoutMs: number): Promise<Answer | Ending | Trouble> {
+  #ask(
+    frame: (tag: string) => Uint8Array,
+    timeoutMs: number,
+    maxOutput = this.#manner.maxOutput,
+  ): Promise<Answer | Ending | Trouble> {
     this.#pending++;
     const asked = this.#turn.then(async () => {
       try {
         if (this.#over !== undefined) return sessionEnded(this.node, this.#over);
         const tag = newTag();
         const answer = await this.#talk.ask(
-          new AnswerReader(tag, this.#manner.maxOutput),
+          new AnswerReader(tag, maxOutput),
           frame(tag),
           timeoutMs,
         );

@@ -1,7 +1,7 @@
 import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Command } from "../../dsl/command.ts";
-import type { Asks } from "../plugin.ts";
+import type { Asked, Asks } from "../plugin.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
 export interface InspectionCapability {
@@ -22,13 +22,26 @@ export interface InspectionCapability {
   /**
    * A command that tests on its node whether other work of the process allows a planned stop. It refuses with `quorate_refuse WHY FIX`.
    * If it fails with a line that has `waiting: `, it is repeated for up to `policy.joinTimeout`. No policy turns it off.
+   * A `judged` command leaves that decision to `judge`.
    */
   stopCheck?(node: HostNode, seen: Observation): Command | undefined;
+  /** Decides from the output of a `judged` command, whatever its exit code. `question` is the one that the command was made with. */
+  judge?(question: object, output: Asked): Judgement;
   /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
   /** The tests that precede an unattended rebuild. `error` has suggested the damage. Left out: only an operator rebuilds a member. */
   damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
 }
+
+/** How a step with a `judged` command ends. */
+export type Judgement =
+  | { readonly is: "passed"; readonly warning?: string }
+  /** Like `quorate_refuse`. */
+  | { readonly is: "refused"; readonly evidence: string; readonly unblock: string }
+  /** If the step's `retry` applies to `why`, the step begins again with its first command. */
+  | { readonly is: "failed"; readonly why: string }
+  /** More facts are needed. `next` runs at once on the same node, and must not change anything either. */
+  | { readonly is: "open"; readonly next: Command };
 
 /** Each is one call of a shell function, which may use `$service`, `$node`, `$unit` and `$dir`. Neither may change the member's data. */
 interface DamageTests {

@@ -290,7 +290,7 @@ export type {
   SettingsTest,
   StepContext,
 } from "./src/playbook/contract/plugin.ts";
-export { canonicalIp, isAnyAddress, isLoopbackAddress, readKernelAddress } from "./src/formats/ip_address.ts";
+export { canonicalIp, isAnyAddress, isLoopbackAddress, readKernelAddress } from "./src/playbook/formats/ip_address.ts";
 export type { Settings } from "./src/model/settings.ts";
 export { hostLike, type Peer, peersOf, sharedSettings } from "./src/playbook/checks/peer_settings.ts";
 export { askSettings, JAVA_FLAGS, propertiesOf, settingsOf } from "./src/playbook/checks/setting_lines.ts";
@@ -337,9 +337,9 @@ export { inTimeWindow } from "./src/model/time_window.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 
 // Helpers for checks, and parsers of common formats.
-export { namesInsteadOf, type Validity, validityOf } from "./src/formats/certificate_fields.ts";
-export { type TarBytes, tarEntries, type TarEntry } from "./src/formats/tar.ts";
-export { unitCommand, unitFilePath, unitWord } from "./src/formats/unit_text.ts";
+export { namesInsteadOf, type Validity, validityOf } from "./src/playbook/formats/certificate_fields.ts";
+export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/formats/tar.ts";
+export { unitCommand, unitFilePath, unitWord } from "./src/playbook/formats/unit_text.ts";
 export {
   below,
   compareVersions,
@@ -348,7 +348,7 @@ export {
   type Version,
   versionsIn,
   versionText,
-} from "./src/formats/version.ts";
+} from "./src/playbook/formats/version.ts";
 export { type Fault, KnownFaults } from "./src/playbook/checks/advisories.ts";
 export { lastErrorOf, outputOf } from "./src/playbook/checks/answers.ts";
 export {

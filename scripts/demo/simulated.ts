@@ -20,7 +20,7 @@ import type { Line } from "../../src/report/lines.ts";
 import { liveList } from "../../src/report/run_checklist.ts";
 import { plain } from "../../src/report/run_log_lines.ts";
 import { planDocument } from "../../src/report/plan_json.ts";
-import { statusText } from "../../src/report/status_text.ts";
+import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";

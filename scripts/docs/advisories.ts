@@ -6,7 +6,7 @@
 import { etcdFaults } from "../../plugins/etcd/versions/advisories.ts";
 import { zookeeperFaults } from "../../plugins/zookeeper/versions/advisories.ts";
 import type { Fault, KnownFaults } from "../../src/playbook/checks/advisories.ts";
-import { compareVersions, versionsIn, versionText } from "../../src/formats/version.ts";
+import { compareVersions, versionsIn, versionText } from "../../src/playbook/formats/version.ts";
 import { row } from "./markdown.ts";
 
 const how: Readonly<Record<Fault["how"], string>> = {

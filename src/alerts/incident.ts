@@ -9,7 +9,7 @@ import { type Late, withMissed } from "./undelivered.ts";
 import { isWell, type Kind, type Message, messageOf, servesAgain } from "./message.ts";
 import { hashOf, quorumFingerprint, standingOf, type Trouble, troublesOf } from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
-import { isRecovery, isUpgradePause } from "./headline.ts";
+import { isRecovery, isUpgradePause } from "../report/headline.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;

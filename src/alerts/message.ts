@@ -8,7 +8,7 @@ import type { Failure, Outcome } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { duration } from "../model/duration.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Protection, ProtectionName, SpareUse } from "../protections/protection.ts";
+import type { Protection, ProtectionName, SpareUse } from "../model/protection.ts";
 import type { Account, Outage } from "./run_summary.ts";
 import {
   headlineOf,
@@ -18,7 +18,7 @@ import {
   remedyOf,
   rulesOf,
   situationOf,
-} from "./headline.ts";
+} from "../report/headline.ts";
 
 export type Kind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
 

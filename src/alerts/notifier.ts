@@ -23,7 +23,7 @@ import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./
 import { isOfManager } from "./problems.ts";
 import { recordMetricsWrite } from "./metrics_failure.ts";
 import { judgeProtections, withoutProtectionProblems } from "./protection_incidents.ts";
-import type { Protection } from "../protections/protection.ts";
+import type { Protection } from "../model/protection.ts";
 
 export interface Signals {
   onEvent(event: Event): void;

@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { needsPerson, type Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
-import { isUpgradePause } from "./headline.ts";
+import { isUpgradePause } from "../report/headline.ts";
 
 /** Kinds of messages that say that something is wrong, the worst first. */
 const WRONG = ["quorumLost", "failure", "refusal"] as const;

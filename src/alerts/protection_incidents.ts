@@ -5,7 +5,7 @@
  * @module
  */
 import { keyOf } from "../model/refusal.ts";
-import type { Protection, ProtectionProblem } from "../protections/protection.ts";
+import type { Protection, ProtectionProblem } from "../model/protection.ts";
 import { type Asked, type Channel, NEW_AGAIN_MS, type Owed } from "./incident.ts";
 import { joinsOfSpares, type Message, protectionMessage } from "./message.ts";
 import { hashOf } from "./problems.ts";

@@ -7,7 +7,7 @@ import { type NamedChange, nameIn } from "../model/change.ts";
 import { type Event, type Failure, outageAfter, type Outcome } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Protection } from "../protections/protection.ts";
+import type { Protection } from "../model/protection.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
 export interface Outage {

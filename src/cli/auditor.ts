@@ -4,19 +4,19 @@
  * @module
  */
 import { resolve } from "node:path";
-import { auditOf } from "../audit/audit.ts";
-import { testHosts } from "../audit/host_tests.ts";
-import { managementOf } from "../audit/management.ts";
+import { auditOf } from "../features/audit/audit.ts";
+import { testHosts } from "../features/audit/host_tests.ts";
+import { managementOf } from "../features/audit/management.ts";
 import { lookAt } from "../engine/read_only_check.ts";
 import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
 import type { Audit } from "../model/audit.ts";
 import type { Observation } from "../model/observation.ts";
-import { protectionsOf } from "../protections/protections.ts";
-import { resultsIn } from "../protections/readiness.ts";
-import { installedFor, localMachine } from "../protections/scheduler.ts";
-import { checkReadiness } from "../readiness/readiness.ts";
-import type { Glance } from "../report/status_many_services.ts";
+import { protectionsOf } from "../manager/protections.ts";
+import { resultsIn } from "../features/readiness/protection.ts";
+import { installedFor, localMachine } from "../features/schedule/protection.ts";
+import { checkReadiness } from "../features/readiness/readiness.ts";
+import type { Glance } from "../features/status/many_services.ts";
 
 /** Whether the installed `watch` of this config has `--listen`. */
 const listens = ({ configPath }: Composition): boolean =>

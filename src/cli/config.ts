@@ -6,7 +6,7 @@
 import type { Chosen, Config, OwnFiles, Problem } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
-import { nearest } from "../config/did_you_mean.ts";
+import { nearest } from "../model/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type Finding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
@@ -72,11 +72,11 @@ export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnTyp
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
 export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
-    ? (await import("../manager/extensions.ts")).rehearsed(config)
+    ? (await import("../authoring/extensions.ts")).rehearsed(config)
     : [];
 
 /** What loads the files that a config names. */
-export const ownFiles = async (): Promise<OwnFiles> => (await import("../manager/extensions.ts")).own;
+export const ownFiles = async (): Promise<OwnFiles> => (await import("../authoring/extensions.ts")).own;
 
 /** A config with the services that a command is about. */
 export interface Selection extends Configs {

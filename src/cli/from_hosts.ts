@@ -4,8 +4,8 @@
  * @module
  */
 import { isIPv6 } from "node:net";
-import type { Adopter, Adopting, From, Refused } from "../adopt/adopt.ts";
-import { type Connections, connections } from "../adopt/connections.ts";
+import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.ts";
+import { type Connections, connections } from "../features/adopt/connections.ts";
 import { parseConfig } from "../config/read.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { lookAt } from "../engine/read_only_check.ts";
@@ -15,7 +15,7 @@ import type { Looked, ServicePlan } from "../model/plan.ts";
 import type { Readiness } from "../model/readiness.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark, Wishes } from "../playbook/contract/adopt.ts";
-import { checkReadiness } from "../readiness/readiness.ts";
+import { checkReadiness } from "../features/readiness/readiness.ts";
 import { hang, type Line } from "../report/lines.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";

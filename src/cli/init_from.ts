@@ -4,22 +4,22 @@
  * @module
  */
 import { isAbsolute, join } from "node:path";
-import { adopt, type Adoption, type From, onlyLatches } from "../adopt/adopt.ts";
-import { firstApplyText } from "../adopt/first_apply.ts";
-import { namesakes } from "../adopt/names.ts";
+import { adopt, type Adoption, type From, onlyLatches } from "../features/adopt/adopt.ts";
+import { firstApplyText } from "../features/adopt/first_apply.ts";
+import { namesakes } from "../features/adopt/names.ts";
 import { withHints } from "../config/init_template.ts";
 import { parseConfig } from "../config/read.ts";
 import { plugins } from "../manager/registry.ts";
 import { subjectOf } from "../model/change.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Remark } from "../playbook/contract/adopt.ts";
-import { problemTexts } from "../readiness/problems.ts";
+import { problemTexts } from "../features/readiness/problems.ts";
 import { configSummary } from "../report/config_summary.ts";
 import { count } from "../report/format.ts";
 import type { Line } from "../report/lines.ts";
 import { changeText } from "../report/plan_change_block.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
-import { disabledNotices } from "../report/status_warnings.ts";
+import { disabledNotices } from "../report/warnings.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, errorLine, EXIT, Exit, say } from "./cli.ts";
 import { configFlag, type InitFlags, THERE, writeNew } from "./commands/init.ts";

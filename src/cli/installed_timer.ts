@@ -7,11 +7,11 @@ import type { Launch } from "../alerts/delivery.ts";
 import type { Config } from "../config/config.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { here } from "../manager/local_exec.ts";
-import { type Installed, installedFor, localMachine } from "../protections/scheduler.ts";
-import type { Machine } from "../schedule/machine.ts";
-import { SERVICE, WATCH } from "../schedule/systemd.ts";
+import { type Installed, installedFor, localMachine } from "../features/schedule/protection.ts";
+import type { Machine } from "../features/schedule/machine.ts";
+import { SERVICE, WATCH } from "../features/schedule/systemd.ts";
 import { messageOf } from "../state/state_error.ts";
-import { metricsFolders, ownFolders } from "../schedule/writable_folders.ts";
+import { metricsFolders, ownFolders } from "../features/schedule/writable_folders.ts";
 
 /** The timer that applies this config, or the folder that it is in. `path` is absolute. */
 export function timerOf(

@@ -8,12 +8,12 @@ import { runRecovery } from "../engine/recover_and_restore.ts";
 import { type Proposal, proposeRecovery, type RecoveryMethod } from "../engine/recovery_proposal.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { signals } from "../alerts/notifier.ts";
-import { isRecovery } from "../alerts/headline.ts";
+import { isRecovery } from "../report/headline.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { hasSigner } from "../certs/entry.ts";
+import { hasSigner } from "../features/certs/job.ts";
 import {
   type ChosenSnapshot,
   dataAndLoss,
@@ -85,7 +85,7 @@ export async function again(
     return EXIT.refused;
   }
   const own = await prepare(run, one);
-  const certificates = hasSigner(run) ? (await import("../certs/upkeep.ts")).issuedFirst(run) : undefined;
+  const certificates = hasSigner(run) ? (await import("../features/certs/upkeep.ts")).issuedFirst(run) : undefined;
   const prepared = { ...own, how: { ...own.how, certificates } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)

@@ -44,5 +44,5 @@ export function rebootsOf(
 ): ((manager: Manager, stop: AbortSignal) => Promise<number>) | undefined {
   const hasAll = broken === 0 && services.length === configs.flatMap((one) => one.services).length;
   if (!hasAll || services.every(({ service }) => service.policy.reboot === undefined)) return undefined;
-  return async (manager, stop) => (await import("../manager/reboot_policy.ts")).rebootByPolicy(manager, stop);
+  return async (manager, stop) => (await import("../features/maintenance/reboot_policy.ts")).rebootByPolicy(manager, stop);
 }

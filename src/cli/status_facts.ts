@@ -5,18 +5,18 @@
  */
 import { recordAt, recordPath } from "../alerts/sent_record.ts";
 import { lookAt } from "../engine/read_only_check.ts";
-import type { ReadinessRun } from "../readiness/node_tests.ts";
-import { checkReadiness } from "../readiness/readiness.ts";
-import { readReadiness } from "../readiness/record.ts";
+import type { ReadinessRun } from "../features/readiness/node_tests.ts";
+import { checkReadiness } from "../features/readiness/readiness.ts";
+import { readReadiness } from "../features/readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
-import { protectionsOf } from "../protections/protections.ts";
-import type { ProtectedRun } from "../protections/sources.ts";
-import type { Machine } from "../schedule/machine.ts";
-import { schedulerFacts } from "../report/status_protections.ts";
-import type { Glance } from "../report/status_many_services.ts";
+import { protectionsOf } from "../manager/protections.ts";
+import type { ProtectedRun } from "../features/protection_sources.ts";
+import type { Machine } from "../features/schedule/machine.ts";
+import { schedulerFacts } from "../features/status/protections.ts";
+import type { Glance } from "../features/status/many_services.ts";
 import { gistOfRun } from "../report/journal_text.ts";
-import { type StatusPage, statusPage } from "../report/status_page.ts";
+import { type StatusPage, statusPage } from "../features/status/page.ts";
 import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";

@@ -9,7 +9,7 @@ import { quorumOf } from "../model/quorum.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./unknown_keys.ts";
-import { nearest } from "./did_you_mean.ts";
+import { nearest } from "../model/did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
 import { badKey, badValue, type Finding, type Place, type Said } from "./source_positions.ts";
 import type { WrittenAlerts } from "./alerts.ts";

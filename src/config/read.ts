@@ -5,8 +5,8 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
-import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
-import { drillOf } from "./drill.ts";
+import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "../features/backup/config.ts";
+import { drillOf } from "../features/drill/config.ts";
 import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";

@@ -21,9 +21,9 @@ import {
   versionText,
   WORD,
 } from "./value_types.ts";
-import { backupSchema, defragSchema, rebootSchema } from "./backup_defrag_reboot.ts";
+import { backupSchema, defragSchema, rebootSchema } from "../features/backup/config.ts";
 import { workKinds } from "../model/allowed_work.ts";
-import { drillSchema } from "./drill.ts";
+import { drillSchema } from "../features/drill/config.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
 

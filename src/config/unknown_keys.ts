@@ -5,7 +5,7 @@
  * @module
  */
 import * as v from "valibot";
-import { nearest } from "./did_you_mean.ts";
+import { nearest } from "../model/did_you_mean.ts";
 import { badKey, type Finding, type Place } from "./source_positions.ts";
 
 /** What of a valibot schema tells about keys. */

@@ -28,7 +28,7 @@ import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
 import { Unable } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
-import { withSpares } from "../spares/desired.ts";
+import { withSpares } from "../classify/spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";

@@ -12,10 +12,10 @@ import type { Told } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
 import type { Chosen, Config } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
-import type { Backups } from "../backup/records.ts";
-import { scheduleOf } from "../backup/schedule.ts";
-import { backupsOf } from "../backup/paths_of_service.ts";
-import { withBackupTask } from "../backup/shown_in_plan.ts";
+import type { Backups } from "../features/backup/records.ts";
+import { scheduleOf } from "../features/backup/schedule.ts";
+import { backupsOf } from "../features/backup/paths_of_service.ts";
+import { withBackupTask } from "../features/backup/shown_in_plan.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { dataSize } from "./data_size.ts";
 import { here } from "./local_exec.ts";
@@ -74,10 +74,10 @@ export function compose(
         const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
         const surplus = readSnapshot &&
           (async (paths: readonly string[], keep: number) =>
-            (await import("../backup/restore_points.ts")).surplusSnapshots(paths, keep, readSnapshot));
+            (await import("../features/backup/restore_points.ts")).surplusSnapshots(paths, keep, readSnapshot));
         const store = fileStore(stateDir, service.name, backupDir, surplus);
         const existingBackups = async () =>
-          (await import("../backup/search_before_bootstrap.ts"))
+          (await import("../features/backup/search_before_bootstrap.ts"))
             .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
         const leases = around.leases?.of(one);
         const dataBytes = (node: string) =>

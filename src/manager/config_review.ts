@@ -5,9 +5,9 @@
  * @module
  */
 import { dirname, resolve } from "node:path";
-import { wrongOptions } from "../certs/due_files.ts";
-import { CertificateError } from "../certs/error.ts";
-import { signerOf } from "../certs/signer.ts";
+import { wrongOptions } from "../features/certs/due_files.ts";
+import { CertificateError } from "../features/certs/error.ts";
+import { signerOf } from "../features/certs/signer.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import type { Finding } from "../config/source_positions.ts";
 import { durationText } from "../model/duration.ts";

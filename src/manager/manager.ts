@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { keepService } from "../certs/entry.ts";
+import { keepService } from "../features/certs/job.ts";
 import type { Config } from "../config/config.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
@@ -14,11 +14,11 @@ import type { Request } from "../model/request.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
-import { withoutBackupTask } from "../backup/shown_in_plan.ts";
-import { dueBackups, type Rounds, writeBackupMetrics } from "./backups.ts";
+import { withoutBackupTask } from "../features/backup/shown_in_plan.ts";
+import { dueBackups, type Rounds, writeBackupMetrics } from "../features/backup/job.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
-import { withReadiness } from "./readiness.ts";
+import { withReadiness } from "../features/readiness/job.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
 
@@ -88,7 +88,7 @@ export class Manager {
     const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), rounds);
     await writeBackupMetrics(runs, this.settings);
     const drills = runs.some(({ target }) => target.policy.drill?.everyMs !== undefined)
-      ? await (await import("./drill_schedule.ts")).dueDrills(runs, healthy, this.settings, rounds)
+      ? await (await import("../features/drill/schedule.ts")).dueDrills(runs, healthy, this.settings, rounds)
       : 0;
     return worstExit([code, backups, drills]);
   }
@@ -124,7 +124,7 @@ export class Manager {
       : (await import("../alerts/notifier.ts")).signals(configs, options);
     const checked = notifier === undefined
       ? work
-      : (await import("./protections.ts")).withProtections(work, dir, notifier.onProtections);
+      : (await import("./report_protections.ts")).withProtections(work, dir, notifier.onProtections);
 
     const ended = new Set<string>();
     const repairEnded = async (): Promise<void> => {

@@ -1,35 +1,42 @@
 /**
- * Determines the state of a service's protections at the end of each run, for alerts and metrics.
+ * Gives the state of every protection of a service. Runs, `status` and `audit` all use it, so they cannot disagree.
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
-import type { Protection } from "../protections/protection.ts";
-import { protectionsOf } from "../protections/protections.ts";
-import { localMachine } from "../protections/scheduler.ts";
-import { readReadiness } from "../readiness/record.ts";
-import { awaitsApproval } from "../rules/s23_allowed_work.ts";
-import { here } from "./local_exec.ts";
-import type { Work } from "./manager.ts";
+import { messageOf } from "../state/state_error.ts";
+import { alertsState, metricsState } from "../alerts/protection.ts";
+import { caState, clientCertificatesState } from "../features/certs/protection.ts";
+import { type Protection, type ProtectionName, type ProtectionState, unknown } from "../model/protection.ts";
+import { readinessState } from "../features/readiness/protection.ts";
+import { backupsState, copiesState, drillState } from "../features/backup/protection.ts";
+import { schedulerState } from "../features/schedule/protection.ts";
+import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
+import { sparesState } from "../features/readiness/spare_protection.ts";
+import { defragState, rebootsInWindowState } from "../features/schedule/windows.ts";
 
-/** The same work, for one round. A run that has not checked the nodes reports nothing. `dir` is the state directory. */
-export function withProtections(
-  work: Work,
-  dir: string,
-  report: (service: string, protections: readonly Protection[]) => void,
-): Work {
-  const machine = localMachine(here);
-  return async (run, emit) => {
-    let seen: Observation | undefined, isInSync = false;
-    const onObserved = (one: Observation): void => void (seen = one), { name } = run.service;
-    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
-      if (h.event === "observed") isInSync = h.case === "steady";
-      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
-      emit(h);
-    });
-    // Only a run that finds its service in sync keeps these results current.
-    const readiness = isInSync ? readReadiness(dir, name) : undefined;
-    if (seen !== undefined) report(name, await protectionsOf(run, { dir, seen, readiness, machine }));
-    return code;
-  };
-}
+type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
+
+const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
+  ["spares", sparesState],
+  ["readiness", readinessState],
+  ["ca", caState],
+  ["clientCertificates", clientCertificatesState],
+  ["backups", backupsState],
+  ["copies", copiesState],
+  ["drill", drillState],
+  ["reboots", rebootsInWindowState],
+  ["defrag", defragState],
+  ["metrics", metricsState],
+  ["alerts", alertsState],
+  ["scheduler", schedulerState],
+];
+
+/** One entry for each name. It contacts no node, writes nothing, and never throws: a check that fails gives `unknown`. */
+export const protectionsOf = (run: ProtectedRun, sources: Sources): Promise<readonly Protection[]> =>
+  Promise.all(CHECKS.map(async ([name, check]): Promise<Protection> => {
+    try {
+      return { name, ...await check(run, sources) };
+    } catch (error) {
+      return { name, ...unknown(messageOf(error)) };
+    }
+  }));

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import type { Outside } from "../engine/outside.ts";
 import { endpointsText, noEndpoints, type Publication } from "../model/endpoints.ts";
 import type { Target } from "../model/observation.ts";
-import { whyNot } from "../maintenance/host.ts";
+import { whyNot } from "../features/maintenance/host.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { resolveForWrite } from "../state/links.ts";

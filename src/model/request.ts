@@ -68,7 +68,7 @@ interface HostWorks {
     readonly process: string;
     readonly dataDir: string;
   };
-  /** `steps`: those that `src/certs` has found due on these nodes. */
+  /** `steps`: those that `src/features/certs` has found due on these nodes. */
   readonly certificates: { readonly nodes: readonly HostNode[]; readonly steps: readonly CertificateStep[] };
 }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isAnyAddress, readKernelAddress } from "../formats/ip_address.ts";
+import { isAnyAddress, readKernelAddress } from "../playbook/formats/ip_address.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
 

@@ -1,6 +1,6 @@
 /**
  * The parts of certificate management that belong to a playbook: the option, the commands on a node, and the task that restarts a
- * member after its files have changed. `src/certs` signs and installs the certificates.
+ * member after its files have changed. `src/features/certs` signs and installs the certificates.
  *
  * @module
  */
@@ -109,7 +109,7 @@ const INVENTORY = [
   "s/^-----BEGIN .*PRIVATE KEY-----.*/key/p",
 ].join(";");
 
-/** Prints the PEM files and the marks of a node. Of a key it prints only that it exists. `src/certs/inventory.ts` reads the output. */
+/** Prints the PEM files and the marks of a node. Of a key it prints only that it exists. `src/features/certs/inventory.ts` reads the output. */
 export function listFiles(c: Certificates, service: string, unit: string): Command {
   const folder = `/var/lib/quorate/${service}`, files = withFiles(c, service, unit);
   return sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "../alerts/headline.ts";
+import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "./headline.ts";
 import type { Event } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { labelOf } from "../alerts/headline.ts";
+import { labelOf } from "./headline.ts";
 import { ENVIRONMENT } from "../model/environment.ts";
 import { subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";

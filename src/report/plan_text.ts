@@ -4,7 +4,7 @@
  * @module
  */
 import { windowText } from "../model/time_window.ts";
-import { headlineOf } from "../alerts/headline.ts";
+import { headlineOf } from "./headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { dependableQuorum } from "../rules/reports/dependable_quorum.ts";
@@ -13,7 +13,7 @@ import { changeText, stepsText, tallyOf } from "./plan_change_block.ts";
 import { count, quorumLine, stateOf } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
-import { PAUSED, serviceNotices } from "./status_warnings.ts";
+import { PAUSED, serviceNotices } from "./warnings.ts";
 import { firstOf, problemText } from "./top_problems.ts";
 
 const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";

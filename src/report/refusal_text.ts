@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { labelOf } from "../alerts/headline.ts";
+import { labelOf } from "./headline.ts";
 import type { Failure } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
-import { isWarning, type NodeNotice } from "./status_warnings.ts";
+import { isWarning, type NodeNotice } from "./warnings.ts";
 
 /** What was run where, what it said, what to do now. */
 export const failureBlock = (failure: Failure): readonly Line[] => [

@@ -6,7 +6,7 @@
  */
 import { changeTitle } from "../model/change.ts";
 import type { Event } from "../model/event.ts";
-import { isRecovery } from "../alerts/headline.ts";
+import { isRecovery } from "./headline.ts";
 import { type Course, resultOf } from "./last_line.ts";
 import { progressText } from "./progress.ts";
 import { plain } from "./run_log_lines.ts";

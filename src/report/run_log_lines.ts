@@ -6,7 +6,7 @@
  */
 import { changeTitle, type NamedChange } from "../model/change.ts";
 import type { Event, StepName } from "../model/event.ts";
-import { headlineOf, isRecovery } from "../alerts/headline.ts";
+import { headlineOf, isRecovery } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
 import { problemText } from "./top_problems.ts";
 import { failureBlock, refusalBlock } from "./refusal_text.ts";

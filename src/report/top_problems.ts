@@ -4,10 +4,10 @@
  * @module
  */
 import type { Observation } from "../model/observation.ts";
-import { headlineOf } from "../alerts/headline.ts";
+import { headlineOf } from "./headline.ts";
 import { keyOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
 import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
-import type { NodeNotice } from "./status_warnings.ts";
+import type { NodeNotice } from "./warnings.ts";
 
 /** Trouble that stands whatever there is to change, and those of the refusals that are not among it. */
 export function firstOf(

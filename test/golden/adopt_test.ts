@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import type { Host } from "../../src/adopt/probe.ts";
-import { waysOf } from "../../src/adopt/candidate_configs.ts";
+import type { Host } from "../../src/features/adopt/probe.ts";
+import { waysOf } from "../../src/features/adopt/candidate_configs.ts";
 import { plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { sshDirectory } from "../../src/backup/copy_over_ssh.ts";
-import { directory } from "../../src/backup/copy_to_directory.ts";
-import { localBackups, readRecord } from "../../src/backup/records.ts";
+import { sshDirectory } from "../../src/features/backup/copy_over_ssh.ts";
+import { directory } from "../../src/features/backup/copy_to_directory.ts";
+import { localBackups, readRecord } from "../../src/features/backup/records.ts";
 import { reasonOf } from "../../src/state/state_error.ts";
 import { sshFleet } from "../../src/ssh/mod.ts";
 import { manager } from "../unit/backup/manager.ts";

@@ -17,7 +17,7 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
     Deno.execPath(),
     "eval",
     `--config=${new URL("../../deno.json", import.meta.url).pathname}`,
-    `import { sshDirectory } from "${import.meta.resolve("../../src/backup/copy_over_ssh.ts")}";
+    `import { sshDirectory } from "${import.meta.resolve("../../src/features/backup/copy_over_ssh.ts")}";
     await using target = sshDirectory("${url}", ${JSON.stringify({ ssh })});
     await target.write("copy", [new TextEncoder().encode("data\\n")]);`,
   ]);

@@ -6,10 +6,10 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { until } from "../../lab/mod.ts";
-import { certificatesIn } from "../../src/certs/certificate.ts";
-import { x509 } from "../../src/certs/library.ts";
-import { signLocally } from "../../src/certs/local_ca.ts";
-import type { Listing } from "../../src/certs/listing.ts";
+import { certificatesIn } from "../../src/features/certs/certificate.ts";
+import { x509 } from "../../src/features/certs/library.ts";
+import { signLocally } from "../../src/features/certs/local_ca.ts";
+import type { Listing } from "../../src/features/certs/listing.ts";
 import { editConfig, type Managed } from "./managed.ts";
 
 export const THREE = ["n1", "n2", "n3"];

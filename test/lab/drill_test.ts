@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { until } from "../../lab/mod.ts";
-import { drillProblems, readDrillRecord } from "../../src/drill/record.ts";
-import type { DrillReport } from "../../src/report/drill.ts";
+import { drillProblems, readDrillRecord } from "../../src/features/drill/record.ts";
+import type { DrillReport } from "../../src/features/drill/report.ts";
 import { lockFile } from "../../src/state/lock_file.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { tls } from "./certs_etcd_kit.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { kafkaKraft } from "../../plugins/kafka-kraft/mod.ts";
 import { nodeShell } from "../../src/node/shell.ts";
-import { bound } from "../../src/testing/subject.ts";
+import { bound } from "../../src/authoring/testing/subject.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";

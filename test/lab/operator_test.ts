@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { underLimits } from "../../src/cli/installed_timer.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
-import { units } from "../../src/schedule/systemd.ts";
+import { units } from "../../src/features/schedule/systemd.ts";
 import { inFolder } from "../unit/cli/run.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";

@@ -7,7 +7,7 @@ import { metricsText, updated } from "../../src/alerts/metrics.ts";
 import { type Account, add } from "../../src/alerts/run_summary.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { quorumOf } from "../../src/model/quorum.ts";
-import { broken, type Protection, working } from "../../src/protections/protection.ts";
+import { broken, type Protection, working } from "../../src/model/protection.ts";
 import { hostDown, runWith } from "../unit/alerts/receiver.ts";
 import { events, runs } from "../unit/report/samples.ts";
 import { furtherTest } from "./scope.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
-import type { StatusDocument } from "../../src/report/status_json.ts";
+import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
 import { build, scratch } from "../exe/kit.ts";
 import { tls } from "./certs_etcd_kit.ts";
 import { DATA, Site } from "./kit.ts";

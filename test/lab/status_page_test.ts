@@ -1,7 +1,7 @@
 /** The status page in Debian's Chromium. `QUORATE_SCREENSHOT=FILE.png` keeps a screenshot. */
 import assert from "node:assert/strict";
 import { sh } from "../../lab/process.ts";
-import { statusPage } from "../../src/report/status_page.ts";
+import { statusPage } from "../../src/features/status/page.ts";
 import { hostilePage } from "../unit/report/fleet_samples.ts";
 import { events } from "../unit/report/samples.ts";
 import { furtherTest } from "./scope.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { extend, management, node, nothing, run, sh, step } from "../../mod.ts";
 import { etcd, etcdPlaybook } from "../../plugins/etcd/mod.ts";
-import { planBackup } from "../../src/backup/dry_run.ts";
-import { type Backups, localBackups } from "../../src/backup/records.ts";
-import { takeBackup } from "../../src/backup/take.ts";
+import { planBackup } from "../../src/features/backup/dry_run.ts";
+import { type Backups, localBackups } from "../../src/features/backup/records.ts";
+import { takeBackup } from "../../src/features/backup/take.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";

@@ -1,10 +1,10 @@
-/** Bugs planted in `src/certs`. `deno run -A test/sim/certs_mutants.ts [SEEDS]` fails unless the simulator catches each. */
+/** Bugs planted in `src/features/certs`. `deno run -A test/sim/certs_mutants.ts [SEEDS]` fails unless the simulator catches each. */
 import type { Mutant } from "./mutants.ts";
 import { Copy } from "./plant.ts";
 import { reportFigures } from "../figures.ts";
 
 const bug = (name: string, invariant: string, file: string, find: string, plant: string): Mutant => (
-  { name, invariant, edits: [{ file: `src/certs/${file}`, find, plant }] }
+  { name, invariant, edits: [{ file: `src/features/certs/${file}`, find, plant }] }
 );
 
 export const certificateMutants: readonly Mutant[] = [

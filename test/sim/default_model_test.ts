@@ -13,7 +13,7 @@ import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
-import { bound } from "../../src/testing/subject.ts";
+import { bound } from "../../src/authoring/testing/subject.ts";
 import { Author, configOf } from "../unit/load/author.ts";
 import { etcdOnFive } from "./subject.ts";
 

@@ -11,7 +11,7 @@ import type { Policy, Target } from "../../src/model/observation.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
-import { bound } from "../../src/testing/subject.ts";
+import { bound } from "../../src/authoring/testing/subject.ts";
 import { target } from "../unit/core_samples.ts";
 
 export const etcdOptions = {

@@ -23,7 +23,7 @@ const pure = [
   "src/classify",
   "src/observe",
   "src/playbook",
-  "src/formats",
+  "src/playbook/formats",
   "src/plan",
   "plugins/ceph-mon",
   "plugins/etcd",
@@ -63,7 +63,7 @@ Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
 
 Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only, and never with a body of its own", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
-  assert.deepEqual([...from].sort(), ["src/formats", "src/model", "src/playbook", "src/supervisors"]);
+  assert.deepEqual([...from].sort(), ["src/playbook/formats", "src/model", "src/playbook", "src/supervisors"]);
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 

@@ -1,4 +1,4 @@
-# Verifies a backup of a monitor by restoring it; see src/backup.
+# Verifies a backup of a monitor by restoring it; see src/features/backup.
 
 # ID DIR FILE: reads all keys of the restored store, and starts it as the only monitor, which has to elect itself.
 ceph_verify() (

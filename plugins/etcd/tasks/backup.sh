@@ -1,4 +1,4 @@
-# Takes a backup of etcd, and verifies it by restoring it; see src/backup.
+# Takes a backup of etcd, and verifies it by restoring it; see src/features/backup.
 
 # NAME JSON: prints the first number of that name, or 0, which etcd leaves out.
 etcd_number() {

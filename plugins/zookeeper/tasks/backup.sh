@@ -1,4 +1,4 @@
-# Takes a backup of ZooKeeper, and verifies it by restoring it; see src/backup.
+# Takes a backup of ZooKeeper, and verifies it by restoring it; see src/features/backup.
 
 # Reads the answer to `srvr`, and prints the zxid and the number of znodes.
 zk_totals() {

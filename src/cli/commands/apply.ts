@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { keepService } from "../../certs/entry.ts";
+import { keepService } from "../../features/certs/job.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";

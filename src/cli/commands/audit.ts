@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { adopt } from "../../adopt/adopt.ts";
-import { auditOf } from "../../audit/audit.ts";
-import { testHosts } from "../../audit/host_tests.ts";
-import { withoutCache } from "../../audit/tool_cache.ts";
+import { adopt } from "../../features/adopt/adopt.ts";
+import { auditOf } from "../../features/audit/audit.ts";
+import { testHosts } from "../../features/audit/host_tests.ts";
+import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Audit, auditExitCode } from "../../model/audit.ts";
 import { quote } from "../../playbook/dsl/render.ts";
-import { auditPage } from "../../report/audit/html.ts";
-import { auditText } from "../../report/audit/text.ts";
+import { auditPage } from "../../features/audit/report_html.ts";
+import { auditText } from "../../features/audit/report.ts";
 import { auditAll } from "../auditor.ts";
 import { type Cli, errorLine, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { planBackup } from "../../backup/dry_run.ts";
-import { snapshotPath } from "../../backup/records.ts";
-import { scheduleOf } from "../../backup/schedule.ts";
+import { planBackup } from "../../features/backup/dry_run.ts";
+import { snapshotPath } from "../../features/backup/records.ts";
+import { scheduleOf } from "../../features/backup/schedule.ts";
 import type { Chosen } from "../../config/config.ts";
-import { backupWork } from "../../manager/backups.ts";
+import { backupWork } from "../../features/backup/job.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";

@@ -5,7 +5,7 @@
  */
 import { lookAt } from "../../engine/read_only_check.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
-import { refusalsOf } from "../../report/status_json.ts";
+import { refusalsOf } from "../../features/status/json_and_exit_code.ts";
 import { confirmationOf } from "../../rules/s01_backups.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, UsageError, viaSsh } from "../cli.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { resolve } from "node:path";
-import { CertificateError } from "../../certs/error.ts";
-import { mustBeNew, writeNew } from "../../certs/new_files.ts";
+import { CertificateError } from "../../features/certs/error.ts";
+import { mustBeNew, writeNew } from "../../features/certs/new_files.ts";
 import { millis } from "../../model/duration.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
@@ -47,7 +47,7 @@ async function ca(cli: Cli, flags: CaFlags, action: string, folder: string): Pro
   const dir = resolve(cli.cwd, folder);
   try {
     mustBeNew(dir, ["ca.crt", "ca.key", "ca.pem", "ca-key.pem"]);
-    const { createCa } = await import("../../certs/local_ca.ts");
+    const { createCa } = await import("../../features/certs/local_ca.ts");
     const { cert, key } = await createCa(name, lifetimeMs, Date.now());
     writeNew(dir, { "ca.key": key, "ca.crt": cert });
   } catch (error) {

@@ -4,19 +4,19 @@
  * @module
  */
 import { resolve } from "node:path";
-import { endOf, pemOf, rootsOf, timeText } from "../../certs/certificate.ts";
-import { dueOn } from "../../certs/due.ts";
-import { hasSigner } from "../../certs/entry.ts";
-import { CertificateError, refusalOf } from "../../certs/error.ts";
-import { inventoriesIn, PHASES } from "../../certs/inventory.ts";
-import { type Listing, listingOf, listingText, pendingText } from "../../certs/listing.ts";
-import { mustBeNew, writeNew } from "../../certs/new_files.ts";
-import { plannedSteps } from "../../certs/plan.ts";
-import { CLIENTS_NEED } from "../../certs/rotation.ts";
-import { type ManagedRun, observe, situationOf } from "../../certs/situation.ts";
-import { track, trackedClients, untrack } from "../../certs/tracked_clients.ts";
+import { endOf, pemOf, rootsOf, timeText } from "../../features/certs/certificate.ts";
+import { dueOn } from "../../features/certs/due.ts";
+import { hasSigner } from "../../features/certs/job.ts";
+import { CertificateError, refusalOf } from "../../features/certs/error.ts";
+import { inventoriesIn, PHASES } from "../../features/certs/inventory.ts";
+import { type Listing, listingOf, listingText, pendingText } from "../../features/certs/listing.ts";
+import { mustBeNew, writeNew } from "../../features/certs/new_files.ts";
+import { plannedSteps } from "../../features/certs/plan.ts";
+import { CLIENTS_NEED } from "../../features/certs/rotation.ts";
+import { type ManagedRun, observe, situationOf } from "../../features/certs/situation.ts";
+import { track, trackedClients, untrack } from "../../features/certs/tracked_clients.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { agreedCas } from "../../certs/due_files.ts";
+import { agreedCas } from "../../features/certs/due_files.ts";
 import { compose } from "../../manager/compose.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
 import {
@@ -177,7 +177,7 @@ async function client(
       inventoriesIn(run, await observe(run)),
     );
     if (flags.dryRun) return await print("would write ");
-    const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
+    const { key, chain } = await (await import("../../features/certs/issuance.ts")).issueWithKey(signer, {
       identity: { subject: name, withoutCn: flags.withoutCn, names: [], serves: false, keyType: "ec" },
       lifetimeMs: issue.lifetime,
       nowMs,

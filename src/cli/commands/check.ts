@@ -4,19 +4,19 @@
  * @module
  */
 import { isAbsolute, join } from "node:path";
-import { typeProblems } from "../../author/type_check.ts";
+import { typeProblems } from "../../authoring/types/type_check.ts";
 import type { Chosen, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/error_text.ts";
 import { targetsOf } from "../../config/targets.ts";
-import { placeOfStep } from "../../load/call_sites.ts";
+import { placeOfStep } from "../../authoring/load/call_sites.ts";
 import { type Case, caseNames, subjectOf } from "../../model/change.ts";
 import { sampleCase, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
-import { own, rehearsed } from "../../manager/extensions.ts";
+import { own, rehearsed } from "../../authoring/extensions.ts";
 import { plugins, serviceOf } from "../../manager/registry.ts";
 import { KIND } from "../version.ts";
 import { oneArgument } from "../flags.ts";

@@ -4,15 +4,15 @@
  * @module
  */
 import { dirname, resolve } from "node:path";
-import { alertTest } from "../../drill/alerts.ts";
-import { testLive } from "../../drill/live.ts";
+import { alertTest } from "../../features/drill/alerts.ts";
+import { testLive } from "../../features/drill/live.ts";
 import { compose } from "../../manager/compose.ts";
-import { concludeDrill, drillWork } from "../../manager/drill.ts";
+import { concludeDrill, drillWork } from "../../features/drill/run.ts";
 import { requesterOf } from "../../manager/requests.ts";
 import type { Drill } from "../../model/drill.ts";
 import type { Event } from "../../model/event.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
-import { type DrillReport, drillReport, drillText } from "../../report/drill.ts";
+import { type DrillReport, drillReport, drillText } from "../../features/drill/report.ts";
 import { jsonText } from "../../report/json.ts";
 import { ink } from "../../report/lines.ts";
 import { reasonOf } from "../../state/state_error.ts";

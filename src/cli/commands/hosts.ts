@@ -12,7 +12,7 @@ import { compose, type Composition } from "../../manager/compose.ts";
 import { type Configs, selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags } from "../flags.ts";
 import { command } from "../command.ts";
-import { automaticStops } from "../../maintenance/automatic_stops.ts";
+import { automaticStops } from "../../features/maintenance/automatic_stops.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
 export default command("hosts", hosts, { flags: documentFlags });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Host, whyNot, withRequest } from "../../maintenance/host.ts";
+import { Host, whyNot, withRequest } from "../../features/maintenance/host.ts";
 import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../model/duration.ts";

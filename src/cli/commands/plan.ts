@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { withCertificates } from "../../certs/entry.ts";
+import { withCertificates } from "../../features/certs/job.ts";
 import { lookAt } from "../../engine/read_only_check.ts";
 import type { Request } from "../../model/request.ts";
 import { StateError } from "../../state/store.ts";
@@ -102,7 +102,7 @@ async function rebootsIn(
   const { reboot, paused, readOnly } = target.policy;
   const isHeldBack = paused || readOnly !== undefined || !allows(target.policy, "reboot");
   if (reboot === undefined || request !== undefined || isHeldBack) return {};
-  const { automaticStops } = await import("../../maintenance/automatic_stops.ts");
+  const { automaticStops } = await import("../../features/maintenance/automatic_stops.ts");
   const reached = [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached);
   const stops = await Promise.all(reached.map(({ name }) => automaticStops(outside.fleet, name, [], true)));
   const nodes = reached.filter((_, i) => stops[i]?.some(({ code }) => code === "rebootPending"));

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Host, hostsOf } from "../../maintenance/host.ts";
-import { rebootHosts } from "../../maintenance/reboot.ts";
-import { progressFile, progressLock } from "../../maintenance/reboot_progress.ts";
+import { Host, hostsOf } from "../../features/maintenance/host.ts";
+import { rebootHosts } from "../../features/maintenance/reboot.ts";
+import { progressFile, progressLock } from "../../features/maintenance/reboot_progress.ts";
 import { type Cli, Exit, isVerbose, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {

@@ -8,7 +8,7 @@ import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 import { type Cli, EXIT, Exit } from "../cli.ts";
 import { oneNode, theService } from "../flags.ts";
-import { recoveryObstacles } from "../../manager/recovery_needs.ts";
+import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { command } from "../command.ts";
 
 export default command("recover", recover, {

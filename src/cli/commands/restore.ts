@@ -6,12 +6,12 @@
 import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recovery_proposal.ts";
 import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
-import { isFuture } from "../../backup/retention.ts";
-import { revisionOf } from "../../backup/rebuilt_cluster.ts";
-import { localBackups } from "../../backup/records.ts";
-import { doubtAboutNewest } from "../../report/restore_choice.ts";
-import { restorePoints, type SnapshotReader } from "../../backup/restore_points.ts";
-import { backupsOf } from "../../backup/paths_of_service.ts";
+import { isFuture } from "../../features/backup/retention.ts";
+import { revisionOf } from "../../features/backup/rebuilt_cluster.ts";
+import { localBackups } from "../../features/backup/records.ts";
+import { doubtAboutNewest } from "../../features/backup/restore_choice.ts";
+import { restorePoints, type SnapshotReader } from "../../features/backup/restore_points.ts";
+import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { snapshotsDir } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
@@ -22,7 +22,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import { plain } from "../../model/refusal.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { anyText, oneNode, theService, toggle } from "../flags.ts";
-import { recoveryObstacles } from "../../manager/recovery_needs.ts";
+import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
@@ -92,7 +92,7 @@ async function choose(
       await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
   const listing = isHere || backups?.policy.copyTo === undefined
     ? undefined
-    : await (await import("../../backup/copies.ts")).listCopies(backups);
+    : await (await import("../../features/backup/copies.ts")).listCopies(backups);
   listing?.errors.forEach(warn);
   const manifests = backups === undefined ? [] : localBackups(backups);
   const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
@@ -109,7 +109,7 @@ async function choose(
       `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
     );
   }
-  const { retrieve } = await import("../../backup/download_for_restore.ts");
+  const { retrieve } = await import("../../features/backup/download_for_restore.ts");
   const copy = await retrieve(
     backups,
     listing,
@@ -129,7 +129,7 @@ async function fromNode(
 ): Promise<Candidate | undefined> {
   const [url, node = "", from = ""] = /^([^:/]+):(\/[^/].*)$/.exec(flags.snapshot ?? "") ?? [];
   if (url === undefined || !target.nodes.some(({ name }) => name === node)) return undefined;
-  const { downloadFromNode } = await import("../../manager/snapshot_on_node.ts");
+  const { downloadFromNode } = await import("../../features/backup/snapshot_on_node.ts");
   const file = await downloadFromNode(
     outside.fleet,
     node,

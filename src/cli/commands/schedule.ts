@@ -10,8 +10,8 @@ import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { diffLines } from "../../report/diff.ts";
 import { hang, type Line } from "../../report/lines.ts";
-import { cronFile, lastRun } from "../../schedule/cron.ts";
-import { logrotate } from "../../schedule/logrotate.ts";
+import { cronFile, lastRun } from "../../features/schedule/cron.ts";
+import { logrotate } from "../../features/schedule/logrotate.ts";
 import {
   differs,
   find,
@@ -24,8 +24,8 @@ import {
   put,
   runsCron,
   runsSystemd,
-} from "../../schedule/machine.ts";
-import { runsOf } from "../../schedule/runs.ts";
+} from "../../features/schedule/machine.ts";
+import { runsOf } from "../../features/schedule/runs.ts";
 import {
   type Asked,
   askedIn,
@@ -33,8 +33,8 @@ import {
   type Kind,
   type Schedule,
   type Wanted,
-} from "../../schedule/schedule.ts";
-import { units, watchUnit } from "../../schedule/systemd.ts";
+} from "../../features/schedule/schedule.ts";
+import { units, watchUnit } from "../../features/schedule/systemd.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError } from "../cli.ts";
 import { readConfigs, servicesIn } from "../config.ts";
 import { here } from "../../manager/local_exec.ts";
@@ -42,10 +42,10 @@ import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
-import { createFolders } from "../../schedule/missing_folders.ts";
-import { metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
+import { createFolders } from "../../features/schedule/missing_folders.ts";
+import { metricsFolders, ownFolders } from "../../features/schedule/writable_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
-import { addressOf } from "../../watch/http.ts";
+import { addressOf } from "../../manager/watch/http.ts";
 
 const NONE = "none";
 const scheduleActions = ["install", "show", "remove"] as const;

@@ -11,11 +11,11 @@ import {
   type ServiceSnapshots,
   snapshotsDocument,
   snapshotsText,
-} from "../../report/snapshots.ts";
-import type { Copy } from "../../backup/copies.ts";
-import { takenMs } from "../../backup/manifest.ts";
-import { localBackups, snapshotPath } from "../../backup/records.ts";
-import { backupsOf } from "../../backup/paths_of_service.ts";
+} from "../../features/backup/report.ts";
+import type { Copy } from "../../features/backup/copies.ts";
+import { takenMs } from "../../features/backup/manifest.ts";
+import { localBackups, snapshotPath } from "../../features/backup/records.ts";
+import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import { type Cli, errorLine, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services } from "../flags.ts";
@@ -34,7 +34,7 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
       backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
     );
     const found = backups?.policy.copyTo &&
-      await (await import("../../backup/copies.ts")).listCopies(backups);
+      await (await import("../../features/backup/copies.ts")).listCopies(backups);
     errors.push(...found?.errors.map((text) => `${service.name}: ${text}`) ?? []);
     const copies = found?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
     const { backup } = service.policy;

@@ -4,12 +4,12 @@
  * @module
  */
 import { worstExit } from "../../model/exit_codes.ts";
-import { fleetText } from "../../report/status_many_services.ts";
+import { fleetText } from "../../features/status/many_services.ts";
 import { blank } from "../../report/lines.ts";
-import { checkCode, type Looked, statusDocument } from "../../report/status_json.ts";
-import { labelled } from "../../report/status_text.ts";
-import { schedulerFacts } from "../../report/status_protections.ts";
-import { localMachine } from "../../protections/scheduler.ts";
+import { checkCode, type Looked, statusDocument } from "../../features/status/json_and_exit_code.ts";
+import { labelled } from "../../features/status/text.ts";
+import { schedulerFacts } from "../../features/status/protections.ts";
+import { localMachine } from "../../features/schedule/protection.ts";
 import { here } from "../../manager/local_exec.ts";
 import { compose } from "../../manager/compose.ts";
 import {

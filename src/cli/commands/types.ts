@@ -4,8 +4,8 @@
  * @module
  */
 import { dirname, isAbsolute, join } from "node:path";
-import { denoJson, EXAMPLE, LIBRARY, tsconfigJson } from "../../author/folder.ts";
-import { library } from "../../author/library.ts";
+import { denoJson, EXAMPLE, LIBRARY, tsconfigJson } from "../../authoring/types/folder.ts";
+import { library } from "../../authoring/types/library.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say } from "../cli.ts";
 import { oneArgument } from "../flags.ts";
 import { messageOf } from "../../state/state_error.ts";

@@ -5,16 +5,16 @@
  */
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
-import { keepService } from "../../certs/entry.ts";
+import { keepService } from "../../features/certs/job.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { clock, compose, type Composed } from "../../manager/compose.ts";
 import type { Work } from "../../manager/manager.ts";
 import { stampOf } from "../../state/file_stamp.ts";
-import { type Address, addressOf, type Page, serve } from "../../watch/http.ts";
-import { runPasses } from "../../watch/passes.ts";
-import { watchdog } from "../../watch/watchdog.ts";
+import { type Address, addressOf, type Page, serve } from "../../manager/watch/http.ts";
+import { runPasses } from "../../manager/watch/passes.ts";
+import { watchdog } from "../../manager/watch/watchdog.ts";
 import type { PageAudits } from "../auditor.ts";
 import { type Cli, EXIT, Exit, stateDir, viaSsh } from "../cli.ts";
 import { command, orExitCode } from "../command.ts";
@@ -80,7 +80,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     if (stop.signal.aborted) return EXIT.ok;
     // An editor may still be writing.
     await clock.sleep(200);
-    const { modules } = (await import("../../manager/extensions.ts")).own;
+    const { modules } = (await import("../../authoring/extensions.ts")).own;
     const before = stampOf(files);
     if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
     const next = await orExitCode(cli, flags, () => selectServices(cli, flags, names));
@@ -121,7 +121,7 @@ async function filesOf(
     c.services.flatMap((s) => [s.own?.path, s.playbook?.path].flatMap((p) => p ?? []))
   );
   const keys = configs.flatMap((c) => c.nodes.flatMap((n) => n.ssh.identityFiles ?? []));
-  const { modules } = custom.length === 0 ? {} : (await import("../../manager/extensions.ts")).own;
+  const { modules } = custom.length === 0 ? {} : (await import("../../authoring/extensions.ts")).own;
   const imported = custom.flatMap((one) => [...modules?.reach(one) ?? []]).filter((one) =>
     one.endsWith(".ts")
   );

@@ -6,7 +6,7 @@
  */
 import glossary from "../../../docs/glossary.md" with { type: "text" };
 import refusals from "../../../docs/refusals.md" with { type: "text" };
-import { nearest } from "../../config/did_you_mean.ts";
+import { nearest } from "../../model/did_you_mean.ts";
 import { type Part, reference } from "../../config/reference.ts";
 import { caseNames } from "../../model/change.ts";
 import { ruleNames } from "../../model/refusal.ts";

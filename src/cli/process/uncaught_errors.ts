@@ -1,4 +1,4 @@
-import { stackSpot, textOfError } from "../../load/source_positions.ts";
+import { stackSpot, textOfError } from "../../authoring/load/source_positions.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { OutputError } from "./streams.ts";
 

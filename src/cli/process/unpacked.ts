@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { type Distrust, distrust } from "../../load/file_permissions.ts";
+import { type Distrust, distrust } from "../../authoring/load/file_permissions.ts";
 import { KIND } from "../version.ts";
 
 /**

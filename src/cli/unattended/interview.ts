@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Choices, withChoices } from "../../adopt/unattended_config.ts";
+import { type Choices, withChoices } from "../../features/adopt/unattended_config.ts";
 import type { Chosen } from "../../config/config.ts";
 import { missingFiles } from "../../config/local_files.ts";
 import { parseConfig } from "../../config/read.ts";

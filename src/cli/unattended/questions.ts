@@ -5,14 +5,14 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Adopting, From } from "../../adopt/adopt.ts";
-import { checkSpares } from "../../adopt/spare_host.ts";
-import { openDestination } from "../../backup/copy_target.ts";
-import { backupsOf } from "../../backup/paths_of_service.ts";
+import type { Adopting, From } from "../../features/adopt/adopt.ts";
+import { checkSpares } from "../../features/adopt/spare_host.ts";
+import { openDestination } from "../../features/backup/copy_target.ts";
+import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import type { Chosen } from "../../config/config.ts";
 import type { Remark } from "../../playbook/contract/adopt.ts";
-import { isFolder } from "../../schedule/machine.ts";
-import { isOnShare } from "../../schedule/missing_folders.ts";
+import { isFolder } from "../../features/schedule/machine.ts";
+import { isOnShare } from "../../features/schedule/missing_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { type Cli, EXIT, stateDir, UsageError } from "../cli.ts";
 import { firstGiven, type FlagName, formatOf, isBucket, NONE } from "./flags.ts";

@@ -6,7 +6,7 @@
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { hang, type Line } from "../../report/lines.ts";
-import { createFolders } from "../../schedule/missing_folders.ts";
+import { createFolders } from "../../features/schedule/missing_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { EXIT, Exit, stateDir } from "../cli.ts";
 import { configFlag, writeNew } from "../commands/init.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { nearest } from "../../config/did_you_mean.ts";
+import { nearest } from "../../model/did_you_mean.ts";
 import type { Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";

@@ -12,7 +12,7 @@ import {
   type Version,
   versionsIn,
   versionText,
-} from "../../formats/version.ts";
+} from "../formats/version.ts";
 
 export interface Fault {
   /** A stable identifier for machine-readable output. */

@@ -5,7 +5,7 @@
  */
 import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../../model/node.ts";
 import type { Certificates, Leaf } from "../contract/capabilities/certificates.ts";
-import { type Fields, fieldsIn, namesIssuer } from "../../formats/certificate_fields.ts";
+import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate_fields.ts";
 import { bundlesOf, CERTIFICATES, leavesOf } from "../certificates.ts";
 import type { Asks, Service } from "../contract/plugin.ts";
 import { quote, renderCommand } from "../dsl/render.ts";

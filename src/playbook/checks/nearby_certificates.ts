@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Fields, fieldsIn, namesIssuer } from "../../formats/certificate_fields.ts";
+import { type Fields, fieldsIn, namesIssuer } from "../formats/certificate_fields.ts";
 import { EXPIRY_WARNING_MS, type Notice } from "../../model/node.ts";
 import { quote } from "../dsl/render.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalIp, commonBits, isAnyAddress, isLoopbackAddress } from "../../formats/ip_address.ts";
+import { canonicalIp, commonBits, isAnyAddress, isLoopbackAddress } from "../formats/ip_address.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { type Member, type Observation, voters } from "../../model/observation.ts";
 import { isSecret, type Settings } from "../../model/settings.ts";

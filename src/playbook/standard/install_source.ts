@@ -11,7 +11,7 @@ import { nothing, tries } from "../dsl/effect.ts";
 import { eachInLane, waitSettled } from "./fence_latch_steps.ts";
 import { healthy } from "../dsl/probe.ts";
 import { put, run, step, wait } from "../dsl/step.ts";
-import { type Version, versionsIn } from "../../formats/version.ts";
+import { type Version, versionsIn } from "../formats/version.ts";
 import { node } from "../dsl/where.ts";
 
 /** The options that say where each version comes from. The keys are versions. */

@@ -17,7 +17,7 @@ import {
   type Version,
   versionsIn,
   versionText,
-} from "../../formats/version.ts";
+} from "../formats/version.ts";
 import type { DetailsOf } from "../contract/details.ts";
 
 /** What a plugin declares of its service's upgrades. */

@@ -6,7 +6,7 @@
 import type { Adopt, FoundHost, Remark, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import { linesOf, processesOf } from "../../playbook/checks/discovery.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
-import { unitCommand } from "../../formats/unit_text.ts";
+import { unitCommand } from "../../playbook/formats/unit_text.ts";
 import command from "./command.sh" with { type: "text" };
 import discovery from "./discovery.sh" with { type: "text" };
 import runtime from "./runtime.sh" with { type: "text" };

@@ -1,13 +1,13 @@
 /**
- * The CAs of the simulator. Certificates are real, because `src/certs` parses and verifies them. Signing takes real time, so they
+ * The CAs of the simulator. Certificates are real, because `src/features/certs` parses and verifies them. Signing takes real time, so they
  * are signed in advance, once for each CA, node and day, and shared by all seeds.
  *
  * @module
  */
-import { certificatesIn } from "../../../src/certs/certificate.ts";
-import { CertificateError } from "../../../src/certs/error.ts";
-import { namesExtension, newKey, x509 } from "../../../src/certs/library.ts";
-import type { Authority } from "../../../src/certs/signer.ts";
+import { certificatesIn } from "../../../src/features/certs/certificate.ts";
+import { CertificateError } from "../../../src/features/certs/error.ts";
+import { namesExtension, newKey, x509 } from "../../../src/features/certs/library.ts";
+import type { Authority } from "../../../src/features/certs/signer.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 
 export const DAY_MS = 86_400_000;

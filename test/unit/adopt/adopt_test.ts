@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
-import { adopt, type Adopting, type From, type Refused } from "../../../src/adopt/adopt.ts";
+import { adopt, type Adopting, type From, type Refused } from "../../../src/features/adopt/adopt.ts";
 import type { Fleet, Reply, Trouble } from "../../../src/model/fleet.ts";
 import type { ServiceView } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";

@@ -1,9 +1,9 @@
 /** What a person is told of the first apply is what its plan has. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import { firstApplyText } from "../../../src/adopt/first_apply.ts";
-import { onlyLatches } from "../../../src/adopt/adopt.ts";
-import { namesakes } from "../../../src/adopt/names.ts";
+import { firstApplyText } from "../../../src/features/adopt/first_apply.ts";
+import { onlyLatches } from "../../../src/features/adopt/adopt.ts";
+import { namesakes } from "../../../src/features/adopt/names.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { etcdOptions } from "../../sim/subject.ts";

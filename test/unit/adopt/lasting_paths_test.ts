@@ -1,7 +1,7 @@
 /** Adoption records paths that an upgrade keeps valid. The shell functions run on this machine, against a process of the test. */
 import assert from "node:assert/strict";
 import { readinessShell } from "../../../plugins/zookeeper/readiness/needs.ts";
-import { versionNotes } from "../../../src/adopt/versioned_paths.ts";
+import { versionNotes } from "../../../src/features/adopt/versioned_paths.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { here } from "../../../src/manager/local_exec.ts";
 

@@ -1,6 +1,6 @@
 /** When an adoption checks the hosts again. */
 import assert from "node:assert/strict";
-import { patiently } from "../../../src/adopt/member_list.ts";
+import { patiently } from "../../../src/features/adopt/member_list.ts";
 import type { ServicePlan } from "../../../src/model/plan.ts";
 import type { Adopt } from "../../../src/playbook/contract/adopt.ts";
 import { cluster, target } from "../core_samples.ts";

@@ -11,7 +11,7 @@ import {
   type ProtectionName,
   unknown,
   working,
-} from "../../../src/protections/protection.ts";
+} from "../../../src/model/protection.ts";
 import { runs } from "../report/samples.ts";
 import { hostDown } from "./receiver.ts";
 

@@ -6,10 +6,10 @@ import { readFileSync } from "node:fs";
 import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { sh } from "../../../lab/process.ts";
 import { provide } from "../../../lab/setup.ts";
-import type { Chunks } from "../../../src/backup/chunks.ts";
-import { compressed, decompressed } from "../../../src/backup/compression.ts";
-import { downloadCopy, listCopies } from "../../../src/backup/copies.ts";
-import { decrypted, encrypted } from "../../../src/backup/encryption.ts";
+import type { Chunks } from "../../../src/features/backup/chunks.ts";
+import { compressed, decompressed } from "../../../src/features/backup/compression.ts";
+import { downloadCopy, listCopies } from "../../../src/features/backup/copies.ts";
+import { decrypted, encrypted } from "../../../src/features/backup/encryption.ts";
 import { furtherTest } from "../../lab/scope.ts";
 import { manager } from "./manager.ts";
 

@@ -1,9 +1,9 @@
 /** The schedule, retention and copies of backups. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import { listCopies } from "../../../src/backup/copies.ts";
-import { backupName } from "../../../src/backup/manifest.ts";
-import { localBackups } from "../../../src/backup/records.ts";
+import { listCopies } from "../../../src/features/backup/copies.ts";
+import { backupName } from "../../../src/features/backup/manifest.ts";
+import { localBackups } from "../../../src/features/backup/records.ts";
 import { furtherTest } from "../../lab/scope.ts";
 import { DAY, HOUR, manager } from "./manager.ts";
 

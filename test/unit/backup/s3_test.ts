@@ -1,7 +1,7 @@
 /** What AWS requires and answers, against a mock on loopback. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { bucket } from "../../../src/backup/copy_to_s3.ts";
+import { bucket } from "../../../src/features/backup/copy_to_s3.ts";
 import { manager } from "./manager.ts";
 import { error, server } from "./s3_mock.ts";
 

@@ -1,8 +1,8 @@
 /** A share that is not mounted is not a copy target. */
 import assert from "node:assert/strict";
-import { listCopies } from "../../../src/backup/copies.ts";
-import { backupName } from "../../../src/backup/manifest.ts";
-import { assertMounted } from "../../../src/backup/unmounted_share.ts";
+import { listCopies } from "../../../src/features/backup/copies.ts";
+import { backupName } from "../../../src/features/backup/manifest.ts";
+import { assertMounted } from "../../../src/features/backup/unmounted_share.ts";
 import { DAY, manager } from "./manager.ts";
 
 const entries = (dir: string): readonly string[] => [...Deno.readDirSync(dir)].map(({ name }) => name);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { pemOf } from "../../../src/certs/certificate.ts";
-import { expiredRestarts } from "../../../src/certs/expired_restart.ts";
-import { readInventory } from "../../../src/certs/inventory.ts";
+import { pemOf } from "../../../src/features/certs/certificate.ts";
+import { expiredRestarts } from "../../../src/features/certs/expired_restart.ts";
+import { readInventory } from "../../../src/features/certs/inventory.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { isIssuedBy, pemOf } from "../../../src/certs/certificate.ts";
-import { issue, issueWithKey, subjectArgument } from "../../../src/certs/issuance.ts";
-import { writeNew } from "../../../src/certs/new_files.ts";
-import { authorityOf, signerOf } from "../../../src/certs/signer.ts";
+import { isIssuedBy, pemOf } from "../../../src/features/certs/certificate.ts";
+import { issue, issueWithKey, subjectArgument } from "../../../src/features/certs/issuance.ts";
+import { writeNew } from "../../../src/features/certs/new_files.ts";
+import { authorityOf, signerOf } from "../../../src/features/certs/signer.ts";
 import { here } from "../../../src/manager/local_exec.ts";
 import { DAY, n1, NOW, testCa } from "./signers.ts";
 

@@ -1,10 +1,10 @@
 /** CAs and certificates for tests. */
-import { type Certificate, certificatesIn, pemOf } from "../../../src/certs/certificate.ts";
-import type { Identity } from "../../../src/certs/subject_and_names.ts";
-import { createCa, signLocally } from "../../../src/certs/local_ca.ts";
-import { newKey, x509 } from "../../../src/certs/library.ts";
-import { writeNew } from "../../../src/certs/new_files.ts";
-import { signerOf } from "../../../src/certs/signer.ts";
+import { type Certificate, certificatesIn, pemOf } from "../../../src/features/certs/certificate.ts";
+import type { Identity } from "../../../src/features/certs/subject_and_names.ts";
+import { createCa, signLocally } from "../../../src/features/certs/local_ca.ts";
+import { newKey, x509 } from "../../../src/features/certs/library.ts";
+import { writeNew } from "../../../src/features/certs/new_files.ts";
+import { signerOf } from "../../../src/features/certs/signer.ts";
 import { here } from "../../../src/manager/local_exec.ts";
 
 export const DAY = 86_400_000;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { type Certificate, pemOf } from "../../../src/certs/certificate.ts";
-import { identityOf } from "../../../src/certs/subject_and_names.ts";
-import { issueFor } from "../../../src/certs/installation.ts";
-import { readInventory } from "../../../src/certs/inventory.ts";
-import { allow, progressOf } from "../../../src/certs/rotation.ts";
-import { authorityOf, type Signer } from "../../../src/certs/signer.ts";
-import { type Situation, workOf, workText } from "../../../src/certs/due_files.ts";
+import { type Certificate, pemOf } from "../../../src/features/certs/certificate.ts";
+import { identityOf } from "../../../src/features/certs/subject_and_names.ts";
+import { issueFor } from "../../../src/features/certs/installation.ts";
+import { readInventory } from "../../../src/features/certs/inventory.ts";
+import { allow, progressOf } from "../../../src/features/certs/rotation.ts";
+import { authorityOf, type Signer } from "../../../src/features/certs/signer.ts";
+import { type Situation, workOf, workText } from "../../../src/features/certs/due_files.ts";
 import type { Leaf } from "../../../src/playbook/contract/capabilities/certificates.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { cluster, target } from "../core_samples.ts";

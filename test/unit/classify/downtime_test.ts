@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Memory } from "../../../src/model/observation.ts";
 import { Random } from "../../../src/sim/random.ts";
-import { afterEarlySnapshot, isDown, nextDue, withDowntime } from "../../../src/spares/downtime.ts";
+import { afterEarlySnapshot, isDown, nextDue, withDowntime } from "../../../src/classify/spares/downtime.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, down, input, sick, target } from "../core_samples.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
 import type { Memory } from "../../../src/model/observation.ts";
-import { withSpares } from "../../../src/spares/desired.ts";
+import { withSpares } from "../../../src/classify/spares/desired.ts";
 import { cluster, host, input, sick, target, unreachable } from "../core_samples.ts";
 
 const NOW = 100_000_000;

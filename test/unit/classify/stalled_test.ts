@@ -11,7 +11,7 @@ import type { RequestedWork } from "../../../src/model/request.ts";
 import { readActivity, repeatedError } from "../../../src/node/activity.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
 import { couldNotReturn } from "../../../src/rules/s12_can_return.ts";
-import { isDown } from "../../../src/spares/downtime.ts";
+import { isDown } from "../../../src/classify/spares/downtime.ts";
 import { cluster, host, input, sick, target } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3", MINUTE = 60_000;

@@ -10,7 +10,7 @@ import { sampleCluster } from "../../../src/plan/sample.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { recount } from "../../../src/rules/project.ts";
-import { planCase } from "../../../src/testing/mod.ts";
+import { planCase } from "../../../src/authoring/testing/mod.ts";
 import { input, target } from "../core_samples.ts";
 
 const work = (

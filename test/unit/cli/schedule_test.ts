@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { installing, settingsOf, withoutFolder } from "../../../src/cli/commands/schedule.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { plugins } from "../../../src/manager/registry.ts";
-import { createFolders } from "../../../src/schedule/missing_folders.ts";
+import { createFolders } from "../../../src/features/schedule/missing_folders.ts";
 import { aroundNobody, cliOf, piped } from "./around.ts";
 import { emptyFolder, unreachable } from "./run.ts";
 

@@ -1,6 +1,6 @@
 /** The download for `restore --snapshot NODE:/PATH`, from a node that is this machine. */
 import assert from "node:assert/strict";
-import { downloadFromNode } from "../../../src/manager/snapshot_on_node.ts";
+import { downloadFromNode } from "../../../src/features/backup/snapshot_on_node.ts";
 import type { Reply } from "../../../src/model/fleet.ts";
 import { emptyFolder } from "./run.ts";
 

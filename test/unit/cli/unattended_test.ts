@@ -1,6 +1,6 @@
 /** The questions of `init --unattended` for each plugin. Spares and copies over SSH need hosts: see test/exe. */
 import assert from "node:assert/strict";
-import { decrypted, encrypted } from "../../../src/backup/encryption.ts";
+import { decrypted, encrypted } from "../../../src/features/backup/encryption.ts";
 import { readFrom } from "../../../src/cli/from_hosts.ts";
 import type { UnattendedFlags } from "../../../src/cli/unattended/flags.ts";
 import { Interview } from "../../../src/cli/unattended/interview.ts";

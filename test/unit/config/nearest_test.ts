@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { distance, nearest } from "../../../src/config/did_you_mean.ts";
+import { distance, nearest } from "../../../src/model/did_you_mean.ts";
 
 Deno.test("the distance of two words counts edits, a swap of neighbours as one", () => {
   assert.equal(distance("", "abc"), 3);

@@ -4,7 +4,7 @@ import { forgetCluster as forgetOf } from "../../../src/engine/forget.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { clusterId, empty, latch, target } from "../core_samples.ts";
 import { World } from "./world.ts";
 

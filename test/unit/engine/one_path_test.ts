@@ -4,19 +4,19 @@ import { codeOf, files } from "../imports.ts";
 
 /** The files outside the runner that send a command, and why none of these commands affects a member. */
 const HARMLESS: Record<string, string> = {
-  "src/adopt/connections.ts": "passes the scripts of others on",
-  "src/adopt/probe.ts": "reads how a service was set up",
-  "src/audit/tool_cache.ts": "deletes the copies of tools that its own checks have made",
-  "src/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
+  "src/features/adopt/connections.ts": "passes the scripts of others on",
+  "src/features/adopt/probe.ts": "reads how a service was set up",
+  "src/features/audit/tool_cache.ts": "deletes the copies of tools that its own checks have made",
+  "src/features/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
   "src/cli/status_facts.ts": "reads the uptime of a process",
   "src/engine/node_locks.ts": "holds the lock files in /run",
-  "src/maintenance/automatic_stops.ts": "reads the settings of update jobs",
-  "src/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
+  "src/features/maintenance/automatic_stops.ts": "reads the settings of update jobs",
+  "src/features/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
   "src/manager/data_size.ts": "reads the size of the data",
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
-  "src/manager/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",
-  "src/watch/exit_trigger.ts": "waits for the exit of a process",
-  "src/watch/pulse_trigger.ts": "reads the counters of a process",
+  "src/features/backup/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",
+  "src/manager/watch/exit_trigger.ts": "waits for the exit of a process",
+  "src/manager/watch/pulse_trigger.ts": "reads the counters of a process",
 };
 
 /** The runner itself, the node checks, and the implementations of a fleet. */

@@ -1,5 +1,5 @@
 /** Known faults begin and end with the versions that etcd's changelogs, blog and issues name. */
-import { parseVersion, type Version, versionText } from "../../../src/formats/version.ts";
+import { parseVersion, type Version, versionText } from "../../../src/playbook/formats/version.ts";
 import assert from "node:assert/strict";
 import { etcdFaults } from "../../../plugins/etcd/versions/advisories.ts";
 

@@ -7,7 +7,7 @@ import { etcd } from "../../../plugins/etcd/mod.ts";
 import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/defrag_thresholds.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { ServiceTask } from "../../../src/playbook/dsl/task.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 
 /** Sizes are in MiB, and the same on all members. */
 const USUAL = {

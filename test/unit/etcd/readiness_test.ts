@@ -1,14 +1,14 @@
 /** etcd's readiness checks, against programs that answer as etcd and systemd do. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import { pemOf } from "../../../src/certs/certificate.ts";
+import { pemOf } from "../../../src/features/certs/certificate.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { Options } from "../../../src/playbook/contract/options.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { testCa } from "../certs/signers.ts";
 import { Host, n1 } from "../node/host.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 
 /** The last argument of the command that restores a snapshot of this age. */
 function lastArgument(days: number): string | undefined {

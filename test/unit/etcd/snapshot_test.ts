@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
 import type { SnapshotBytes } from "../../../src/playbook/contract/snapshot.ts";
-import { contentsOf, historyOf } from "../../../src/backup/rebuilt_cluster.ts";
+import { contentsOf, historyOf } from "../../../src/features/backup/rebuilt_cluster.ts";
 
 const hashOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");
 const fileOf = (bytes: Uint8Array): SnapshotBytes => ({

@@ -10,7 +10,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import { mistakesIn } from "../../../src/manager/config_review.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { tempFolder } from "../temp_folder.ts";
 
 const { service } = bound({ plugin: kafkaKraft, options: { settings: { "num.io.threads": "4" } } });

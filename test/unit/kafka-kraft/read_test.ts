@@ -8,7 +8,7 @@ import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { replacementLimit } from "../../../src/classify/advice.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import captured from "./asks-4.4.0.json" with { type: "json" };
 
 const host = (n: number): HostNode => ({

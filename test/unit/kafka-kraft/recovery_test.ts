@@ -6,7 +6,7 @@ import type { NodeFacts } from "quorate";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 
 const OPENING = "[main] ERROR [SharedServer id=1] Got exception while starting SharedServer";
 const STATE =

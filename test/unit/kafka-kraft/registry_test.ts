@@ -13,7 +13,7 @@ Deno.test("of the plugin, src imports only the options at its start", () => {
   );
   assert.deepEqual(eager.map((i) => `${i.from} ${i.to}`).toSorted(), [
     // It is imported only for a custom playbook or plugin.
-    "src/manager/extensions.ts plugins/kafka-kraft/mod.ts",
+    "src/authoring/extensions.ts plugins/kafka-kraft/mod.ts",
     "src/manager/registry.ts plugins/kafka-kraft/options_spec.ts",
   ]);
 });

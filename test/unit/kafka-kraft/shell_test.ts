@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { tempFolder } from "../temp_folder.ts";
 
 const { shell } = bound({ plugin: kafkaKraft }).service;

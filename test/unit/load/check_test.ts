@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { check } from "../../../src/cli/commands/check.ts";
 import { explain } from "../../../src/cli/commands/explain.ts";
-import { entries } from "../../../src/author/entries.ts";
-import { library } from "../../../src/author/library.ts";
-import { denoJson, tsconfigJson } from "../../../src/author/folder.ts";
+import { entries } from "../../../src/authoring/types/entries.ts";
+import { library } from "../../../src/authoring/types/library.ts";
+import { denoJson, tsconfigJson } from "../../../src/authoring/types/folder.ts";
 import ts from "typescript";
 import { Author, configOf } from "./author.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { baseId, type HostNode, type Service } from "../../../mod.ts";
 import { bind, plugins } from "../../../src/manager/registry.ts";
-import { own, rehearsed } from "../../../src/manager/extensions.ts";
+import { own, rehearsed } from "../../../src/authoring/extensions.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { caseNames } from "../../../src/model/change.ts";

@@ -1,6 +1,6 @@
 /** What a host says about its reboots. */
 import assert from "node:assert/strict";
-import shell from "../../../src/maintenance/host.sh" with { type: "text" };
+import shell from "../../../src/features/maintenance/host.sh" with { type: "text" };
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../node/host.ts";
 

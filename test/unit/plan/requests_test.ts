@@ -14,7 +14,7 @@ import { needsLocks } from "../../../src/rules/quorum/s06_maintenance.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { needsRecovered } from "../../../src/rules/quorum/s06_recent_outage.ts";
 import { joinersOf } from "../../../src/rules/s28_network.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
 const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");

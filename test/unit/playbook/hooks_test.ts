@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { management, nothing, run, sh, step, withHooks } from "quorate";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
-import { planCase } from "../../../src/testing/mod.ts";
+import { planCase } from "../../../src/authoring/testing/mod.ts";
 
 const note =
   (id: string) => () => [step(id, run(sh`true`), { on: management, effect: nothing, idempotent: true })];

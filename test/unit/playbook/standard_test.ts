@@ -5,7 +5,7 @@ import { planCase } from "quorate/testing";
 import metad from "../../../examples/metad/metad.ts";
 import type { Metad } from "../../../examples/metad/options.ts";
 import { sampleCase } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 
 type Context = q.PlanContext<undefined>;
 const layout = () => ({ service: "s", unit: "s.service", dataDir: "/s", process: "s", diskId: "s_id" });

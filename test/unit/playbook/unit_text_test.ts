@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { unitCommand, unitFilePath, unitWord } from "../../../src/formats/unit_text.ts";
+import { unitCommand, unitFilePath, unitWord } from "../../../src/playbook/formats/unit_text.ts";
 
 Deno.test("ordinary commands and paths go into a unit as they are", () => {
   const words = ["/usr/bin/java", "-XX:+Exit", "-Da=b,c", "-cp", "/opt/zk_1/lib/*:/etc/zk@a"];

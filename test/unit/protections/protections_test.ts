@@ -1,17 +1,17 @@
 /** The state of each protection, from sample observations and files in a temporary folder. */
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { track } from "../../../src/certs/tracked_clients.ts";
-import { writeDrillRecord } from "../../../src/drill/record.ts";
+import { track } from "../../../src/features/certs/tracked_clients.ts";
+import { writeDrillRecord } from "../../../src/features/drill/record.ts";
 import { here } from "../../../src/manager/local_exec.ts";
-import { caState } from "../../../src/protections/certificates.ts";
+import { caState } from "../../../src/features/certs/protection.ts";
 import type { Observation, Policy } from "../../../src/model/observation.ts";
 import type { ReadinessResult } from "../../../src/model/readiness.ts";
-import type { ProtectionName } from "../../../src/protections/protection.ts";
-import { protectionsOf } from "../../../src/protections/protections.ts";
-import { checkCode } from "../../../src/report/status_json.ts";
-import { CRON_FILE } from "../../../src/schedule/cron.ts";
-import { heading } from "../../../src/schedule/schedule.ts";
+import type { ProtectionName } from "../../../src/model/protection.ts";
+import { protectionsOf } from "../../../src/manager/protections.ts";
+import { checkCode } from "../../../src/features/status/json_and_exit_code.ts";
+import { CRON_FILE } from "../../../src/features/schedule/cron.ts";
+import { heading } from "../../../src/features/schedule/schedule.ts";
 import { announceWatch } from "../../../src/state/watch_presence.ts";
 import { cluster, host, sick, target, unreachable } from "../core_samples.ts";
 import { world } from "../engine/world.ts";

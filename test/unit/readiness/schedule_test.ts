@@ -1,7 +1,7 @@
 /** When a run repeats the readiness checks. */
 import assert from "node:assert/strict";
 import type { ReadinessResult } from "../../../src/model/readiness.ts";
-import { isDue, readReadiness, stillPassed, writeReadiness } from "../../../src/readiness/record.ts";
+import { isDue, readReadiness, stillPassed, writeReadiness } from "../../../src/features/readiness/record.ts";
 
 const HOUR_MS = 3_600_000;
 const about = { check: "tool", node: "n1", neededFor: ["backup"] } as const;

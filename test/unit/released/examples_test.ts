@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { etcd } from "quorate/plugins/etcd";
 import { FakeFleet, type FakeFleetOptions } from "quorate/testing";
-import { typeProblems } from "../../../src/author/type_check.ts";
+import { typeProblems } from "../../../src/authoring/types/type_check.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { Author, configOf } from "../load/author.ts";
 

@@ -2,8 +2,8 @@
 import { caseNames } from "../../../src/model/change.ts";
 import { plugins } from "../../../src/manager/registry.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
-import { planCase } from "../../../src/testing/plan_case.ts";
-import { bound } from "../../../src/testing/subject.ts";
+import { planCase } from "../../../src/authoring/testing/plan_case.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
 
 await Promise.all(plugins.map((plugin) => plugin.load?.()));
 

@@ -19,7 +19,7 @@ const root = new URL("../../../", import.meta.url);
 /** Modules that others import, and those whose types are printed as JSON. */
 const exported = [
   "mod.ts",
-  "src/testing/mod.ts",
+  "src/authoring/testing/mod.ts",
   "plugins/etcd/mod.ts",
   "plugins/zookeeper/mod.ts",
   "plugins/ceph-mon/mod.ts",
@@ -28,7 +28,7 @@ const exported = [
 const printed: Readonly<Record<string, readonly string[]>> = {
   "src/report/hosts_json.ts": ["HostsDocument", "HostStatus", "HostProblem"],
   "src/report/plan_json.ts": ["PlanDocument"],
-  "src/report/status_json.ts": ["StatusDocument", "MemberStatus"],
+  "src/features/status/json_and_exit_code.ts": ["StatusDocument", "MemberStatus"],
   "src/model/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
   "src/model/refusal.ts": ["Refusal"],
   "src/model/quorum.ts": ["Quorum"],

@@ -5,8 +5,8 @@ import { ink } from "../../../src/report/lines.ts";
 import { planDocument } from "../../../src/report/plan_json.ts";
 import { planSummary, planText } from "../../../src/report/plan_text.ts";
 import { runbook } from "../../../src/report/plan_shell_script.ts";
-import { type Looked, statusDocument } from "../../../src/report/status_json.ts";
-import { statusText } from "../../../src/report/status_text.ts";
+import { type Looked, statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
+import { statusText } from "../../../src/features/status/text.ts";
 import { golden } from "./golden.ts";
 import { events, facts, host, observation, plans, refusal, runs, target } from "./samples.ts";
 

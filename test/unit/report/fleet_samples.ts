@@ -1,7 +1,7 @@
 /** Services with every fact that `status` shows, and a status page with markup in all text from outside. */
 import { sampleCluster, samplePolicy } from "../../../src/plan/sample.ts";
-import type { Looked } from "../../../src/report/status_json.ts";
-import type { StatusPage } from "../../../src/report/status_page.ts";
+import type { Looked } from "../../../src/features/status/json_and_exit_code.ts";
+import type { StatusPage } from "../../../src/features/status/page.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { hostDown } from "../alerts/receiver.ts";
 import { events, host, runs } from "./samples.ts";

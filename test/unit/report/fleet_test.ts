@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Verdict } from "../../../src/model/change.ts";
-import { byUrgency, fleetText, type Glance } from "../../../src/report/status_many_services.ts";
+import { byUrgency, fleetText, type Glance } from "../../../src/features/status/many_services.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { planText } from "../../../src/report/plan_text.ts";
 import { facts, host, observation, refusal, target } from "./samples.ts";

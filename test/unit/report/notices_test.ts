@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import type { NodeFacts, ServiceView } from "../../../src/model/node.ts";
 import { samplePolicy } from "../../../src/plan/sample.ts";
 import { refusalBlock } from "../../../src/report/refusal_text.ts";
-import { noticesOf } from "../../../src/report/status_warnings.ts";
+import { noticesOf } from "../../../src/report/warnings.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
-import { statusDocument } from "../../../src/report/status_json.ts";
-import { statusText } from "../../../src/report/status_text.ts";
+import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
+import { statusText } from "../../../src/features/status/text.ts";
 import { stateOf } from "../../../src/report/format.ts";
 import { facts, observation, target } from "./samples.ts";
 

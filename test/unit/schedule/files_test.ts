@@ -1,10 +1,10 @@
 /** What `quorate schedule` writes: read by the very programs that it is for, where they are here. */
 import assert from "node:assert/strict";
-import { command, CRON_FILE, cronFile, lastRun } from "../../../src/schedule/cron.ts";
-import { logrotate } from "../../../src/schedule/logrotate.ts";
-import { spanMs } from "../../../src/schedule/runs.ts";
-import { askedIn, flawOf, isOurs, jitterS, type Schedule } from "../../../src/schedule/schedule.ts";
-import { units } from "../../../src/schedule/systemd.ts";
+import { command, CRON_FILE, cronFile, lastRun } from "../../../src/features/schedule/cron.ts";
+import { logrotate } from "../../../src/features/schedule/logrotate.ts";
+import { spanMs } from "../../../src/features/schedule/runs.ts";
+import { askedIn, flawOf, isOurs, jitterS, type Schedule } from "../../../src/features/schedule/schedule.ts";
+import { units } from "../../../src/features/schedule/systemd.ts";
 
 const usual: Schedule = {
   program: ["/usr/local/bin/quorate"],

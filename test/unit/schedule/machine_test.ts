@@ -7,12 +7,12 @@ import {
   type Machine,
   put,
   runsCron,
-} from "../../../src/schedule/machine.ts";
-import { runsOf } from "../../../src/schedule/runs.ts";
-import type { Schedule } from "../../../src/schedule/schedule.ts";
-import { cronFile } from "../../../src/schedule/cron.ts";
-import { logrotate } from "../../../src/schedule/logrotate.ts";
-import { units } from "../../../src/schedule/systemd.ts";
+} from "../../../src/features/schedule/machine.ts";
+import { runsOf } from "../../../src/features/schedule/runs.ts";
+import type { Schedule } from "../../../src/features/schedule/schedule.ts";
+import { cronFile } from "../../../src/features/schedule/cron.ts";
+import { logrotate } from "../../../src/features/schedule/logrotate.ts";
+import { units } from "../../../src/features/schedule/systemd.ts";
 
 const schedule: Schedule = {
   program: ["/usr/local/bin/quorate"],

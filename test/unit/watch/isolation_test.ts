@@ -8,7 +8,7 @@ import { Manager, type Work } from "../../../src/manager/manager.ts";
 import { plugins } from "../../../src/manager/registry.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import { limit } from "../../../src/ssh/limit.ts";
-import { runPasses } from "../../../src/watch/passes.ts";
+import { runPasses } from "../../../src/manager/watch/passes.ts";
 
 const CONFIG = `{ version: 1, nodes: { n1: { host: n1.invalid } }, services: {
   kv: { plugin: etcd, members: [n1] }, zk: { plugin: zookeeper, members: [n1] } } }`;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { addressOf } from "../../../src/watch/http.ts";
-import { Pace } from "../../../src/watch/pace.ts";
+import { addressOf } from "../../../src/manager/watch/http.ts";
+import { Pace } from "../../../src/manager/watch/pace.ts";
 
 /** How many seconds after `now` the next pass is due. */
 const dueIn = (pace: Pace, now: number) => pace.dueIn(now) / 1000;

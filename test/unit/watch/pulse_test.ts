@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Pulse } from "../../../src/watch/pulse.ts";
+import { Pulse } from "../../../src/manager/watch/pulse.ts";
 
 /** Feeds a pulse with samples. Each number is the bytes that the member has read in one interval. */
 function member(pulse = new Pulse()) {

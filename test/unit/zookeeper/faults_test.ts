@@ -1,7 +1,7 @@
 /** Known faults begin and end with the releases that ZooKeeper's repository and its security page name. */
 import assert from "node:assert/strict";
 import { zookeeperFaults } from "../../../plugins/zookeeper/versions/advisories.ts";
-import { parseVersion } from "../../../src/formats/version.ts";
+import { parseVersion } from "../../../src/playbook/formats/version.ts";
 
 const has = (text: string, code: string): boolean =>
   zookeeperFaults.of(parseVersion(text) ?? assert.fail(text)).some((a) => a.code === code);

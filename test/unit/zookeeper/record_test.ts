@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { javaHost, plainAddress } from "../../../plugins/zookeeper/address.ts";
-import { readKernelAddress } from "../../../src/formats/ip_address.ts";
+import { readKernelAddress } from "../../../src/playbook/formats/ip_address.ts";
 import { peerAddress } from "../../../plugins/zookeeper/options.ts";
 import { isQuorum, weighing } from "../../../plugins/zookeeper/settings/weights.ts";
 import { options } from "./options.ts";

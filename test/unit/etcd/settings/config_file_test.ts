@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { settingsIn } from "../../../../plugins/etcd/settings/config_file.ts";
-import { readYaml } from "../../../../src/adopt/yaml.ts";
+import { readYaml } from "../../../../src/features/adopt/yaml.ts";
 
 const readConfigFile = (text: string) => settingsIn(readYaml(text));
 

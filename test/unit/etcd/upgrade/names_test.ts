@@ -5,7 +5,7 @@ import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
 import { endsWith } from "../../../../plugins/etcd/versions/settings.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
-import type { Version } from "../../../../src/formats/version.ts";
+import type { Version } from "../../../../src/playbook/formats/version.ts";
 import { memberOn } from "../../../../src/model/observation.ts";
 import { shellFor } from "../../../../src/node/shell.ts";
 import { renderCommand } from "../../../../src/playbook/dsl/render.ts";

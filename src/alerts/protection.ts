@@ -1,0 +1,58 @@
+/**
+ * Whether an operator would learn of a failure: alerts arrive, and metrics are written.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { metricsFailure } from "./metrics_failure.ts";
+import { recordAt, recordPath } from "./sent_record.ts";
+import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
+import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
+
+export async function metricsState({ config }: ProtectedRun, { dir }: Sources): Promise<ProtectionState> {
+  const textfile = config?.metrics?.textfile;
+  if (textfile === undefined) return notConfigured("metrics.textfile is not set");
+  const folder = dirname(textfile), failure = await metricsFailure(dir, textfile);
+  const unwritten = (evidence: string, unblock: string): ProtectionState =>
+    broken("the metrics cannot be written", [
+      { subject: textfile, rule: "state", evidence, unblock, mayPass: true },
+    ]);
+  // systemd makes a folder writable for a service only if it exists when the service starts.
+  const reinstall = "`quorate schedule install` lets the scheduler write there, and restarts it";
+  if (!existsSync(folder)) {
+    return unwritten(
+      `${folder}, the folder of metrics.textfile, does not exist`,
+      "run `quorate schedule install`, which creates it; without an installed scheduler, create it by hand",
+    );
+  }
+  if (failure !== undefined) {
+    return unwritten(
+      `the last run could not write ${textfile}: ${failure}`,
+      `make ${folder} writable; ${reinstall}`,
+    );
+  }
+  return existsSync(textfile)
+    ? working(`written to ${textfile}`)
+    : unknown(`no run has written ${textfile} yet`);
+}
+
+export async function alertsState(
+  { config, service }: ProtectedRun,
+  { dir }: Sources,
+): Promise<ProtectionState> {
+  const { webhook, command } = config?.alerts ?? {};
+  if (webhook === undefined && command === undefined) return notConfigured("the config has no `alerts:`");
+  const { told: { unsent = [] } } = await recordAt(recordPath(dir, service.name));
+  if (unsent.length === 0) return working("no alert is undelivered");
+  return broken(
+    "alerts are not delivered",
+    unsent.map(({ channel, since, why }) => ({
+      subject: channel,
+      rule: "config",
+      evidence: `not sent since ${since}: ${why}`,
+      unblock:
+        "repair the receiver, and check it with `quorate alert --test`; each run sends the alerts again",
+    })),
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * Loads an operator's own playbooks and plugins. They import the same modules that run here. This file is imported only
+ * if a config names one of them.
+ *
+ * @module
+ */
+import type { Config, Problem } from "../config/config.ts";
+import { targetIn } from "../config/targets.ts";
+import { Own } from "./load/custom_files.ts";
+import { rehearse } from "./load/validate_with_samples.ts";
+import { isCases } from "../playbook/dsl/playbook.ts";
+import * as testing from "./testing/mod.ts";
+import * as quorate from "../../mod.ts";
+import * as kafkaKraft from "../../plugins/kafka-kraft/mod.ts";
+import { builtIn, plugins, serviceOf } from "../manager/registry.ts";
+
+/** The modules that the registry only names. A top-level await of them would break the parallel import of the commands. */
+const lazyModules = { kafkaKraft };
+
+/** The one of this process. */
+export const own = new Own(
+  {
+    "quorate": quorate,
+    ...Object.fromEntries(
+      builtIn.toSorted((a, b) => a.plugin.name.localeCompare(b.plugin.name)).map((
+        { plugin, module },
+      ) => [`quorate/plugins/${plugin.name}`, typeof module === "string" ? lazyModules[module] : module]),
+    ),
+    "quorate/testing": testing,
+  },
+  plugins,
+);
+
+/** What is wrong with the files that a config names, each of their cases run on sample facts. */
+export function rehearsed(config: Config): readonly Problem[] {
+  const targetOf = targetIn(config);
+  const problems = config.services.flatMap((service) => {
+    const path = service.playbook?.path ?? service.own?.path;
+    if (path === undefined) return [];
+    return rehearse({
+      bind: () => serviceOf(config, service, service.playbook?.cases),
+      bindTo: (playbook) => isCases(playbook) ? serviceOf(config, service, playbook) : undefined,
+      target: targetOf(service),
+      path,
+    }, own.modules);
+  });
+  return [...new Map(problems.map((p) => [`${p.path}:${p.line}:${p.message}`, p])).values()];
+}

@@ -1,0 +1,281 @@
+/**
+ * Loads an author's files as modules of this process. `"quorate"` and its like are the very modules that run: a playbook
+ * that extends a built-in one must not get another copy of it. The files have a URL scheme of their own, because the
+ * runtime prepares the imports of a `file:` before any hook is asked, and would fetch packages.
+ *
+ * @module
+ */
+import { Console } from "node:console";
+import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
+import process from "node:process";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Problem } from "../../config/config.ts";
+import { nearest } from "../../model/did_you_mean.ts";
+import { decode } from "../../config/find_file.ts";
+import { NoSteps } from "../../playbook/dsl/malformed.ts";
+import { forgetExtensions, located } from "./call_sites.ts";
+import { isBuiltin, registerHooks } from "./node_module_hooks.ts";
+import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
+import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
+import { distrustOf } from "./file_permissions.ts";
+
+/** What runs, by the name under which it is imported. */
+export type Running = Readonly<Record<string, object>>;
+
+const PLUGINS = "quorate/plugins/";
+const RUNNING = `${SCHEME}running/`;
+/** Where the modules that stand for the running ones find them: one process, one of each. */
+const KEY = Symbol.for("quorate.running");
+
+const WAITS = "it does not finish loading: it is stuck on a top-level `await`";
+
+/** A problem that was found while the runtime asked for a module. */
+class Found extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.message);
+  }
+}
+
+/** Loads files of an author's own. One a process. */
+export class Modules {
+  readonly #texts = new Map<string, string>();
+  readonly #imports = new Map<string, Set<string>>();
+  readonly #running: Running;
+  #found: Problem | undefined;
+  #generation = 0;
+  #hasFailed = false;
+
+  constructor(running: Running) {
+    this.#running = Object.fromEntries(
+      Object.entries(running).map(([name, module]) => [name, name === "quorate" ? located(module) : module]),
+    );
+    Object.assign(globalThis, { [KEY]: this.#running });
+    // Standard output is for what was asked for, often by a program: what an author's file prints is not a part of it.
+    Object.assign(console, new Console(process.stderr));
+  }
+
+  /** Whether a file has changed since it was loaded, or could not be loaded. */
+  isOutdated(): boolean {
+    return this.#hasFailed || [...this.#texts.keys()].some((path) => !this.#isUnchanged(path));
+  }
+  /** Files are read again when they are next loaded. The runtime never frees their former modules. */
+  reload(): void {
+    this.#generation++;
+    this.#hasFailed = false;
+    this.#texts.clear();
+    this.#imports.clear();
+    forgetExtensions();
+  }
+  #isUnchanged(path: string): boolean {
+    try {
+      return decode(this.#bytes(path), path).text === this.textOf(path);
+    } catch {
+      return false;
+    }
+  }
+  #urlOf(path: string): string {
+    return pathToFileURL(path).href.replace(/^file:/, SCHEME) +
+      (this.#generation === 0 ? "" : `?${this.#generation}`);
+  }
+
+  /** A file and all that it imports, the nearest first: files by their paths, what runs here by its names. */
+  reach(path: string): ReadonlySet<string> {
+    const reached = new Set([path]);
+    // The loop also visits what it adds.
+    for (const one of reached) this.#imports.get(one)?.forEach((next) => reached.add(next));
+    return reached;
+  }
+  /** The built-in plugin that a file is written for: the nearest that it imports. */
+  pluginOf(path: string): string | undefined {
+    return [...this.reach(path)].find((one) => one.startsWith(PLUGINS))?.slice(PLUGINS.length);
+  }
+  /** Whether a file could be one for this plugin: it imports it, or this is no built-in one. */
+  suits(path: string, plugin: string): boolean {
+    const name = `${PLUGINS}${plugin}`;
+    return this.reach(path).has(name) || !Object.hasOwn(this.#running, name);
+  }
+  /** What was read of a file, empty before. */
+  textOf(path: string): string {
+    return this.#texts.get(path) ?? "";
+  }
+
+  /** A file's exports, or what is wrong with it or with what it imports. One at a time. */
+  async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | Problem> {
+    this.#found = undefined;
+    const hooks = this.#hook();
+    const late = Promise.withResolvers<never>();
+    const timer = setTimeout(() => late.reject(new Error(WAITS)), limitMs);
+    try {
+      return await Promise.race([import(this.#urlOf(path)), late.promise]);
+    } catch (error) {
+      this.#hasFailed = true;
+      return this.#found ?? this.problemOf(error, path);
+    } finally {
+      clearTimeout(timer);
+      // Under hooks Deno 2.9 takes the JSON that a CommonJS package requires for JavaScript.
+      hooks.deregister();
+    }
+  }
+
+  #hook() {
+    return registerHooks({
+      resolve: (specifier, context, next) => {
+        if (specifier.startsWith(SCHEME)) return { url: specifier, format: "module", shortCircuit: true };
+        const from = fileOf(context.parentURL ?? "");
+        if (from === undefined) return next(specifier, context);
+        if (isBuiltin(specifier)) return next(specifier.replace(/^(?!node:)/, "node:"), context);
+        return { url: this.#resolve(specifier, from), format: "module", shortCircuit: true };
+      },
+      load: (url, context, next) => {
+        if (!url.startsWith(SCHEME)) return next(url, context);
+        return { source: this.#load(url), format: "module", shortCircuit: true };
+      },
+    });
+  }
+
+  /** An error that was thrown in a file, at the place where it was; at the file as a whole where none is told. */
+  problemOf(error: unknown, path: string): Problem {
+    // The function has returned: no stack leads to it.
+    const at = error instanceof NoSteps
+      ? { path, spot: spotOfKey(this.textOf(path), error.id, 1) }
+      : stackSpot(error);
+    return this.problem(at?.path ?? path, at?.spot, { message: textOfError(error) });
+  }
+
+  /** A problem in one of the files. */
+  problem(
+    path: string,
+    spot: Spot & { readonly endColumn?: number } | undefined,
+    said: Pick<Problem, "message" | "expected" | "didYouMean" | "hint">,
+  ): Problem {
+    return {
+      severity: "error",
+      path,
+      text: this.textOf(path),
+      line: spot?.line ?? 0,
+      column: spot?.column ?? 0,
+      endColumn: spot?.endColumn,
+      ...said,
+    };
+  }
+
+  #resolve(specifier: string, from: string): string {
+    if (Object.hasOwn(this.#running, specifier)) {
+      this.#import(from, specifier);
+      return `${RUNNING}${specifier}`;
+    }
+    const refuse = (said: Parameters<Modules["problem"]>[2]): never => {
+      throw this.#stop(this.problem(from, spotOfImport(this.textOf(from), specifier), said));
+    };
+    const names = Object.keys(this.#running);
+    if (/^(?:\.{0,2}\/|file:)/.test(specifier)) {
+      const path = specifier.startsWith("file:")
+        ? fileURLToPath(specifier)
+        : resolve(dirname(from), specifier);
+      if (!path.endsWith(".ts")) {
+        refuse({ message: `${specifier} cannot be imported`, expected: "a file whose name ends with .ts" });
+      }
+      const circle = this.#wayBack(path, from);
+      if (circle !== undefined) {
+        const names = [from, ...circle].map((one) => relative(dirname(from), one) || basename(one));
+        refuse({
+          message: `the imports are circular: ${names.join(" → ")}`,
+          hint: "move the shared code into a separate file; import types with `import type`",
+        });
+      }
+      this.#import(from, path);
+      if (!exists(path)) {
+        refuse({ message: `there is no file ${path}`, expected: "a relative path that ends with .ts" });
+      }
+      return this.#urlOf(path);
+    }
+    const download = /^(?:npm|jsr|https?|data|blob):/.test(specifier);
+    return refuse({
+      message: download
+        ? `${specifier} cannot be imported: Quorate fetches nothing`
+        : `there is no module ${specifier} to import`,
+      expected: `one of ${names.join(", ")}, a relative .ts file, or a Node module such as node:path`,
+      didYouMean: download ? undefined : nearest(specifier, names),
+      hint: download ? "copy the code that you need into a .ts file in the same folder" : undefined,
+    });
+  }
+
+  #import(from: string, what: string): void {
+    this.#imports.set(from, (this.#imports.get(from) ?? new Set()).add(what));
+  }
+
+  /** The imports that lead from one file to another. */
+  #wayBack(from: string, to: string): readonly string[] | undefined {
+    if (from === to) return [to];
+    for (const next of this.#imports.get(from) ?? []) {
+      const way = this.#wayBack(next, to);
+      if (way !== undefined) return [from, ...way];
+    }
+    return undefined;
+  }
+
+  #load(url: string): string {
+    const path = fileOf(url);
+    if (path !== undefined) return this.#read(path, url);
+    const name = url.slice(RUNNING.length);
+    const exported = Object.keys(this.#running[name] ?? {}).filter((one) => one !== "default");
+    return `export const { ${exported.join(", ")} } = globalThis[Symbol.for("quorate.running")]["${name}"];`;
+  }
+
+  #read(path: string, url: string): string {
+    const { text, problem } = decode(this.#bytes(path), path);
+    this.#texts.set(path, text);
+    if (problem !== undefined) throw this.#stop({ ...problem, text });
+    try {
+      return javaScriptOf(text, url);
+    } catch (error) {
+      if (!(error instanceof NotTypeScript)) throw error;
+      throw this.#stop(this.problem(path, error.spot, { message: error.message }));
+    }
+  }
+
+  /** The file is judged while it is open, so that nobody can change it in between. */
+  #bytes(path: string): Uint8Array {
+    let fd: number | undefined;
+    try {
+      fd = openSync(path, "r");
+      const distrust = distrustOf(path, fstatSync(fd), Deno.uid());
+      if (distrust === undefined) return readFileSync(fd);
+      const expected = "a file that only you or root can write, in folders that only you or root can write";
+      throw this.#stop(this.problem(path, undefined, { ...distrust, expected }));
+    } catch (error) {
+      if (error instanceof Found) throw error;
+      throw this.#stop(this.problem(path, undefined, { message: `it cannot be read: ${reasonOf(error)}` }));
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+  }
+
+  /** The runtime wraps what is thrown at it: what was found first is kept. */
+  #stop(problem: Problem): Found {
+    this.#found ??= problem;
+    return new Found(problem);
+  }
+}
+
+const exists = (path: string): boolean => {
+  try {
+    return Deno.statSync(path).isFile;
+  } catch (error) {
+    // Whoever reads it will say what is wrong.
+    return !(error instanceof Deno.errors.NotFound);
+  }
+};
+
+/** What people are told of a file that cannot be read; Node's errors have a code. */
+const REASONS = new Map<unknown, string>([
+  ["ENOENT", "there is no such file"],
+  ["EACCES", "permission denied"],
+  ["EISDIR", "it is a directory"],
+]);
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return REASONS.get("code" in error ? error.code : undefined) ?? error.message;
+}

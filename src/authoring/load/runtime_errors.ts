@@ -1,0 +1,212 @@
+/**
+ * Limits errors in an author's file at run time to its own service. An exception, or steps that break the rules, become
+ * a refusal that names the file and the line. Neither may look like proof of anything (S24).
+ *
+ * @module
+ */
+import type { Problem } from "../../config/config.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Change } from "../../model/change.ts";
+import { isLate } from "../../playbook/dsl/malformed.ts";
+import type { NodeReading, Service, StepContext } from "../../playbook/contract/plugin.ts";
+import { refuse, type Step, step } from "../../playbook/dsl/step.ts";
+import { placeOfStep } from "./call_sites.ts";
+import type { Modules } from "./modules.ts";
+import { judgeSteps } from "./validate_steps.ts";
+import type { ServiceTask } from "../../playbook/dsl/task.ts";
+import { systemd } from "../../supervisors/systemd/mod.ts";
+
+type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
+
+const placeText = ({ path, line, column }: Problem): string =>
+  line === 0 ? path : `${path}:${line}:${column}`;
+
+/** A problem as the refusal that it comes to. */
+const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refusal => ({
+  rule,
+  evidence: `${placeText(problem)}: ${what}: ${problem.message}`,
+  unblock: problem.hint ??
+    `correct the file; \`quorate check ${problem.path}\` runs every case without touching a host`,
+  reason: { kind: "fileFault", place: placeText(problem) },
+});
+
+/** Steps that say no. */
+const no = (refusal: Refusal): readonly Step[] => [
+  step("refuse", refuse(refusal), { title: "refuse the playbook's steps" }),
+];
+
+/** A service whose steps come from an author's playbook. */
+export const guardPlaybook = (service: Service, modules: Modules, path: string): Service => ({
+  ...service,
+  steps: (change, context) =>
+    stepsOf("playbook", service, change, context, modules, path)
+      .map((one) => placeOfStep(one) === undefined ? one : { ...one, custom: true }),
+  tasks: guardTasks(service, modules, path),
+});
+
+/** What a task throws refuses that task, and nothing else. */
+function guardTasks({ tasks = [] }: Service, modules: Modules, path: string): readonly ServiceTask[] {
+  return tasks.map((task) => {
+    let thrown: Refusal | undefined;
+    const attempt = <T>(call: () => T): T | undefined => {
+      try {
+        return call();
+      } catch (error) {
+        thrown = refusalOf("playbook", `the task ${task.name} threw`, modules.problemOf(error, path));
+        return undefined;
+      }
+    };
+    return {
+      ...task,
+      check: task.check && ((node) => attempt(() => task.check?.(node))),
+      due: (facts) => [attempt(() => task.due(facts)), thrown].findLast((one) => one !== undefined),
+      // Faulty steps are reported when the change asks for them.
+      steps: (due, context) => attempt(() => task.steps(due, context).filter((one) => one.effect.does)) ?? [],
+    };
+  });
+}
+
+function stepsOf(
+  kind: Kind,
+  service: Service,
+  change: Change,
+  context: StepContext,
+  modules: Modules,
+  path: string,
+): readonly Step[] {
+  let steps: readonly Step[];
+  try {
+    steps = service.steps(change, context);
+  } catch (error) {
+    return no(refusalOf(kind, `the case ${change.case} threw`, modules.problemOf(error, path)));
+  }
+  const backup = context.backup && context.seen.state === "held";
+  const wrong = judgeSteps(steps, { backup, hosts: service.hosts }, modules, path);
+  if (wrong === undefined) return steps;
+  return no(refusalOf(wrong.rule ?? kind, `in the case ${change.case}`, wrong.problem));
+}
+
+const NOTHING_KNOWN: NodeReading = {
+  view: undefined,
+  disk: "unknown",
+  dataPath: undefined,
+  settings: undefined,
+  installed: undefined,
+  notices: [],
+};
+
+/** For each function of `T`, the answer that replaces its own if it throws. A hook without one is a type error. */
+type Fallbacks<T> = {
+  readonly [K in keyof T as NonNullable<T[K]> extends (...args: never) => unknown ? K : never]-?: NonNullable<
+    T[K]
+  >;
+};
+
+/** A service that an author's plugin describes. After an exception, this bound service refuses every change. */
+export function guardPlugin(service: Service, modules: Modules, path: string): Service {
+  let broken: Refusal | undefined;
+  let warning: Refusal | undefined;
+  const guard = <T extends object>(hooks: T, fallbacks: Fallbacks<T>, prefix = ""): T => {
+    const guarded = Object.entries(fallbacks).flatMap(([name, fallback]) => {
+      const hook: unknown = Reflect.get(hooks, name);
+      if (typeof hook !== "function" || typeof fallback !== "function") return [];
+      return [[name, (...args: readonly unknown[]): unknown => {
+        try {
+          const answer: unknown = hook.apply(hooks, args);
+          if (isLate(answer)) {
+            throw new TypeError("the function is async, but must return its result synchronously");
+          }
+          return answer;
+        } catch (error) {
+          const refusal = refusalOf("plugin", `${prefix}${name} threw`, modules.problemOf(error, path));
+          // `recordIn` only saves a check, and runs in the middle of a change, which has to go on.
+          if (name === "recordIn") warning ??= refusal;
+          else broken ??= refusal;
+          return fallback(...args);
+        }
+      }]];
+    });
+    return { ...hooks, ...Object.fromEntries(guarded) };
+  };
+  const { comparison, diagnostics, effective, settingsTest, supervisor, survey, unit, dataDir } = service;
+  const safe = guard<Omit<Service, "steps">>(service, {
+    placeOn: () => ({ unit, dataDir }),
+    check: () => "ask broken 0 false",
+    read: () => NOTHING_KNOWN,
+    prelude: () => "exit 1\n",
+    claims: () => false,
+    startCheck: () => undefined,
+    stopCheck: () => undefined,
+    judge: () => ({ is: "failed", why: "the plugin threw" }),
+    forbids: () => undefined,
+    derived: () => undefined,
+    caughtUp: () => "unknown",
+    completeId: ({ memberId }) => memberId,
+    recordIn: () => undefined,
+    askPeers: () => "",
+    readPeers: () => ({}),
+    drift: () => ({ settings: {} }),
+    outdated: () => false,
+    forecast: () => undefined,
+    writes: () => ({}),
+    leaderPorts: () => [],
+    sampleSettings: () => ({}),
+    sampleDetails: () => ({}),
+    ports: () => [],
+    fatalLine: () => undefined,
+    damageTests: () => undefined,
+    exchanged: () => false,
+    upgrades: () => [],
+    backupData: () => undefined,
+    backupReadBack: () => undefined,
+    memberNeeds: () => [],
+    spareNeeds: () => [],
+    outlook: () => ({}),
+    cannotRestore: () => broken,
+    lateShell: () => "false",
+    probeShell: () => undefined,
+  });
+  return {
+    ...safe,
+    tasks: guardTasks(service, modules, path),
+    ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    ...(diagnostics &&
+      { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
+    ...(effective && { effective: guard(effective, { ask: () => "", read: () => undefined }, "effective.") }),
+    ...(settingsTest && {
+      settingsTest: guard(
+        settingsTest,
+        { ask: () => "", read: () => ({ untested: "the plugin threw" }) },
+        "settingsTest.",
+      ),
+    }),
+    ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
+    survey: survey && guard(survey, {
+      ask: () => "",
+      // Nothing proves that the silent hosts are down.
+      read: (_, silent) => ({
+        log: "unknown",
+        why: broken?.evidence ?? "",
+        answering: silent.map((n) => n.name),
+      }),
+    }, "survey."),
+    read: (asks, node) => {
+      const reading = safe.read(asks, node);
+      const text = (broken ?? warning)?.evidence;
+      if (text === undefined) return reading;
+      return {
+        ...reading,
+        ...(broken && { disk: "unknown" }),
+        notices: [...reading.notices, { code: "tool", text }],
+      };
+    },
+    forbids: (change, seen) => {
+      const forbidden = safe.forbids(change, seen);
+      return broken ?? forbidden;
+    },
+    steps: (change, context) => {
+      const steps = stepsOf("plugin", service, change, context, modules, path);
+      return broken === undefined ? steps : no(broken);
+    },
+  };
+}

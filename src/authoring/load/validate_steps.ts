@@ -1,0 +1,72 @@
+/**
+ * Steps that an author's case gave: their form, and the rules on their order, each fault with its place in the file.
+ *
+ * @module
+ */
+import type { Problem } from "../../config/config.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { flawOf } from "../../playbook/dsl/validate_step.ts";
+import { noList } from "../../playbook/dsl/malformed.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { baseId, type Step } from "../../playbook/dsl/step.ts";
+import { misplaced } from "../../rules/order.ts";
+import { placeOfStep } from "./call_sites.ts";
+import type { Modules } from "./modules.ts";
+import { spotOf } from "./source_positions.ts";
+
+interface Wrong {
+  readonly problem: Problem;
+  /** The rule of the design that it breaks, where it is one. */
+  readonly rule?: Refusal["rule"];
+}
+
+/** The first fault. `backup`: a snapshot has to come before a change of members. `hosts`: those of the config. */
+export function judgeSteps(
+  steps: unknown,
+  { backup, hosts }: { readonly backup: boolean; readonly hosts: Service["hosts"] },
+  modules: Modules,
+  path: string,
+): Wrong | undefined {
+  if (!Array.isArray(steps)) {
+    return { problem: modules.problem(path, undefined, { message: noList(steps) }) };
+  }
+  for (const one of steps) {
+    const flaw = flawOf(one) ?? strange(one, hosts);
+    if (flaw !== undefined) {
+      const message = `step ${nameOf(one)}: ${flaw}`;
+      return { problem: placed(one, modules, path, { message }) };
+    }
+  }
+  const list: readonly Step[] = steps;
+  const bad = misplaced(list, backup);
+  if (bad === undefined) return undefined;
+  const said = { message: `step ${bad.step.id}: ${bad.what}`, hint: bad.unblock };
+  return { rule: bad.rule, problem: placed(bad.step, modules, path, said) };
+}
+
+/** A step whose place or effect is on a host that the config does not have. Its questions may be about a former one. */
+function strange({ on, effect }: Step, hosts: Service["hosts"]): string | undefined {
+  const names = [on, effect].flatMap((one) => "node" in one ? [one.node] : []);
+  const name = names.find((one) => hosts?.has(one) === false);
+  return name === undefined ? undefined : `the config has no node ${name}: add it under nodes`;
+}
+
+const nameOf = (one: unknown): string =>
+  typeof one === "object" && one !== null && "id" in one ? String(one.id) : String(one);
+
+/** Where the step was made, or else where its id is written. */
+function placed(
+  one: unknown,
+  modules: Modules,
+  path: string,
+  said: { readonly message: string; readonly hint?: string },
+): Problem {
+  const made = typeof one === "object" && one !== null ? placeOfStep(one) : undefined;
+  const at = made === undefined ? undefined : modules.problemOf(made, path);
+  if (at !== undefined && at.line > 0) return { ...at, ...said };
+  const id = baseId(nameOf(one)).replaceAll(/[^\w-]/g, "");
+  const spot = id === ""
+    ? undefined
+    : spotOf(modules.textOf(path), new RegExp(`(?<![\\w$.-])(${id})(?=["'\`:]|\\s*\\()`));
+  return modules.problem(path, spot, said);
+}

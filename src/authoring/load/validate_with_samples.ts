@@ -1,0 +1,193 @@
+/**
+ * Every case of an author's file, run on sample facts before any host is asked: what it throws, steps that are not
+ * whole, an order that the rules forbid, and ids that no step has.
+ *
+ * @module
+ */
+import { CERTIFICATE_STEPS, type RequestedWork } from "../../model/request.ts";
+import type { Problem } from "../../config/config.ts";
+import { nearest } from "../../model/did_you_mean.ts";
+import { type Case, caseNames, type Changes, isCase } from "../../model/change.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import { ofTasks, type Sample, samplesOf } from "../../plan/sample.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { baseId, type Step, step, wait } from "../../playbook/dsl/step.ts";
+import { BACKUP, backupStepIds } from "../../playbook/standard/backup.ts";
+import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
+import { extended } from "./call_sites.ts";
+import type { Modules } from "./modules.ts";
+import { spotOfKey } from "./source_positions.ts";
+import { judgeSteps } from "./validate_steps.ts";
+
+interface Rehearsal {
+  /** The service by its own playbook, unguarded: `bind` may throw what the author's file throws. */
+  readonly bind: () => Service;
+  /** The same service by another playbook: what `extend` was called on. */
+  readonly bindTo: (playbook: unknown) => Service | undefined;
+  readonly target: Target;
+  readonly path: string;
+}
+
+/** What is wrong; one problem a case at most. */
+export function rehearse({ bind, bindTo, target, path }: Rehearsal, modules: Modules): readonly Problem[] {
+  let service: Service;
+  try {
+    service = bind();
+  } catch (error) {
+    return [modules.problemOf(error, path)];
+  }
+  const wrong = new Map<string, Problem>();
+  for (const kind of caseNames) {
+    const problem = rehearseCase(service, target, kind, modules, path);
+    if (problem !== undefined) wrong.set(`${problem.path}:${problem.line}:${problem.message}`, problem);
+  }
+  const problems = [...wrong.values(), ...unknownIds(bindTo, target, modules, path)];
+  const meant = modules.pluginOf(path);
+  if (problems.length === 0 || meant === undefined || modules.suits(path, service.plugin)) return problems;
+  // Whatever goes wrong then only follows from this.
+  const message =
+    `it is a playbook for ${meant}, but the service ${target.service} uses the plugin ${service.plugin}`;
+  return [modules.problem(path, undefined, { message })];
+}
+
+const contextOf = (target: Target, backup: boolean) => ({
+  desired: target.desired,
+  backup,
+  joinTimeoutMs: target.policy.joinTimeoutMs,
+});
+
+function rehearseCase(
+  service: Service,
+  target: Target,
+  kind: Case,
+  modules: Modules,
+  path: string,
+): Problem | undefined {
+  const backup = target.policy.backup !== false;
+  const samples = samplesOf(target, kind).flatMap((one) => [
+    ...ofTasks(one, service),
+    ...ofBackup(one, service),
+    ...ofRequests(one),
+  ]);
+  for (const { about, seen, change } of samples) {
+    // A config of one node has no other to replace it by.
+    if (change.case === "replace" && change.oldNode?.name === change.node.name) continue;
+    const name = about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim();
+    const hint = `found in the case ${name}, with sample members`;
+    let steps: readonly Step[];
+    try {
+      if (change.case === "task") rehearseTask(service, change, seen);
+      steps = service.steps(change, { seen, ...contextOf(target, backup) });
+    } catch (error) {
+      return { ...modules.problemOf(error, path), hint };
+    }
+    // The first member of all has nobody to take a snapshot of.
+    const due = backup && seen.state === "held" && seen.members.length > 0;
+    const bad = judgeSteps(steps, { backup: due, hosts: service.hosts }, modules, path);
+    if (bad !== undefined) return { ...bad.problem, hint: bad.problem.hint ?? hint };
+    const isOnHost = change.case === "task" && (about === "rebootHost" || about === "runOnHost");
+    const unlocked = isOnHost ? needsLocks(steps, change.node.name) : undefined;
+    if (unlocked !== undefined) {
+      return modules.problem(path, undefined, { message: unlocked.evidence, hint: unlocked.unblock });
+    }
+  }
+  return undefined;
+}
+
+const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
+  change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];
+
+function ofRequests({ seen, change }: Sample): readonly Sample[] {
+  if (change.case !== "task") return [];
+  return [...REQUEST_CASES].map(([about, work]) => {
+    const requested = work.do === "certificates" ? { ...work, nodes: [change.node] } : work;
+    return { about, seen, change: { ...change, requested } };
+  });
+}
+
+/** Throws what the task's `check` or `due` throws. */
+function rehearseTask(
+  { tasks = [] }: Service,
+  { task, member, node }: Changes["task"],
+  seen: Observation,
+): void {
+  const own = tasks.find(({ name }) => name === task), host = seen.nodes[node.name];
+  own?.check?.(node);
+  if (host !== undefined) own?.due({ seen, member, node, host, output: undefined, nowMs: 0 });
+}
+
+/** Where an amendment puts steps. `extend` looks at these keys and at no other: under a misspelt one steps are lost. */
+const PLACES = ["before", "after", "replace"];
+
+/**
+ * Amendments of ids that the case has in none of its forms, and those that are neither before, after nor in place of a
+ * step: the compiler would have said so.
+ */
+function unknownIds(
+  bindTo: Rehearsal["bindTo"],
+  target: Target,
+  modules: Modules,
+  path: string,
+): readonly Problem[] {
+  const reached = modules.reach(path);
+  return extended().flatMap(({ base, ids, places, at }) => {
+    const made = modules.problemOf(at, path);
+    const service = made.line > 0 && reached.has(made.path) ? bindTo(base) : undefined;
+    if (service === undefined) return [];
+    const unknown = (key: string, known: readonly string[], message: string): Problem =>
+      modules.problem(made.path, spotOfKey(made.text ?? "", key, made.line), {
+        message,
+        expected: `one of ${known.join(", ")}`,
+        didYouMean: nearest(key, known),
+      });
+    const misplaced = places.filter(({ case: kind, place }) => isCase(kind) && !PLACES.includes(place))
+      .map(({ case: kind, place }) => unknown(place, PLACES, `${kind} cannot be amended by ${place}`));
+    return [
+      ...misplaced,
+      ...ids.flatMap(({ case: kind, id }): readonly Problem[] => {
+        const requested = REQUEST_CASES.get(kind);
+        const known = requested ? idsOf(service, target, "task", { requested }) : kind === BACKUP
+          // The policy and the number of members decide which of the standard steps a backup has.
+          ? new Set([...backupStepIds, ...idsOf(service, target, "task", { task: BACKUP, disturbs: false })])
+          : isCase(kind)
+          ? idsOf(service, target, kind)
+          : undefined;
+        if (known === undefined) {
+          return [unknown(kind, [...caseNames, ...REQUEST_CASES.keys(), BACKUP], `there is no case ${kind}`)];
+        }
+        return known.has(id) ? [] : [unknown(id, [...known], `no step of ${kind} has the id ${id}`)];
+      }),
+    ];
+  });
+}
+
+/** The cases of requests, each with a sample. */
+const REQUEST_CASES = new Map<string, RequestedWork>([
+  ["restartMember", { do: "restart" }],
+  ["stopMember", { do: "stop", on: [], entries: {} }],
+  ["rebootHost", { do: "rebootHost", boot: "1" }],
+  ["runOnHost", { do: "runOnHost", command: "true", timeoutMs: 1_000 }],
+  ["forget", { do: "forget", cluster: "1", unit: "a", process: "a", dataDir: "/a" }],
+  ["certificates", {
+    do: "certificates",
+    nodes: [],
+    steps: CERTIFICATE_STEPS.map((id) => step(id, wait({ ask: "quorum" }))),
+  }],
+]);
+
+function idsOf(
+  service: Service,
+  target: Target,
+  kind: Case,
+  task: Partial<Changes["task"]> = {},
+): ReadonlySet<string> {
+  const ids = samplesOf(target, kind).flatMap(({ seen, change: sample }) => {
+    const change = sample.case === "task" ? { ...sample, ...task } : sample;
+    try {
+      return service.steps(change, { seen, ...contextOf(target, true) }).map((s) => baseId(s.id));
+    } catch {
+      return []; // what it throws is told where it is run for itself
+    }
+  });
+  return new Set(ids);
+}

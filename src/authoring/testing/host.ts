@@ -1,0 +1,22 @@
+/**
+ * One host of a fake fleet, and how members are recorded for it.
+ *
+ * @module
+ */
+import type { HostNode, Intent, Latch, RecordedMember } from "../../model/node.ts";
+
+export class Host {
+  reached = true;
+  running = false;
+  fenced = false;
+  enabled = false;
+  started = false;
+  data: string | undefined;
+  latch: Latch | undefined;
+  intent: Intent | undefined;
+
+  constructor(readonly node: HostNode) {}
+}
+
+export const urlOf = (node: string): string => `fake://${node}`;
+export const nodeOf = (m: RecordedMember): string => m.peerUrls[0]?.slice("fake://".length) ?? "";

@@ -1,0 +1,154 @@
+/**
+ * Measures for how long each member has been down. The times are in the manager's memory, where they can only delay a
+ * replacement: a manager that has lost them starts again from zero.
+ *
+ * @module
+ */
+import { caseKey } from "../../model/change_key.ts";
+import type { Input } from "../input.ts";
+import { cannotJoin } from "../add_remove_replace.ts";
+import { isStalled } from "../stalled.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Memory, neverStarted, type Target } from "../../model/observation.ts";
+import { heldByPerson, isStarting, startsInVain } from "../../rules/node_fit.ts";
+import { dead } from "../../rules/s05_health.ts";
+
+type Policy = Target["policy"];
+type Downtime = NonNullable<Memory["down"]>[string];
+
+/** Checks that follow each other faster are not written down. */
+const RESOLUTION_MS = 1_000;
+/** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
+const SHORT_GAP_MS = 75_000;
+/** Under a slow timer every gap is long. Each adds at most the first time to a second count, which ends at the second. */
+const [PAUSE_MS, PAUSES_MS] = [240_000, 720_000];
+
+/** A longer gap between two checks restarts the count. It exceeds half of the wait, so that a timer of that interval may be late. */
+const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceAfterMs, SHORT_GAP_MS);
+
+/**
+ * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
+ * an operator has stopped is not down, nor is a member that still loads its data, joins, or has diverged.
+ */
+export function isDown(i: Input, node: HostNode): boolean {
+  const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
+  if (facts === undefined || !mayCount(i, node)) return false;
+  if (member === undefined) return cannotJoin(i, node) !== undefined;
+  const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(i, node.name);
+  return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
+}
+
+/** The cluster serves, and no operator holds this node. */
+function mayCount({ seen }: Input, node: HostNode): boolean {
+  const facts = seen.nodes[node.name];
+  if (seen.state !== "held" || seen.conflicts.length > 0 || facts === undefined) return false;
+  if (facts.hold !== undefined) return false;
+  // On a reinstalled host the unit is disabled although no operator has stopped the member.
+  const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
+  const hold = memberOn(seen, node.name) === undefined || isReinstalled ? "masked" : "stopped";
+  return !facts.reached || heldByPerson(node, facts, hold) === undefined;
+}
+
+/**
+ * Adds the time since the last check to each node that is still down; the same object if nothing has changed. A node whose health
+ * is unknown keeps its time and gains none. So does a member that is still starting after a repair has failed.
+ */
+export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
+  const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
+  const before = memory.down ?? {};
+  const entries = nodes.flatMap((node) => {
+    const known = before[node.name];
+    const gap = wallMs - (known?.seenMs ?? wallMs);
+    if (
+      known !== undefined && gap >= 0 && gap < RESOLUTION_MS &&
+      memberOn(seen, node.name)?.health !== "healthy"
+    ) {
+      return [[node.name, known] as const];
+    }
+    const counted = isDown(i, node);
+    // Each run tries a vacant place again, and only its preflight shows that the node still cannot join.
+    if (!counted && known !== undefined && memberOn(seen, node.name) === undefined && mayCount(i, node)) {
+      return [[node.name, known] as const];
+    }
+    const facts = seen.nodes[node.name], hasFailed = caseKey("repairCrashed", node.name) in memory.attempts;
+    const isOpen = seen.state === "held" &&
+      (memberOn(seen, node.name)?.health === "unknown" ||
+        (hasFailed && facts !== undefined && isStarting(facts)));
+    if (!counted && !(isOpen && known !== undefined)) return [];
+    const first = known ?? { forMs: 0, sinceMs: wallMs, seenMs: wallMs };
+    return [[node.name, advanced(first, wallMs, counted, replaceAfterMs)] as const];
+  });
+  const isSame = entries.length === Object.keys(before).length &&
+    entries.every(([n, one]) => before[n] === one);
+  return isSame ? memory : { ...memory, down: Object.fromEntries(entries) };
+}
+
+/**
+ * One gap counts for at most half of `replaceAfterMs`, so that a clock that jumps uses no spare. A long gap restarts the count: the
+ * member may have been back meanwhile. A member that is found down after each of at least three long gaps is replaced all the same.
+ */
+function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
+  const { forMs, sinceMs = wallMs, seenMs, pausesMs = 0 } = known;
+  const gap = Math.max(wallMs - seenMs, 0), counted = counts ? gap : 0;
+  if (gap <= longestGapMs(replaceAfterMs)) {
+    const added = Math.min(counted, Math.ceil(replaceAfterMs / 2));
+    return { forMs: forMs + added, sinceMs, seenMs: wallMs, ...pausesMs > 0 && { pausesMs } };
+  }
+  const total = pausesMs + Math.min(counted, PAUSE_MS);
+  return { forMs: total >= PAUSES_MS ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, pausesMs: total };
+}
+
+/** The snapshot for a replacement has kept the run from checking. If that took long, the time neither counts nor restarts the count. */
+export function afterEarlySnapshot(memory: Memory, wallMs: number, { replaceAfterMs = 0 }: Policy): Memory {
+  // The factor leaves time for the check that follows the snapshot.
+  const entries = Object.entries(memory.down ?? {}).map(([node, one]) =>
+    [
+      node,
+      wallMs - one.seenMs > longestGapMs(replaceAfterMs) * 0.8 ? { ...one, seenMs: wallMs } : one,
+    ] as const
+  );
+  return { ...memory, down: Object.fromEntries(entries) };
+}
+
+/** The snapshot for a replacement is taken this long before the replacement is due (S18). */
+export const snapshotLeadMs = ({ replaceAfterMs = 0 }: Policy): number =>
+  Math.min(replaceAfterMs / 2, 900_000);
+
+/** The wall clock at which a replacement, its snapshot, or a check that keeps the count going is due. Infinity if none is ahead. */
+export function nextDue({ down = {} }: Memory, policy: Policy): number {
+  const { replaceAfterMs = 0 } = policy;
+  return Math.min(
+    ...Object.values(down).flatMap(({ forMs, seenMs }) =>
+      [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs].filter((at) => at > forMs)
+        .map((at) => seenMs + Math.min(Math.max(at - forMs, RESOLUTION_MS), longestGapMs(replaceAfterMs) / 2))
+    ),
+  );
+}
+
+const DAY_MS = 86_400_000;
+
+/** For `policy.replaceLimit`. The member list shows replacements, so those of a killed run or of another manager count too. */
+export const recentReplacements = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
+  replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
+
+/**
+ * Counts each node that was down and is no longer among `members`, unless no spare is left there, as after a failback. If a spare has
+ * left a vacant place, its replacement was interrupted: the node that is desired there inherits the downtime, and does not wait again.
+ */
+export function withReplacements(
+  { memory, target, seen, wallMs }: Input,
+  members: readonly HostNode[],
+): Memory {
+  const down = { ...memory.down }, { desired, spares = [] } = target;
+  const isOut = ({ name }: HostNode): boolean => memberOn(seen, name) === undefined;
+  const gone = [...desired, ...spares].filter((n) => down[n.name] && isOut(n) && !members.includes(n));
+  if (seen.state !== "held" || gone.length === 0) return memory;
+  const vacant = members.filter((n) => isOut(n) && !down[n.name]);
+  const replaced = [...recentReplacements(memory, wallMs)];
+  for (const node of gone) {
+    const heir = spares.includes(node) ? vacant.shift() : undefined, downtime = down[node.name];
+    if (heir !== undefined && downtime !== undefined) down[heir.name] = downtime;
+    else if (members.some((n) => spares.includes(n))) replaced.push(wallMs);
+  }
+  return { ...memory, down, replaced };
+}

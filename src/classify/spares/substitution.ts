@@ -1,0 +1,43 @@
+/**
+ * Derives from the cluster itself which spares stand in for which configured members. Nothing is stored, so every manager
+ * gets the same result, also one with an empty state directory.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
+
+export interface Substitution {
+  readonly spare: HostNode;
+  readonly member: HostNode;
+}
+
+/** The nodes in the member list; without a quorum, those that the latches name. */
+export const recordedNodes = (seen: Observation): ReadonlySet<string> =>
+  new Set(seen.state === "held" ? seen.members.flatMap((m) => m.node ?? []) : votersOf(seen));
+
+/**
+ * Each spare in the member list stands in for a configured member that is not in it. If more members are missing, the
+ * unreachable ones are taken first, so that the others can join. A spare that stands in for nobody is removed.
+ */
+export function substitutionsIn(
+  { desired, spares = [] }: Target,
+  seen: Observation,
+): readonly Substitution[] {
+  const recorded = recordedNodes(seen);
+  const isReached = (n: HostNode): number => Number(seen.nodes[n.name]?.reached === true);
+  const missing = desired.filter((n) => !recorded.has(n.name)).toSorted((a, b) =>
+    isReached(a) - isReached(b)
+  );
+  return spares.filter((n) => recorded.has(n.name)).flatMap((spare, at) => {
+    const member = missing[at];
+    return member === undefined ? [] : [{ spare, member }];
+  });
+}
+
+/** The members, each substituted one replaced by its spare. */
+export const substituted = (
+  members: readonly HostNode[],
+  all: readonly Substitution[],
+): readonly HostNode[] => members.map((n) => all.find(({ member }) => member.name === n.name)?.spare ?? n);

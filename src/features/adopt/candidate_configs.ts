@@ -1,0 +1,114 @@
+/**
+ * Builds the candidate configs for an existing cluster. There can be several, because only a check shows which
+ * credentials work.
+ *
+ * @module
+ */
+import type { Remark, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
+import type { Adopter, From } from "./adopt.ts";
+import type { Host, SshLogin } from "./probe.ts";
+import { namesFor, serviceName, shortName } from "./names.ts";
+import { type AdoptedNode, adoptedText } from "./render.ts";
+import { readYaml } from "./yaml.ts";
+
+interface Ways {
+  /** Texts of configs, the likeliest first; none where no config keeps it as it is: then remarks say why. */
+  readonly texts: readonly string[];
+  /** The names of the hosts' nodes, in the order of the hosts. */
+  readonly names: readonly string[];
+  readonly remarks: readonly Remark[];
+}
+
+/** Pure. */
+export function waysOf(
+  plugin: Adopter,
+  from: readonly From[],
+  login: SshLogin,
+  hosts: readonly Host[],
+  wishes: Wishes,
+): Ways {
+  const readAs = (names: readonly string[]) =>
+    plugin.adopt.read(
+      hosts.map(({ asks, member, isStopped }, i) => ({
+        name: names[i] ?? "",
+        asks: isStopped ? undefined : asks,
+        member,
+      })),
+      wishes,
+      readYaml,
+    );
+  const { addresses, remarks: before } = readAs(hosts.map((h) => h.name));
+  const stops = before.filter((r) => r.kind === "stop");
+  if (stops.length > 0) return { texts: [], names: [], remarks: stops };
+  const named = new Set(from.map((f) => f.host));
+  const names = namesFor(hosts.map(({ asks, member, place }, i) => [
+    shortName(asks?.hostname?.out),
+    named.has(place.host) ? place.host : undefined,
+    member?.name,
+    addresses[i],
+  ]));
+  // From here on they are called as the config calls them.
+  const { options, nodeOptions, remarks } = readAs(names);
+  const nodes = hosts.map((h, i): AdoptedNode => ({
+    name: names[i] ?? h.name,
+    host: h.place.host,
+    address: addresses[i] ?? h.place.host,
+    port: h.place.port,
+    comment: commentOf(h),
+  }));
+  const service = serviceName(plugin.name, wishes);
+  const config = { from: from.map((f) => f.text), login, nodes, service, plugin: plugin.name, remarks };
+  return {
+    texts: options.map((way, i) =>
+      adoptedText({
+        ...config,
+        options: wished(way, wishes),
+        nodeOptions: unwished(nodeOptions?.[i] ?? {}, wishes),
+      })
+    ),
+    names,
+    remarks,
+  };
+}
+
+function commentOf({ member, trouble, isStopped }: Host): string {
+  if (member === undefined) return "not known yet";
+  const who = member.name === ""
+    ? `member ${member.id}, never started`
+    : `member ${member.name}, ${member.id}`;
+  if (isStopped) return `${who}; NOT RUNNING, so it has the options of the other members`;
+  return trouble === undefined ? who : `${who}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
+}
+
+/** What a person named lies over what was read. */
+const wished = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
+  Object.entries(wishes).reduce((all, [name, value]) => put(all, name.split("."), value), options);
+
+/** An option that a person named holds on all nodes. Undefined if no exception is left. `path`: the node, then the groups. */
+function unwished(
+  found: WrittenOptions,
+  wishes: Wishes,
+  path: readonly string[] = [],
+): WrittenOptions | undefined {
+  const left = Object.entries(found).flatMap(([name, value]) => {
+    const kept = typeof value === "object" ? unwished(value, wishes, [...path, name]) : value;
+    return kept === undefined || Object.hasOwn(wishes, [...path, name].slice(1).join("."))
+      ? []
+      : [[name, kept]];
+  });
+  return left.length === 0 ? undefined : Object.fromEntries(left);
+}
+
+function put(
+  options: WrittenOptions,
+  [name = "", ...rest]: readonly string[],
+  value: string,
+): WrittenOptions {
+  const inner = Object.hasOwn(options, name) ? options[name] : undefined;
+  return {
+    ...options,
+    [name]: rest.length === 0 ? typed(value) : put(typeof inner === "object" ? inner : {}, rest, value),
+  };
+}
+const typed = (value: string): string | number | boolean =>
+  /^\d{1,9}$/.test(value) ? Number(value) : value === "true" ? true : value === "false" ? false : value;

@@ -1,0 +1,40 @@
+/**
+ * One SSH connection for each host and login, shared by all steps of an adoption. Each step calls the hosts by names of its own.
+ *
+ * @module
+ */
+import type { Fleet } from "../../model/fleet.ts";
+import type { SshTarget } from "../../ssh/config/settings.ts";
+
+export interface Connections extends AsyncDisposable {
+  /** A fleet that can only run scripts. Its `close` leaves the connections open. */
+  fleet(targets: readonly SshTarget[]): Fleet;
+}
+
+export function connections(open: (targets: readonly SshTarget[]) => Fleet): Connections {
+  const opened = new Map<string, { readonly fleet: Fleet; readonly name: string }>();
+  const to = (target: SshTarget) => {
+    const { host, ssh: { user, port, become } } = target, key = JSON.stringify([host, user, port, become]);
+    const one = opened.get(key) ?? { fleet: open([target]), name: target.name };
+    opened.set(key, one);
+    return one;
+  };
+  const refuse = (): Promise<never> =>
+    Promise.reject(new TypeError("An adoption takes no locks and fetches no files"));
+  return {
+    fleet: (targets) => ({
+      run(node, script, options) {
+        const target = targets.find(({ name }) => name === node);
+        if (target === undefined) return Promise.reject(new RangeError(`There is no node ${node}`));
+        const { fleet, name } = to(target);
+        return fleet.run(name, script, options);
+      },
+      lock: refuse,
+      fetch: refuse,
+      close: () => Promise.resolve(),
+    }),
+    async [Symbol.asyncDispose]() {
+      await Promise.all([...opened.values()].map(({ fleet }) => fleet.close()));
+    },
+  };
+}

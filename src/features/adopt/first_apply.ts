@@ -1,0 +1,28 @@
+/**
+ * What the first `apply` of a config that was just made would do, in a sentence.
+ *
+ * @module
+ */
+import type { ServicePlan } from "../../model/plan.ts";
+
+/** The same in words, of a plan that only latches. */
+export function firstApplyText({ changes }: ServicePlan): string {
+  const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));
+  if (names.size === 0) return "the first `quorate apply` would change nothing";
+  const keys = new Set(
+    changes.flatMap(({ change }) => change.case === "repairConfig" ? Object.keys(change.settings) : []),
+  );
+  // A step that is no latch and sets nothing on a node is the plugin's own: its title says what it does.
+  const others = new Set(
+    changes.flatMap(({ steps }) =>
+      steps.filter((s) => !s.skip && s.effect === "nothing").map((s) => s.title)
+    ),
+  );
+  return [
+    `the first \`quorate apply\` would only latch ${
+      [...names].join(", ")
+    }, which records each node's member ID on that node`,
+    ...(keys.size === 0 ? [] : [`set ${[...keys].join(", ")} there for the next start`]),
+    ...others,
+  ].join("; ") + "; nothing is restarted";
+}

@@ -1,0 +1,141 @@
+/**
+ * Reads the member list of a cluster that has no config yet. It uses the ordinary node check, with the options that the
+ * cluster's processes were started with.
+ *
+ * @module
+ */
+import { causesIn } from "../../model/causes.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import { type Member, memberOn, type Observation } from "../../model/observation.ts";
+import type { Adopt } from "../../playbook/contract/adopt.ts";
+import { toEqualLists, truthful } from "../../rules/s02_member_list.ts";
+import type { Adopter, Adopting, Refused } from "./adopt.ts";
+
+/** On a busy host a service may answer later than a check waits for it. */
+const CHECKS = 3;
+
+/** The first check of a container starts to unpack its image's tools. Each check waits two seconds for them. */
+const CHECKS_WHILE_UNPACKING = 60;
+
+/** A checked member serves no reads. That does not show whether the other members hold the quorum. */
+interface MemberOut {
+  readonly kind: "memberOut";
+  readonly seen: Observation;
+}
+
+/** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
+export async function patiently(
+  plan: Adopting["plan"],
+  adopt: Adopt,
+  text: string,
+): ReturnType<Adopting["plan"]> {
+  let before: string | undefined;
+  for (let checks = 1;; checks++) {
+    const planned = await onceUnpacked(plan, text);
+    if ("kind" in planned) return planned;
+    // A cluster that shares no member with this one is only a wrong --from, which adopt.ts reports.
+    const split = planned.seen.conflicts.find(({ reason }) =>
+      reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
+    );
+    if (split !== undefined) return stop(split.evidence, `${split.unblock}. ${adopt.rejoin ?? REJOIN}`);
+    const lists = differentLists(planned.seen);
+    if (checks === CHECKS) {
+      return lists !== undefined && lists === before
+        ? lastingDifference(lists, planned.seen, adopt)
+        : planned;
+    }
+    if (lists === undefined && !isLate(planned.seen)) return planned;
+    before = lists;
+  }
+}
+
+async function onceUnpacked(plan: Adopting["plan"], text: string): ReturnType<Adopting["plan"]> {
+  for (let checks = 1;; checks++) {
+    const planned = await plan(text);
+    const isUnpacking = !("kind" in planned) && Object.values(planned.seen.nodes).some((n) => n.toolsPending);
+    if (!isUnpacking || checks === CHECKS_WHILE_UNPACKING) return planned;
+  }
+}
+
+const isLate = ({ state, nodes }: Observation): boolean =>
+  state !== "held" &&
+  Object.values(nodes).some(({ view }) => view?.local === "yes" && view.linearizable === "unknown");
+
+/** Each node with its member list, if the lists differ. */
+function differentLists({ conflicts, nodes }: Observation): string | undefined {
+  if (!conflicts.some(({ reason }) => reason?.kind === "listsDiffer")) return undefined;
+  return Object.values(nodes).flatMap(({ node, view }) =>
+    view?.members === undefined
+      ? []
+      : `${node} has ${view.members.map((m) => `${m.id}=${m.peerUrls.join("|")}`).sort().join(", ")}`
+  ).join("; ");
+}
+
+function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Adopt): Refused {
+  const { advice, strangers } = toEqualLists(
+    Object.values(nodes).flatMap(({ node, view }) =>
+      view !== undefined && truthful(view) ? [[node, view]] : []
+    ),
+  );
+  return stop(
+    `the members have different member lists, and the lists did not change between checks: ${lists}`,
+    strangers.length === 0 ? advice : `${advice}. ${rejoin ?? REJOIN}`,
+  );
+}
+
+const REJOIN = "Then run init again: its plan shows how such a node joins with empty data";
+
+/** The members, as those say who hold the quorum; or why they cannot be read. */
+export async function readRecord(
+  { plan }: Pick<Adopting, "plan">,
+  { adopt }: Adopter,
+  texts: readonly string[],
+): Promise<readonly Member[] | MemberOut | Refused> {
+  let seen: Observation | undefined;
+  for (const text of texts) {
+    const planned = await patiently(plan, adopt, text);
+    if ("kind" in planned) return planned;
+    ({ seen } = planned);
+    // Who is there to listen and never votes is nobody that a config could name.
+    if (seen.state === "held" && seen.members.length > 0) {
+      return seen.members.filter((m) => m.role !== "observer");
+    }
+  }
+  const nodes = Object.values(seen?.nodes ?? {});
+  const untouched = nodes.find((n) => n.view?.pristine === "yes");
+  if (untouched !== undefined) {
+    return stop(
+      `${untouched.node} runs only the package's default setup: one member on localhost that has never been ` +
+        "written to",
+      "there is nothing to take over: `quorate init` writes a config for a new cluster",
+    );
+  }
+  if (seen !== undefined && nodes.some(isOut)) return { kind: "memberOut", seen };
+  const causes = seen && causesIn(seen);
+  if (causes !== undefined) {
+    return stop(
+      `the list of members could not be read: ${whyUnread(seen)}; ${causes.evidence}`,
+      `${causes.cure}. Then run init again`,
+    );
+  }
+  const hasExpired = nodes.some(({ notices }) => notices.some(({ expiry }) => expiry?.state === "expired"));
+  return stop(`the list of members could not be read: ${whyUnread(seen)}`, hasExpired ? RENEW : adopt.unread);
+}
+
+const RENEW =
+  "replace the expired certificates on every member, and run init again. If you have the key of the CA, Quorate " +
+  "can issue them: write the config by hand, with options.tls.issue, and run `quorate apply` (docs/certificates.md)";
+
+/** The member on this node is known to serve no reads. */
+export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || view?.linearizable === "no";
+
+/** What each node answered instead of the member list. */
+export const whyUnread = (seen: Observation | undefined): string =>
+  Object.values(seen?.nodes ?? {}).map((n) =>
+    `${n.node}: ${n.view?.trouble ?? n.data.why ?? n.trouble?.detail ?? "it serves no reads"}`
+  ).join("; ");
+
+export const stop = (what: string, now: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
+  kind,
+  remarks: [{ kind: "stop", what, now }],
+});

@@ -1,0 +1,50 @@
+/**
+ * Names for hosts and services that have none in a config yet.
+ *
+ * @module
+ */
+import type { ServicePlan } from "../../model/plan.ts";
+import type { Remark, Wishes } from "../../playbook/contract/adopt.ts";
+
+/** What a host could be called, the best first. */
+type Candidates = readonly (string | undefined)[];
+
+/** What the config takes for a name. */
+const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+
+/** A name for each, all different: the first candidate of its own that no other host could have as well, or a number. */
+export function namesFor(hosts: readonly Candidates[]): readonly string[] {
+  const able = hosts.map((candidates) => candidates.filter((c) => c !== undefined && NAME.test(c)));
+  const taken = new Set<string>();
+  const numbered = (n: number): string =>
+    taken.has(`node${n}`) || able.flat().includes(`node${n}`) ? numbered(n + 1) : `node${n}`;
+  return able.map((own, i) => {
+    const name = own.find((c) => able.every((other, k) => k === i || !other.includes(c))) ?? numbered(i + 1);
+    taken.add(name);
+    return name;
+  });
+}
+
+/** A host's own name without its domain. */
+export const shortName = (name: string | undefined): string | undefined => name?.trim().split(".")[0];
+
+/**
+ * A unit is named where a host runs several of the plugin's services. Each needs a name of its own, because nodes and the state
+ * directory keep its traces by that name.
+ */
+export const serviceName = (plugin: string, { unit }: Wishes): string => {
+  const name = unit?.replace(/\.service$/, "").replaceAll(/[^A-Za-z0-9._-]/g, "-") ?? "";
+  return NAME.test(name) ? name : plugin;
+};
+
+/** Two clusters of one name would share their snapshots: each would delete the other's, and list them as its own. */
+export const namesakes = (
+  { name, seen: { clusterId } }: ServicePlan,
+  known: string | undefined,
+): readonly Remark[] =>
+  known === undefined || clusterId === undefined || known === clusterId ? [] : [{
+    kind: "note",
+    what: `this machine has managed another cluster, ${known}, under the name ${name}`,
+    now: `if that cluster still exists, rename this service ` +
+      "in the config before the first apply, because snapshots are stored under the service name",
+  }];

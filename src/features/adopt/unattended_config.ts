@@ -1,0 +1,60 @@
+/**
+ * Adds the settings for unattended operation to the text of an adopted config, and keeps its comments.
+ *
+ * @module
+ */
+import { isMap, isScalar, parseDocument } from "yaml";
+import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { Spare } from "./spare_host.ts";
+
+/** Values are as the config writes them. What is left out stays off. */
+export interface Choices {
+  readonly spares?: readonly Spare[];
+  /** By node. */
+  readonly zones?: Readonly<Record<string, string>>;
+  readonly backupEvery?: string;
+  readonly copyTo?: readonly (string | CopyTarget)[];
+  readonly encryptTo?: readonly string[];
+  readonly defrag?: boolean;
+  readonly rebootWindow?: string;
+  readonly drill?: { readonly every: string; readonly identity?: string | undefined };
+  readonly alerts?: {
+    readonly webhook?: string | undefined;
+    readonly format?: string | undefined;
+    readonly routingKeyFile?: string | undefined;
+    readonly command?: readonly string[] | undefined;
+  };
+  readonly metrics?: string;
+}
+
+/** `text` is a config of `init --from`, whose only service has this name. */
+export function withChoices(text: string, service: string, choices: Choices): string {
+  const { spares = [], zones = {}, backupEvery, copyTo, encryptTo, defrag, rebootWindow, drill } = choices;
+  const doc = parseDocument(text), own = ["services", service];
+  const set = (path: readonly string[], value: unknown, { flow = false, comment = "" } = {}): void => {
+    if (value === undefined) return;
+    doc.setIn(path, Object.assign(doc.createNode(value, { flow }), comment && { comment: ` ${comment}` }));
+  };
+  for (const { name, ...node } of spares) set(["nodes", name], node, { flow: true, comment: "spare" });
+  for (const [node, zone] of Object.entries(zones)) set(["nodes", node, "labels"], { zone }, { flow: true });
+  const settings = doc.getIn(own);
+  if (spares.length > 0 && isMap(settings)) {
+    const after = settings.items.findIndex(({ key }) => isScalar(key) && key.value === "members") + 1;
+    settings.items.splice(after, 0, doc.createPair("spares", spares.map(({ name }) => name), { flow: true }));
+  }
+  set(
+    [...own, "policy", "backup"],
+    backupEvery === undefined ? undefined : { every: backupEvery, copyTo, encryptTo },
+  );
+  set([...own, "policy", "defrag"], defrag ? { compact: true } : undefined, {
+    flow: true,
+    comment: "compact: discard old revisions when the database is full",
+  });
+  set([...own, "policy", "reboot"], rebootWindow === undefined ? undefined : { window: rebootWindow });
+  set([...own, "policy", "drill"], drill);
+  set(["alerts"], choices.alerts);
+  set(["metrics"], choices.metrics === undefined ? undefined : { textfile: choices.metrics });
+  // The library pads the brackets of lists and maps alike; the manual pads only those of maps.
+  return doc.toString({ lineWidth: 0 }).replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]")
+    .replaceAll(/^(?=alerts:|metrics:)/gm, "\n");
+}

@@ -1,0 +1,35 @@
+/**
+ * Finds paths in a generated config that contain a version. The plugins record a link instead wherever the host has one.
+ *
+ * @module
+ */
+import type { Remark } from "../../playbook/contract/adopt.ts";
+
+/** `3.8.4` anywhere, or `3.5` in the name of a folder. A file may be named after an IPv4 address. */
+const hasVersion = (path: string): boolean =>
+  /\d\.\d+\.\d|\d\.\d[^/]*\//.test(path.replaceAll(/(?<![\d.])(\d{1,3}\.){3}\d{1,3}(?!\.?\d)/g, ""));
+
+/** The options with such a path, by their dotted names. A value may list several paths. */
+function versioned(value: unknown, name: readonly string[]): readonly (readonly [string, string])[] {
+  if (typeof value === "object" && value !== null) {
+    return Object.entries(value).flatMap(([key, inner]) => versioned(inner, [...name, key]));
+  }
+  const path = typeof value === "string"
+    ? value.match(/(?<=^|[:= ])\/(?!\/)[^:= ]+/g)?.find(hasVersion)
+    : undefined;
+  return path === undefined ? [] : [[name.slice(2).join("."), path]];
+}
+
+/** `config` is the parsed YAML. */
+export function versionNotes(config: unknown): readonly Remark[] {
+  const found = versioned(config, []);
+  return found.length === 0 ? [] : [{
+    kind: "note",
+    what: `an upgrade may invalidate these paths, because they contain a version: ${
+      found.map(([name, path]) => `${name} (${path})`).join(", ")
+    }`,
+    now:
+      "use a link without a version, in the unit and in this config. Or correct the config after each upgrade; " +
+      "`quorate status` reports a path that no longer works",
+  }];
+}

@@ -1,0 +1,98 @@
+/**
+ * Predicts what each failure would do to a service. Pure.
+ *
+ * @module
+ */
+import {
+  type Audit,
+  type AuditEvent,
+  auditEvents,
+  type AuditFinding,
+  auditOutcomes,
+  type AuditRow,
+} from "../../model/audit.ts";
+import type { Verdict } from "../../model/change.ts";
+import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
+import { voters } from "../../model/observation.ts";
+import { stateOf, stateText } from "../../report/format.ts";
+import { managerLoss, totalLoss } from "./disasters.ts";
+import { patchDay, powerLoss } from "./host_restarts.ts";
+import { certificateExpiry, databaseFull } from "./limits.ts";
+import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
+import { type Situation, votersOf } from "./situation.ts";
+
+const ROWS: Readonly<Record<AuditEvent, (s: Situation) => readonly AuditFinding[]>> = {
+  processCrash,
+  diskLoss,
+  hostLoss,
+  zoneLoss,
+  powerLoss,
+  databaseFull,
+  certificateExpiry,
+  patchDay,
+  totalLoss,
+  managerLoss,
+};
+
+/** `verdict` is that of the service as it is now. */
+export function auditOf(s: Situation, verdict: Verdict): Audit {
+  const { seen } = s.looked, { name, plugin } = s.run.service;
+  const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
+  const state = stateOf(seen.state, refusals), [problem] = [...seen.conflicts, ...refusals];
+  const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(s).length > 0;
+  const unclear: AuditFinding = {
+    outcome: "unknown",
+    evidence: state === "held" ? "the state of the cluster is unclear" : stateText(state),
+  };
+  const cause = problem === undefined ? [] : [{ evidence: problem.evidence, fix: problem.unblock }];
+  return {
+    name,
+    plugin,
+    state,
+    quorum: dependableQuorum(seen),
+    management: managementText(s),
+    complete: isClear && s.readiness !== undefined &&
+      voters(seen).every(({ node = "" }) => s.hosts[node] !== undefined),
+    rows: auditEvents.map((event) =>
+      rowOf(event, isClear || event === "managerLoss" ? ROWS[event](s) : [unclear, ...cause])
+    ),
+    next: s.management &&
+      (isClear ? nextCommand(s) : state === "never-formed" ? "quorate plan" : "quorate status"),
+  };
+}
+
+const rank = ({ outcome }: AuditFinding): number =>
+  outcome === undefined ? auditOutcomes.length : auditOutcomes.indexOf(outcome);
+
+function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
+  const findings = found.toSorted((a, b) => rank(a) - rank(b));
+  return { event, outcome: findings[0]?.outcome ?? "unknown", findings };
+}
+
+function managementText({ management, run: { target: { policy } }, looked: { seen } }: Situation): string {
+  if (management === undefined) {
+    return Object.values(seen.nodes).some(({ latch }) => typeof latch !== "string")
+      ? "Quorate has adopted this cluster. Without its config, this audit assumes that no management node runs."
+      : policy.readOnly === undefined
+      ? "No config: this assumes that no tool repairs, monitors or backs up the cluster."
+      : `No config. Quorate could only observe and back up this cluster: ${policy.readOnly}.`;
+  }
+  const { scheduler, alertsOn, broken } = management;
+  if (scheduler !== undefined) {
+    return `Quorate ${scheduler.isUnknown ? "may" : "does"} not run unattended: ${scheduler.evidence}.`;
+  }
+  return `Quorate runs unattended, ${
+    alertsOn === undefined ? "but has no alerts" : broken.alerts ? "but its alerts fail" : "and sends alerts"
+  }.`;
+}
+
+function nextCommand(
+  { management, run: { target: { policy } }, looked: { seen } }: Situation,
+): string | undefined {
+  const isLatched = voters(seen).every(({ node = "" }) => seen.nodes[node]?.latch !== "none");
+  if (!isLatched && policy.readOnly === undefined) return "quorate apply";
+  if (management?.scheduler !== undefined) return management.scheduler.unblock;
+  return seen.backups?.newestMs !== undefined && management?.drill === undefined
+    ? "quorate drill"
+    : undefined;
+}

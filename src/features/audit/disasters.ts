@@ -1,0 +1,131 @@
+/**
+ * The rows for the loss of all data, and for the loss of the management node.
+ *
+ * @module
+ */
+import type { AuditFinding } from "../../model/audit.ts";
+import { problemsIn } from "../../model/readiness.ts";
+import { emptyStartOf, guardFix } from "./member_failures.ts";
+import { needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
+
+const BACKUP = "policy.backup: { every: 6h, copyTo: [URL] }";
+const minute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")}Z`;
+
+export function totalLoss(s: Situation): readonly AuditFinding[] {
+  const starts = votersOf(s).filter(({ tests }) => tests).map((voter) => emptyStartOf(s, voter).does);
+  // Members that ask the others first get no answer, and form a cluster with the former ids.
+  const formsAgain = starts.includes("foundsCluster") ||
+    starts.filter((does) => does === "asksFirst").length >= s.looked.seen.quorum.needed;
+  const trap = {
+    outcome: "dangerous",
+    trap: "emptyCluster",
+    evidence: "clients get a new, empty cluster",
+    fix: guardFix(s),
+  } as const;
+  return [...formsAgain ? [trap] : [], ...restoreLimit(s), ...restore(s)];
+}
+
+/** Backups do not lift such a limit, so it is reported with or without them. */
+const restoreLimit = ({ readiness }: Situation): readonly AuditFinding[] =>
+  problemsIn(readiness).filter(({ byDesign, neededFor }) => byDesign && neededFor.includes("restore")).slice(
+    0,
+    1,
+  )
+    .map(({ evidence, unblock }) => ({
+      outcome: "unprotected",
+      evidence: `a restore would be refused: ${evidence}`,
+      fix: unblock,
+    }));
+
+/** A restore always needs an operator (S19), so at best there is an alert. */
+function restore(s: Situation): readonly AuditFinding[] {
+  const { management, run: { backups, service, target: { policy } }, looked: { seen } } = s;
+  const unprotected = (evidence: string, fix: string) => [{ outcome: "unprotected", evidence, fix } as const];
+  if (backups === undefined || service.cannotRestore === undefined) {
+    return [{
+      outcome: "unknown",
+      evidence: "the plugin has no backups",
+      fix: "export the data with the service's own tools",
+    }];
+  }
+  if (seen.backups === undefined) return unprotected("no backups are scheduled", BACKUP);
+  const { newestMs, verifiedMs, copies, problems } = seen.backups;
+  if (newestMs === undefined) return unprotected("there is no backup yet", `quorate backup ${service.name}`);
+  const newest = `the backup of ${minute(newestMs)}`;
+  const tests = management?.drill?.checks.filter(({ part }) => part === "restore") ?? [];
+  const failed = tests.find(({ result }) => result === "failed"), drill = `quorate drill ${service.name}`;
+  if (failed !== undefined) {
+    return unprotected(
+      `the last drill could not restore: ${failed.evidence}`,
+      `${failed.unblock}; then ${drill}`,
+    );
+  }
+  const gap = policy.readOnly === undefined ? notReady(s, "restore") : undefined;
+  if (gap !== undefined) {
+    return [{
+      outcome: gap.isUnknown ? "unknown" : "unprotected",
+      evidence: `a restore ${gap.isUnknown ? "may" : "would"} fail: ${gap.evidence}`,
+      fix: gap.unblock,
+    }];
+  }
+  const [stale] = problems;
+  const isProven = tests.length > 0 && tests.every(({ result }) => result === "passed");
+  const day = management?.drill?.endedAt.slice(0, 10);
+  return [
+    ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
+    ...isProven || verifiedMs !== undefined
+      ? []
+      : [{ outcome: "unknown", evidence: "no backup was restored as a test", fix: drill } as const],
+    ...needsOperator(
+      s,
+      `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,
+      copies.length === 0
+        ? "policy.backup.copyTo: [URL] keeps a copy off this machine"
+        : isProven
+        ? undefined
+        : `${drill}${
+          backups.policy.encryptTo === undefined ? "" : " --identity KEY"
+        } proves that a copy opens`,
+      "quorumLost",
+    ),
+    ...isProven ? [{ evidence: `the drill of ${day} restored a backup and read it back` }] : [],
+    ...copies.map(({ url, takenMs }) => ({
+      evidence: `${url} has ${takenMs === undefined ? "no copy yet" : `the backup of ${minute(takenMs)}`}`,
+    })),
+  ];
+}
+
+/** A dead management node sends no alert, and Quorate sees neither its peers nor the operator's monitoring. */
+export function managerLoss(
+  { management, run: { service }, looked: { seen } }: Situation,
+): readonly AuditFinding[] {
+  if (management === undefined) return [{ outcome: "notApplicable", evidence: "there is none" }];
+  const { hasLeases, hasMetrics, broken } = management, ca = service.certificates?.issue?.ca;
+  const watched: AuditFinding = {
+    outcome: "unknown",
+    evidence: "only your monitoring can notice",
+    fix: "check that Prometheus has the rule QuorateNotRunning",
+  };
+  return [
+    hasLeases
+      ? {
+        outcome: "unknown",
+        evidence: "another one takes over, if one runs",
+        fix: "run `quorate audit` there too",
+      }
+      : !hasMetrics
+      ? {
+        outcome: "unprotected",
+        evidence: "repairs and alerts stop unnoticed",
+        fix: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
+      }
+      : broken.metrics === undefined
+      ? watched
+      : { outcome: "unprotected", evidence: broken.metrics.evidence, fix: broken.metrics.unblock },
+    { evidence: "the cluster keeps serving without it" },
+    ...seen.backups?.copies.length === 0 ? [{ evidence: "the only backups are on it", fix: BACKUP }] : [],
+    ...ca === undefined
+      ? []
+      : [{ evidence: `the key of the CA is on it, in ${ca}`, fix: "keep a copy elsewhere" }],
+  ];
+}

@@ -1,0 +1,93 @@
+/**
+ * The rows for limits that a running service reaches: the size of its database, and the lifetime of its certificates.
+ *
+ * @module
+ */
+import type { AuditFinding } from "../../model/audit.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import { bytes } from "../../report/format.ts";
+import { expiriesIn, expiring } from "../../rules/reports/certificate_expiry.ts";
+import { lacks, planAfter } from "./prediction.ts";
+import { cannotAct, forVoters, needsOperator, type Situation, unlessGap, votersOf } from "./situation.ts";
+
+export function databaseFull(s: Situation): readonly AuditFinding[] {
+  const { seen } = s.looked, voters = votersOf(s);
+  const warnings = forVoters(
+    s,
+    ({ facts }) =>
+      facts.notices.filter(({ code }) => code === "disk").map(({ text }) => ({ evidence: text })),
+  );
+  const quotas = voters.flatMap(({ facts }) => facts.view?.database?.quotaBytes ?? []);
+  if (quotas.length === 0) {
+    const free = voters.flatMap(({ facts }) => facts.disk?.freeBytes ?? []);
+    const left = free.length === 0 ? "" : ` (${bytes(Math.min(...free))} free)`;
+    return [...needsOperator(s, `a member fails on a full disk${left}`), ...warnings];
+  }
+  const used = Math.max(...voters.map(({ facts }) => facts.view?.database?.bytes ?? 0));
+  const otherwise = `writes stop at ${bytes(Math.min(...quotas))} (now ${bytes(used)})`;
+  const tasks = s.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
+  if (tasks.length === 0) {
+    return [...needsOperator(s, otherwise, "policy.defrag: { compact: true }"), ...warnings];
+  }
+  const full = voters.map(({ facts, outlook }) =>
+    [facts.node, { ...facts, disk: diskAtQuota(facts), ...outlook.whenFull }] as const
+  );
+  const [small] = full.find(([, { disk }]) => disk !== undefined && disk.freeBytes < 0) ?? [];
+  const diskGap = small === undefined ? undefined : {
+    evidence: `the disk of ${small} is full before that`,
+    unblock: `free disk space on ${small}, or lower the quota`,
+  };
+  const plan = planAfter(s, { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(full) } }, { tasks });
+  // The first refusal is the alarm itself.
+  const refusals = plan.refusals.filter(({ reason }) => reason?.kind !== "refusesWrites");
+  const gap = cannotAct(s, "defrag") ?? diskGap ?? lacks({ ...plan, refusals }, (c) => c.case === "task");
+  return [
+    ...unlessGap(s, gap, "Quorate compacts and defragments it", otherwise),
+    { evidence: "if live data fills the quota, an operator has to delete keys or raise it" },
+    ...warnings,
+  ];
+}
+
+/** The data disk after the database has grown to its quota. Its free space is negative if the database does not fit. */
+function diskAtQuota({ disk, view }: NodeFacts): NodeFacts["disk"] {
+  const { bytes: size = 0, quotaBytes = size } = view?.database ?? {};
+  return disk && { ...disk, freeBytes: disk.freeBytes - Math.max(0, quotaBytes - size) };
+}
+
+const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+
+export function certificateExpiry(s: Situation): readonly AuditFinding[] {
+  const { seen } = s.looked, all = expiriesIn(seen), [first] = all;
+  const { certificates } = s.run.service;
+  if (first === undefined) {
+    return certificates === undefined && votersOf(s).every(({ outlook }) => !outlook.usesTls)
+      ? [{ outcome: "notApplicable", evidence: "the service uses no TLS" }]
+      : [{
+        outcome: "unknown",
+        evidence: "Quorate cannot read the certificates",
+        fix: "watch their expiry with your own monitoring",
+      }];
+  }
+  const details = [...Map.groupBy(all, ({ path, use }) => `${use === "ca" ? "the CA in " : ""}${path}`)].map((
+    [what, [one = first]],
+  ) => ({ evidence: `${what} is valid until ${day(one.untilMs)}` }));
+  const due = expiring(seen).flatMap(({ evidence, unblock, reason }): readonly AuditFinding[] =>
+    reason?.kind === "certificateExpires" && reason.expired
+      ? [{ outcome: "dangerous", trap: "expired", evidence, fix: unblock }]
+      : needsOperator(s, evidence, unblock)
+  );
+  const leaves = all.filter(({ use }) => use !== "ca"), foreign = leaves.find(({ managed }) => !managed);
+  const otherwise = `nothing renews it before ${day((foreign ?? leaves[0] ?? first).untilMs)}`;
+  const gap = certificates?.issue === undefined
+    ? { unblock: "options.tls.issue: { ca: FOLDER }" }
+    : foreign !== undefined
+    ? { evidence: `Quorate does not issue ${foreign.path}`, unblock: "renew that file yourself" }
+    : cannotAct(s, "certificates") ?? s.management?.broken.certificates;
+  const clients = s.management?.broken.clients;
+  return [
+    ...due,
+    ...clients ? needsOperator(s, clients.evidence, clients.unblock) : [],
+    ...unlessGap(s, gap, "Quorate renews it in time", otherwise),
+    ...details,
+  ];
+}

@@ -1,0 +1,58 @@
+/**
+ * Finds out what the management node does for a service: from its config, the state of its protections, and its last drill.
+ *
+ * @module
+ */
+import type { Config } from "../../config/config.ts";
+import { readDrillRecord } from "../drill/record.ts";
+import type { Composition } from "../../manager/compose.ts";
+import type { Protection, ProtectionName } from "../../model/protection.ts";
+import type { Management, Problem } from "./situation.ts";
+
+/** `dir` is the state directory. `servesMetrics`: a `watch` serves them over HTTP. */
+export function managementOf(
+  { config, service: { name } }: Composition,
+  protections: readonly Protection[],
+  dir: string,
+  servesMetrics: boolean,
+): Management {
+  const stateOf = (wanted: ProtectionName) => protections.find((one) => one.name === wanted);
+  const problem = (wanted: ProtectionName): Problem | undefined => stateOf(wanted)?.problems?.[0];
+  const { last: drill } = readDrillRecord(dir, name), scheduler = stateOf("scheduler");
+  const failed = (part: string): Problem | undefined =>
+    drill?.checks.filter((check) => check.part === part && check.result === "failed").map((
+      { evidence, unblock },
+    ) => ({
+      evidence: `the last drill failed: ${evidence}`,
+      unblock: `${unblock ?? "correct that"}; then run \`quorate drill ${name}\``,
+    }))[0];
+  const hostsOf = ({ members, spares = [] }: Config["services"][number]) =>
+    [...members, ...spares].map((n) => n.name);
+  const own = config?.services.filter((one) => one.name === name).flatMap(hostsOf) ?? [];
+  return {
+    scheduler: scheduler?.state === "working"
+      ? undefined
+      : scheduler?.state === "notConfigured"
+      ? { evidence: "no scheduler runs", unblock: "quorate schedule install" }
+      : problem("scheduler") ??
+        {
+          evidence: `its scheduler cannot be checked: ${scheduler?.evidence}`,
+          unblock: "quorate schedule show",
+          isUnknown: true,
+        },
+    alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,
+    hasMetrics: servesMetrics || config?.metrics !== undefined,
+    hasLeases: config?.lock !== undefined,
+    withoutReboots: config?.services.find((one) =>
+      one.name !== name && one.policy.reboot === undefined && hostsOf(one).some((node) => own.includes(node))
+    )?.name,
+    broken: {
+      alerts: problem("alerts") ?? failed("alert"),
+      metrics: problem("metrics"),
+      certificates: problem("ca") ?? failed("certificate"),
+      clients: problem("clientCertificates"),
+      reboots: problem("reboots"),
+    },
+    drill,
+  };
+}

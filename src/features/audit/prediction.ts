@@ -1,0 +1,48 @@
+/**
+ * Plans what `apply` would do after a failure that has not happened. It calls the same classification, rules and playbook as a
+ * real run. Pure.
+ *
+ * @module
+ */
+import { classify } from "../../classify/classify.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
+import { approving } from "../../model/allowed_work.ts";
+import type { Change } from "../../model/change.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import type { ServicePlan } from "../../model/plan.ts";
+import { planService } from "../../plan/plan.ts";
+import type { ServiceTask } from "../../playbook/dsl/task.ts";
+import { withSpares } from "../../classify/spares/desired.ts";
+import type { Gap, Situation } from "./situation.ts";
+
+interface Assumed {
+  /** The time for which a member must be down has passed, and these spares may replace it. */
+  readonly spares?: NonNullable<Target["spares"]>;
+  readonly tasks?: readonly ServiceTask[];
+}
+
+/** The policy's switches are left out, because `cannotAct` reports them. So is other pending work, which comes after repairs. */
+export function planAfter(
+  { run, looked }: Situation,
+  seen: Observation,
+  { spares, tasks = [] }: Assumed = {},
+): ServicePlan {
+  const { version: _version, policy: { readOnly: _readOnly, ...policy }, ...rest } = run.target;
+  const target: Target = {
+    ...rest,
+    ...spares && { spares },
+    policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
+  };
+  const service = { ...run.service, tasks }, { replaced = [] } = looked.memory;
+  const { input } = withSpares(inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false));
+  return planService(service, target, { ...input, verdict: classify(input) });
+}
+
+/** Why the plan lacks the wanted change. */
+export function lacks(
+  { changes, refusals: [first] }: ServicePlan,
+  isWanted: (change: Change) => boolean,
+): Gap | undefined {
+  if (changes.some(({ change }) => isWanted(change))) return undefined;
+  return first ?? { evidence: "the playbook has no change for it", unblock: "see `quorate plan`" };
+}

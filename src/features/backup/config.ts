@@ -1,0 +1,200 @@
+/**
+ * The schemas of `policy.backup` and `policy.defrag`, and their checks.
+ *
+ * @module
+ */
+import * as v from "valibot";
+import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../../model/backup_policy.ts";
+import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../model/defrag_thresholds.ts";
+import type { ServiceConfig } from "../../config/config.ts";
+import { file, flag, integer, interval, path, setting, text, timeWindow } from "../../config/value_types.ts";
+import { AS_WRITTEN } from "../../config/pasted_characters.ts";
+import { isMap, keyProblems } from "../../config/unknown_keys.ts";
+import type { Finding, Place } from "../../config/source_positions.ts";
+
+const about = v.description;
+const optional = v.exactOptional;
+
+const HOST = String.raw`(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?`;
+const SLASH = String.raw`/(?!\.\.?(?:/|$))`;
+const FOLDER = String.raw`${AS_WRITTEN}(?:${SLASH}[^/\x00-\x1f\x7f]+)+/?`;
+/** One part of the path of a URL. It is taken literally, so characters such as `%`, `?` and `#` would be ambiguous. */
+const PATH = String.raw`(?:${SLASH}[A-Za-z0-9 _.=+@\u00a1-\uffff-]+)`;
+const S3 = `s3://[a-z0-9][a-z0-9._-]+${PATH}*/?`;
+const SSH = `ssh://(?:[A-Za-z0-9_][A-Za-z0-9_.-]*@)?${HOST}${PATH}+/?`;
+const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with the key url";
+
+/** Says what is wrong with a destination that has the right beginning. */
+const targetText = (expected: string, pattern: string) =>
+  v.pipe(
+    v.string(expected),
+    v.regex(new RegExp(`^(?:${pattern})$`), ({ input }) => {
+      if (/^(?:\/|\w+:\/\/).*(?:\/\/|\/\.\.?(?:\/|$))/.test(input)) return "a path without //, . and ..";
+      return /^(?:ssh|s3):\/\/[^/]+\/.*[^\w /.=+@\u00a1-\uffff-]/.test(input)
+        ? "a URL whose path has only letters, digits, spaces and _.=+@-, without percent-encoding"
+        : expected;
+    }),
+  );
+
+const bucketSchema = v.strictObject({
+  url: targetText("s3://BUCKET or s3://BUCKET/PREFIX", S3),
+  endpoint: optional(text("a URL such as https://s3.example.org:9000", new RegExp(`^https?://${HOST}/?$`))),
+  region: optional(text("a region such as eu-central-1", /^[A-Za-z0-9_-]+$/)),
+  pathStyle: optional(flag),
+  ca: optional(file),
+  credentialsFile: optional(file),
+}, "a map of url, endpoint, region, pathStyle, ca and credentialsFile");
+
+const count = (doc: string, min: number, fallback: number) => setting(integer(min, 10_000), doc, fallback);
+const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
+
+export const backupSchema = v.union([
+  v.pipe(v.literal(false), about("false: no backups, and no snapshot before a change.")),
+  v.pipe(
+    v.strictObject({
+      dir: setting(path, "A folder on the management node."),
+      keep: setting(
+        integer(1, 1_000_000),
+        "How many pre-change snapshots to keep, and how many old data directories to keep on each node.",
+        10,
+      ),
+      every: optional(
+        interval("Take a backup this often, such as `6h`. Default: no scheduled backups.", 1_000),
+      ),
+      verify: setting(flag, "Restore each backup on a follower as a test. Default: true."),
+      retain: setting(
+        v.strictObject({
+          last: count("Keep this many of the newest backups.", 1, RETENTION_DEFAULTS.last),
+          daily: count(
+            "Also keep the newest backup of each day, for this many days.",
+            0,
+            RETENTION_DEFAULTS.daily,
+          ),
+          weekly: count(
+            "Also keep the newest backup of each week, for this many weeks.",
+            0,
+            RETENTION_DEFAULTS.weekly,
+          ),
+        }, "a map with the keys last, daily and weekly"),
+        "How many scheduled backups are kept, locally and at each copy destination.",
+      ),
+      copyTo: setting(
+        v.array(
+          v.union([targetText(TARGET, `${FOLDER}|${SSH}|${S3}`), bucketSchema], TARGET),
+          "a list of directories, ssh:// URLs or s3:// URLs",
+        ),
+        "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
+      ),
+      encryptTo: optional(v.pipe(
+        v.array(
+          text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/),
+          "a list of age public keys",
+        ),
+        v.minLength(1, "a list of at least one age public key"),
+        about("Encrypt the copies with age, for these recipients (age public keys)."),
+      )),
+    }, BACKUP),
+    about("Settings for scheduled backups, and for the snapshot before each membership change."),
+  ),
+], BACKUP);
+
+/** `placed` resolves a path against the folder of the config. */
+export function backupOf(
+  written: v.InferOutput<typeof backupSchema>,
+  placed: (path: string) => string,
+): BackupPolicy | false {
+  if (written === false) return false;
+  const { every, copyTo, ...same } = written;
+  const targets = copyTo?.map((one) => {
+    const target: CopyTarget = typeof one === "string" ? { url: one } : one;
+    const { url, ca, credentialsFile } = target;
+    return {
+      ...target,
+      url: url.replace(/\/$/, ""),
+      ...ca && { ca: placed(ca) },
+      ...credentialsFile && { credentialsFile: placed(credentialsFile) },
+    };
+  });
+  return { ...same, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
+}
+
+/** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
+export function* bucketProblems(policy: unknown, place: Place): Generator<Finding> {
+  const targets = isMap(policy) && isMap(policy["backup"]) ? policy["backup"]["copyTo"] : undefined;
+  for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {
+    if (isMap(one)) yield* keyProblems(bucketSchema, one, [...place, "backup", "copyTo", at]);
+  }
+}
+
+const DEFRAG = "true, false, or a map with the keys unusedPercent, minSizeMiB, window and compact";
+
+export const defragSchema = v.pipe(
+  v.union([
+    flag,
+    v.strictObject({
+      unusedPercent: setting(
+        integer(1, 99),
+        "Defragment a member when this percentage of its database file is unused.",
+        DEFRAG_DEFAULTS.unusedPercent,
+      ),
+      minSizeMiB: setting(
+        integer(0, 1_000_000),
+        "Leave smaller database files alone.",
+        DEFRAG_DEFAULTS.minSizeMiB,
+      ),
+      window: optional(
+        timeWindow("Start only in this window, written like `reboot.window`. A full database does not wait."),
+      ),
+      compact: setting(
+        flag,
+        "When the database is full, discard the history of all keys, defragment, and clear the alarm.",
+        DEFRAG_DEFAULTS.compact,
+      ),
+    }, DEFRAG),
+  ], DEFRAG),
+  about("Defragment the members automatically, one at a time. Default: false."),
+);
+
+export const defragOf = (
+  written: v.InferOutput<typeof defragSchema> = false,
+): { readonly defrag?: DefragPolicy } =>
+  written === false ? {} : { defrag: written === true ? DEFRAG_DEFAULTS : written };
+
+/** Maintenance that the service's plugin does not offer. `place` is that of the policy. */
+export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
+  const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
+  const at = (keys: Place, message: string, hint: string): Finding => (
+    { place: [...place, ...keys], on: "key", said: { message, hint } }
+  );
+  if (everyMs !== undefined && plugin.backup === undefined) {
+    yield at(["backup", "every"], `the plugin ${plugin.name} does not support backups`, "remove every");
+  }
+  if (encryptTo !== undefined && copyTo.length === 0) {
+    yield at(
+      ["backup", "encryptTo"],
+      "only copies are encrypted, and no copies are configured",
+      "add copyTo",
+    );
+  }
+  if (new Set(copyTo.map(({ url }) => url)).size < copyTo.length) {
+    yield at(
+      ["backup", "copyTo"],
+      "copyTo has the same URL twice",
+      "give each target its own path or prefix",
+    );
+  }
+  if (policy.defrag !== undefined && plugin.defragments !== true) {
+    yield at(["defrag"], `the plugin ${plugin.name} does not support defragmentation`, "remove defrag");
+  }
+}
+
+export const rebootSchema = v.pipe(
+  v.strictObject({
+    window: timeWindow(
+      "Begin a reboot only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`.",
+    ),
+  }, "a map with window"),
+  about(
+    "Reboot hosts, one at a time, when an update requires a reboot. Every service on the host must allow reboots.",
+  ),
+);

@@ -1,0 +1,226 @@
+/**
+ * Stores, lists and downloads the copies of backups. `age -d | zstd -d` reads a copy without Quorate.
+ *
+ * @module
+ */
+import type { CopyTarget } from "../../model/backup_policy.ts";
+import { type HashedPrefix, runningHash } from "../../state/snapshot_file.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { type Chunks, measured, pulled } from "./chunks.ts";
+import { compressed, decompressed } from "./compression.ts";
+import { type Destination, openDestination } from "./copy_target.ts";
+import { decrypted, encrypted } from "./encryption.ts";
+import { fileWriter } from "./file_writer.ts";
+import {
+  isManifest,
+  isManual,
+  type Manifest,
+  manifestText,
+  nameIn,
+  parseManifest,
+  takenMs,
+} from "./manifest.ts";
+import type { Backups, Progress } from "./records.ts";
+import { DAY_MS, expired } from "./retention.ts";
+import type { SnapshotSource } from "./snapshot_source.ts";
+
+export interface Copy {
+  readonly target: CopyTarget;
+  readonly url: string;
+  readonly manifest: Manifest;
+  /** Why it cannot be restored, as far as the listing shows. */
+  readonly damage?: string;
+}
+
+/** Uploads the backup, then its manifest. Only then are older copies deleted; if that fails, it is a warning. */
+export async function storeCopy(
+  backups: Backups,
+  target: CopyTarget,
+  source: SnapshotSource,
+  nowMs: number,
+  warn: (text: string) => void,
+  stop: AbortSignal,
+): Promise<Pick<Progress, "mount">> {
+  await using destination = await openDestination(backups, target, stop);
+  const { mount, warning } = await destination.check?.() ?? {};
+  if (warning !== undefined) warn(warning);
+  // If the disk has room for only one of them, that must be the snapshot.
+  if (await destination.sharesDiskWith?.(backups.folder)) await source.accepted(stop);
+  const files = await destination.list();
+  const isStored = [".json", suffixOf(backups)].every((end) => files.includes(source.name + end));
+  if (!isStored) await upload(backups, destination, source, stop);
+  const backup = await source.accepted(stop);
+  // Another manager may still be uploading a recent one.
+  const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
+  try {
+    const present = (await manifestsIn(destination, files))
+      .filter(({ name, copy }) => name !== backup.name && files.includes(`${name}${copy?.suffix}`));
+    for (const { name, copy } of expired([backup, ...present], backup, nowMs, backups.policy.retain)) {
+      await destination.remove(`${name}.json`);
+      await destination.remove(`${name}${copy?.suffix}`);
+    }
+    const isUnfinished = (file: string): boolean =>
+      file.endsWith(".part") || (!isManual(file) && !files.includes(`${nameIn(file)}.json`));
+    for (const file of files.filter((one) => isStale(one) && isUnfinished(one))) {
+      await destination.remove(file);
+    }
+  } catch (error) {
+    warn(`expired copies in ${target.url} were not deleted: ${reasonOf(error)}`);
+  }
+  await destination.abortUploads?.((file) => isStale(file) || nameIn(file) === backup.name).catch((error) =>
+    warn(
+      `interrupted uploads to ${target.url}, if any, were not discarded: ${reasonOf(error)}. ` +
+        "That needs the permissions s3:ListBucketMultipartUploads and s3:AbortMultipartUpload",
+    )
+  );
+  return mount === undefined ? {} : { mount };
+}
+
+const suffixOf = ({ policy }: Backups): string =>
+  `.snapshot.zst${policy.encryptTo === undefined ? "" : ".age"}`;
+
+async function upload(
+  backups: Backups,
+  destination: Destination,
+  source: SnapshotSource,
+  stop: AbortSignal,
+): Promise<void> {
+  const { encryptTo } = backups.policy, suffix = suffixOf(backups), packed = compressed(source.chunks(stop));
+  let copy: Manifest["copy"];
+  const stored = encryptTo === undefined ? packed : encrypted(packed, encryptTo);
+  await destination.write(source.name + suffix, measured(stored, (digest) => copy = { suffix, ...digest }));
+  await destination.write(`${source.name}.json`, [
+    new TextEncoder().encode(manifestText({ ...await source.accepted(stop), copy })),
+  ]);
+}
+
+async function manifestsIn(destination: Destination, files: readonly string[]): Promise<readonly Manifest[]> {
+  const found: Manifest[] = [];
+  for (const file of files.filter(isManifest)) {
+    let text = "";
+    await destination.read(file, (chunk) => void (text += new TextDecoder().decode(chunk)));
+    const manifest = parseManifest(text, file);
+    if (manifest?.copy !== undefined) found.push(manifest);
+  }
+  return found;
+}
+
+export interface Listing {
+  readonly copies: readonly Copy[];
+  /** Names the targets and the manifests that cannot be read. */
+  readonly errors: readonly string[];
+  /** The URLs of those targets. */
+  readonly unlisted: readonly string[];
+  /** The file names of those manifests. */
+  readonly damaged: readonly string[];
+}
+
+/** The copies at all targets. */
+export async function listCopies(backups: Backups): Promise<Listing> {
+  const errors: string[] = [], damaged: string[] = [], unlisted: string[] = [];
+  const lists = await Promise.all(
+    (backups.policy.copyTo ?? []).map(async (target): Promise<readonly Copy[]> => {
+      const folder = `${target.url}/${backups.service}`;
+      try {
+        await using destination = await openDestination(backups, target);
+        const files = await destination.list(), manifests = await manifestsIn(destination, files);
+        const unread = files.filter((file) =>
+          isManifest(file) && manifests.every(({ name }) => name !== nameIn(file))
+        );
+        damaged.push(...unread);
+        errors.push(...unread.map((file) => `the manifest ${folder}/${file} is damaged`));
+        return manifests.map((manifest) => {
+          const file = `${manifest.name}${manifest.copy?.suffix}`;
+          return {
+            target,
+            manifest,
+            url: `${folder}/${file}`,
+            ...!files.includes(file) && { damage: "the file is missing" },
+          };
+        });
+      } catch (error) {
+        unlisted.push(target.url);
+        errors.push(`the copies in ${target.url} cannot be listed: ${reasonOf(error, "read")}`);
+        return [];
+      }
+    }),
+  );
+  return { copies: lists.flat(), errors, unlisted, damaged };
+}
+
+export const isEncrypted = ({ manifest }: Copy): boolean => manifest.copy?.suffix.endsWith(".age") === true;
+
+/**
+ * Passes the stored file of a copy to `use`. Throws if the file differs from the manifest; that needs no key. If `use` throws,
+ * the rest is still checked, so that damage is not reported as a wrong key.
+ */
+export async function readCopy(
+  backups: Backups,
+  { target, manifest }: Copy,
+  use: (chunks: Chunks) => Promise<void>,
+  stop?: AbortSignal,
+): Promise<void> {
+  const { suffix = "", sha256, bytes } = manifest.copy ?? {};
+  await using destination = await openDestination(backups, target, stop);
+  const read = pulled((sink) =>
+    destination.read(manifest.name + suffix, (chunk) => {
+      stop?.throwIfAborted();
+      return sink(chunk);
+    })
+  );
+  const stored = measured(read, (found) => {
+    if (found.bytes !== bytes) {
+      throw new Error(`it is truncated or altered: it has ${found.bytes} bytes, not ${bytes}`);
+    }
+    if (found.sha256 !== sha256) {
+      throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
+    }
+  });
+  try {
+    // Without `return`, the download stays open if `use` ends early.
+    await use({ [Symbol.asyncIterator]: () => ({ next: () => stored.next() }) });
+  } finally {
+    for await (const _ of stored);
+  }
+}
+
+/**
+ * Downloads, decrypts and decompresses a copy in one pass. The snapshot appears at `path` only if it and the copy match the
+ * manifest. Returns the state of its hash, for `openSnapshot`.
+ */
+export async function downloadCopy(
+  backups: Backups,
+  copy: Copy,
+  identities: string | undefined,
+  path: string,
+  stop?: AbortSignal,
+): Promise<HashedPrefix | undefined> {
+  if (isEncrypted(copy) && identities === undefined) {
+    throw new Error("it is encrypted: pass the private key file with --identity");
+  }
+  const part = `${path}.part`, hash = runningHash();
+  const differs = new Error("the SHA-256 of its content differs from the one in the manifest");
+  try {
+    using file = await fileWriter(part, { isDurable: false });
+    await readCopy(backups, copy, async (stored) => {
+      let bytes = 0;
+      for await (
+        const chunk of decompressed(isEncrypted(copy) ? decrypted(stored, identities ?? "") : stored)
+      ) {
+        stop?.throwIfAborted();
+        // The copy is not verified yet, and must not fill the disk.
+        if ((bytes += chunk.length) > copy.manifest.bytes) throw differs;
+        hash.update(chunk);
+        await file.write(chunk);
+      }
+    }, stop);
+    await file.end();
+    const { sha256, prefix } = hash.soFar();
+    if (sha256 !== copy.manifest.sha256) throw differs;
+    await Deno.rename(part, path);
+    return prefix;
+  } catch (error) {
+    await Deno.remove(part).catch(() => {});
+    throw error;
+  }
+}

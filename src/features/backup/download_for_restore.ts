@@ -1,0 +1,82 @@
+/**
+ * Chooses the copy that `restore` uses, and downloads it.
+ *
+ * @module
+ */
+import { basename, join } from "node:path";
+import type { HashedPrefix } from "../../state/snapshot_file.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { downloadCopy, type Listing } from "./copies.ts";
+import { takenMs } from "./manifest.ts";
+import type { Backups } from "./records.ts";
+import { isFuture } from "./retention.ts";
+
+interface Selection {
+  /** A URL or a file name of `quorate snapshots`. Undefined: the newest copy, if it is newer than `localMs`. */
+  readonly snapshot: string | undefined;
+  readonly localMs: number | undefined;
+  /** The text of the file with the private keys. */
+  readonly identities: string | undefined;
+  warn(text: string): void;
+}
+
+type Retrieved = {
+  readonly path: string;
+  readonly url: string;
+  readonly takenMs: number;
+  readonly prefix: HashedPrefix | undefined;
+} | { readonly why: string };
+
+/** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
+export async function retrieve(
+  backups: Backups,
+  { copies, damaged }: Listing,
+  selection: Selection,
+  nowMs: number,
+): Promise<Retrieved | undefined> {
+  const { snapshot, localMs = -Infinity } = selection;
+  const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
+    Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
+  );
+  const [newest] = timed;
+  const isNewer = newest !== undefined && newest.ms > localMs &&
+    (localMs === -Infinity || !isFuture(newest.ms, nowMs));
+  const usedMs = isNewer ? newest.ms : localMs;
+  const lost = damaged.find((file) => takenMs(file) > usedMs && !isFuture(takenMs(file), nowMs));
+  if (snapshot === undefined && lost !== undefined) {
+    return {
+      why:
+        `the manifest ${lost} of a newer backup is damaged. To use an older backup, select it with --snapshot; \`quorate snapshots\` lists them`,
+    };
+  }
+  const wanted = timed.filter(({ url, manifest: { name }, ms }) =>
+    snapshot === undefined
+      ? isNewer && ms === newest.ms
+      : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
+  );
+  // Each download replaces the last one, and `quorate snapshots` does not list it.
+  const path = join(backups.folder, "downloaded"), failures: string[] = [];
+  for (const copy of wanted) {
+    try {
+      await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });
+      const own = `${path}-${copy.manifest.name}`;
+      for await (const { name } of Deno.readDir(backups.folder)) {
+        if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
+      }
+      const prefix = await downloadCopy(backups, copy, selection.identities, own);
+      [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
+      if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
+        selection.warn(
+          "this copy is not encrypted, although policy.backup.encryptTo is set. " +
+            `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
+        );
+      }
+      return { path: own, url: copy.url, takenMs: copy.ms, prefix };
+    } catch (error) {
+      failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
+    }
+  }
+  return wanted.length === 0
+    ? undefined
+    : { why: `${failures.join("; ")}. \`quorate snapshots\` lists the other snapshots` };
+}

@@ -1,0 +1,67 @@
+/**
+ * Writes a large file while the caller produces its next bytes.
+ *
+ * @module
+ */
+import { writeAll } from "../../state/atomic_write.ts";
+
+/** Each write costs a switch to another thread, so small chunks are gathered. */
+const BLOCK = 1024 ** 2;
+/** The kernel would otherwise keep gigabytes in memory, and the last `fsync` would wait for all of them. */
+const SYNC_BYTES = 32 * 1024 ** 2;
+
+/** A failed write makes a later call reject. */
+interface FileWriter extends Disposable {
+  /** The caller may reuse the chunk when this has resolved. */
+  write(chunk: Uint8Array): Promise<void>;
+  /** Waits until all bytes are written, and for a durable file until they are on the disk. */
+  end(): Promise<void>;
+}
+
+interface Options {
+  readonly isDurable: boolean;
+  /** Called when more bytes can be read from the file. */
+  readonly onWritten?: () => void;
+}
+
+/** Replaces what is at `path`, and does not follow a link there. */
+export async function fileWriter(path: string, { isDurable, onWritten }: Options): Promise<FileWriter> {
+  await Deno.remove(path).catch(() => {});
+  using files = new DisposableStack();
+  const file = files.use(await Deno.open(path, { write: true, createNew: true, mode: 0o600 }));
+  // The runtime runs the calls on one descriptor in turn, so a sync needs its own.
+  const toSync = isDurable ? files.use(await Deno.open(path)) : undefined;
+  const owned = files.move();
+  let block = new Uint8Array(BLOCK), other = new Uint8Array(BLOCK), filled = 0, unsynced = 0;
+  let writing = Promise.resolve(), syncing: Promise<void> | undefined;
+  const flush = async (): Promise<void> => {
+    await writing;
+    writing = writeAll(file, block.subarray(0, filled)).then(onWritten);
+    writing.catch(() => {});
+    unsynced += filled;
+    [block, other, filled] = [other, block, 0];
+    if (toSync === undefined || syncing !== undefined || unsynced < SYNC_BYTES) return;
+    unsynced = 0;
+    // After a failure `syncing` stays, and `end` throws it.
+    syncing = toSync.syncData().then(() => syncing = undefined);
+    syncing.catch(() => {});
+  };
+  return {
+    async write(chunk) {
+      for (let at = 0; at < chunk.length;) {
+        const piece = chunk.subarray(at, at + BLOCK - filled);
+        block.set(piece, filled);
+        filled += piece.length;
+        at += piece.length;
+        if (filled === BLOCK) await flush();
+      }
+    },
+    async end() {
+      await flush();
+      await writing;
+      await syncing;
+      if (isDurable) await file.sync();
+    },
+    [Symbol.dispose]: () => owned.dispose(),
+  };
+}

@@ -1,0 +1,33 @@
+/**
+ * Writes the times of backups and copies into the file of metrics.
+ *
+ * @module
+ */
+import { join } from "node:path";
+import { metricsText, samplesIn, withBackups } from "../../alerts/metrics.ts";
+import type { BackupStatus } from "../../model/backup_policy.ts";
+import { writeAside } from "../../state/atomic_write.ts";
+
+/** A service without a status has no scheduled backups. Takes the same lock as the other writer of the file. */
+export async function updateMetrics(
+  textfile: string,
+  services: ReadonlyMap<string, BackupStatus | undefined>,
+  { dir, version }: { readonly dir: string; readonly version: string },
+): Promise<void> {
+  const changed = async (): Promise<string | undefined> => {
+    const before = samplesIn(await Deno.readTextFile(textfile).catch(() => "")),
+      after = withBackups(before, services);
+    const isSame = after.size === before.size &&
+      [...after].every(([key, value]) => before.get(key) === value);
+    return isSame ? undefined : metricsText(after, version, textfile);
+  };
+  if (await changed() === undefined) return;
+  using lock = await Deno.open(join(dir, "locks", ".metrics"), { write: true, create: true, mode: 0o600 });
+  // If another process holds it for long, the next run writes the times.
+  for (let tries = 0; !await lock.tryLock(true); tries++) {
+    if (tries === 50) return;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+  const text = await changed();
+  if (text !== undefined) await writeAside(textfile, text, 0o644);
+}

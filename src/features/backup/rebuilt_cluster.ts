@@ -1,0 +1,68 @@
+/**
+ * Decides whether a snapshot continues the data of an older one. The cluster id does not show that: etcd derives it from the peer
+ * URLs and the token, and an adopted ZooKeeper ensemble has it from the config. So a cluster that is rebuilt often has its old id.
+ *
+ * @module
+ */
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { Manifest } from "./manifest.ts";
+
+/** What is known about the data in a snapshot. A snapshot that was taken as part of a change has no cluster id. */
+export type Contents = Partial<
+  Pick<Manifest, "clusterId" | "revision" | "landmarks" | "entries" | "recovered">
+>;
+
+export const contentsOf = (
+  { revision, landmarks, recovered }: SnapshotSight,
+): Omit<Contents, "clusterId"> => ({
+  revision: revision?.toString(),
+  landmarks,
+  recovered,
+});
+
+export const revisionOf = ({ revision }: Contents): bigint | undefined =>
+  /^\d+$/.test(revision ?? "") ? BigInt(revision ?? 0) : undefined;
+
+const isOtherCluster = (a: Contents, b: Contents): boolean =>
+  a.clusterId !== undefined && b.clusterId !== undefined && a.clusterId !== b.clusterId;
+
+function contradicts(later: Contents, earlier: Contents): boolean {
+  const [now, before] = [revisionOf(later), revisionOf(earlier)];
+  if (isOtherCluster(later, earlier) || (now !== undefined && before !== undefined && now < before)) {
+    return true;
+  }
+  return Object.entries(earlier.landmarks ?? {}).some(([key, old]) => {
+    const own = later.landmarks?.[key];
+    return own !== undefined && (own.at < old.at || (own.at === old.at && own.digest !== old.digest));
+  });
+}
+
+/** The cluster has lost nine tenths of its keys. A deletion raises the revision like any other write. */
+export const isEmptied = ({ entries: now }: Contents, { entries: before }: Contents): boolean =>
+  now !== undefined && before !== undefined && now * 10 < before;
+
+interface History<T> {
+  /** The older snapshots that `newest` continues, the newest first. */
+  readonly continued: readonly T[];
+  /** Older snapshots with the same cluster id are not continued. The last of `continued` may be the only proof of that. */
+  readonly isRebuilt: boolean;
+}
+
+/** `older`: the newest first. The history ends at the first contradiction, so it does not matter how far a new cluster has grown. */
+export function historyOf<T extends Contents>(newest: Contents, older: readonly T[]): History<T> {
+  const own = older.filter((one) => !isOtherCluster(newest, one));
+  const end = own.findIndex((one, i) => contradicts(newest, one) || contradicts(own[i - 1] ?? newest, one));
+  return { continued: end < 0 ? own : own.slice(0, end), isRebuilt: end >= 0 };
+}
+
+/** The older snapshots whose data `newest` has lost. `recover` and `restore` give up a history on purpose, but rarely most keys. */
+export function lostBy<T extends Contents>(newest: Contents, older: readonly T[]): readonly T[] {
+  const { continued } = historyOf(newest, older);
+  // The snapshot of a change has no count, so the count of the last backup before it is used.
+  const counted = [newest, ...continued].find((one) =>
+    one.entries !== undefined && one.recovered === newest.recovered
+  );
+  return older.filter((one) =>
+    isEmptied(counted ?? {}, one) || (!continued.includes(one) && !newest.recovered)
+  );
+}

@@ -1,0 +1,80 @@
+/**
+ * What a manager stores about backups: their manifests, and a record of failures and copies.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import * as v from "valibot";
+import type { BackupPolicy } from "../../model/backup_policy.ts";
+import type { SnapshotBytes, SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { Surroundings } from "../../ssh/config/endpoint.ts";
+import type { SshSettings } from "../../ssh/config/settings.ts";
+import { writeAside } from "../../state/atomic_write.ts";
+import { isManifest, type Manifest, parseManifest } from "./manifest.ts";
+
+/** The backups of one service. */
+export interface Backups {
+  readonly service: string;
+  readonly policy: BackupPolicy;
+  /** The folder of the snapshots. */
+  readonly folder: string;
+  /** The record, and the lock of one backup at a time. */
+  readonly recordFile: string;
+  readonly lockFile: string;
+  /** For `ssh://` targets. */
+  readonly ssh: SshSettings;
+  readonly surroundings?: Surroundings | undefined;
+  readSnapshot(file: SnapshotBytes): Promise<SnapshotSight>;
+}
+
+const progress = v.object({
+  /** The time of the first attempt since the last success. */
+  sinceMs: v.optional(v.number()),
+  failure: v.optional(v.object({ count: v.number(), lastMs: v.number(), why: v.string() })),
+  /** For a copy: the newest backup at the target. */
+  name: v.optional(v.string()),
+  /** For a copy in a directory: the mount point of the share. */
+  mount: v.optional(v.string()),
+});
+export type Progress = v.InferOutput<typeof progress>;
+
+const schema = v.object({ backup: progress, copies: v.record(v.string(), progress) });
+type BackupRecord = v.InferOutput<typeof schema>;
+
+/** An unreadable record counts as empty, because a lost record costs only one check of each copy. */
+export function readRecord({ recordFile }: Backups): BackupRecord {
+  try {
+    return v.parse(schema, JSON.parse(Deno.readTextFileSync(recordFile)));
+  } catch {
+    return { backup: {}, copies: {} };
+  }
+}
+
+export async function writeRecord({ recordFile }: Backups, record: BackupRecord): Promise<void> {
+  await Deno.mkdir(dirname(recordFile), { recursive: true, mode: 0o700 });
+  await writeAside(recordFile, `${JSON.stringify(record)}\n`);
+}
+
+export const snapshotPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.snapshot`);
+export const manifestPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.json`);
+
+/** The backups whose manifest can be read, and whose snapshot has its full size. */
+export function localBackups(backups: Backups): readonly Manifest[] {
+  const attempt = <T>(read: () => readonly T[]): readonly T[] => {
+    try {
+      return read();
+    } catch {
+      return [];
+    }
+  };
+  return attempt(() => [...Deno.readDirSync(backups.folder)]).filter(({ name }) => isManifest(name)).flatMap((
+    { name },
+  ) =>
+    attempt(() => {
+      const one = parseManifest(Deno.readTextFileSync(join(backups.folder, name)), name);
+      return one !== undefined && Deno.statSync(snapshotPath(backups, one.name)).size === one.bytes
+        ? [one]
+        : [];
+    })
+  );
+}

@@ -1,0 +1,82 @@
+/**
+ * The snapshots that are kept, for a program and for a person.
+ *
+ * @module
+ */
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import { blank, columns, type Line, type Span } from "../../report/lines.ts";
+import { bytes } from "../../report/format.ts";
+import { duration } from "../../model/duration.ts";
+
+export interface ListedSnapshot extends SnapshotSight {
+  readonly path: string;
+  /** Milliseconds since 1970. */
+  readonly takenMs: number;
+  readonly size: number;
+  /** Of a backup: it was restored as a test. */
+  readonly verified?: boolean | undefined;
+}
+export interface ServiceSnapshots {
+  readonly name: string;
+  readonly plugin: string;
+  /** The newest first. */
+  readonly snapshots: readonly ListedSnapshot[];
+  /** With `policy.backup.copyTo`. */
+  readonly copies?: readonly ListedSnapshot[] | undefined;
+}
+
+/** `snapshots -o json`. A revision is text: it has 64 bits. */
+export const snapshotsDocument = (services: readonly ServiceSnapshots[]) => ({
+  schemaVersion: 1,
+  services: services.map(({ name, plugin, snapshots, copies }) => ({
+    name,
+    plugin,
+    snapshots: snapshots.map(entryOf),
+    ...(copies === undefined ? {} : { copies: copies.map(entryOf) }),
+  })),
+});
+
+const entryOf = ({ path, takenMs, size, revision, hash, damage, verified }: ListedSnapshot) => ({
+  path,
+  taken: new Date(takenMs).toISOString(),
+  bytes: size,
+  ...(revision === undefined ? {} : { revision: revision.toString() }),
+  ...(hash === undefined ? {} : { sha256: hash }),
+  ...(damage === undefined ? {} : { damage }),
+  ...(verified === undefined ? {} : { verified }),
+});
+
+/** `nowMs`: the wall clock, milliseconds since 1970. */
+export const snapshotsText = (services: readonly ServiceSnapshots[], nowMs: number): readonly Line[] =>
+  services.flatMap((service, i) => [...(i === 0 ? [] : [blank]), ...serviceText(service, nowMs)]);
+
+const serviceText = (
+  { name, plugin, snapshots, copies }: ServiceSnapshots,
+  nowMs: number,
+): readonly Line[] => [
+  [
+    ["bold", `${name} (${plugin}): `],
+    snapshots.length === 0 ? "no snapshot is kept" : `${snapshots.length} kept`,
+    ...(copies === undefined ? [] : [`; ${copies.length} ${copies.length === 1 ? "copy" : "copies"}`]),
+  ],
+  ...table([...snapshots, ...copies ?? []], nowMs),
+];
+
+const table = (snapshots: readonly ListedSnapshot[], nowMs: number): readonly Line[] => [
+  ...columns(
+    snapshots.length === 0 ? [] : [
+      ["AGE", "SIZE", "REVISION", "SHA-256", "FILE"].map((word): Span => ["dim", word]),
+      ...snapshots.map(({ path, takenMs, size, revision, called, hash, verified }): readonly Span[] => [
+        duration(Math.max(0, nowMs - takenMs)),
+        bytes(size),
+        called ?? revision?.toString() ?? "unknown",
+        hash?.slice(0, 12) ?? "unknown",
+        verified ? `${path} (verified)` : path,
+      ]),
+    ],
+    "  ",
+  ),
+  ...snapshots.flatMap(({ path, damage }): readonly Line[] =>
+    damage === undefined ? [] : [[["yellow", "  ! "], `${path}: ${damage}`]]
+  ),
+];

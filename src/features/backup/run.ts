@@ -1,0 +1,187 @@
+/**
+ * One run of backup work for a service: takes a backup if one is due, copies it, and deletes expired ones.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import type { Clock } from "../../engine/outside.ts";
+import { whyStopped } from "../../engine/steps/step_context.ts";
+import type { Happening } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
+import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { Request } from "../../model/request.ts";
+import { lockFile } from "../../state/lock_file.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { lostBy } from "./rebuilt_cluster.ts";
+import { type Manifest, nameIn } from "./manifest.ts";
+import {
+  type Backups,
+  localBackups,
+  manifestPath,
+  type Progress,
+  readRecord,
+  snapshotPath,
+  writeRecord,
+} from "./records.ts";
+import { expired, newestFirst } from "./retention.ts";
+import { type CopyEnd, RunningCopies } from "./running_copies.ts";
+import { scheduleOf } from "./schedule.ts";
+import { DamagedBackup, type SnapshotSource } from "./snapshot_source.ts";
+import { busy, type Unsuccessful } from "./take.ts";
+
+interface Job {
+  readonly backups: Backups;
+  readonly clock: Clock;
+  /** With the request `backup`, a backup is taken and copied even if none is due. */
+  readonly request: Request | undefined;
+  readonly stop: AbortSignal;
+  emit(h: Happening): void;
+  take(onDownload: (source: SnapshotSource) => void): Promise<Manifest | Unsuccessful>;
+}
+
+/** Emits the end of the run, and returns its exit code. */
+export async function runBackups(job: Job): Promise<number> {
+  const { backups, clock, emit } = job;
+  const began = clock.now(), results: (Unsuccessful | undefined)[] = [];
+  let isBusy = false;
+  try {
+    for (const dir of [dirname(backups.lockFile), backups.folder]) {
+      await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
+    }
+    const lock = lockFile(backups.lockFile);
+    await using held = lock.take();
+    isBusy = held === undefined;
+    if (held !== undefined) { for await (const result of work(job)) results.push(result); }
+    else if (job.request?.do === "backup") results.push(busy(lock.note()?.holder ?? "on this machine"));
+  } catch (error) {
+    results.push({
+      outcome: "failed",
+      why: `cannot write to ${backups.folder} or ${backups.recordFile}: ${reasonOf(error)}`,
+    });
+  }
+  const failure = results.find((one) => one !== undefined),
+    changed = results.filter((one) => one === undefined).length;
+  const outcome = failure?.outcome ?? (isBusy ? "yielded" : changed > 0 ? "converged" : "steady");
+  emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...failure && { why: failure.why } });
+  return exitCodeOf[outcome];
+}
+
+/** Yields the result of the backup and of each copy; undefined is success. */
+async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
+  const { backups, clock, stop } = job, isRequested = job.request?.do === "backup";
+  let record = readRecord(backups), written = Promise.resolve();
+  const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
+    record = target === undefined
+      ? { ...record, backup: next(record.backup) }
+      : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
+    // Copies end in any order, and an older record must not replace a newer one.
+    return written = written.catch(() => {}).then(() => writeRecord(backups, record));
+  };
+  const started = (now: Progress): Progress => ({
+    ...now,
+    sinceMs: Math.min(now.sinceMs ?? Infinity, clock.wall()),
+  });
+  const failed = ({ outcome, why }: Unsuccessful) => (now: Progress): Progress =>
+    outcome === "unfinished"
+      ? now
+      : { ...now, failure: { count: (now.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
+
+  await using copies = new RunningCopies(backups, clock, stop);
+  const { copyTo = [] } = backups.policy;
+  let taken: Manifest | undefined, early: readonly CopyTarget[] = [];
+  if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
+    await removeUnfinished(backups);
+    await update(undefined, started);
+    early = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
+    const end = await job.take((source) => copies.follow(source, early)).catch((error): Unsuccessful => ({
+      outcome: "failed",
+      why: reasonOf(error),
+    }));
+    if ("name" in end) taken = end;
+    else await removeUnfinished(backups);
+    yield "name" in end ? undefined : end;
+    await update(undefined, "name" in end ? () => ({}) : failed(end));
+  }
+  if (taken !== undefined) {
+    const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
+    if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
+      job.emit({
+        event: "warned",
+        text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept; ` +
+          "if you no longer need them, delete them by hand",
+      });
+    }
+    for (const { name } of expired(localBackups(backups), taken, clock.wall(), backups.policy.retain)) {
+      await Deno.remove(snapshotPath(backups, name));
+      await Deno.remove(manifestPath(backups, name));
+    }
+  }
+
+  const { newest, dueCopies } = scheduleOf(backups, clock.wall()), backup = taken ?? newest;
+  const targets = copyTo.filter((one) =>
+    dueCopies.includes(one) || (taken !== undefined && early.includes(one))
+  );
+  if (backup === undefined || targets.length === 0) return;
+  if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
+  for (const target of targets) await update(target, started);
+  // Each result is recorded at once, so that a target that hangs does not make the others overdue.
+  const running = targets.map((target) => {
+    const ended = copies.finish(backup, target).then(async (end) => {
+      const result = await resultOf(job, backup, end);
+      await update(target, "outcome" in result ? failed(result) : () => result);
+      return { result, warnings: end.warnings };
+    });
+    ended.catch(() => {});
+    return { target, ended };
+  });
+  try {
+    for (const { target, ended } of running) yield await report(job, target, backup, ended);
+  } finally {
+    await Promise.allSettled(running.map(({ ended }) => ended));
+  }
+}
+
+/** The caller holds the lock, so these files were left by a run that failed or was killed. */
+async function removeUnfinished({ folder }: Backups): Promise<void> {
+  for await (const { name } of Deno.readDir(folder)) {
+    if (name === `${nameIn(name)}.snapshot.part`) await Deno.remove(join(folder, name));
+  }
+}
+
+async function resultOf(
+  { backups, stop }: Job,
+  { name }: Manifest,
+  end: CopyEnd,
+): Promise<Unsuccessful | Progress> {
+  if ("stored" in end) return { ...end.stored, name };
+  if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
+  // A snapshot without a manifest does not count as a backup, so a new backup is due.
+  if (end.error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, name)).catch(() => {});
+  return { outcome: "failed", why: reasonOf(end.error) };
+}
+
+/** Copies run at the same time, but a service reports one change after the other. The time is that of the wait for the copy. */
+async function report(
+  { clock, emit }: Job,
+  target: CopyTarget,
+  backup: Manifest,
+  ended: Promise<{ readonly result: Unsuccessful | Progress; readonly warnings: readonly string[] }>,
+): Promise<Unsuccessful | undefined> {
+  const began = clock.now(), change = { case: "task", subject: `copy to ${target.url}` };
+  const named = { id: "copy", title: `copy ${backup.name}, and delete expired copies` };
+  const step = { ...named, index: 1, total: 1 };
+  emit({ event: "changeStarted", ...change, steps: [named] });
+  emit({ event: "stepStarted", step, on: "management" });
+  const { result, warnings } = await ended, ms = clock.now() - began;
+  for (const text of warnings) emit({ event: "warned", text });
+  if (!("outcome" in result)) {
+    emit({ event: "stepDone", step, ms });
+    emit({ event: "changeDone", ...change, ms });
+    return undefined;
+  }
+  if (result.outcome === "failed") {
+    const next = "the older copies are unchanged; a later run tries again";
+    emit({ event: "stepFailed", step, ms, failure: { on: "management", what: result.why, next } });
+  }
+  return result;
+}

@@ -1,0 +1,79 @@
+/**
+ * Decides whether a backup or a copy is due, and what is overdue or has failed.
+ *
+ * @module
+ */
+import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { backoffMs } from "../../rules/retry_backoff.ts";
+import { type Manifest, takenMs } from "./manifest.ts";
+import { type Backups, localBackups, type Progress, readRecord } from "./records.ts";
+import { newestFirst } from "./retention.ts";
+
+interface Schedule extends BackupStatus {
+  readonly newest: Manifest | undefined;
+  readonly isDue: boolean;
+  /** The targets that lack the newest backup, and may be tried now. */
+  readonly dueCopies: readonly CopyTarget[];
+  /** The targets that may be tried now with a new backup. */
+  readonly openTargets: readonly CopyTarget[];
+}
+
+/** A backup may be late by a quarter of its interval, and by this much in any case. */
+const GRACE_MS = 900_000;
+
+/**
+ * A backup is due this much before its interval ends, and at most a tenth of it. It is taken some seconds after its run began, so a
+ * timer with the same interval would otherwise skip every second one.
+ */
+const EARLY_MS = 60_000;
+
+/** Reads the schedule from the files. Without `policy.backup.every`, nothing is due. */
+export function scheduleOf(backups: Backups, nowMs: number): Schedule {
+  const { service, policy: { everyMs = Infinity, copyTo = [] } } = backups;
+  const record = readRecord(backups), all = newestFirst(localBackups(backups), nowMs);
+  const [newest] = all, verified = all.find((one) => one.verified);
+  const timeOf = (name: string | undefined) => name === undefined ? undefined : takenMs(name);
+  const newestMs = timeOf(newest?.name);
+  const mayTry = ({ failure }: Progress = {}): boolean =>
+    everyMs < Infinity && (failure === undefined || nowMs < failure.lastMs ||
+      nowMs - failure.lastMs >= Math.min(backoffMs(failure.count), everyMs));
+  const problem = (
+    { sinceMs, failure }: Progress,
+    goodMs: number | undefined,
+    target?: string,
+  ): readonly Refusal[] => {
+    const isOverdue = goodMs === undefined
+      ? nowMs - (sinceMs ?? nowMs) > GRACE_MS
+      : nowMs - goodMs > everyMs + Math.max(everyMs / 4, GRACE_MS);
+    if (failure === undefined && !isOverdue) return [];
+    const what = target === undefined ? "the backup" : `the copy to ${target}`;
+    const last = goodMs === undefined
+      ? "there is none yet"
+      : `the newest is from ${new Date(goodMs).toISOString()}`;
+    return [{
+      rule: "state",
+      evidence: failure === undefined
+        ? `${what} is overdue; ${last}`
+        : `${what} failed: ${failure.why}; ${last}`,
+      unblock: `\`quorate backup ${service}\` tries now, and shows each step`,
+      reason: { kind: "backupMissing", target },
+    }];
+  };
+  const copies = copyTo.map((target) => ({ target, progress: record.copies[target.url] ?? {} }));
+  const behind = copies.filter(({ progress }) => newest !== undefined && progress.name !== newest.name);
+  return {
+    newest,
+    newestMs,
+    verifiedMs: timeOf(verified?.name),
+    copies: copies.map(({ target: { url }, progress }) => ({ url, takenMs: timeOf(progress.name) })),
+    isDue: nowMs - (newestMs ?? -Infinity) >= everyMs - Math.min(everyMs / 10, EARLY_MS) &&
+      mayTry(record.backup),
+    dueCopies: behind.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
+    openTargets: copies.filter(({ progress }) => mayTry(progress)).map(({ target }) => target),
+    problems: everyMs === Infinity ? [] : [
+      ...problem(record.backup, newestMs),
+      ...behind.flatMap(({ target, progress }) => problem(progress, timeOf(progress.name), target.url)),
+    ],
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * Searches this machine and every copy target for snapshots of a service, before a bootstrap (S1).
+ *
+ * @module
+ */
+import { basename } from "node:path";
+import type { ExistingBackups } from "../../rules/s01_backups.ts";
+import { snapshotsIn } from "../../state/snapshots.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { openDestination } from "./copy_target.ts";
+import { nameIn, takenMs } from "./manifest.ts";
+import type { Backups } from "./records.ts";
+import { assertMounted } from "./unmounted_share.ts";
+
+/** Only names are read: a copy with a damaged manifest still has the data. `backups` is undefined if the plugin takes none. */
+export async function existingBackups(
+  folder: string,
+  backups: Backups | undefined,
+): Promise<ExistingBackups> {
+  const unlisted: ExistingBackups["unlisted"][number][] = [];
+  const search = async (place: string, list: () => Promise<readonly { name: string; takenMs: number }[]>) => {
+    try {
+      return (await list()).map((one) => ({ ...one, place }));
+    } catch (error) {
+      unlisted.push({ place, why: reasonOf(error, "read") });
+      return [];
+    }
+  };
+  const found = await Promise.all([
+    search(folder, async () => {
+      await assertMounted(folder);
+      return (await snapshotsIn(folder)).filter((one) => !one.unfinished)
+        .map(({ path, takenMs }) => ({ name: basename(path, ".snapshot"), takenMs }));
+    }),
+    ...backups?.policy.copyTo?.map((target) =>
+      search(target.url, async () => {
+        await using destination = await openDestination(backups, target);
+        const names = (await destination.list()).filter((file) => !file.endsWith(".part")).map(nameIn);
+        return [...new Set(names)].filter((name) => name !== undefined)
+          .map((name) => ({ name, takenMs: takenMs(name) }));
+      })
+    ) ?? [],
+  ]);
+  return {
+    found: found.flat().toSorted((a, b) => b.takenMs - a.takenMs),
+    unlisted: unlisted.toSorted((a, b) => a.place.localeCompare(b.place)),
+  };
+}

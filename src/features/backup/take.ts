@@ -1,0 +1,175 @@
+/**
+ * Takes one backup: runs the steps on a follower, and stores the snapshot with its manifest.
+ *
+ * The steps affect no member. So a backup holds neither the service's lease nor its locks, but only its own lock on that follower.
+ *
+ * @module
+ */
+import { viewOf } from "../../engine/facts/view.ts";
+import { nodeLocksOnly } from "../../engine/lease.ts";
+import { type Locks, nodeLocks } from "../../engine/node_locks.ts";
+import type { ServiceRun, Store } from "../../engine/outside.ts";
+import { reportStart } from "../../engine/steps/change.ts";
+import { type ChangeEnd, runSteps } from "../../engine/steps/runner.ts";
+import type { Scene } from "../../engine/steps/step_context.ts";
+import { subjectOf } from "../../model/change.ts";
+import type { Happening } from "../../model/event.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { BACKUP, type BackupStepId, verifies } from "../../playbook/standard/backup.ts";
+import { writeAside } from "../../state/atomic_write.ts";
+import { openSnapshot } from "../../state/snapshot_file.ts";
+import { contentsOf } from "./rebuilt_cluster.ts";
+import { backupName, type Manifest, manifestText } from "./manifest.ts";
+import { type Downloaded, partFile } from "./part_file.ts";
+import { type Backups, manifestPath, snapshotPath } from "./records.ts";
+import { SnapshotSource } from "./snapshot_source.ts";
+import { type BackupChange, chooseSource } from "./choose_follower.ts";
+
+/** How a backup or a copy ended without success. Its events have already reported that. */
+export interface Unsuccessful {
+  readonly outcome: "failed" | "refused" | "unfinished";
+  readonly why: string;
+}
+
+type Emit = (h: Happening) => void;
+const CLEAN_UP: BackupStepId = "clean-up", READ_CONTENTS: BackupStepId = "read-contents";
+const CLEAN_UP_MS = 60_000;
+
+/**
+ * Throws the errors of the manager's file system, and if the snapshot is unusable. `onDownload` is called when the download starts,
+ * and again if it is repeated.
+ */
+export async function takeBackup(
+  base: ServiceRun,
+  backups: Backups,
+  report: Emit,
+  stop: AbortSignal,
+  onDownload: (source: SnapshotSource) => void = () => {},
+): Promise<Manifest | Unsuccessful> {
+  const { clock, store } = base.outside;
+  let downloaded: Downloaded | undefined, contents = "";
+  const snapshot: Store["snapshot"] = async (kind) => {
+    if (kind !== BACKUP) return await store.snapshot(kind);
+    const source = new SnapshotSource(name, snapshotPath(backups, name));
+    const file = await partFile(`${source.path}.part`, () => source.notify(), (found) => downloaded = found);
+    onDownload(source);
+    return file;
+  };
+  const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
+  const emit: Emit = (h) => {
+    if (h.event === "stepDone" && h.step.id === READ_CONTENTS) contents = h.output ?? "";
+    report(h);
+  };
+
+  const view = viewOf(run), choice = await chooseSource(run, backups, view);
+  if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
+  if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
+
+  const { seen, change, steps } = choice, name = backupName(run.request?.do === "backup", clock.wall());
+  const locks = backupLocks(run);
+  try {
+    const lock = await locks.on(change.node.name);
+    if (lock.kind === "refused") return unsuccessful(lock, emit);
+    if (lock.kind === "busy") return busy(lock.holder);
+    const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+    const reportDone = reportStart(scene, { case: change.case, subject: subjectOf(change) }, steps);
+    const end = await runSteps(scene, steps);
+    if (end.kind !== "done") {
+      // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
+      if (lock.session.held) await cleanUp(scene, steps);
+      return unsuccessful(end, emit);
+    }
+    if (downloaded === undefined) {
+      throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
+    }
+    const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents });
+    reportDone();
+    return manifest;
+  } finally {
+    await locks.close();
+  }
+}
+
+/** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
+export function backupLocks(run: ServiceRun): Locks {
+  const place = { unit: `${run.service.name}.backup`, dataDir: run.service.dataDir };
+  return nodeLocks({ ...run, service: { ...run.service, ...place, placeOn: () => place } });
+}
+
+/** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */
+export async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
+  const index = steps.findIndex(({ id }) => id === CLEAN_UP), step = steps[index];
+  if (step === undefined) return;
+  const position = { index: index + 1, total: steps.length };
+  const emit: Emit = (h) =>
+    scene.emit("step" in h && h.event !== "undone" ? { ...h, step: { ...h.step, ...position } } : h);
+  await runSteps({ ...scene, emit, stop: new AbortController().signal }, [{
+    ...step,
+    timeoutMs: CLEAN_UP_MS,
+  }]);
+}
+
+export type Stopped<E = ChangeEnd> = E extends { readonly kind: "done" } ? never
+  : Omit<E, "acted" | "removed">;
+
+function unsuccessful(end: Stopped, emit: Emit): Unsuccessful {
+  switch (end.kind) {
+    case "refused":
+      emit({ event: "refused", refusals: [end.refusal] });
+      return { outcome: "refused", why: end.refusal.evidence };
+    case "yielded":
+      return busy(end.holder);
+    case "interrupted":
+      return { outcome: "unfinished", why: end.why };
+    case "outdated":
+      return { outcome: "unfinished", why: "the members have changed" };
+    case "failed": {
+      const { output, what, on } = end.failure;
+      return { outcome: "failed", why: `${output?.split("\n").at(-1) ?? what} (on ${on})` };
+    }
+  }
+}
+
+export const busy = (holder: string): Unsuccessful => ({
+  outcome: "unfinished",
+  why: `another backup is running (${holder})`,
+});
+
+interface Taken {
+  readonly name: string;
+  readonly seen: Observation;
+  readonly change: BackupChange;
+  readonly downloaded: Downloaded;
+  /** The line that the plugin has written to `contents`; see `BackupCommands.take`. */
+  readonly contents: string;
+}
+
+/** Checks the downloaded snapshot, gives it its final name, and then writes the manifest. */
+async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Taken): Promise<Manifest> {
+  const { name, seen, change: { node, member }, downloaded: { prefix, ...digest } } = taken;
+  const path = snapshotPath(backups, name);
+  using file = await openSnapshot(`${path}.part`, prefix);
+  const found = await backups.readSnapshot(file);
+  if (found.damage !== undefined) {
+    throw new Error(`the snapshot of ${node.name} is unusable: ${found.damage}`);
+  }
+  const [, entries, origin] = /^(\d+)(?: (\w+))?$/.exec(taken.contents) ?? [];
+  const manifest: Manifest = {
+    format: 1,
+    name,
+    service: service.name,
+    plugin: service.plugin,
+    clusterId: seen.clusterId ?? "",
+    node: node.name,
+    version: member.version ?? found.version,
+    ...contentsOf(found),
+    ...origin && { landmarks: { ...found.landmarks, origin: { at: 0, digest: origin } } },
+    ...entries && { entries: Number(entries) },
+    verified: verifies(backups.policy, seen),
+    ...digest,
+  };
+  await Deno.rename(`${path}.part`, path);
+  await writeAside(manifestPath(backups, name), manifestText(manifest));
+  return manifest;
+}

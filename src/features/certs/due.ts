@@ -1,0 +1,57 @@
+/**
+ * All that is due for the certificates of a service. Runs, plans and listings decide by this.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { CertificateStep } from "../../model/request.ts";
+import { certificateStep } from "../../playbook/certificates.ts";
+import { titleOf } from "../../playbook/dsl/step.ts";
+import { needsRestart, type NodeWork, type Situation, workOf, workText } from "./due_files.ts";
+import { refusalOf } from "./error.ts";
+import { inventoriesIn, loadedUntil, rotationLine, rotationMark } from "./inventory.ts";
+import { allow } from "./rotation.ts";
+import { type ManagedRun, situationOf } from "./situation.ts";
+
+export interface Due {
+  /** As it is after `marks`. Undefined if the signer cannot be read, or the requested phase is not allowed yet. */
+  readonly s?: Situation;
+  /** They record the requested phase of a rotation before any file changes. One such mark is enough to resume. */
+  readonly marks: readonly CertificateStep[];
+  readonly nodes: readonly NodeWork[];
+  /** The members that will still run with expired files afterwards. */
+  readonly expired: readonly HostNode[];
+  readonly refusals: readonly Refusal[];
+}
+
+export function dueOn(run: ManagedRun, seen: Observation, inventories = inventoriesIn(run, seen)): Due {
+  try {
+    const found = situationOf(run, inventories, seen), { request, certificates: c } = found;
+    const rotation = request === undefined || request === "renew" ? undefined : allow(found, request, seen);
+    const s = rotation ? { ...found, inventories: inventories.map((one) => ({ ...one, rotation })) } : found;
+    const marks = inventories.flatMap(({ node, rotation: own }) =>
+      rotation === undefined || (own && rotationLine(own) === rotationLine(rotation)) ? [] : certificateStep(
+        `mark-rotation:${node.name}`,
+        node,
+        `record the ${rotation.phase} phase of the CA rotation on ${node.name}`,
+        { do: "run", command: rotationMark(s.service, rotation) },
+      )
+    );
+    const work = workOf(s);
+    const expired = s.inventories.filter((one) =>
+      needsRestart(c, work.nodes, one) && loadedUntil(c, one) <= s.nowMs
+    );
+    return { s, marks, ...work, expired: expired.map(({ node }) => node) };
+  } catch (error) {
+    return { marks: [], nodes: [], expired: [], refusals: [refusalOf(error)] };
+  }
+}
+
+/** One line for each mark, file and restart. */
+export const dueText = (due: Due): readonly string[] => [
+  ...due.marks.map(titleOf),
+  ...workText(due),
+  ...due.expired.map(({ name }) => `restart the service on ${name}: it runs with expired certificates`),
+];

@@ -1,0 +1,316 @@
+/**
+ * Decides which files each node needs. Pure: everything follows from the inventories, so any manager can resume the work.
+ *
+ * @module
+ */
+import { EXPIRY_WARNING_MS, type HostNode } from "../../model/node.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Certificates, Issue, Leaf } from "../../playbook/contract/capabilities/certificates.ts";
+import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
+import {
+  type Certificate,
+  covers,
+  distinct,
+  endOf,
+  has,
+  nameFor,
+  pathOf,
+  rootsOf,
+  timeText,
+} from "./certificate.ts";
+import {
+  type Inventory,
+  issuersOf,
+  loadedUntil,
+  pathOn,
+  type Phase,
+  PHASES,
+  type Rotation,
+} from "./inventory.ts";
+import { sharesAlike } from "./node_paths.ts";
+import type { Authority } from "./signer.ts";
+
+/** New files that were taken back are not tried again for this long, unless the old ones have expired. */
+const HOLD_MS = 3_600_000;
+
+export interface Situation {
+  readonly service: string;
+  readonly certificates: Certificates;
+  readonly issue: Issue;
+  readonly signer: Authority;
+  readonly inventories: readonly Inventory[];
+  /** Members that may serve, and desired nodes, whose files could not be read. */
+  readonly unreadMembers: readonly string[];
+  readonly unreadNodes: readonly string[];
+  readonly nowMs: number;
+  /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
+  readonly request?: "renew" | Phase | undefined;
+}
+
+interface Bundle {
+  readonly path: string;
+  /** Empty: only the chain that a command prints can supply the CA. */
+  readonly cas: readonly Certificate[];
+  readonly why: string;
+}
+
+interface Renewal {
+  readonly leaf: Leaf;
+  readonly why: string;
+  /** The node cannot work with the current file. */
+  readonly urgent: boolean;
+}
+
+export interface NodeWork {
+  readonly on: Inventory;
+  readonly bundles: readonly Bundle[];
+  readonly renewals: readonly Renewal[];
+  /** Why more is not written. */
+  readonly refusal?: Refusal;
+}
+
+interface Work {
+  readonly nodes: readonly NodeWork[];
+  readonly refusals: readonly Refusal[];
+}
+
+export const isUrgent = ({ renewals }: NodeWork): boolean => renewals.some(({ urgent }) => urgent);
+
+/** The latest phase that any node has recorded for this signer. */
+export const rotationOf = ({ inventories, signer }: Situation): Rotation | undefined =>
+  inventories.flatMap(({ rotation }) => rotation && rotation.to === signer.anchors[0]?.id ? rotation : [])
+    .toSorted((a, b) => PHASES.indexOf(b.phase) - PHASES.indexOf(a.phase))[0];
+
+export const renewalTime = ({ from, until }: Certificate, { renewBefore }: Issue): number =>
+  until - (renewBefore ?? (until - from) / 3);
+
+/** The CAs that most members have at this path. One node alone cannot add to them. Spares count only if no member runs. */
+export function agreedCas(inventories: readonly Inventory[], path: string): readonly Certificate[] {
+  const holders = inventories.filter(({ files }) => files.get(path)?.length);
+  const running = holders.filter((one) => one.running);
+  const all = (running.length > 0 ? running : holders).map(({ files }) => files.get(path) ?? []);
+  return distinct(all.flat()).filter((ca) => 2 * all.filter((bundle) => has(bundle, ca)).length > all.length);
+}
+
+/** Whether the process on a node trusts this CA: its files have it, and had it when the process started. */
+export const hasLoaded = (c: Certificates, on: Inventory, ca: Certificate): boolean =>
+  bundlesOf(c).every((path) => has(on.files.get(path) ?? [], ca)) &&
+  (on.restart === undefined || on.loaded.includes(ca.id));
+
+/** The names that a server certificate must have. */
+export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Issue): readonly string[] =>
+  use === "server" ? [node.address, ...names].map(nameFor) : [];
+
+export function workOf(s: Situation): Work {
+  const wrong = wrongConfig(s);
+  if (wrong !== undefined) return { nodes: [], refusals: [wrong] };
+  const found = s.inventories.map((on) => workOn(s, on));
+  const refused = found.flatMap(({ on, refusal }) => refusal === undefined ? [] : [{ on, ...refusal }]);
+  return {
+    nodes: found.filter(({ bundles, renewals }) => bundles.length + renewals.length > 0),
+    refusals: [...Map.groupBy(refused, ({ evidence }) => evidence).values()].flatMap((same) =>
+      same.slice(0, 1).map(({ on: _, evidence, ...refusal }) => ({
+        ...refusal,
+        evidence: `no certificate can be issued for ${
+          same.map(({ on }) => on.node.name).join(", ")
+        }: ${evidence}`,
+      }))
+    ),
+  };
+}
+
+const no = (evidence: string, unblock: string): Refusal => ({ rule: "config", evidence, unblock });
+const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue";
+const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
+
+/** Why these options can never lead to a certificate. */
+export function wrongOptions(c: Certificates, issue: Issue): Refusal | undefined {
+  const shared = c.leaves.find(({ cert, key }) => bundlesOf(c).some((path) => path === cert || path === key));
+  if (c.leaves.length === 0) {
+    return no(
+      "options.tls.issue is set, but the options name no certificate files",
+      "add the absolute paths of the key and of the CA to the options; see docs/certificates.md",
+    );
+  }
+  if (shared !== undefined) {
+    return no(
+      `${shared.cert} holds both a certificate and the trusted CAs`,
+      "put the trusted CAs into a separate file",
+    );
+  }
+  if ((issue.renewBefore ?? 0) >= issue.lifetime) {
+    return no(
+      "options.tls.issue.renewBefore must be shorter than options.tls.issue.lifetime",
+      "shorten renewBefore",
+    );
+  }
+  return undefined;
+}
+
+const wrongConfig = ({ certificates, issue, signer, nowMs }: Situation): Refusal | undefined =>
+  wrongOptions(certificates, issue) ??
+    (endOf(signer.cas) > nowMs
+      ? undefined
+      : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
+
+/** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
+function lagging(s: Situation, rotation: Rotation): readonly string[] {
+  const { certificates: c, signer, inventories, nowMs } = s;
+  const late = inventories.filter((one) =>
+    one.running && loadedUntil(c, one) > nowMs && !signer.anchors.every((ca) => hasLoaded(c, one, ca))
+  );
+  // A later phase is allowed only after all members have completed this one.
+  return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? s.unreadMembers : []];
+}
+
+function workOn(s: Situation, on: Inventory): NodeWork {
+  const { service, certificates, signer, nowMs } = s;
+  const refused = (evidence: string, unblock: string): NodeWork => (
+    { on, bundles: [], renewals: [], refusal: no(evidence, unblock) }
+  );
+  if (on.own !== undefined && !sharesAlike(certificates, on.own.certificates)) {
+    return refused(
+      "two TLS options share one file on some nodes, but name separate files on other nodes",
+      "make those options share a file either on all nodes or on none; the file names may differ between nodes",
+    );
+  }
+  const unknown = bundlesOf(certificates).find((path) => !s.inventories.some(({ files }) => files.has(path)));
+  if (unknown !== undefined && s.unreadNodes.length > 0) {
+    return refused(
+      `it is unknown which CAs the cluster trusts: ${unknown} cannot be read on ${s.unreadNodes.join(", ")}`,
+      "see `quorate hosts`; the next run continues",
+    );
+  }
+  const rotation = rotationOf(s);
+  const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(s, on, path, rotation) ?? []);
+  const next = (path: string) => bundles.find((one) => one.path === path)?.cas ?? on.files.get(path) ?? [];
+  const signerRoots = (path: string) => rootsOf(signer.cas, next(path)).filter(({ until }) => until > nowMs);
+  const isKnown = signer.cas.length > 0;
+  const untrusting = bundlesOf(certificates).find((path) => isKnown && signerRoots(path).length === 0);
+  if (untrusting !== undefined) {
+    return refused(
+      `the CA file ${untrusting} does not trust ${signer.name}`,
+      `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
+    );
+  }
+  const renewals = leavesOf(certificates).flatMap((leaf) => renewalOf(s, on, leaf, next(leaf.ca)) ?? []);
+  const work = { on, bundles, renewals };
+  const late =
+    rotation !== undefined && (isUrgent(work) || (renewals.length > 0 && rotation.phase !== "trust"))
+      ? lagging(s, rotation)
+      : [];
+  if (late.length > 0) {
+    const refusal = no(
+      `${late.join(", ")} may not have loaded the new CA yet`,
+      "run `quorate apply` again after the members have restarted. Quorate restarts them only while all members are healthy. If a member is unhealthy, set options.tls.issue back to the old CA until that member is repaired",
+    );
+    return { ...work, renewals: [], refusal: { ...refusal, reason: { kind: "newCaNotLoaded" } } };
+  }
+  if (isUrgent(work)) return work;
+  const failed = s.inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
+  if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
+    return refused(
+      `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
+      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
+    );
+  }
+  for (const { leaf } of isKnown ? renewals : []) {
+    const path = pathOf(on.files.get(leaf.cert) ?? []);
+    if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
+      // Trust is extended first, also where a certificate is due.
+      if (bundles.length > 0 || (s.request ?? "renew") !== "renew") return { ...work, renewals: [] };
+      return refused(
+        `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`,
+        rotation === undefined
+          ? `begin to replace the CA: ${rotate(service)}`
+          : `once all clients trust that CA, run \`quorate certs rotate ${service} reissue --clients-ready\``,
+      );
+    }
+    const isOwn = rootsOf(path, signer.anchors).length > 0;
+    if (isOwn && s.request === undefined && endOf(path) === endOf(signer.cas)) {
+      return refused(
+        `${signer.name} expires on ${timeText(endOf(signer.cas))}, so ${leaf.cert} cannot be extended`,
+        `${NEW_CA}; then run ${rotate(service)}`,
+      );
+    }
+  }
+  return work;
+}
+
+function bundleOn(s: Situation, on: Inventory, path: string, rotation?: Rotation): Bundle | undefined {
+  const own = on.files.get(path) ?? [];
+  const isValid = ({ until }: Certificate) => until > s.nowMs;
+  const leaves = s.certificates.leaves.filter(({ ca }) => ca === path);
+  const valid = own.filter(isValid), issuers = leaves.flatMap((leaf) => issuersOf(on, leaf));
+  // The file may have other CAs that are still valid, such as one for clients.
+  const hasLapsed = issuers.length > 0 && !issuers.some(isValid) && rootsOf(s.signer.cas, valid).length === 0;
+  const usable = valid.length > 0 && !hasLapsed
+    ? own
+    : distinct([...valid, ...agreedCas(s.inventories, path).filter(isValid)]);
+  const isInUse = (ca: Certificate): boolean =>
+    s.inventories.some((one) => leaves.some((leaf) => has(issuersOf(one, leaf), ca)));
+  const added = rotation !== undefined || usable.length === 0 || (hasLapsed && !usable.some(isInUse))
+    ? s.signer.anchors.filter((ca) => !has(usable, ca))
+    : [];
+  const cas = [
+    ...usable.filter(({ id }) => rotation?.phase !== "drop" || !rotation.from.includes(id)),
+    ...added,
+  ];
+  if (usable !== own) return { path, cas, why: own.length === 0 ? "it is missing" : "its CA has expired" };
+  if (added.length > 0) return { path, cas, why: "it lacks the new CA" };
+  return cas.length < own.length ? { path, cas, why: "it has the old CA" } : undefined;
+}
+
+function renewalOf(
+  s: Situation,
+  on: Inventory,
+  leaf: Leaf,
+  next: readonly Certificate[],
+): Renewal | undefined {
+  const path = pathOf(on.files.get(leaf.cert) ?? []), [own] = path;
+  const due = (why: string, urgent = false): Renewal => ({ leaf, why, urgent });
+  if (own === undefined) return due("it is missing", true);
+  if (!on.keys.has(leaf.key)) return due("its key is missing", true);
+  if (endOf(path) <= s.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
+  if (!rootsOf(path, next).some(({ until }) => until > s.nowMs)) {
+    // Another CA than that of the clients may have signed a server certificate. The members that run show whether that is usual.
+    const isUsual = s.inventories.some((one) =>
+      one.running && one.files.has(leaf.cert) && issuersOf(one, leaf).length === 0
+    );
+    if (issuersOf(on, leaf).length > 0 || !isUsual) {
+      return due(`no valid CA in ${leaf.ca} has signed it`, true);
+    }
+  }
+  if ((rotationOf(s)?.phase ?? "trust") !== "trust" && rootsOf(path, s.signer.anchors).length === 0) {
+    return due("it was signed by the old CA");
+  }
+  const lacking = requiredNames(leaf, on.node, s.issue).find((name) => !covers(own.names, name));
+  if (lacking !== undefined) return due(`it lacks the name ${lacking}`);
+  return s.request === "renew" || renewalTime(own, s.issue) <= s.nowMs
+    ? due(`it expires on ${timeText(own.until)}`)
+    : undefined;
+}
+
+/** Worth a warning, although nothing is due. */
+export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refusal[] =>
+  endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < EXPIRY_WARNING_MS
+    ? [
+      no(
+        `${signer.name} expires on ${timeText(endOf(signer.cas))}`,
+        `${NEW_CA}; then run ${rotate(service)}`,
+      ),
+    ]
+    : [];
+
+/** One line for each file that would be written. */
+export const workText = ({ nodes }: Work): readonly string[] =>
+  nodes.flatMap(({ on, bundles, renewals }) => [
+    ...bundles.map(({ path, why }) => `write ${pathOn(on, path)} on ${on.node.name}: ${why}`),
+    ...renewals.map(({ leaf, why }) => `issue ${pathOn(on, leaf.cert)} on ${on.node.name}: ${why}`),
+  ]);
+
+/** Whether a running member will have files after this work that it has not loaded. */
+export const needsRestart = (c: Certificates, work: readonly NodeWork[], one: Inventory): boolean =>
+  one.running &&
+  (one.restart !== undefined ||
+    work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !c.reloads)));

@@ -1,0 +1,18 @@
+import type { Refusal } from "../../model/refusal.ts";
+
+/** A problem with a signer, a certificate or a node. The message is the evidence. */
+export class CertificateError extends Error {
+  constructor(message: string, readonly unblock: string) {
+    super(message);
+  }
+}
+
+/** Throws any other error again. */
+export function refusalOf(error: unknown): Refusal {
+  if (error instanceof CertificateError) {
+    return { rule: "config", evidence: error.message, unblock: error.unblock };
+  }
+  throw error;
+}
+
+export const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);

@@ -1,0 +1,159 @@
+/**
+ * The steps that bring new files to one node: a request and a signature for each certificate, and then one command that replaces the
+ * files and proves them.
+ *
+ * @module
+ */
+import type { Scene } from "../../engine/steps/step_context.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { CertificateStep } from "../../model/request.ts";
+import { certificateStep, endpointOf, inTurn, proofOf } from "../../playbook/certificates.ts";
+import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
+import { type Command, derived, sh } from "../../playbook/dsl/command.ts";
+import { refuse, step } from "../../playbook/dsl/step.ts";
+import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
+import { hasLoaded, type NodeWork, renewalTime, rotationOf, type Situation } from "./due_files.ts";
+import { CertificateError, refusalOf } from "./error.ts";
+import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
+import { filesOn, type ManagedRun } from "./situation.ts";
+import { identityOf } from "./subject_and_names.ts";
+
+/** The offset of a node's clock is measured over the network. */
+const CLOCK_TOLERANCE_MS = 1_500;
+
+const NO_CA = new CertificateError(
+  "no node has a valid CA file, and the signer has printed no CA certificate",
+  "set the path of the signer's CA certificate in options.tls.issue.caFile",
+);
+
+interface Clocks {
+  readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>>;
+}
+
+/** The key of the derived value that has the next certificates of a file. */
+const contentOf = (path: string): string => `new ${path}`;
+
+export async function installation(
+  run: ManagedRun,
+  s: Situation,
+  work: NodeWork,
+  seen: Clocks,
+): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Scene, "sign" | "values">> {
+  const { on, bundles, renewals } = work, { node } = on;
+  const values = new Map(
+    bundles.flatMap(({ path, cas }) => cas.length > 0 ? [[contentOf(path), pemOf(cas)]] : []),
+  );
+  const withoutCa = () => bundles.filter(({ path }) => !values.has(contentOf(path)));
+  if (renewals.length === 0 && withoutCa().length > 0) {
+    return { steps: [step(`install:${node.name}`, refuse(refusalOf(NO_CA)))] };
+  }
+  const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
+    const identity = identityOf(s, on, leaf), subject = await s.signer.subject(identity);
+    const command = sh`certs_request ${
+      pathOn(on, leaf.key)
+    } ${identity.keyType} ${subject} ${identity.names.join()}`;
+    const action = { do: "run", command, signs: leaf.cert } as const;
+    return certificateStep(`sign-${leaf.use}:${node.name}`, node, `issue ${leaf.cert}: ${why}`, action);
+  }));
+  const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
+  const command = sh`${filesOn(run, node).files} && ${installCommand(s, work)}`;
+  const sign: Scene["sign"] = async (file, request) => {
+    try {
+      const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
+      if (leaf === undefined) {
+        throw new CertificateError(`no certificate is due for ${file}`, "correct the playbook");
+      }
+      const chain = await issueFor(s, work, leaf, request, seen, () => run.outside.clock.wall());
+      values.set(contentOf(file), pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one))));
+      for (const { path } of withoutCa()) {
+        if (chain.length < 2) throw NO_CA;
+        values.set(contentOf(path), pemOf(chain.slice(-1)));
+      }
+      const caEnd = endOf([...s.signer.cas, ...chain.slice(1)]);
+      return endOf(chain) < caEnd
+        ? ""
+        : `the new certificate is valid only until its CA expires on ${timeText(caEnd)}`;
+    } catch (error) {
+      const { evidence, unblock } = refusalOf(error);
+      return { what: evidence, next: unblock };
+    }
+  };
+  const title = `install ${files.join(", ")} on ${node.name}`;
+  return {
+    steps: [...requests, certificateStep(`install:${node.name}`, node, title, { do: "run", command })],
+    values,
+    sign,
+  };
+}
+
+/** Signs a request, and checks that the members would accept the result. Throws CertificateError. */
+export async function issueFor(
+  s: Situation,
+  { on, bundles }: NodeWork,
+  leaf: Leaf,
+  request: string,
+  seen: Clocks,
+  wall: () => number,
+): Promise<readonly Certificate[]> {
+  const { signer } = s;
+  const order = { identity: identityOf(s, on, leaf), lifetimeMs: s.issue.lifetime, nowMs: wall() };
+  const chain = await signer.certify(order, request), nowMs = wall();
+  const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
+  const isValid = ({ until }: Certificate) => until > nowMs;
+  const others = s.inventories.filter((one) => one !== on && one.running);
+  for (const one of [on, ...others]) {
+    const { node, files } = one, cas = (one === on ? own : files.get(leaf.ca) ?? []).filter(isValid);
+    // A member with expired files gets its own CA file in this pass, and is restarted.
+    const counts = one === on || loadedUntil(s.certificates, one) > nowMs;
+    if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
+      throw new CertificateError(
+        `the CA file ${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
+        "make the signing command also print its intermediate CA certificates, or use the cluster's CA",
+      );
+    }
+    const clockMs = nowMs + (seen.nodes[node.name]?.clockOffsetMs ?? 0);
+    const from = Math.max(...chain.map((cert) => cert.from));
+    if (clockMs + CLOCK_TOLERANCE_MS < from || clockMs > endOf(chain)) {
+      throw new CertificateError(
+        `the clock of ${node.name} says ${timeText(clockMs)}, but the new certificate is valid only from ${
+          timeText(from)
+        } to ${timeText(endOf(chain))}`,
+        `correct the clock of ${node.name}, or the clock of the signer`,
+      );
+    }
+  }
+  const [cert] = chain;
+  if (cert !== undefined && renewalTime(cert, s.issue) <= nowMs && cert.until !== endOf(signer.cas)) {
+    throw new CertificateError(
+      `the new certificate expires on ${timeText(cert.until)}, so it would be due for renewal at once`,
+      "shorten options.tls.issue.renewBefore, or let the signer grant a longer lifetime",
+    );
+  }
+  return chain;
+}
+
+/** The command that replaces the files. */
+function installCommand(s: Situation, { on, bundles, renewals }: NodeWork): Command {
+  const { certificates: c, service } = s;
+  const own = on.own?.certificates ?? c, rotation = rotationOf(s);
+  const stage = (path: string, mode: number): Command =>
+    sh`certs_stage ${pathOn(on, path)} ${mode} ${derived(contentOf(path))}`;
+  const begin = inTurn([
+    sh`certs_begin ${own.user}`,
+    ...rotation ? [rotationMark(service, rotation)] : [],
+    ...bundles.map(({ path }) => stage(path, 644)),
+    ...renewals.flatMap(({ leaf: { cert, key } }) => [
+      stage(cert, cert === key ? 600 : 644),
+      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
+    ]),
+  ]);
+  const loaded = s.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
+  const pending = [String(loadedUntil(c, on)), loaded];
+  // A stopped member may have been started since the check.
+  if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;
+  if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
+  const noted = inTurn(own.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
+  return sh`${begin} && ${noted} && { certs_commit && ${
+    proofOf(own, on.node)
+  } || certs_take_back; } && certs_tidy`;
+}

@@ -1,0 +1,211 @@
+/**
+ * Orders the changes of certificates: the marks of a rotation, the files of one node at a time, and the restarts of expired
+ * members. They need neither a quorum nor the service's API, so they also work when everything has expired. A majority of the
+ * members may be unknown then, so the pass locks every node that it can reach (S20).
+ *
+ * @module
+ */
+import { lackingNodes } from "../../engine/facts/join_needs.ts";
+import { nodeLocks } from "../../engine/node_locks.ts";
+import type { Ending, Preparation } from "../../engine/run_end.ts";
+import type { Held } from "../../engine/run_lock.ts";
+import { cannotRecord } from "../../engine/run_memory.ts";
+import { stabilize } from "../../engine/stabilize.ts";
+import { runChange } from "../../engine/steps/change.ts";
+import { failureText } from "../../engine/steps/runner.ts";
+import { brokenOff, type Scene } from "../../engine/steps/step_context.ts";
+import { allows } from "../../model/allowed_work.ts";
+import type { Happening } from "../../model/event.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberText, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { CertificateStep } from "../../model/request.ts";
+import { Baseline } from "../../observe/baseline.ts";
+import { CERTIFICATES } from "../../playbook/certificates.ts";
+import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
+import { settled } from "../../playbook/dsl/probe.ts";
+import { withheld } from "../../rules/s23_allowed_work.ts";
+import { paused } from "../../rules/s23_paused.ts";
+import { unclearCluster } from "../../rules/unclear_cluster.ts";
+import { dueOn } from "./due.ts";
+import { isUrgent } from "./due_files.ts";
+import { expiredRestarts, restartStep } from "./expired_restart.ts";
+import { installation } from "./installation.ts";
+import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
+import { amended, type ManagedRun, viewWithFiles } from "./situation.ts";
+
+/** How long a restarted member is waited for, before the next one is judged. */
+const REJOIN_MS = 60_000;
+
+interface Checked {
+  readonly seen: Observation;
+  /** Of the nodes that are locked. */
+  readonly inventories: readonly Inventory[];
+}
+
+export class CertificatePass implements Preparation {
+  changed = 0;
+  refusals: Refusal[] = [];
+  /** Of the first change that has failed. */
+  failure: string | undefined;
+  /** Members have to be restarted one at a time. */
+  restartsDue = false;
+  #hasBegun = false;
+  /** The run must end with this. */
+  #end: Ending | undefined;
+  readonly #scene: Scene;
+
+  constructor(
+    readonly run: ManagedRun,
+    readonly held: Held,
+    emit: (h: Happening) => void,
+    stop: AbortSignal,
+  ) {
+    const deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
+    this.#scene = {
+      run,
+      view: viewWithFiles(run),
+      locks: nodeLocks(run),
+      lease: held.lease,
+      emit,
+      stop,
+      deadlineAt,
+    };
+  }
+
+  /** Every check of the loop also lists the PEM files, so a run with nothing due costs no more than any other. */
+  isDue(seen: Observation): boolean {
+    if (this.#hasBegun) return false;
+    const { s, nodes, refusals } = dueOn(this.run, seen);
+    this.refusals = [...refusals];
+    return nodes.length > 0 || s?.inventories.some((one) => runsExpired(one, s.nowMs)) === true;
+  }
+
+  async carryOut(seen: Observation): Promise<Ending | undefined> {
+    const { run } = this, { locks } = this.#scene;
+    const trouble = this.held.unwritten ?? await run.outside.store.trouble();
+    const forbidden = trouble === undefined ? paused(run.target) ?? notAllowed(run) : cannotRecord(trouble);
+    this.#hasBegun = true;
+    this.refusals = forbidden === undefined ? [] : [forbidden];
+    if (forbidden !== undefined) return undefined;
+    try {
+      for (const name of inventoriesIn(run, seen).map(({ node }) => node.name).toSorted()) {
+        const reply = await locks.on(name);
+        if (reply.kind === "busy") return this.#yielded(reply.holder);
+        if (reply.kind === "refused") this.refusals.push(reply.refusal);
+      }
+      const checked = await this.#check();
+      if (checked !== undefined) await this.#install(checked);
+      return this.#end;
+    } finally {
+      await locks.close();
+    }
+  }
+
+  #yielded(holder: string): Ending {
+    this.#scene.emit({ event: "yielded", holder });
+    return { outcome: this.changed > 0 ? "unfinished" : "yielded" };
+  }
+
+  /** Undefined if the cluster may not be this service. */
+  async #check(): Promise<Checked | undefined> {
+    const { run } = this, { view, locks } = this.#scene;
+    view.forget();
+    const alive = await locks.alive(), seen = await view.observe();
+    const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
+    this.refusals.push(...unclear);
+    const inventories = inventoriesIn(run, seen).filter(({ node }) => alive.has(node.name));
+    return unclear.length > 0 ? undefined : { seen, inventories };
+  }
+
+  async #install(checked: Checked): Promise<void> {
+    const { run } = this, { seen, inventories } = checked;
+    const { s, marks, nodes, refusals } = dueOn(run, seen, inventories);
+    if (marks.length > 0 && !await this.#change(inventories.map(({ node }) => node), marks)) return;
+    this.refusals.push(...refusals);
+    if (s === undefined) return;
+    let hasFailed = false;
+    // Nothing is written to a node that could not join. The loop reports what it lacks.
+    const lacking = nodes.length === 0 ? {} : await lackingNodes(run, seen);
+    for (const work of nodes.filter(({ on }) => !(on.node.name in lacking))) {
+      // After a failure, members whose files still work keep them.
+      if (hasFailed && !isUrgent(work)) continue;
+      const { steps, ...issuer } = await installation(run, s, work, seen);
+      if (!await this.#change([work.on.node], steps, issuer)) hasFailed = true;
+      if (this.#end !== undefined) return;
+    }
+    const mayNeedRestart = !s.certificates.reloads || nodes.some(({ bundles }) => bundles.length > 0) ||
+      inventories.some(({ restart }) => restart !== undefined);
+    const notRestarted = mayNeedRestart ? await this.#restartExpired() : [];
+    this.refusals.push(...notRestarted, ...s.request === "renew" ? notRenewed(run, checked) : []);
+  }
+
+  /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
+  async #restartExpired(): Promise<readonly Refusal[]> {
+    const { run } = this, { view, stop } = this.#scene, { clock } = run.outside;
+    for (const restarted = new Set<HostNode>();;) {
+      const checked = await this.#check();
+      if (checked === undefined) return [];
+      const { inventories } = checked, { certificates } = run.service;
+      this.restartsDue ||= inventories.some(({ running, restart }) => running && restart !== undefined);
+      const { nodes, jointly, refusals } = expiredRestarts({
+        ...run,
+        ...checked,
+        certificates,
+        nowMs: clock.wall(),
+      });
+      const [first, ...others] = nodes;
+      if (first === undefined || brokenOff(this.#scene) || nodes.some((n) => restarted.has(n))) {
+        return refusals;
+      }
+      if (!await this.#change(nodes, [restartStep(run, [first, ...others], jointly)])) return refusals;
+      restarted.add(first);
+      const isLast = !inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node));
+      if (isLast && jointly === undefined) return refusals;
+      // While all members are starting after a joint restart, none answers, and the run would end with a refusal.
+      view.forget();
+      const until = clock.now() + REJOIN_MS;
+      const baseline = new Baseline(checked.seen), own = new Set(nodes.map(({ name }) => name));
+      let isWorse = false;
+      await view.until(settled(nodes), (_, seen) => {
+        isWorse = baseline.worse(seen, clock.now(), own) !== undefined;
+        return isWorse || clock.now() > until || stop.aborted;
+      });
+      if (jointly !== undefined || isWorse) return refusals;
+      await stabilize(this.#scene);
+    }
+  }
+
+  /** Returns whether the change is complete. */
+  async #change(
+    nodes: readonly HostNode[],
+    own: readonly CertificateStep[],
+    issuer?: Partial<Scene>,
+  ): Promise<boolean> {
+    const names = nodes.map(({ name }) => name), monitored = await this.run.outside.store.readMemory();
+    const scene = { ...this.#scene, ...issuer, monitored };
+    const steps = amended(this.run, scene.view.newest, nodes, own);
+    // A step that takes one vote away needs the locks of a majority, as in any other change.
+    scene.locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);
+    const end = await runChange(scene, { case: CERTIFICATES, subject: names.join(",") }, steps);
+    if (end.kind === "done") this.changed++;
+    if (end.kind === "failed") this.failure ??= failureText(end.failure);
+    if (end.kind === "refused") this.refusals.push(end.refusal);
+    if (end.kind === "yielded") this.#end = this.#yielded(end.holder);
+    if (end.kind === "interrupted") this.#end = { outcome: "unfinished", why: end.why };
+    return end.kind === "done";
+  }
+}
+
+const notAllowed = ({ target }: ManagedRun): Refusal | undefined =>
+  allows(target.policy, CERTIFICATES) ? undefined : withheld(target, [CERTIFICATES], "issue certificates");
+
+function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): readonly Refusal[] {
+  const members = seen.state === "held" ? seen.members.map(memberText) : target.desired.map((n) => n.name);
+  const missed = members.filter((name) => !inventories.some(({ node }) => node.name === name));
+  return missed.length === 0 ? [] : [{
+    rule: "node",
+    evidence: `the certificates of ${missed.join(", ")} could not be read, and were not renewed`,
+    unblock: "see `quorate hosts`, and run this command again",
+  }];
+}

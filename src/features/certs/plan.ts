@@ -1,0 +1,87 @@
+/**
+ * The part of a plan that is about certificates: their steps, and the restarts that members need to load the new files.
+ *
+ * @module
+ */
+import { classify } from "../../classify/classify.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Looked, PlannedStep, ServicePlan } from "../../model/plan.ts";
+import { planStep } from "../../plan/steps.ts";
+import { CERTIFICATES } from "../../playbook/certificates.ts";
+import type { ShownPlan } from "../../report/impact.ts";
+import { type Due, dueOn, dueText } from "./due.ts";
+import { needsRestart } from "./due_files.ts";
+import { restartStep } from "./expired_restart.ts";
+import { installation } from "./installation.ts";
+import { loadedUntil } from "./inventory.ts";
+import { amended, type ManagedRun } from "./situation.ts";
+
+export async function planWithCertificates(
+  run: ManagedRun,
+  looked: Looked,
+  planOf: (looked: Looked) => ShownPlan,
+): Promise<ShownPlan> {
+  const due = dueOn(run, looked.seen), lines = dueText(due);
+  const plan = planOf(afterInstallation(run, due, looked));
+  return {
+    ...plan,
+    ...plan.case === "steady" && due.refusals.length > 0 && { case: "refused" },
+    refusals: [...due.refusals, ...plan.refusals],
+    ...lines.length > 0 && {
+      certificates: [...lines, ...laterRestarts(plan)],
+      certificateSteps: await plannedSteps(run, due, looked.seen),
+      // New files may bring the quorum back.
+      ...plan.seen.state === "lost" && { isPartial: true },
+    },
+  };
+}
+
+/** Whether expired members are restarted together is decided only after the installation, so each has its own step here. */
+export async function plannedSteps(
+  run: ManagedRun,
+  due: Due,
+  seen: Observation,
+): Promise<readonly PlannedStep[]> {
+  const { s, marks, nodes, expired } = due;
+  const steps = [...amended(run, seen, s?.inventories.map(({ node }) => node) ?? [], marks)];
+  for (const work of nodes) {
+    if (s) steps.push(...amended(run, seen, [work.on.node], (await installation(run, s, work, seen)).steps));
+  }
+  steps.push(...expired.flatMap((n) => amended(run, seen, [n], [restartStep(run, [n])])));
+  return steps.map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
+}
+
+/** The result of a check, with the marks that the installation will leave. */
+function afterInstallation(run: ManagedRun, { s, nodes: work, expired }: Due, looked: Looked): Looked {
+  const c = run.service.certificates, nodes = { ...looked.seen.nodes };
+  for (const on of s?.inventories ?? []) {
+    const facts = nodes[on.node.name], output = facts?.tasks?.[CERTIFICATES] ?? "";
+    if (facts === undefined || !needsRestart(c, work, on)) continue;
+    const unmarked = output.replaceAll(/^restart(ed)?=.*$/gm, "");
+    const next = expired.includes(on.node) ? unmarked : `${unmarked}\nrestart=${loadedUntil(c, on)}`;
+    nodes[on.node.name] = { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
+  }
+  const seen = { ...looked.seen, nodes }, { verdict, memory, target = run.target } = looked;
+  // Tasks come last, so no other verdict depends on the marks.
+  const isOpen = verdict.kind === "steady" || (verdict.kind === "change" && verdict.change.case === "task");
+  return {
+    ...looked,
+    seen,
+    ...isOpen && { verdict: classify(inputOf({ ...run, target }, seen, memory, false)) },
+  };
+}
+
+/**
+ * One line for each member that needs a restart which the plan does not have. The installation may end what is in its way, such as
+ * another member's expired certificate.
+ */
+function laterRestarts({ seen, changes }: ServicePlan): readonly string[] {
+  const planned = changes.flatMap(({ steps }) => steps.flatMap((step) => step.restarts ? step.on : []));
+  return Object.values(seen.nodes).filter(({ node, tasks }) => {
+    const output = tasks?.[CERTIFICATES] ?? "";
+    return /^restart=/m.test(output) && !/^restarted=/m.test(output) && !planned.includes(node);
+  }).map(({ node }) =>
+    `restart the service on ${node} once all members are healthy: it must load its new TLS files`
+  );
+}

@@ -1,0 +1,144 @@
+/**
+ * The phases of a CA rotation: trust both CAs, reissue all certificates, drop the old CA. An operator allows each phase, because
+ * clients have to follow in between and Quorate cannot see them.
+ *
+ * @module
+ */
+import type { Observation } from "../../model/observation.ts";
+import { memberText } from "../../model/observation.ts";
+import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
+import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
+import { CertificateError } from "./error.ts";
+import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
+import { rotationOf, type Situation } from "./due_files.ts";
+
+/** The nodes that have not completed the allowed phase. */
+function behind(s: Situation, { phase, from }: Rotation): readonly string[] {
+  const { certificates: c, signer: { anchors } } = s;
+  const isDone = ({ files, restart, running }: Inventory): boolean =>
+    !(running && restart !== undefined) &&
+    bundlesOf(c).map((path) => files.get(path) ?? []).every((cas) =>
+      anchors.every((ca) => has(cas, ca)) && (phase !== "drop" || cas.every(({ id }) => !from.includes(id)))
+    ) &&
+    (phase === "trust" ||
+      leavesOf(c).every(({ cert }) => rootsOf(pathOf(files.get(cert) ?? []), anchors).length > 0));
+  return s.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
+}
+
+/** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */
+export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
+  const { service, signer, certificates: c } = s;
+  const current = rotationOf(s), [anchor] = signer.anchors;
+  const refuse = (evidence: string, unblock: string) => new CertificateError(evidence, unblock);
+  if (anchor === undefined) {
+    throw refuse(
+      `the CA of ${signer.name} is unknown`,
+      "set options.tls.issue.caFile to the path of that CA's certificate",
+    );
+  }
+  const [reached, wanted] = [current ? PHASES.indexOf(current.phase) : -1, PHASES.indexOf(phase)];
+  if (current !== undefined && reached >= wanted) return current;
+  const late = current === undefined ? [] : behind(s, current);
+  if (wanted > reached + 1 || late.length > 0) {
+    const first = PHASES[late.length > 0 ? reached : reached + 1];
+    throw refuse(
+      `the ${first} phase of the CA rotation is not complete${
+        late.length > 0 ? ` on ${late.join(", ")}` : ""
+      }`,
+      `run ${commandOf(service, first)}`,
+    );
+  }
+  const absent = seen.members.filter((m) =>
+    m.health !== "healthy" || !s.inventories.some(({ node }) => node.name === m.node)
+  );
+  if (seen.state !== "held" || absent.length > 0) {
+    throw refuse(
+      `a CA rotation restarts each member, but ${
+        absent.map(memberText).join(", ") || "the service"
+      } is not healthy`,
+      `see \`quorate status ${service}\`, and first repair what it reports`,
+    );
+  }
+  if (current !== undefined) return { ...current, phase };
+  // Other CAs in the same files, such as one for clients, stay.
+  const issuers = c.leaves.map((leaf) => [
+    ...new Set(
+      s.inventories.flatMap((one) => issuersOf(one, leaf))
+        .filter((one) => !has(signer.cas, one)).map(({ id }) => id),
+    ),
+  ]);
+  const from = [...new Set(issuers.flat())];
+  if (from.length === 0) {
+    throw refuse(
+      `${signer.name} has already signed all certificates`,
+      "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue",
+    );
+  }
+  if (bundlesOf(c).length > 1 && issuers.some((ids) => ids.length < from.length)) {
+    throw refuse(
+      "peers and clients have different CAs, but a rotation would replace both with one CA. Any client could then act as a peer",
+      "remove options.tls.issue, and renew these certificates with another tool",
+    );
+  }
+  const twin = c.oneCaPerSubject && twinOf(s);
+  if (twin) {
+    throw refuse(
+      `the new CA has the same subject as a CA that the members trust (${twin.subject}), and ${service} loads only one CA for each subject`,
+      "create a CA with another name, such as with `quorate ca init DIR --name NAME`, and set that CA in options.tls.issue",
+    );
+  }
+  // The CAs of a rotation that was abandoned for this one would otherwise stay trusted for ever.
+  const abandoned = s.inventories.flatMap(({ rotation }) =>
+    rotation === undefined ? [] : [rotation.to, ...rotation.from]
+  ).filter((id) =>
+    !signer.cas.some((ca) => ca.id === id) &&
+    s.inventories.some(({ files }) =>
+      bundlesOf(c).some((path) => files.get(path)?.some((ca) => ca.id === id))
+    )
+  );
+  return { phase, to: anchor.id, from: [...new Set([...from, ...abandoned])] };
+}
+
+/** A trusted CA that has the subject of a new one, but another key. Java ignores the case in the aliases of a key store. */
+const twinOf = ({ inventories, certificates, signer: { anchors } }: Situation): Certificate | undefined =>
+  inventories.flatMap(({ files }) => bundlesOf(certificates).flatMap((path) => files.get(path) ?? [])).find((
+    old,
+  ) =>
+    anchors.some(({ subject, x509 }) =>
+      subject.toLowerCase() === old.subject.toLowerCase() && !x509.publicKey.equals(old.x509.publicKey)
+    )
+  );
+
+const commandOf = (service: string, phase: Phase | undefined): string =>
+  `\`quorate certs rotate ${service} ${phase}${phase === "trust" ? "" : " --clients-ready"}\``;
+
+/** What clients need before a phase. */
+export const CLIENTS_NEED = {
+  reissue: "all clients must trust both the old and the new CA",
+  drop: "all clients must have certificates from the new CA (`quorate certs client`)",
+} as const;
+
+export interface Progress {
+  readonly phase: Phase;
+  /** The nodes that have not completed it. */
+  readonly behind: readonly string[];
+  readonly text: string;
+}
+
+/** Undefined if no rotation to this signer has begun. */
+export function progressOf(s: Situation): Progress | undefined {
+  const rotation = rotationOf(s);
+  if (rotation === undefined) return undefined;
+  const { phase } = rotation, late = behind(s, rotation);
+  const next = phase === "trust" ? "reissue" : "drop";
+  const text = late.length > 0
+    ? `the ${phase} phase of the CA rotation is not complete on ${
+      late.join(", ")
+    }; \`quorate apply\` continues it`
+    : phase === "drop"
+    ? "the CA rotation is complete"
+    : `the ${phase} phase of the CA rotation is complete. Before the next phase, ${
+      CLIENTS_NEED[next]
+    }; then run ${commandOf(s.service, next)}`;
+  return { phase, behind: late, text };
+}

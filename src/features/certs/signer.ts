@@ -1,0 +1,79 @@
+/**
+ * Finds the signer that `options.tls.issue` names. Only its certificates are read here; its key is read when it signs.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import type { Outside } from "../../engine/outside.ts";
+import type { Issue } from "../../playbook/contract/capabilities/certificates.ts";
+import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
+import { CertificateError, messageOf } from "./error.ts";
+import type { Order } from "./issuance.ts";
+import type { Identity } from "./subject_and_names.ts";
+
+export interface SigningCommand {
+  readonly command: readonly string[];
+  readonly cwd: string;
+  readonly here: Outside["here"];
+}
+
+/** A CA, or what stands for one. */
+export interface Authority {
+  /** For messages. */
+  readonly name: string;
+  /** Its CAs; with `keyFile`, the one that signs is the first. Empty for a command without `caFile`. */
+  readonly cas: readonly Certificate[];
+  /** Those of them that nodes have to trust. */
+  readonly anchors: readonly Certificate[];
+  /** The argument of `openssl req -subj`. */
+  subject(identity: Identity): Promise<string>;
+  /** Signs a request in PEM format, and returns a checked chain. Throws CertificateError. */
+  certify(order: Order, request: string): Promise<readonly Certificate[]>;
+}
+
+export interface Signer extends Omit<Authority, "subject" | "certify"> {
+  readonly by: { readonly keyFile: string } | SigningCommand;
+}
+
+export const authorityOf = (signer: Signer): Authority => ({
+  ...signer,
+  subject: async (identity) => (await import("./issuance.ts")).subjectArgument(identity),
+  certify: async (order, request) => (await import("./issuance.ts")).issue(signer, request, order),
+});
+
+/** Throws CertificateError. Relative paths start at the config's folder. */
+export function signerOf({ ca, command, caFile }: Issue, configPath: string, here: Outside["here"]): Signer {
+  const cwd = dirname(resolve(configPath));
+  if (command !== undefined) {
+    const cas = caFile === undefined ? [] : readCas(resolve(cwd, caFile), "correct options.tls.issue.caFile");
+    const anchors = cas.filter((one) => !cas.some((other) => other.id !== one.id && isIssuedBy(one, other)));
+    return { by: { command, cwd, here }, name: `the command ${command[0]}`, cas, anchors };
+  }
+  const dir = resolve(cwd, ca ?? "");
+  // Kubespray and cfssl use the second pair of names.
+  const [cert, key] = !existsSync(join(dir, "ca.crt")) && existsSync(join(dir, "ca.pem"))
+    ? ["ca.pem", "ca-key.pem"]
+    : ["ca.crt", "ca.key"];
+  const cas = pathOf(
+    readCas(join(dir, cert), `copy the cluster's CA to ${dir}, or create one: \`quorate ca init ${dir}\``),
+  );
+  return { by: { keyFile: join(dir, key) }, name: `the CA in ${dir}`, cas, anchors: cas.slice(-1) };
+}
+
+function readCas(path: string, unblock: string): readonly Certificate[] {
+  const cas = certificatesIn(readText(path, unblock));
+  if (cas.length > 0 && cas.every(({ x509 }) => x509.ca)) return cas;
+  throw new CertificateError(`${path} is not the PEM certificate of a CA`, unblock);
+}
+
+export function readText(path: string, unblock: string): string {
+  try {
+    return Deno.readTextFileSync(path);
+  } catch (error) {
+    const why = error instanceof Deno.errors.NotFound
+      ? "does not exist"
+      : `cannot be read: ${messageOf(error)}`;
+    throw new CertificateError(`${path} ${why}`, unblock);
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Decides the subject and the names of a node's next certificate. A node's own files count only if a CA that the manager or most
+ * nodes trust has signed them, so a node cannot choose its identity.
+ *
+ * @module
+ */
+import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
+import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
+import type { Inventory } from "./inventory.ts";
+import { agreedCas, requiredNames, type Situation } from "./due_files.ts";
+
+export interface Identity {
+  /** A common name, or the certificate whose subject is kept. */
+  readonly subject: string | Certificate;
+  /** The name is an organisational unit instead, because etcd's HTTP gateway may reject a common name. */
+  readonly withoutCn?: boolean;
+  readonly names: readonly string[];
+  /** It is for servers and clients. Otherwise only for clients. */
+  readonly serves: boolean;
+  /** For a new key. Cipher suites may be limited to the type that the other members have. */
+  readonly keyType: "ec" | "rsa";
+}
+
+export function identityOf(s: Situation, on: Inventory, leaf: Leaf): Identity {
+  const trusted = [...s.signer.cas, ...agreedCas(s.inventories, leaf.ca)];
+  const verified = ({ files }: Inventory): readonly Certificate[] => {
+    const path = pathOf(files.get(leaf.cert) ?? []);
+    return rootsOf(path, trusted).length > 0 ? path.slice(0, 1) : [];
+  };
+  const [own] = verified(on), { node } = on;
+  const others = s.inventories.filter((one) => one !== on).flatMap(verified);
+  // What all other members share, such as an allowed common name or the name of a load balancer, applies to a new one too.
+  const [first, second] = others;
+  const isShared = (test: (one: Certificate) => boolean) => second !== undefined && others.every(test);
+  const shared = first?.names.filter((name) => isShared(({ names }) => names.includes(name))) ?? [];
+  const serves = leaf.use !== "client";
+  const names = own?.names ??
+    (serves ? [...[node.name, node.address, "localhost", "127.0.0.1"].map(nameFor), ...shared] : []);
+  return {
+    subject: own ?? (first && isShared(({ subject }) => subject === first.subject) ? first : node.name),
+    names: [
+      ...new Set([...names, ...requiredNames(leaf, node, s.issue).filter((one) => !covers(names, one))]),
+    ],
+    serves,
+    keyType: (own ?? first)?.x509.publicKey.asymmetricKeyType === "rsa" ? "rsa" : "ec",
+  };
+}

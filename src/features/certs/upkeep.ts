@@ -1,0 +1,62 @@
+/**
+ * Adds the certificate pass to a run of a service that has a signer. A problem with certificates is reported at the end, and holds
+ * up no repair.
+ *
+ * @module
+ */
+import { loopOver } from "../../engine/apply.ts";
+import type { RecoveryMethod } from "../../engine/recovery_proposal.ts";
+import { type Applied, begin, type End } from "../../engine/run_lock.ts";
+import { approving } from "../../model/allowed_work.ts";
+import type { Happening } from "../../model/event.ts";
+import { guarded } from "./change_guard.ts";
+import { dueOn, dueText } from "./due.ts";
+import { CertificatePass } from "./pass.ts";
+import { plannedSteps } from "./plan.ts";
+import { type ManagedRun, observe } from "./situation.ts";
+
+export const applyWithCertificates = (
+  run: ManagedRun,
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
+): Promise<Applied> =>
+  begin(run, emit, async (held): Promise<End> => {
+    const pass = new CertificatePass(run, held, emit, stop), isRequested = run.request?.do === "certs";
+    const early = isRequested ? await pass.carryOut(await observe(run)) : undefined;
+    // An operator's request makes the other changes only if it needs the rolling restart.
+    const rest: End = early !== undefined || (isRequested && !pass.restartsDue)
+      ? { outcome: "steady", ...early, changed: 0 }
+      : await loopOver({ ...run, service: guarded(run) }, held, emit, stop, pass);
+    const { failure, refusals } = pass, changed = rest.changed + pass.changed, [first] = refusals;
+    if (failure !== undefined && rest.outcome !== "quorumLost") {
+      return { outcome: "failed", changed, why: failure };
+    }
+    const isComplete = rest.outcome === "steady" || rest.outcome === "converged";
+    if (first !== undefined && (isComplete || rest.outcome === "failed")) {
+      emit({ event: "refused", refusals });
+    }
+    if (!isComplete) {
+      return { ...rest, changed };
+    }
+    if (first === undefined) return { ...rest, changed, ...changed > 0 && { outcome: "converged" } };
+    return { outcome: changed > 0 ? "unfinished" : "refused", changed, why: first.evidence };
+  });
+
+/** Issues the certificates that hosts lack when `recover` or `restore` starts a new cluster on them, as after a reinstallation. */
+export const issuedFirst = (run: ManagedRun): RecoveryMethod["certificates"] => ({
+  async due(seen) {
+    const due = dueOn(run, seen);
+    return {
+      certificates: dueText(due),
+      certificateSteps: await plannedSteps(run, due, seen),
+      refusals: due.refusals,
+    };
+  },
+  async install(seen, held, emit, stop) {
+    // A rollback needs `policy.paused`, which only holds back unattended work.
+    const target = { ...run.target, policy: { ...approving(run.target.policy), paused: false } };
+    const pass = new CertificatePass({ ...run, target }, held, emit, stop);
+    return await pass.carryOut(seen) ??
+      (pass.failure === undefined ? undefined : { outcome: "failed", why: pass.failure });
+  },
+});

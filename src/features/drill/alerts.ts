@@ -1,0 +1,69 @@
+/**
+ * Sends a test alert to each channel, in the form that disturbs least.
+ *
+ * @module
+ */
+import { deliver, type Launch, placeOf } from "../../alerts/delivery.ts";
+import { type Channel, CHANNELS } from "../../alerts/incident.ts";
+import { type Message, testMessage } from "../../alerts/message.ts";
+import type { Receivers } from "../../config/alerts.ts";
+import type { Chosen } from "../../config/config.ts";
+import type { DrillCheck } from "../../model/drill.ts";
+import { failed, passed, withoutOutput } from "./test_run.ts";
+
+export type AlertTest = (alerts: Receivers | undefined) => Promise<readonly DrillCheck[]>;
+
+/** Returns the test for one service. A channel that several of these services share gets one message. `dir` is the state directory. */
+export function alertTest(services: readonly Chosen[], dir: string, launch?: Launch): AlertTest {
+  const sent = new Map<string, Promise<DrillCheck>>();
+  const keyOf = (channel: Channel, alerts: Receivers | undefined): string =>
+    JSON.stringify([
+      channel,
+      alerts?.[channel],
+      channel === "webhook" && [alerts?.format, alerts?.routingKeyFile],
+    ]);
+  const once = (channel: Channel, alerts: Receivers): Promise<DrillCheck> => {
+    const key = keyOf(channel, alerts);
+    const names = services.flatMap(({ config, service }) =>
+      keyOf(channel, config.alerts) === key ? service.name : []
+    );
+    const check = sent.get(key) ??
+      send(channel, alerts, testMessage(names, Deno.hostname(), new Date().toISOString()), dir, launch);
+    sent.set(key, check);
+    return check;
+  };
+  return async (alerts) => {
+    const checks = CHANNELS.flatMap((channel) =>
+      alerts?.[channel] === undefined ? [] : [once(channel, alerts)]
+    );
+    return checks.length > 0
+      ? await Promise.all(checks)
+      : [{ part: "alert", subject: "", result: "unused", evidence: "the config has no alerts" }];
+  };
+}
+
+async function send(
+  channel: Channel,
+  alerts: Receivers,
+  test: Message,
+  dir: string,
+  launch: Launch | undefined,
+): Promise<DrillCheck> {
+  // PagerDuty opens an incident for any alert. A change event uses the same key, and pages nobody.
+  const isChange = channel === "webhook" && alerts.format === "pagerduty";
+  const error = await deliver(channel, alerts, isChange ? { ...test, kind: "change" } : test, dir, launch);
+  return {
+    part: "alert",
+    subject: channel,
+    ...error === undefined
+      ? passed(
+        `${placeOf(channel, alerts)} accepted a test ${
+          isChange ? "as a change event, which pages nobody" : "alert"
+        }`,
+      )
+      : failed(
+        withoutOutput(error),
+        `check alerts.${channel} and its receiver; \`quorate alert --test\` repeats the test`,
+      ),
+  };
+}

@@ -1,0 +1,175 @@
+/**
+ * Downloads the newest copy from each destination, decrypts and checks it, and has it restored.
+ *
+ * @module
+ */
+import { statfsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type Copy, downloadCopy, isEncrypted, listCopies, readCopy } from "../backup/copies.ts";
+import { WrongIdentity } from "../backup/encryption.ts";
+import { takenMs } from "../backup/manifest.ts";
+import type { Backups } from "../backup/records.ts";
+import { isFuture, newestFirst } from "../backup/retention.ts";
+import type { CopyTarget } from "../../model/backup_policy.ts";
+import type { DrillCheck } from "../../model/drill.ts";
+import { fitsHere } from "../../rules/recovery/s19_restore.ts";
+import { lockFile } from "../../state/lock_file.ts";
+import { openSnapshot } from "../../state/snapshot_file.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { restoreInIsolation } from "./isolated_restore.ts";
+import { type DrillRun, failed, type Finding, timed, unproven, whenFree } from "./test_run.ts";
+
+const MIB = 1024 ** 2;
+/** The journal and the next backup may be on the same disk. */
+const RESERVE_BYTES = 256 * MIB;
+
+/** `identity` is the path of the file with the private keys. */
+export async function testCopies(
+  drill: DrillRun,
+  identity: string | undefined,
+): Promise<readonly DrillCheck[]> {
+  const { backups, service } = drill.run, about = { part: "restore", subject: "" } as const;
+  if (backups === undefined) {
+    return [{ ...about, result: "unsupported", evidence: `the plugin ${service.plugin} has no backups` }];
+  }
+  const { copyTo = [] } = backups.policy;
+  if (copyTo.length === 0) {
+    return [{ ...about, result: "unused", evidence: "policy.backup.copyTo is not set" }];
+  }
+  // A backup would expire the copy during its download, and need the same disk space and memory.
+  const lock = lockFile(backups.lockFile);
+  let held: AsyncDisposable | undefined;
+  try {
+    for (const dir of [dirname(backups.lockFile), backups.folder]) {
+      await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
+    }
+    held = await whenFree(drill, () => lock.take());
+  } catch (error) {
+    const evidence = `cannot write to ${backups.folder} or ${backups.lockFile}: ${reasonOf(error)}`;
+    return [{ ...about, ...failed(evidence, "make that path writable") }];
+  }
+  if (held === undefined) {
+    return [{ ...about, ...unproven("a backup is still running", "run the drill again") }];
+  }
+  await using _held = held;
+  const checks: DrillCheck[] = [], restored = new Map<string, Finding>();
+  for (const target of copyTo) {
+    if (drill.stop.aborted) break;
+    checks.push(
+      await timed(drill, "restore", target.url, () => testTarget(drill, backups, target, identity, restored)),
+    );
+  }
+  return checks;
+}
+
+/** `restored` has the results by the hash of the snapshot, so that the same data is restored only once. */
+async function testTarget(
+  drill: DrillRun,
+  backups: Backups,
+  target: CopyTarget,
+  identity: string | undefined,
+  restored: Map<string, Finding>,
+): Promise<Finding> {
+  const copy = await newestCopy(backups, target, drill.run.outside.clock.wall());
+  if ("result" in copy) return copy;
+  const { manifest } = copy, path = join(backups.folder, "drill");
+  const which = `${manifest.name}, taken ${new Date(takenMs(manifest.name)).toISOString()}`;
+  try {
+    const obstacle = await download(drill, backups, copy, identity, path);
+    if (obstacle !== undefined) return { ...obstacle, evidence: `${which}: ${obstacle.evidence}` };
+    const finding = restored.get(manifest.sha256) ?? await testSnapshot(drill, backups, copy, path);
+    restored.set(manifest.sha256, finding);
+    const how = isEncrypted(copy) ? "was decrypted" : "is not encrypted";
+    return {
+      ...finding,
+      evidence: `${which}, ${how} and has the SHA-256 ${manifest.sha256}; ${finding.evidence}`,
+    };
+  } finally {
+    await Deno.remove(path).catch(() => {});
+  }
+}
+
+const takeAnother = ({ service }: Backups): string => `\`quorate backup ${service}\` stores a new copy`;
+
+/** An older copy never stands in for a damaged newer one. */
+async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | Finding> {
+  const { copies, damaged, unlisted, errors } = await listCopies({
+    ...backups,
+    policy: { ...backups.policy, copyTo: [target] },
+  });
+  if (unlisted.length > 0) return failed(errors.join("; "), "check the destination and its credentials");
+  const [newest] = newestFirst(copies.map(({ manifest }) => manifest), nowMs);
+  const newestMs = newest === undefined ? -Infinity : takenMs(newest.name);
+  const lost = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
+  if (lost !== undefined) return failed(`the manifest ${lost} is damaged`, takeAnother(backups));
+  const copy = copies.find(({ manifest }) => manifest === newest);
+  if (copy === undefined) return failed("there is no copy", takeAnother(backups));
+  return copy.damage === undefined
+    ? copy
+    : failed(`${copy.manifest.name}: ${copy.damage}`, takeAnother(backups));
+}
+
+/** Undefined if the snapshot is at `path`. No text names the identity file, because its "path" may be a pasted key. */
+async function download(
+  { stop }: DrillRun,
+  backups: Backups,
+  copy: Copy,
+  identity: string | undefined,
+  path: string,
+): Promise<Finding | undefined> {
+  const giveKey =
+    "pass the private key of a recipient in encryptTo with --identity, or set policy.drill.identity";
+  const identities = identity === undefined || !isEncrypted(copy)
+    ? undefined
+    : await Deno.readTextFile(identity).catch((error: Error) => error);
+  if (identities instanceof Error) {
+    return failed(`the identity file cannot be read (${identities.name})`, giveKey);
+  }
+  try {
+    if (isEncrypted(copy) && identities === undefined) {
+      await readCopy(backups, copy, () => Promise.resolve(), stop);
+      return unproven(
+        "the file matches its manifest, but without a private key it was neither decrypted nor restored",
+        giveKey,
+      );
+    }
+    const { bavail, bsize } = statfsSync(backups.folder), free = bavail * bsize;
+    const needed = copy.manifest.bytes + RESERVE_BYTES;
+    if (free < needed) {
+      return failed(
+        `the download needs ${Math.ceil(needed / MIB)} MiB in ${backups.folder}, and ${
+          Math.floor(free / MIB)
+        } MiB are free`,
+        "free some space there, or set policy.backup.dir",
+      );
+    }
+    await downloadCopy(backups, copy, identities, path, stop);
+    return undefined;
+  } catch (error) {
+    return failed(
+      reasonOf(error),
+      error instanceof WrongIdentity ? giveKey : `check the destination; ${takeAnother(backups)}`,
+    );
+  }
+}
+
+/** First come the checks with which `restore` accepts a file. */
+async function testSnapshot(
+  drill: DrillRun,
+  backups: Backups,
+  { manifest }: Copy,
+  path: string,
+): Promise<Finding> {
+  const { service, target } = drill.run;
+  using file = await openSnapshot(path);
+  const sight = await backups.readSnapshot(file);
+  const flaw = sight.damage ?? fitsHere(sight, target, service.claims);
+  return flaw === undefined
+    ? await restoreInIsolation(drill, backups, {
+      path,
+      sight,
+      bytes: manifest.bytes,
+      sha256: manifest.sha256,
+    })
+    : failed(`\`quorate restore\` would refuse it: ${flaw}`, takeAnother(backups));
+}

@@ -1,0 +1,89 @@
+/**
+ * Restores a downloaded copy on a follower's host, and reads it back. Like the verification of a backup, it uses the backup's
+ * scratch directory, lock and private network, so it touches neither the member's data nor its ports.
+ *
+ * @module
+ */
+import { backupChange } from "../backup/choose_follower.ts";
+import type { Backups } from "../backup/records.ts";
+import { backupLocks } from "../backup/take.ts";
+import { voters } from "../../model/observation.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import { sh } from "../../playbook/dsl/command.ts";
+import { nothing } from "../../playbook/dsl/effect.ts";
+import { leader, member, not } from "../../playbook/dsl/probe.ts";
+import { type Acting, must, put, run, type Step, step } from "../../playbook/dsl/step.ts";
+import { node } from "../../playbook/dsl/where.ts";
+import { backupFacts } from "../../playbook/standard/backup.ts";
+import { type DrillRun, failed, type Finding, findingOf, passed, runHarmless, unproven } from "./test_run.ts";
+
+/** A snapshot on this machine. */
+interface Snapshot {
+  readonly path: string;
+  readonly bytes: number;
+  readonly sha256: string;
+  readonly sight: SnapshotSight;
+}
+
+export async function restoreInIsolation(
+  drill: DrillRun,
+  backups: Backups,
+  snapshot: Snapshot,
+): Promise<Finding> {
+  const { service, target } = drill.run, { path, bytes, sha256, sight } = snapshot;
+  const notRestored = (why: string, unblock: string): Finding =>
+    unproven(`it was not restored, because ${why}`, unblock);
+  if (service.backupReadBack === undefined) {
+    return {
+      result: "unsupported",
+      evidence: `the plugin ${service.plugin} cannot restore a copy in isolation`,
+    };
+  }
+  if (backups.policy.verify === false) {
+    return notRestored(
+      "policy.backup.verify is false",
+      "remove that setting, if a follower can run a test instance",
+    );
+  }
+  const seen = await drill.view.observe(), source = backupChange(backups, target, seen);
+  if (seen.state !== "held" || source === undefined || voters(seen).length === 1) {
+    return notRestored("there is no healthy follower", `see \`quorate status ${service.name}\``);
+  }
+  const { name } = source.node,
+    host = seen.nodes[name],
+    refusal = host && service.cannotRestore?.(sight, host);
+  if (refusal !== undefined && !refusal.isLimit) return failed(refusal.evidence, refusal.unblock);
+  const facts = { service: service.name, seen, member: source.member, node: source.node };
+  const data = service.backupData?.(facts),
+    readBack = service.backupReadBack(facts, String(sight.revision ?? 0n));
+  if (data === undefined || readBack === undefined) {
+    return failed("the plugin returned no command that restores it", "run `quorate check`");
+  }
+
+  const { dir, file } = backupFacts({ ...facts, options: undefined }), timeoutMs = target.policy.deadlineMs;
+  const there = (id: string, action: Acting, title: string): Step =>
+    step(id, action, { title, on: node(source.node), effect: nothing, idempotent: true, timeoutMs });
+  const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
+  const end = await runHarmless(drill, backupLocks(drill.run), name, `drill: restore a copy on ${name}`, [
+    there(
+      "room",
+      run(sh`quorate_scratch_create ${dir} ${expirySeconds} ${data} 2 ${Math.ceil(bytes / 1024)}`),
+      `check the free space on ${name}`,
+    ),
+    there("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
+    step(
+      "follower",
+      must(not(leader(member(source.member.id))), `${name} has become the leader`, "run the drill again"),
+      {
+        title: `check that ${name} is still a follower`,
+      },
+    ),
+    there("read-back", run(readBack), "restore the snapshot in a private network, and read it back"),
+    there("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
+  ]);
+  if (end.kind !== "done") return findingOf(end);
+  const [output = ""] = end.events.flatMap((h) =>
+    h.event === "stepDone" && h.step.id === "read-back" ? h.output ?? [] : []
+  );
+  return passed(`restored in isolation on ${name}, and ${output.split("\n").at(-1) || "read back"}`);
+}

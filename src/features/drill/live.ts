@@ -1,0 +1,144 @@
+/**
+ * `drill --live`: transfers leadership and rebuilds one follower. Both are ordinary requests, so all safety rules apply. This file
+ * only adds the condition of a full margin, and checks the result.
+ *
+ * @module
+ */
+import { withoutBackupTask } from "../backup/shown_in_plan.ts";
+import { lookAt } from "../../engine/read_only_check.ts";
+import type { Composition } from "../../manager/compose.ts";
+import { changeTitle } from "../../model/change.ts";
+import { type DrillCheck, verdictOf } from "../../model/drill.ts";
+import type { Happening } from "../../model/event.ts";
+import { memberOn, memberText, type Observation, stepContext, voters } from "../../model/observation.ts";
+import type { Looked } from "../../model/plan.ts";
+import { quorumText } from "../../model/quorum.ts";
+import type { Request } from "../../model/request.ts";
+import { failed, type Finding, passed, timed, unproven } from "./test_run.ts";
+
+interface LiveRun {
+  readonly stop: AbortSignal;
+  /** The service, with no cached facts. */
+  fresh(): Composition;
+  /** Carries a request out, and returns its events. */
+  perform(request: Request): Promise<readonly Happening[]>;
+}
+
+/** `harmless`: the results of the first part of the drill. */
+export async function testLive(
+  live: LiveRun,
+  harmless: readonly DrillCheck[],
+): Promise<readonly DrillCheck[]> {
+  const checks: DrillCheck[] = [];
+  for (const [part, test] of [["leadership", transfer], ["rebuild", rebuild]] as const) {
+    const run = live.fresh(), looked = await check(run);
+    const obstacle = obstacleOf(live, looked, [...harmless, ...checks]);
+    checks.push(
+      obstacle === undefined
+        ? await timed({ run }, part, "", () => test(live, run, looked))
+        : { part, subject: "", ...obstacle },
+    );
+  }
+  return checks;
+}
+
+const check = (run: Composition): Promise<Looked> =>
+  lookAt({ ...run, service: withoutBackupTask(run.service) });
+const refused = (evidence: string, unblock: string): Finding => ({ result: "refused", evidence, unblock });
+
+const hasFullMargin = ({ state, conflicts, quorum, members }: Observation): boolean =>
+  state === "held" && conflicts.length === 0 && quorum.margin >= 1 && quorum.healthy === quorum.voters &&
+  members.every((m) => m.role !== "learner");
+
+function obstacleOf(
+  { stop }: LiveRun,
+  { seen, verdict }: Looked,
+  earlier: readonly DrillCheck[],
+): Finding | undefined {
+  if (stop.aborted) return unproven("the drill was interrupted", "run the drill again");
+  if (!hasFullMargin(seen)) {
+    return refused(
+      `--live needs a full margin: at least 3 voters, and all of them healthy. The cluster has ${
+        quorumText(seen.quorum)
+      }`,
+      `see \`quorate status ${seen.service}\``,
+    );
+  }
+  // A rebuild would also make the pending changes.
+  if (verdict.kind !== "steady") {
+    return refused("--live needs a cluster that matches its config", `see \`quorate plan ${seen.service}\``);
+  }
+  const verdictSoFar = verdictOf(earlier);
+  return verdictSoFar === "failed" || verdictSoFar === "refused"
+    ? refused("--live does not continue after a test that has failed or was refused", "correct that first")
+    : undefined;
+}
+
+async function transfer(
+  live: LiveRun,
+  { service, target, outside }: Composition,
+  { seen }: Looked,
+): Promise<Finding> {
+  const member = seen.members.find((m) => m.leader),
+    node = target.nodes.find(({ name }) => name === member?.node);
+  if (member === undefined || node === undefined) {
+    return unproven("no leader was seen", "run the drill again");
+  }
+  // No task has this name, so these are the steps that precede any interruption of the member.
+  const steps = service.steps(
+    { case: "task", task: "", member, node, why: "", disturbs: true },
+    stepContext(target, seen),
+  );
+  if (steps[0]?.action.do !== "refuse" && !steps.some(({ effect }) => effect.does === "movesLeaderFrom")) {
+    return { result: "unsupported", evidence: `${service.plugin} has no command that transfers leadership` };
+  }
+  const events = await live.perform({ do: "moveLeader", sinceMs: outside.clock.wall() });
+  const trouble = troubleIn(events);
+  if (trouble !== undefined) return trouble;
+  const next = (await check(live.fresh())).seen.members.find((m) => m.leader);
+  return next === undefined || next.id === member.id
+    ? failed(
+      `no other member leads after the transfer from ${node.name}`,
+      `see \`quorate status ${service.name}\``,
+    )
+    : passed(`leadership moved from ${node.name} to ${memberText(next)} (${timesIn(events)})`);
+}
+
+async function rebuild(live: LiveRun, { service }: Composition, { seen }: Looked): Promise<Finding> {
+  const node = voters(seen).find((m) => !m.leader && m.node !== undefined)?.node;
+  if (node === undefined) {
+    return unproven("no follower is on a node of the config", "add its host under `nodes:`");
+  }
+  const events = await live.perform({ do: "rebuild", node });
+  const trouble = troubleIn(events);
+  if (trouble !== undefined) return trouble;
+  const after = (await check(live.fresh())).seen;
+  const isRebuilt = events.some((h) => h.event === "changeDone" && h.case === "rebuild");
+  return isRebuilt && hasFullMargin(after) && memberOn(after, node)?.role === "voter"
+    ? passed(`${node} gave up its data, and is a healthy voter again (${timesIn(events)})`)
+    : failed(
+      `${node} is not a rebuilt, healthy voter: ${quorumText(after.quorum)}`,
+      `run \`quorate apply ${service.name}\``,
+    );
+}
+
+const timesIn = (events: readonly Happening[]): string =>
+  events.flatMap((h) => h.event === "changeDone" ? `${changeTitle(h)}: ${(h.ms / 1000).toFixed(1)} s` : [])
+    .join("; ");
+
+/** Undefined if the request was completed. It counts as refused only if it has changed nothing. */
+function troubleIn(events: readonly Happening[]): Finding | undefined {
+  const end = events.findLast((h) => h.event === "runEnded");
+  if (end?.outcome === "converged") return undefined;
+  const refusal = events.findLast((h) => h.event === "refused")?.refusals[0];
+  const failure = events.findLast((h) => h.event === "stepFailed")?.failure;
+  const why = refusal?.evidence ?? failure?.output?.split("\n").at(-1) ?? end?.why ??
+    "another run is working on the service";
+  if (end?.outcome === "refused" || end?.outcome === "yielded") {
+    return refused(why, refusal?.unblock ?? "run the drill again");
+  }
+  return failed(
+    why,
+    refusal?.unblock ?? "`quorate apply` continues the change; `quorate journal` shows its steps",
+  );
+}

@@ -1,0 +1,101 @@
+/**
+ * The last drill of a service in the state directory, and what follows from it: whether the next one is due, and what has failed
+ * or is overdue.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import * as v from "valibot";
+import { type Drill, drillParts, type DrillPolicy, drillResults, verdictOf } from "../../model/drill.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { writeAside } from "../../state/atomic_write.ts";
+import { fileNameOf } from "../../state/paths.ts";
+
+interface DrillRecord {
+  /** The last drill that ran to its end. */
+  readonly last?: Drill | undefined;
+  /** When the scheduler first found a drill due, and when it last started one. Both are removed when a drill ends. */
+  readonly dueMs?: number | undefined;
+  readonly triedMs?: number | undefined;
+}
+
+const time = v.pipe(v.string(), v.isoTimestamp());
+const schema = v.object({
+  last: v.optional(v.object({
+    service: v.string(),
+    plugin: v.string(),
+    startedAt: time,
+    endedAt: time,
+    checks: v.array(v.object({
+      part: v.picklist(drillParts),
+      subject: v.string(),
+      result: v.picklist(drillResults),
+      evidence: v.string(),
+      unblock: v.exactOptional(v.string()),
+      ms: v.exactOptional(v.number()),
+    })),
+  })),
+  dueMs: v.optional(v.number()),
+  triedMs: v.optional(v.number()),
+});
+
+const pathOf = (dir: string, service: string): string =>
+  join(dir, "drills", "last", `${fileNameOf(service)}.json`);
+
+/** `dir` is the state directory. An unreadable record counts as empty, so that a drill is due. */
+export function readDrillRecord(dir: string, service: string): DrillRecord {
+  try {
+    return v.parse(schema, JSON.parse(Deno.readTextFileSync(pathOf(dir, service))));
+  } catch {
+    return {};
+  }
+}
+
+export async function writeDrillRecord(dir: string, service: string, record: DrillRecord): Promise<void> {
+  const path = pathOf(dir, service);
+  await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await writeAside(path, `${JSON.stringify(record)}\n`);
+}
+
+/** A drill that has failed or was interrupted is repeated after this time, or after its interval if that is shorter. */
+const RETRY_MS = 6 * 3_600_000;
+/** A drill may be late by a quarter of its interval, and by this much in any case. */
+const GRACE_MS = 3_600_000;
+
+export function isDrillDue({ last, triedMs }: DrillRecord, everyMs: number, nowMs: number): boolean {
+  const retryMs = Math.min(RETRY_MS, everyMs);
+  // A time in the future, after the clock was set back, must not suspend the drills.
+  const hasPassed = (ms: number, sinceMs: number): boolean => Math.abs(nowMs - sinceMs) >= ms;
+  if (triedMs !== undefined && !hasPassed(retryMs, triedMs)) return false;
+  return last === undefined ||
+    hasPassed(verdictOf(last.checks) === "failed" ? retryMs : everyMs, Date.parse(last.endedAt));
+}
+
+/**
+ * One entry for each failed check of the last drill, and one if the next drill is overdue. Without `policy.drill.every` there are
+ * none, because no later drill would clear them.
+ */
+export function drillProblems(
+  dir: string,
+  service: string,
+  { everyMs }: DrillPolicy = {},
+  nowMs: number,
+): readonly Pick<Refusal, "evidence" | "unblock">[] {
+  if (everyMs === undefined) return [];
+  const { last, dueMs = nowMs } = readDrillRecord(dir, service), command = `\`quorate drill ${service}\``;
+  const lateMs = nowMs - (last === undefined ? dueMs : Date.parse(last.endedAt) + everyMs);
+  return [
+    ...(last?.checks ?? []).filter(({ result }) => result === "failed").map((check) => ({
+      evidence: `the drill of ${last?.endedAt} failed: ${
+        `${check.part} ${check.subject}`.trim()
+      }: ${check.evidence}`,
+      unblock: `${check.unblock ?? "correct that"}; then run ${command}`,
+    })),
+    ...lateMs <= Math.max(last === undefined ? 0 : everyMs / 4, GRACE_MS) ? [] : [{
+      evidence: `the drill is overdue; ${
+        last ? `the last one was at ${last.endedAt}` : "there was none yet"
+      }`,
+      unblock: `${command} runs it now`,
+    }],
+  ];
+}

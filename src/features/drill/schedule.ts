@@ -1,0 +1,66 @@
+/**
+ * Runs the drills that `policy.drill.every` asks for. Like backups, they come after a pass, and repairs go on meanwhile.
+ *
+ * @module
+ */
+import { join } from "node:path";
+import { drillProblems, isDrillDue, readDrillRecord, writeDrillRecord } from "./record.ts";
+import { lockFile } from "../../state/lock_file.ts";
+import { fileNameOf } from "../../state/paths.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { besideRepairs, type Rounds } from "../backup/job.ts";
+import { clock, type Composition } from "../../manager/compose.ts";
+import type { ManagerSettings } from "../../manager/manager.ts";
+
+/** `healthy` names the services whose voters are all healthy. The others wait, so that a drill adds no load to a repair. */
+export async function dueDrills(
+  runs: readonly Composition[],
+  healthy: ReadonlySet<string>,
+  settings: ManagerSettings,
+  rounds: Rounds,
+): Promise<number> {
+  const { dir, configs } = settings, due: Composition[] = [];
+  await using locks = new AsyncDisposableStack();
+  for (const run of runs) {
+    const { name } = run.service, everyMs = run.target.policy.drill?.everyMs, nowMs = clock.wall();
+    const record = readDrillRecord(dir, name);
+    if (everyMs === undefined || rounds.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
+    try {
+      if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });
+      // The passes of `watch` overlap.
+      const lock = healthy.has(name)
+        ? lockFile(join(dir, "drills", `${fileNameOf(name)}.lock`)).take()
+        : undefined;
+      if (locks.use(lock) !== undefined) due.push(run);
+    } catch (error) {
+      settings.warn(
+        `${name}: no drill runs, because its record cannot be stored in ${dir}: ${reasonOf(error)}`,
+      );
+    }
+  }
+  if (due.length === 0) return 0;
+  const [{ drillWork }, { alertTest }] = await Promise.all([
+    import("./run.ts"),
+    import("./alerts.ts"),
+  ]);
+  const services = configs.flatMap((config) => config.services.map((service) => ({ config, service })))
+    .filter(({ service }) => due.some((run) => run.service.name === service.name));
+  const testAlerts = alertTest(services, dir);
+  const problems = (): string =>
+    JSON.stringify(
+      due.map(({ target }) => drillProblems(dir, target.service, target.policy.drill, clock.wall())),
+    );
+  return await besideRepairs(
+    due,
+    (stop) => async (run, emit) => {
+      // A drill that is interrupted must not start again in every run.
+      const { name } = run.service;
+      await writeDrillRecord(dir, name, { ...readDrillRecord(dir, name), triedMs: clock.wall() }).catch((
+        error,
+      ) => settings.warn(`${name}: the start of the drill cannot be stored in ${dir}: ${reasonOf(error)}`));
+      return await drillWork(settings, { services, testAlerts, stop })(run, emit);
+    },
+    problems,
+    rounds,
+  );
+}

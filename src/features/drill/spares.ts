@@ -1,0 +1,137 @@
+/**
+ * Tests each spare: the readiness checks, and then the preflight that its playbook runs before it replaces a dead member (S12).
+ *
+ * @module
+ */
+import { nodeLocks } from "../../engine/node_locks.ts";
+import { type DrillCheck, preflightSubject } from "../../model/drill.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation, stepContext, voters } from "../../model/observation.ts";
+import type { Readiness } from "../../model/readiness.ts";
+import { triedBy } from "../../playbook/dsl/effect.ts";
+import { isActing, titleOf } from "../../playbook/dsl/step.ts";
+import { problemTexts } from "../readiness/problems.ts";
+import { checkReadiness } from "../readiness/readiness.ts";
+import { heldByPerson, unfit } from "../../rules/node_fit.ts";
+import {
+  type DrillRun,
+  failed,
+  type Finding,
+  findingOf,
+  passed,
+  runHarmless,
+  timed,
+  unproven,
+} from "./test_run.ts";
+
+export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]> {
+  const { spares = [] } = drill.run.target;
+  if (spares.length === 0) {
+    return [{ part: "spare", subject: "", result: "unused", evidence: "the service has no spares" }];
+  }
+  const seen = await drill.view.observe(), readiness = await checkReadiness(drill.run, seen);
+  const checks: DrillCheck[] = [];
+  for (const spare of spares) {
+    if (drill.stop.aborted) break;
+    const finding = judged(drill, seen, readiness, spare);
+    checks.push({ part: "spare", subject: spare.name, ...finding });
+    if (finding.result !== "passed") continue;
+    checks.push(
+      await timed(drill, "spare", preflightSubject(spare.name), () => preflight(drill, seen, spare)),
+    );
+  }
+  return checks;
+}
+
+function judged(
+  { run }: DrillRun,
+  seen: Observation,
+  readiness: Readiness | undefined,
+  spare: HostNode,
+): Finding {
+  const { name } = spare, facts = seen.nodes[name], { service, policy } = run.target;
+  if (memberOn(seen, name) !== undefined) {
+    return unproven(
+      `${name} is in use as a member`,
+      `add another spare, or run \`quorate failback ${service}\``,
+    );
+  }
+  const held = facts && heldByPerson(spare, facts, "masked");
+  if (held !== undefined) return (facts?.hold ? unproven : failed)(held.evidence, held.unblock);
+  const unreached = facts?.reached && !facts.notRoot ? undefined : unfit(spare, facts);
+  if (unreached !== undefined) return failed(unreached.evidence, unreached.unblock);
+  if (policy.readOnly !== undefined) {
+    return unproven("policy.readOnly forbids any replacement", "remove policy.readOnly, or the spares");
+  }
+  if (readiness === undefined) {
+    return unproven(
+      "a spare is tested only while all members are healthy",
+      `see \`quorate status ${service}\``,
+    );
+  }
+  // A replacement also needs rights and tools on the members.
+  const results = readiness.results.filter(({ node, neededFor }) =>
+    neededFor.includes("replace") && (node === name || memberOn(seen, node) !== undefined)
+  );
+  const problems = problemTexts({ ...readiness, results });
+  if (problems.length > 0) {
+    return (problems.every(({ result }) => result === "unknown") ? unproven : failed)(
+      problems.map(({ what }) => what).join("; "),
+      problems.map(({ fix }) => fix).join("; "),
+    );
+  }
+  const replaced = results.flatMap(({ replaces }) => replaces ?? []);
+  return replaced.length < voters(seen).length
+    ? unproven(
+      `the safety rules cannot judge every replacement by ${name} yet`,
+      `run \`quorate apply ${service}\` first`,
+    )
+    : passed(
+      `the safety rules let ${name} replace any of ${
+        replaced.join(", ")
+      }; its tools and network were checked`,
+    );
+}
+
+/** Runs only the tests among the steps of a replacement. Those that install or configure something on the spare are left out. */
+async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): Promise<Finding> {
+  const { service, target } = drill.run, { name } = spare;
+  const member = voters(seen).find((m) => !m.leader) ?? voters(seen)[0];
+  const oldNode = target.nodes.find((n) => n.name === member?.node);
+  const all = member === undefined ? [] : service.steps(
+    { case: "replace", member, ...oldNode && { oldNode }, node: spare, dead: true },
+    stepContext(target, seen),
+  );
+  const [first] = all;
+  if (first?.action.do === "refuse") return failed(first.action.why, first.action.unblock);
+  const tests = all.filter(({ effect, action }) => triedBy(effect) === name && isActing(action));
+  const last = tests.at(-1);
+  if (last === undefined) {
+    return {
+      result: "unsupported",
+      evidence: "the playbook has no test start before a replacement in this set-up",
+    };
+  }
+  // A real preflight uses the same temporary files, so this one takes the service's lock on the spare. No other repair needs that lock.
+  // The run that held it before may have made the spare a member.
+  const isFree = (now: Observation): boolean => now.state === "held" && memberOn(now, name) === undefined;
+  const subject = `drill: preflight on ${name}`;
+  const end = await runHarmless(drill, nodeLocks(drill.run), name, subject, tests, isFree);
+  if (end.kind === "done") {
+    const doubts = end.events.flatMap((h) =>
+      h.event === "warned" ? h.text : h.event === "stepSkipped" ? h.why : []
+    );
+    return doubts.length === 0
+      ? passed(tests.map(titleOf).join("; "))
+      : unproven(doubts.join("; "), `start the service once by hand on ${name}`);
+  }
+  const finding = findingOf(end);
+  const omitted = all.slice(0, all.indexOf(last))
+    .filter((one) => one.on.on === "node" && one.on.node === name && !tests.includes(one));
+  return finding.result !== "failed" || omitted.length === 0 ? finding : unproven(
+    `${finding.evidence}. A drill leaves out the steps that a replacement runs first: ${
+      omitted.map(titleOf).join("; ")
+    }`,
+    `do that on ${name} in advance`,
+  );
+}

@@ -1,0 +1,124 @@
+/**
+ * What the tests of a drill share: their context, their results, and the way in which they run steps on a node.
+ *
+ * @module
+ */
+import { cleanUp, type Stopped } from "../backup/take.ts";
+import type { View } from "../../engine/facts/view.ts";
+import { nodeLocksOnly } from "../../engine/lease.ts";
+import type { Locks } from "../../engine/node_locks.ts";
+import { runChange } from "../../engine/steps/change.ts";
+import type { Composition } from "../../manager/compose.ts";
+import type { DrillCheck, DrillPart } from "../../model/drill.ts";
+import type { Happening } from "../../model/event.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+
+export interface DrillRun {
+  readonly run: Composition;
+  readonly view: View;
+  readonly stop: AbortSignal;
+  emit(h: Happening): void;
+}
+
+export type Finding = Pick<DrillCheck, "result" | "evidence" | "unblock">;
+
+export const passed = (evidence: string): Finding => ({ result: "passed", evidence });
+export const failed = (evidence: string, unblock: string): Finding => ({
+  result: "failed",
+  evidence,
+  unblock,
+});
+export const unproven = (evidence: string, unblock: string): Finding => ({
+  result: "unproven",
+  evidence,
+  unblock,
+});
+
+export async function timed(
+  { run: { outside: { clock } } }: Pick<DrillRun, "run">,
+  part: DrillPart,
+  subject: string,
+  test: () => Promise<Finding>,
+): Promise<DrillCheck> {
+  const began = clock.now(), finding = await test();
+  return { part, subject, ...finding, ms: Math.round(clock.now() - began) };
+}
+
+/** What an operator's command prints may contain a token, and a report is passed on to others. */
+export const withoutOutput = (error: string): string =>
+  error.replace(/( exited with code \d+| did not end within \S+ s| could not be started): .*/s, "$1");
+
+/** Repeats `attempt` while it returns undefined, for at most `policy.deadline`. */
+export async function whenFree<T>(
+  { run: { outside: { clock }, target }, stop }: DrillRun,
+  attempt: () => T | undefined | Promise<T | undefined>,
+): Promise<T | undefined> {
+  for (const until = clock.now() + target.policy.deadlineMs;; await clock.sleep(1_000, stop)) {
+    const result = await attempt();
+    if (result !== undefined || stop.aborted || clock.now() > until) return result;
+  }
+}
+
+/** `events`: those of the steps. */
+type StepsEnd = Stopped | { readonly kind: "done"; readonly events: readonly Happening[] };
+
+/**
+ * Runs steps under the lock of their node, and releases `locks`. `stillApplies` judges the facts from under the lock. Throws
+ * TypeError for a step with an effect.
+ */
+export async function runHarmless(
+  drill: DrillRun,
+  locks: Locks,
+  node: string,
+  subject: string,
+  steps: readonly Step[],
+  stillApplies?: (seen: Observation) => boolean,
+): Promise<StepsEnd> {
+  if (steps.some(({ effect }) => effect.does !== "nothing")) {
+    throw new TypeError(`Cannot run "${subject}": the steps of a drill must have the effect nothing`);
+  }
+  const events: Happening[] = [];
+  const emit = (h: Happening): void => {
+    events.push(h);
+    drill.emit(h);
+  };
+  try {
+    const lock = await whenFree(drill, async () => {
+      const reply = await locks.on(node);
+      return reply.kind === "busy" ? undefined : reply;
+    });
+    if (lock === undefined) return { kind: "interrupted", why: `another run holds the lock on ${node}` };
+    if (lock.kind === "refused") return lock;
+    // The guards must not rely on facts from before the lock.
+    drill.view.invalidate();
+    if (stillApplies !== undefined && !stillApplies(await drill.view.observe())) return { kind: "outdated" };
+    const scene = { ...drill, locks, lease: nodeLocksOnly(), emit, deadlineAt: Infinity };
+    const end = await runChange(scene, { case: "task", subject }, steps);
+    if (end.kind === "done") return { kind: "done", events };
+    if (lock.session.held) await cleanUp(scene, steps);
+    return end;
+  } finally {
+    await locks.close();
+  }
+}
+
+/** A step that has failed fails the test, and so does a node that refuses (S12). Anything else leaves it unproven. */
+export function findingOf(end: Stopped): Finding {
+  const again = "run the drill again";
+  switch (end.kind) {
+    case "failed": {
+      const { output, what, on } = end.failure;
+      const evidence = `${output?.split("\n").at(-1) ?? what} (on ${on})`;
+      return failed(evidence, "`quorate journal` shows the command that failed, and its output");
+    }
+    case "refused":
+      return (end.refusal.rule === "S12" ? failed : unproven)(end.refusal.evidence, end.refusal.unblock);
+    case "yielded":
+      return unproven(`another run holds the lock (${end.holder})`, again);
+    case "interrupted":
+      return unproven(end.why, again);
+    case "outdated":
+      return unproven("the members have changed", again);
+  }
+}

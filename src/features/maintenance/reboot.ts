@@ -1,0 +1,242 @@
+/**
+ * Reboots hosts in turn, leaders last. Each host is in maintenance meanwhile, so no other manager takes a second vote away.
+ * The boot ids of all hosts are stored first, and a host is only rebooted while it still has that id.
+ *
+ * @module
+ */
+import { lookAt } from "../../engine/read_only_check.ts";
+import { maybeRebooting } from "../../engine/steps/reboot.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
+import type { Tri } from "../../model/tri.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import { type Host, type Maintain, nameIn, type Requester, whyNot } from "./host.ts";
+import type { Progress, ProgressFile } from "./reboot_progress.ts";
+import { askUnprotected, rebootAdvice, type Unprotected, unprotectedIn } from "./unprotected.ts";
+
+interface RebootRequest {
+  readonly hosts: readonly Host[];
+  /** The operator has named the hosts, so none of them may be skipped. */
+  readonly areNamed: boolean;
+  /** Only the hosts on which an update asks for it. */
+  readonly ifNeeded: boolean;
+  /** For a dry run: shows the plan for the first host, and returns the exit code. */
+  readonly show?: ((host: Host, request: Maintain) => Promise<number>) | undefined;
+  readonly by: string;
+  readonly token: string;
+  readonly nowMs: number;
+}
+
+/** An older interrupted reboot is not continued: the same command then means a new one. */
+export const CONTINUE_MS = 86_400_000;
+const MARK_MARGIN_MS = 600_000;
+
+/** Returns the exit code. */
+export async function rebootHosts(
+  requester: Requester,
+  file: ProgressFile,
+  request: RebootRequest,
+): Promise<number> {
+  const earlier = await file.read();
+  const begun = await continuation(requester, earlier, request) ??
+    await begin(requester, earlier?.token ?? request.token, request);
+  if (typeof begun === "number") return begun;
+  for (let progress: Progress = begun;;) {
+    const { pending, current, token } = progress;
+    const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
+    const [host] = left, names = left.map(({ node }) => node.name).join(", ");
+    if (host === undefined) break;
+    const { name } = host.node, { [name]: before = "", ...rest } = pending;
+    if (request.show !== undefined) {
+      requester.note(`would reboot, in this order: ${names}`);
+      return await request.show(host, maintenanceFor(host, before, { token, by: request.by }));
+    }
+    await file.write({ ...progress, current: name });
+    const boot = await host.boot();
+    const code = typeof boot === "string" && await isSkipped(host, boot, request)
+      ? 0
+      : await rebootOne(host, before, { token, by: request.by, waits: true, forUpdate: request.ifNeeded });
+    // A refused host is not in maintenance.
+    if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
+    if (code !== 0) {
+      requester.warn(
+        `the rolling reboot stopped at ${name}; not finished: ${names}. Run the same command again to continue`,
+      );
+      return code;
+    }
+    await file.write(progress = { ...progress, pending: rest, current: undefined });
+  }
+  if (request.show === undefined) await file.write(undefined);
+  return 0;
+}
+
+export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeeded">): string =>
+  JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
+
+/** A dead spare, or a dead host that a spare has replaced, does not keep the others from their updates. */
+async function isSkipped(host: Host, why: string, { areNamed }: RebootRequest): Promise<boolean> {
+  if (areNamed || !await host.isUnused()) return false;
+  host.requester.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
+  return true;
+}
+
+/** The progress of the same request, or the exit code while another one keeps a host in maintenance. */
+async function continuation(
+  requester: Requester,
+  earlier: Progress | undefined,
+  request: RebootRequest,
+): Promise<Progress | number | undefined> {
+  if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
+  const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
+  if (earlier.request === keyOf(request)) {
+    requester.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
+    return earlier;
+  }
+  if (earlier.current === undefined) return undefined;
+  const checks = await Promise.all(requester.runs().map(lookAt));
+  const facts = checks.flatMap(({ seen }) => Object.values(seen.nodes));
+  if (facts.every(({ hold }) => hold?.token !== earlier.token)) return undefined;
+  requester.warn(
+    `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again. ` +
+      `To abandon it, run \`quorate maintain ${earlier.current} --done\``,
+  );
+  return exitCodeOf.refused;
+}
+
+/** What a host says about its reboot. */
+interface Answer {
+  readonly boot: string;
+  readonly needs: Tri;
+  readonly unprotected: Unprotected | undefined;
+}
+
+/** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
+export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | string> {
+  const units = host.services().map(({ run, node: name }) =>
+    placedOn(run.service, { ...host.node, name }).unit
+  );
+  const lines = await host.ask(
+    `quorate_boot_id && ${ifNeeded ? "host_needs_reboot" : "echo yes"} || exit; ${askUnprotected(units)}`,
+  );
+  if (typeof lines === "string") return lines;
+  const [boot = "", needs, found] = lines;
+  return {
+    boot,
+    needs: needs === "yes" || needs === "no" ? needs : "unknown",
+    unprotected: unprotectedIn(found),
+  };
+}
+
+export const cannotTell = (names: readonly string[]): string =>
+  `it is unknown whether a reboot is needed on ${
+    names.join(", ")
+  }: there is no kernel in /boot, and no needs-restarting. ` +
+  "Let your update job create /run/reboot-required";
+
+/** `token` is that of earlier requests, so that a host which one of them has left in maintenance can be finished. */
+async function begin(
+  requester: Requester,
+  token: string,
+  request: RebootRequest,
+): Promise<Progress | number> {
+  const { hosts, ifNeeded, nowMs } = request;
+  const answers = await Promise.all(
+    hosts.map(async (host) => [host, await answerOf(host, ifNeeded)] as const),
+  );
+  const pending: Record<string, string> = {}, unsure: string[] = [];
+  const unprotected = new Map<Unprotected, readonly string[]>();
+  for (const [host, answer] of answers) {
+    const { name } = host.node;
+    if (typeof answer === "string") {
+      if (await isSkipped(host, answer, request)) continue;
+      requester.warn(
+        `nothing was rebooted, because ${name} cannot be asked: ${answer}. To skip that host, name the other hosts in the command`,
+      );
+      return exitCodeOf.refused;
+    }
+    if (answer.needs === "unknown") unsure.push(name);
+    if (answer.needs !== "yes") continue;
+    pending[name] = answer.boot;
+    const kind = answer.unprotected;
+    if (kind !== undefined) unprotected.set(kind, [...unprotected.get(kind) ?? [], name]);
+  }
+  const { length } = Object.keys(pending);
+  if (unprotected.size > 0 && length > 1) {
+    for (const [kind, names] of unprotected) {
+      requester.warn(
+        `nothing was rebooted: there are ${kind.name} on ${names.join(", ")}, ` +
+          `and Quorate only protects ${kind.protects}. ${rebootAdvice(kind)}`,
+      );
+    }
+    return exitCodeOf.refused;
+  }
+  if (unsure.length > 0) requester.warn(cannotTell(unsure));
+  else if (length === 0) requester.note("no host needs a reboot");
+  return { token, request: keyOf(request), startedMs: nowMs, pending };
+}
+
+/** The host that was begun comes first, and hosts that lead more services come later. */
+export async function inOrder(
+  requester: Requester,
+  hosts: readonly Host[],
+  current: string | undefined,
+): Promise<readonly Host[]> {
+  if (hosts.length < 2) return hosts;
+  const looks = await Promise.all(requester.runs().map(async (run) => ({ run, ...await lookAt(run) })));
+  const rank = ({ node }: Host): number =>
+    node.name === current
+      ? -1
+      : looks.filter(({ run, seen }) =>
+        seen.members.some((m) => m.leader && m.node !== undefined && m.node === nameIn(run, node))
+      ).length;
+  return hosts.toSorted((a, b) => rank(a) - rank(b));
+}
+
+const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "by">): Maintain => ({
+  ...by,
+  why: "reboot",
+  forMs: host.patienceMs + MARK_MARGIN_MS,
+  work: { do: "rebootHost", boot },
+});
+
+/**
+ * Reboots the host if it still has the boot id `before`, and ends its maintenance. Returns the exit code. Unless it `waits`, it
+ * returns "unfinished" while the host or one of its members is down.
+ */
+export async function rebootOne(
+  host: Host,
+  before: string,
+  { token, by, unattended, waits, forUpdate }: Pick<Maintain, "token" | "by" | "unattended"> & {
+    readonly waits: boolean;
+    readonly forUpdate: boolean;
+  },
+): Promise<number> {
+  const { requester, node: { name } } = host;
+  const notBack = (): number => {
+    if (requester.stop.aborted || !waits) return exitCodeOf.unfinished;
+    requester.warn(`${name} has not come back within policy.joinTimeout; check its console`);
+    return exitCodeOf.failed;
+  };
+  const waitMs = waits ? host.patienceMs : 0;
+  const now = await host.untilBack(undefined, waitMs);
+  if (now === undefined) return notBack();
+  if (now === before) {
+    const maintenance = maintenanceFor(host, before, { token, by });
+    const code = await host.maintain({ ...maintenance, ...unattended && { unattended } });
+    if (code !== 0) return code;
+    if (requester.stop.aborted) return exitCodeOf.unfinished;
+    requester.note(`${name}: rebooting`);
+    const reply = await host.work({ do: "rebootHost", boot: before, forUpdate });
+    if (reply === undefined || !maybeRebooting(reply)) {
+      requester.warn(
+        `${name} does not reboot: ${reply === undefined ? "the command was not sent" : whyNot(reply)}`,
+      );
+      await host.resume(token, 0);
+      return exitCodeOf.failed;
+    }
+    if (await host.untilBack(before, waitMs) === undefined) return notBack();
+  }
+  if (!waits) return await host.resume(token, 0) === 0 ? 0 : exitCodeOf.unfinished;
+  const code = await host.resume(token);
+  if (code === 0) requester.note(`${name}: rebooted, and its members are healthy`);
+  return code;
+}

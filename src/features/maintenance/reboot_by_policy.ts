@@ -1,0 +1,185 @@
+/**
+ * Reboots hosts without an operator. All hosts are asked once in each window. A host that cannot be asked or rebooted is tried
+ * again with back-off, and does not hold up the others.
+ *
+ * @module
+ */
+import { exitCodeOf } from "../../model/exit_codes.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { backoffMs } from "../../rules/retry_backoff.ts";
+import type { Host, Requester } from "./host.ts";
+import { answerOf, cannotTell, CONTINUE_MS, inOrder, keyOf, rebootOne } from "./reboot.ts";
+import type { Progress, ProgressFile } from "./reboot_progress.ts";
+import { rebootAdvice, type Unprotected } from "./unprotected.ts";
+
+export type Failure = Pick<Refusal, "evidence" | "unblock">;
+
+interface Policy {
+  readonly hosts: readonly Host[];
+  readonly by: string;
+  readonly token: string;
+  readonly nowMs: number;
+  isAllowed(host: Host): boolean;
+  /** Whether all services are healthy, and nothing else is due. */
+  isCalm(): Promise<boolean>;
+  /** The first refusal or error since the last call. */
+  takeFailure(): Failure | undefined;
+  warn(text: string): void;
+}
+
+/** Less than a day, so that the next window finds it over. */
+const WINDOW_GAP_MS = 72_000_000;
+
+const needsOperator = (kind: Unprotected): Failure => ({
+  evidence: `it has ${kind.name}, and Quorate only protects ${kind.protects}`,
+  unblock: rebootAdvice(kind),
+});
+
+/** Nothing has failed, so such a host needs no back-off in its next window. */
+const MISSED: Failure & { readonly isMissed: true } = {
+  isMissed: true,
+  evidence: "the window ended, or changes were paused, before its turn",
+  unblock:
+    "run `quorate reboot` for that host, or wait for the next window. If this recurs, widen policy.reboot.window",
+};
+
+/** Returns as soon as a host is down. Returns the exit code. */
+export async function rebootUnattended(
+  requester: Requester,
+  file: ProgressFile,
+  policy: Policy,
+): Promise<number> {
+  const { hosts, nowMs, by } = policy, earlier = await file.read();
+  const isNew = isOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
+  const start: Progress | undefined = isNew
+    ? {
+      // A host that an earlier window has left in maintenance can then be finished.
+      token: earlier?.token ?? policy.token,
+      request: keyOf({ hosts, ifNeeded: true }),
+      startedMs: nowMs,
+      pending: {},
+      delayed: earlier?.delayed,
+    }
+    : earlier;
+  if (start === undefined) return 0;
+  const asked = hosts.filter((host) => isNew || isDueAgain(start, host, policy));
+  let progress = withMissedWindows(
+    await withAnswers(withoutFormerHosts(start, hosts), asked, policy),
+    policy,
+  );
+  if (JSON.stringify(progress) !== JSON.stringify(earlier)) await file.write(progress);
+
+  const untried = new Set(asked);
+  const isReady = (host: Host, { name } = host.node): boolean =>
+    name === progress.current ||
+    (name in progress.pending && policy.isAllowed(host) &&
+      (untried.has(host) || !progress.delayed?.[name] || progress.delayed[name].problem?.isMissed === true));
+  for (let exit = 0;;) {
+    const [host] = await inOrder(requester, hosts.filter((one) => isReady(one)), progress.current);
+    if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) return exit;
+    const { name } = host.node, wasBegun = name === progress.current;
+    untried.delete(host);
+    await file.write(progress = { ...progress, current: name });
+    policy.takeFailure();
+    const boot = await host.boot(), before = progress.pending[name] ?? "";
+    if (typeof boot === "string") {
+      if (wasBegun && !await host.isUnused()) return exit;
+      progress = delay(without(progress, name), host, nowMs);
+    } else if (boot.id === before && !policy.isAllowed(host)) {
+      // The window has ended between the stop of its members and the reboot.
+      if (await host.resume(progress.token, 0) === exitCodeOf.unfinished) return exit;
+    } else {
+      const code = await rebootOne(host, before, {
+        token: progress.token,
+        by,
+        unattended: true,
+        waits: false,
+        forUpdate: true,
+      });
+      if (code !== 0 && code !== exitCodeOf.failed && code !== exitCodeOf.refused) return exit;
+      if (code === 0) progress = without(progress, name);
+      else {
+        const { evidence, unblock } = policy.takeFailure() ??
+          { evidence: "a step has failed", unblock: "see `quorate journal`" };
+        policy.warn(`${name} was not rebooted: ${evidence}`);
+        progress = delay(progress, host, nowMs, {
+          evidence,
+          unblock: `${unblock}. Quorate tries again within the reboot window`,
+        });
+        if (code === exitCodeOf.failed) exit = code;
+      }
+    }
+    await file.write(progress = { ...progress, current: undefined });
+  }
+}
+
+/** A host that is still pending after its window has a problem. */
+function withMissedWindows(start: Progress, { hosts, isAllowed, nowMs }: Policy): Progress {
+  const pending = hosts.filter(({ node }) => node.name in start.pending);
+  const due = pending.filter((host) => isAllowed(host) || start.due?.includes(host.node.name));
+  const isWaiting = ({ node: { name } }: Host): boolean =>
+    name !== start.current && start.delayed?.[name]?.problem === undefined;
+  return due.filter((host) => !isAllowed(host) && isWaiting(host)).reduce<Progress>(
+    (progress, host) => delay(progress, host, nowMs, MISSED),
+    { ...start, due: due.map(({ node }) => node.name) },
+  );
+}
+
+/** Whether all hosts are to be asked again. The finished list is kept until then, so that no host is rebooted twice a day. */
+function isOver(earlier: Progress | undefined, { hosts, nowMs }: Policy): boolean {
+  if (earlier === undefined) return true;
+  const ageMs = Math.abs(nowMs - earlier.startedMs);
+  return hosts.some(({ node }) => node.name === earlier.current)
+    ? ageMs >= CONTINUE_MS
+    : ageMs >= WINDOW_GAP_MS || earlier.request !== keyOf({ hosts, ifNeeded: true });
+}
+
+/** A host with a problem is also asked outside the window, because a reboot by an operator ends that problem. */
+function isDueAgain({ delayed, current }: Progress, host: Host, policy: Policy): boolean {
+  const entry = delayed?.[host.node.name];
+  return entry !== undefined && host.node.name !== current &&
+    (entry.problem !== undefined || policy.isAllowed(host)) &&
+    Math.abs(policy.nowMs - entry.lastMs) >= backoffMs(entry.tries);
+}
+
+async function withAnswers(
+  start: Progress,
+  hosts: readonly Host[],
+  { nowMs, warn }: Policy,
+): Promise<Progress> {
+  const answers = await Promise.all(hosts.map(async (host) => [host, await answerOf(host, true)] as const));
+  const unsure = answers.filter(([, answer]) => typeof answer !== "string" && answer.needs === "unknown");
+  if (unsure.length > 0) warn(cannotTell(unsure.map(([host]) => host.node.name)));
+  return answers.reduce((progress, [host, answer]) => {
+    const { name } = host.node, problem = progress.delayed?.[name]?.problem;
+    const { [name]: _, ...others } = progress.pending;
+    // A host that does not answer has its own alert, if the service needs it.
+    if (typeof answer === "string") return delay({ ...progress, pending: others }, host, nowMs);
+    if (answer.needs !== "yes") return without(progress, name);
+    if (answer.unprotected !== undefined) {
+      return delay({ ...progress, pending: others }, host, nowMs, needsOperator(answer.unprotected));
+    }
+    const rest = problem === undefined ? without(progress, name) : delay(progress, host, nowMs, problem);
+    return { ...rest, pending: { ...others, [name]: answer.boot } };
+  }, start);
+}
+
+function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure): Progress {
+  const { name } = host.node, before = progress.delayed?.[name];
+  const service = host.services().find(({ run }) => run.target.policy.reboot)?.run.service.name ?? "";
+  const tries = (before?.tries ?? 0) + (before?.lastMs === lastMs ? 0 : 1);
+  const entry = { tries, lastMs, ...failure && { problem: { ...failure, service } } };
+  return { ...progress, delayed: { ...progress.delayed, [name]: entry } };
+}
+
+function without(progress: Progress, name: string): Progress {
+  const { [name]: _boot, ...pending } = progress.pending,
+    { [name]: _entry, ...delayed } = progress.delayed ?? {};
+  return { ...progress, pending, delayed };
+}
+
+const withoutFormerHosts = (progress: Progress, hosts: readonly Host[]): Progress =>
+  Object.keys(progress.delayed ?? {}).filter((name) => hosts.every(({ node }) => node.name !== name)).reduce(
+    without,
+    progress,
+  );

@@ -1,0 +1,79 @@
+/**
+ * `policy.reboot`: reboots the hosts on which an update asks for it, within a daily window. A call never waits for a host, so it
+ * delays no repair: one call sends the reboot, and a later one ends the maintenance and goes on to the next host.
+ *
+ * @module
+ */
+import { lookAt } from "../../engine/read_only_check.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Event } from "../../model/event.ts";
+import type { HostNode } from "../../model/node.ts";
+import { inTimeWindow } from "../../model/time_window.ts";
+import { type Host, hostsOf } from "./host.ts";
+import { type Failure, rebootUnattended } from "./reboot_by_policy.ts";
+import { BY_POLICY, progressFile, progressLock } from "./reboot_progress.ts";
+import { clock } from "../../manager/compose.ts";
+import { requesterOf } from "../../manager/requests.ts";
+import { Manager } from "../../manager/manager.ts";
+
+/** The manager has all services of the config. Returns the exit code. */
+export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promise<number> {
+  const { composed, settings } = manager;
+  await using local = await progressLock(settings.dir);
+  if (local === undefined || stop.aborted) return 0;
+  let failure: Failure | undefined;
+  const onEvent = (event: Event): void => {
+    failure ??= failureIn(event);
+    settings.onEvent(event);
+  };
+  const asOperator = requesterOf(
+    new Manager(composed, { ...settings, onEvent, configs: [] }),
+    stop,
+    { note: () => {}, warn: (text) => failure ??= { evidence: text, unblock: "check that host" } },
+  );
+  const requester: typeof asOperator = {
+    ...asOperator,
+    perform: (service, request) =>
+      asOperator.perform(
+        service,
+        request.do === "maintain" || request.do === "resume" ? { ...request, unattended: true } : request,
+      ),
+  };
+  const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
+    policiesOn(host).every(({ reboot }) => reboot)
+  );
+  return await rebootUnattended(requester, progressFile(settings.dir, BY_POLICY), {
+    hosts,
+    by: `policy.reboot@${Deno.hostname()}`,
+    token: crypto.getRandomValues(new Uint8Array(8)).toHex(),
+    nowMs: clock.wall(),
+    isAllowed: (host) =>
+      policiesOn(host).every((p) => !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())),
+    isCalm: async () => (await Promise.all(requester.runs().map(isSteady))).every(Boolean),
+    takeFailure() {
+      const taken = failure;
+      failure = undefined;
+      return taken;
+    },
+    warn: (text) => settings.warn(`policy.reboot: ${text}`),
+  });
+}
+
+function failureIn(event: Event): Failure | undefined {
+  if (event.event === "refused") return event.refusals[0];
+  if (event.event !== "stepFailed") return undefined;
+  const { what, output, on } = event.failure;
+  return { evidence: output?.split("\n").at(-1) ?? what, unblock: `fix that error on ${on}` };
+}
+
+const listed = ({ target }: ServiceRun): readonly HostNode[] => [...target.desired, ...target.spares ?? []];
+
+const policiesOn = (host: Host): readonly ServiceRun["target"]["policy"][] =>
+  host.services().filter(({ run, node }) => listed(run).some((n) => n.name === node)).map(({ run }) =>
+    run.target.policy
+  );
+
+async function isSteady(run: ServiceRun): Promise<boolean> {
+  const { verdict, seen } = await lookAt({ ...run, service: { ...run.service, tasks: [] } });
+  return verdict.kind === "steady" && seen.members.every((m) => m.health === "healthy");
+}

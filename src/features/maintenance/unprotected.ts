@@ -1,0 +1,29 @@
+/**
+ * Storage on a host that stops with a reboot, and whose replicas Quorate does not check. The next host could stop before they have
+ * caught up, so an operator has to reboot each such host.
+ *
+ * @module
+ */
+import { quote } from "../../playbook/dsl/render.ts";
+
+const KINDS = {
+  osds: { name: "Ceph OSDs", protects: "the monitors", check: "check `ceph osd ok-to-stop`" },
+  brokers: {
+    name: "Kafka brokers in a unit of their own",
+    protects: "the quorum",
+    check: "check that `kafka-topics.sh --describe --under-replicated-partitions` lists nothing",
+  },
+} as const;
+
+export type Unprotected = (typeof KINDS)[keyof typeof KINDS];
+
+/** A command of host.sh. A broker in one of `units` is left out, because its plugin checks its partitions before each stop. */
+export const askUnprotected = (units: readonly string[]): string =>
+  `host_unprotected ${units.map(quote).join(" ")}`;
+
+/** Reads what that command has printed. */
+export const unprotectedIn = (line: string | undefined): Unprotected | undefined =>
+  Object.entries(KINDS).find(([kind]) => kind === line?.trim())?.[1];
+
+export const rebootAdvice = ({ check }: Unprotected): string =>
+  `Reboot these hosts one at a time, by naming one host in each \`quorate reboot\`. Before each reboot, ${check}`;

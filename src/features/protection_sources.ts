@@ -1,0 +1,26 @@
+/**
+ * What the state of the protections is derived from.
+ *
+ * @module
+ */
+import type { Config } from "../config/config.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Readiness } from "../model/readiness.ts";
+import type { Machine } from "./schedule/machine.ts";
+
+/** A service, and the config that it is in. */
+export interface ProtectedRun extends ServiceRun {
+  readonly configPath: string;
+  readonly config?: Pick<Config, "metrics" | "alerts" | "services">;
+}
+
+export interface Sources {
+  /** The state directory. */
+  readonly dir: string;
+  readonly seen: Observation;
+  /** Undefined: the readiness checks have no current results. */
+  readonly readiness: Readiness | undefined;
+  /** The management node. Services that share a `localMachine` ask systemd only once. */
+  readonly machine?: Machine;
+}

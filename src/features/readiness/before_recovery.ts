@@ -1,0 +1,37 @@
+/**
+ * Runs the readiness tests for `recover` and `restore` once more, right before they stop anything.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Begins } from "../../engine/recovery_proposal.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { memberNeeds, testOn } from "./node_tests.ts";
+import { unfit } from "../../rules/node_fit.ts";
+
+/** What would make the command fail on these nodes. A test without an answer does not hold up an emergency. */
+export async function recoveryObstacles(
+  run: ServiceRun,
+  command: "recover" | "restore",
+  seen: Observation,
+  { node: first, others }: Pick<Begins, "node" | "others">,
+): Promise<readonly Refusal[]> {
+  const test = async (node: HostNode): Promise<readonly Refusal[]> => {
+    if (unfit(node, seen.nodes[node.name]) !== undefined) return [];
+    // The other nodes are only fenced, which writes a mark.
+    const needs = memberNeeds(run, seen, undefined, node).filter(({ id, neededFor, ofRunningMember }) =>
+      neededFor.includes(command) && !ofRunningMember && (node === first || id === "marks")
+    );
+    return (await testOn(run, seen, node, needs)).flatMap((one) =>
+      one.result !== "fails" ? [] : [{
+        rule: "node",
+        evidence: `${command} would fail on ${node.name}: ${one.evidence}`,
+        unblock: `${one.unblock}${node === first ? "; or start on another node, with --from" : ""}`,
+        reason: { kind: "unsupported", what: one.check, node: node.name },
+      }]
+    );
+  };
+  return (await Promise.all([first, ...others].map(test))).flat();
+}

@@ -1,0 +1,42 @@
+/**
+ * Observations of failures that have not happened. Pure.
+ *
+ * @module
+ */
+import { quorumOver } from "../../model/network.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import type { Member, Observation } from "../../model/observation.ts";
+import { unreached } from "../../node/parse.ts";
+
+/** The observation after the members on these nodes have failed, with these facts for their nodes. */
+export function afterFailure(seen: Observation, failed: readonly NodeFacts[]): Observation {
+  const hasFailed = (m: Member): boolean => failed.some(({ node }) => node === m.node);
+  const leader = seen.members.filter((m) => !hasFailed(m) && m.role === "voter" && m.health === "healthy")
+    .toSorted((a, b) => Number(b.leader) - Number(a.leader))[0];
+  const members = seen.members.map((m): Member =>
+    hasFailed(m)
+      ? { ...m, health: "unhealthy", leader: false, version: undefined }
+      : { ...m, leader: m === leader }
+  );
+  const nodes = { ...seen.nodes, ...Object.fromEntries(failed.map((facts) => [facts.node, facts])) };
+  const quorum = quorumOver(members, seen.blocked);
+  return { ...seen, members, nodes, quorum, state: quorum.margin < 0 ? "lost" : seen.state };
+}
+
+export const stopped = (facts: NodeFacts): NodeFacts => ({
+  ...facts,
+  process: "no",
+  view: undefined,
+  unit: { ...facts.unit, active: "inactive", mainPid: undefined },
+});
+
+export const wiped = (facts: NodeFacts): NodeFacts => ({
+  ...stopped(facts),
+  data: { state: "empty", identity: "none", place: facts.data.place },
+});
+
+export const lostHost = (node: HostNode): NodeFacts =>
+  unreached(node, {
+    kind: "unreachable",
+    trouble: { code: "unreachable", detail: "its host is lost", unblock: "" },
+  });

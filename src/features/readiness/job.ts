@@ -1,0 +1,129 @@
+/**
+ * Runs the readiness checks at the end of a run that leaves its service in sync, if they are due. Otherwise a run only pays for
+ * reading their record.
+ *
+ * @module
+ */
+import { createHash } from "node:crypto";
+import type { Checks } from "../../engine/facts/node_checks.ts";
+import { viewOf } from "../../engine/facts/view.ts";
+import type { Happening } from "../../model/event.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { failuresIn } from "../../model/readiness.ts";
+import {
+  isDue,
+  type ReadinessRecord,
+  readReadiness,
+  type Stamps,
+  stillPassed,
+  writeReadiness,
+} from "./record.ts";
+import { awaitsApproval } from "../../rules/s23_allowed_work.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import type { Composition } from "../../manager/compose.ts";
+import type { ManagerSettings, Work } from "../../manager/manager.ts";
+
+/** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
+export const withReadiness =
+  (work: Work, settings: Pick<ManagerSettings, "dir" | "version">, stop: AbortSignal): Work =>
+  async (run, emit) => {
+    const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
+    // The facts of the checks that began after the last step.
+    let current = new Map<string, NodeFacts>();
+    const check: Checks["check"] = async (service, node, toTheEnd) => {
+      const since = current, found = await checks.check(service, node, toTheEnd);
+      facts.set(node.name, found);
+      since.set(node.name, found);
+      return found;
+    };
+    let end: Happening | undefined, isHealthy = false, isInSync = false;
+    const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
+      if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
+      if (h.event === "observed") isInSync = h.case === "steady";
+      if (["stepStarted", "stepDone", "stepFailed"].includes(h.event)) current = new Map();
+      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
+      // A service that is in sync is refused if, for example, its CA is missing.
+      const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
+      if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;
+      else emit(h);
+    });
+    if (end === undefined) return code;
+    const stamps = stampsOf(run, facts, settings.version),
+      last = readReadiness(settings.dir, run.service.name);
+    const nowMs = run.outside.clock.wall();
+    // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
+    const isRetried = failuresIn(last).length > 0 &&
+      nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
+    if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
+      const checking = knowing(run, current);
+      for (const text of await refresh(checking, settings.dir, stamps, last)) emit({ event: "warned", text });
+    }
+    emit(end);
+    return code;
+  };
+
+/** The first check of each node is answered with these facts, which the run has just gathered. */
+function knowing(run: Composition, facts: ReadonlyMap<string, NodeFacts>): Composition {
+  const unused = new Map(facts), { checks } = run.outside;
+  const check: Checks["check"] = (service, node, toTheEnd) => {
+    const known = unused.get(node.name);
+    unused.delete(node.name);
+    return known?.reached ? Promise.resolve(known) : checks.check(service, node, toTheEnd);
+  };
+  return { ...run, outside: { ...run.outside, checks: { ...checks, check } } };
+}
+
+const hashOf = (value: unknown): string => createHash("sha256").update(JSON.stringify(value)).digest("hex");
+
+/** They change with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
+function stampsOf(run: Composition, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
+  const { desired, spares = [] } = run.target, config = [version, writtenMs(run.configPath)];
+  const stateOf = ({ name }: HostNode): unknown => {
+    const f = facts.get(name);
+    return f?.reached
+      ? [f.unit.load, f.unit.mainPid, f.installed, f.missing, f.settings, f.data.state]
+      : name;
+  };
+  const stamp = hashOf([...config, [...desired, ...spares].map(stateOf)]);
+  const nodeStamps = Object.fromEntries([
+    // The tests on a spare connect to the members.
+    ...spares.map(({ name }) => [name, stamp]),
+    ...desired.map((node) => [node.name, hashOf([...config, stateOf(node)])]),
+  ]);
+  return { stamp, nodeStamps };
+}
+
+function writtenMs(path: string): number | undefined {
+  try {
+    const { isFile, mtime } = Deno.statSync(path);
+    return isFile ? mtime?.getTime() : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Runs the checks and stores their results. Returns the warnings. */
+async function refresh(
+  run: Composition,
+  dir: string,
+  stamps: Stamps,
+  last: ReadinessRecord | undefined,
+): Promise<readonly string[]> {
+  const [{ checkReadiness }, { problemLine, problemTexts }] = await Promise.all([
+    import("./readiness.ts"),
+    import("./problems.ts"),
+  ]);
+  const passed = stillPassed(last, stamps, run.outside.clock.wall());
+  const readiness = await checkReadiness(run, await viewOf(run).observe(), passed);
+  if (readiness === undefined) return [];
+  const times = last && passed.length > 0 && { checkedMs: last.checkedMs, repeatedMs: readiness.checkedMs };
+  const known = new Set(problemTexts(last).map(({ key }) => key));
+  const warnings = problemTexts(readiness).filter(({ key, result }) => result === "fails" && !known.has(key))
+    .map(problemLine);
+  return await writeReadiness(dir, run.service.name, { ...stamps, ...readiness, ...times }).then(
+    () => warnings,
+    (
+      error,
+    ) => [...warnings, `the results of the readiness checks cannot be stored in ${dir}: ${reasonOf(error)}`],
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * The readiness checks of the members as a protection. Those of the spares count towards `spares`.
+ *
+ * @module
+ */
+import { memberOn, type Observation } from "../../model/observation.ts";
+import { failuresIn, problemsIn, type Readiness, type ReadinessProblem } from "../../model/readiness.ts";
+import { emergencyNames, problemTexts } from "./problems.ts";
+import { unfit } from "../../rules/node_fit.ts";
+import { broken, type ProtectionProblem, type ProtectionState, unknown, working } from "../../model/protection.ts";
+import type { ProtectedRun, Sources } from "../protection_sources.ts";
+
+export const UNTESTED = "tested only while all members are healthy and can be managed";
+
+/** The results, unless a member has a problem. That has its own incident, and fails the checks of other nodes too. */
+export const resultsIn = ({ seen, readiness }: Sources): Readiness | undefined =>
+  isTestable(seen) ? readiness : undefined;
+
+const isTestable = ({ state, members, nodes }: Observation): boolean =>
+  state === "held" &&
+  members.every(({ role, health, node }) =>
+    role === "observer" ||
+    (role === "voter" && health === "healthy" && (node === undefined || !unfit({ name: node }, nodes[node])))
+  );
+
+/** A member can also stand in the way of a replacement. That counts towards `readiness`. */
+export const isOfSpare = (seen: Observation, { node, neededFor }: ReadinessProblem): boolean =>
+  neededFor.every((one) => one === "replace") && memberOn(seen, node) === undefined;
+
+/** These failures, with one problem for a failure that several nodes have. */
+export const problemsOf = (
+  subject: string,
+  results: readonly ReadinessProblem[],
+): readonly ProtectionProblem[] =>
+  problemTexts({ checkedMs: 0, results }).map(({ what, fix }) => ({
+    subject,
+    rule: "node",
+    evidence: what,
+    unblock: fix,
+    mayPass: true,
+  }));
+
+export function readinessState(_run: ProtectedRun, sources: Sources): ProtectionState {
+  const readiness = resultsIn(sources);
+  if (readiness === undefined) return unknown(UNTESTED);
+  const failures = failuresIn(readiness).filter((one) => !isOfSpare(sources.seen, one));
+  if (failures.length > 0) {
+    const problems = [...Map.groupBy(failures, ({ check }) => check)].flatMap((same) => problemsOf(...same));
+    return broken(`${emergencyNames(failures)} would fail`, problems);
+  }
+  const silent = problemsIn(readiness).filter((one) =>
+    one.result === "unknown" && !isOfSpare(sources.seen, one)
+  );
+  return silent.length > 0
+    ? unknown(`${emergencyNames(silent)} could not be checked`)
+    : working("no readiness check fails");
+}

@@ -1,0 +1,106 @@
+/**
+ * Finds out, while a cluster is healthy, whether its backups, repairs, spares, `recover` and `restore` would work. It changes
+ * nothing, takes no lock, and needs no state directory.
+ *
+ * @module
+ */
+import { checkNetwork } from "../../engine/facts/data_and_network_checks.ts";
+import { unfound } from "../../engine/facts/dns_check.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation, voters } from "../../model/observation.ts";
+import type { Emergency, Readiness, ReadinessResult } from "../../model/readiness.ts";
+import type { Need } from "../../playbook/contract/plugin.ts";
+import { verifies } from "../../playbook/standard/backup.ts";
+import { memberNeeds, type ReadinessRun, spareNeeds, testOn } from "./node_tests.ts";
+import {
+  recoveryResults,
+  repairResult,
+  replaceResult,
+  ruled,
+  type Voter,
+  writeResult,
+} from "./rule_checks.ts";
+
+/**
+ * Undefined unless all members are healthy: during a failure, the refusals of the real changes say what is in the way. The tests
+ * on the nodes that have a result in `passed` do not run again. The rules are always asked.
+ */
+export async function checkReadiness(
+  run: ReadinessRun,
+  seen: Observation,
+  passed: readonly ReadinessResult[] = [],
+): Promise<Readiness | undefined> {
+  const isHealthy = seen.state === "held" && seen.conflicts.length === 0 &&
+    seen.members.every((m) => m.role === "observer" || (m.role === "voter" && m.health === "healthy"));
+  if (!isHealthy) return undefined;
+  const checkedMs = run.outside.clock.wall(), possible = possibleIn(run, seen);
+  const input = inputOf(run, seen, { attempts: {} }, false);
+  const members = run.target.nodes.flatMap((node): readonly Voter[] => {
+    const member = memberOn(seen, node.name);
+    return member?.role === "voter" ? [{ member, node }] : [];
+  });
+  const passedOn = ({ name }: HostNode, id: string): ReadinessResult | undefined =>
+    passed.find(({ node, check }) => node === name && check === id);
+  const test = async (node: HostNode, needs: readonly Need[]): Promise<readonly ReadinessResult[]> => {
+    const facts = seen.nodes[node.name];
+    // The rules report such a node.
+    if (!facts?.reached || facts.notRoot) return [];
+    const wanted = needs.map((need) => ({ ...need, neededFor: need.neededFor.filter(possible) }))
+      .filter(({ neededFor }) => neededFor.length > 0);
+    const due = wanted.filter(({ id }) => passedOn(node, id) === undefined);
+    const tested = await testOn(run, seen, node, due);
+    return wanted.map((need) =>
+      tested[due.indexOf(need)] ??
+        { check: need.id, node: node.name, neededFor: need.neededFor, result: "ok" }
+    );
+  };
+  const ofMember = async (one: Voter): Promise<readonly ReadinessResult[]> => [
+    ...[...repairResult(input, one), ...writeResult(input, one), ...recoveryResults(input, one)].filter((r) =>
+      r.neededFor.some(possible)
+    ),
+    ...await test(one.node, memberNeeds(run, seen, one.member, one.node)),
+  ];
+  const ofSpare = async (spare: HostNode): Promise<readonly ReadinessResult[]> => [
+    ...members.flatMap((one) => replaceResult(input, one, spare)),
+    ...await pathsOf(run, seen, spare, passedOn(spare, "network")),
+    ...await test(spare, spareNeeds(run, seen, spare)),
+  ];
+  const spares = possible("replace") ? freeSpares(run, seen) : [];
+  const results = await Promise.all([...members.map(ofMember), ...spares.map(ofSpare)]);
+  return { checkedMs, results: results.flat() };
+}
+
+const freeSpares = ({ target }: ReadinessRun, seen: Observation): readonly HostNode[] =>
+  (target.spares ?? []).filter(({ name }) => memberOn(seen, name) === undefined);
+
+/** Only what the config allows is checked. A repair or a replacement needs a quorum without the failed member. */
+function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency) => boolean {
+  const { backups, service, target: { policy } } = run;
+  const mayChange = policy.readOnly === undefined,
+    hasBackups = backups !== undefined && policy.backup !== false;
+  const mayRepair = mayChange && voters(seen).length >= 3;
+  const possible: Readonly<Record<Emergency, boolean>> = {
+    backup: hasBackups,
+    verify: hasBackups && verifies(backups.policy, seen),
+    repair: mayRepair,
+    replace: mayChange && freeSpares(run, seen).length > 0,
+    recover: mayChange && service.survey !== undefined,
+    restore: mayChange && service.cannotRestore !== undefined,
+  };
+  return (emergency) => possible[emergency];
+}
+
+/** The spare and the members resolve each other's names and reach each other's ports (S28). No port is opened for it. */
+async function pathsOf(
+  run: ReadinessRun,
+  seen: Observation,
+  spare: HostNode,
+  passed: ReadinessResult | undefined,
+): Promise<readonly ReadinessResult[]> {
+  if (!seen.nodes[spare.name]?.reached) return [];
+  if (passed !== undefined) return [passed];
+  const refusal = await unfound(run, { case: "add", node: spare }, seen) ??
+    (await checkNetwork(run, seen, [spare], false)).refusal;
+  return ruled(spare, "replace", refusal).map((one) => ({ ...one, check: "network" }));
+}

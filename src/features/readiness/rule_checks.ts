@@ -1,0 +1,96 @@
+/**
+ * Asks the rules about failures that have not happened: a member loses its disk, its host, or the quorum. These are the
+ * functions that judge the real change, so the answers stay right when a rule changes. Pure.
+ *
+ * @module
+ */
+import type { Input } from "../../classify/input.ts";
+import type { Change } from "../../model/change.ts";
+import { quorumOver } from "../../model/network.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { Member, Observation } from "../../model/observation.ts";
+import type { Emergency, ReadinessResult } from "../../model/readiness.ts";
+import type { Objection } from "../../model/refusal.ts";
+import { unfit } from "../../rules/node_fit.ts";
+import { spareObstacle } from "../../classify/spares/desired.ts";
+import { afterFailure, lostHost, stopped, wiped } from "./failures.ts";
+
+/** A voter on a node of the config. */
+export interface Voter {
+  readonly member: Member;
+  readonly node: HostNode;
+}
+
+/** The result of the rules for one node. There is none if the refusal ends without an operator, as with the first apply. */
+export function ruled(
+  node: HostNode,
+  emergency: Emergency,
+  refusal: Objection | undefined,
+): readonly ReadinessResult[] {
+  const about = { node: node.name, neededFor: [emergency] };
+  if (refusal === undefined) return [{ ...about, check: "rules", result: "ok" }];
+  const { rule, reason, evidence, unblock, passes, actionable } = refusal;
+  const limit = reason?.kind === "unsupported" ? reason.what : undefined;
+  if (passes || actionable === false || limit === "unnamed") return [];
+  // A test on the nodes reports this limit. That test also finds OSDs on other hosts.
+  if (limit === "besideOsds") return [];
+  const isLimit = refusal.isLimit ||
+    (limit !== undefined && (emergency === "recover" || emergency === "restore"));
+  return [{ ...about, check: `rule:${rule}`, result: isLimit ? "unsupported" : "fails", evidence, unblock }];
+}
+
+/** Whether the member would be repaired after it has lost its data. */
+export function repairResult({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const facts = seen.nodes[node.name];
+  if (facts === undefined) return [];
+  const after = afterFailure(seen, [wiped(facts)]);
+  const change: Change = { case: "repairWiped", member: { ...member, health: "unhealthy" }, node };
+  return ruled(node, "repair", unfit(node, facts) ?? judge.forbids(change, after));
+}
+
+/** A voter that cannot write its data is unlikely to survive the election that another member's failure causes. */
+export function writeResult({ seen }: Input, { node }: Voter): readonly ReadinessResult[] {
+  const dir = seen.nodes[node.name]?.unwritable;
+  return dir === undefined ? [] : [{
+    check: "writable-data",
+    node: node.name,
+    neededFor: ["repair"],
+    result: "fails",
+    evidence: `the member cannot write to ${dir}`,
+    unblock: "correct the owner and the permissions of that directory and its files",
+  }];
+}
+
+/** Whether `recover` and `restore` would accept this node after all members have stopped. */
+export function recoveryResults({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const members = seen.members.map((m): Member => ({ ...m, health: "unhealthy", leader: false }));
+  const nodes = Object.fromEntries(Object.values(seen.nodes).map((f) => [f.node, stopped(f)]));
+  const after: Observation = { ...seen, state: "lost", members, nodes, quorum: quorumOver(members) };
+  const beginning = { node, others: [], former: [], token: "", decided: false, memberId: member.id };
+  return ([
+    { case: "recover", ...beginning },
+    { case: "restore", ...beginning, snapshot: { path: "", sha256: "" } },
+  ] as const).flatMap((change) =>
+    ruled(node, change.case, unfit(node, seen.nodes[node.name]) ?? judge.forbids(change, after))
+  );
+}
+
+/** Whether the spare would replace the member after its host is lost. */
+export function replaceResult(
+  i: Input,
+  { node }: Voter,
+  spare: HostNode,
+): readonly ReadinessResult[] {
+  const seen = { ...afterFailure(i.seen, [lostHost(node)]), state: i.seen.state };
+  const refusal = spareObstacle({ ...i, seen }, node, spare);
+  const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
+  const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;
+  // The advice of the quorum rules is meant for the time after the failure, but a setting can be made now.
+  const advised = refusal?.rule !== "S6" && refusal?.rule !== "S7" ? refusal : {
+    ...refusal,
+    unblock: setting === undefined
+      ? `${otherwise}. After a loss of ${node.name}, an operator has to act: ${refusal.unblock}`
+      : `set ${setting.key}: ${setting.value}, ${otherwise}`,
+  };
+  return ruled(spare, "replace", advised).map((one) => ({ ...one, replaces: node.name }));
+}

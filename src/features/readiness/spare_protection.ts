@@ -1,0 +1,102 @@
+/**
+ * Whether a spare would replace the next dead member.
+ *
+ * @module
+ */
+import { cannotJoin } from "../../classify/add_remove_replace.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn } from "../../model/observation.ts";
+import { failuresIn, problemsIn } from "../../model/readiness.ts";
+import { substitutionsIn } from "../../classify/spares/substitution.ts";
+import {
+  broken,
+  notConfigured,
+  type ProtectionProblem,
+  type ProtectionState,
+  type SpareUse,
+  unknown,
+  working,
+} from "../../model/protection.ts";
+import { isOfSpare, problemsOf, resultsIn, UNTESTED } from "./protection.ts";
+import type { ProtectedRun, Sources } from "../protection_sources.ts";
+
+export function sparesState(run: ProtectedRun, sources: Sources): ProtectionState {
+  const { seen } = sources, { spares = [], service } = run.target;
+  if (spares.length === 0) return notConfigured("the service has no `spares:`");
+  if (seen.state !== "held" || seen.conflicts.length > 0) return unknown("the member list cannot be read");
+  const joining = spares.find(({ name }) => (memberOn(seen, name)?.role ?? "voter") !== "voter");
+  if (joining !== undefined) return unknown(`${joining.name} is joining`);
+
+  const input = inputOf(run, seen, { attempts: {} }, false), readiness = resultsIn(sources);
+  const current = substitutionsIn(run.target, seen);
+  // It is in maintenance, or a run is about to make it ready, or is testing it.
+  const isBusy = (node: HostNode): boolean => {
+    const facts = seen.nodes[node.name], reason = cannotJoin(input, node)?.reason;
+    const awaitsRetire = reason?.kind === "holdsData" && reason.member !== undefined &&
+      reason.cluster === seen.clusterId;
+    return facts?.hold !== undefined || awaitsRetire || (reason !== undefined && facts?.lock === "held");
+  };
+  const free = spares.filter(({ name }) => memberOn(seen, name) === undefined);
+  const tested = failuresIn(readiness).filter((one) => isOfSpare(seen, one));
+  const faults = free.filter((node) => !isBusy(node)).flatMap((node): readonly ProtectionProblem[] => {
+    const { name } = node, obstacle = cannotJoin(input, node), isReached = seen.nodes[name]?.reached === true;
+    const failures = isReached ? problemsOf(name, tested.filter((one) => one.node === name)) : [];
+    if (failures.length > 0 || obstacle === undefined) return failures;
+    const { remedies: _, ...refusal } = obstacle;
+    return [{
+      ...refusal,
+      subject: name,
+      nodes: [name],
+      evidence: `the spare ${name} could not replace a member: ${obstacle.evidence}`,
+      unblock: isReached
+        ? obstacle.unblock
+        : `bring ${name} back, or name another host under \`spares:\` with \`quorate edit\``,
+      mayPass: true,
+    }];
+  });
+  const returned = current.map(({ member }) => member).filter((node) => !cannotJoin(input, node));
+  const usable = [...free.filter(({ name }) => faults.every(({ subject }) => subject !== name)), ...returned];
+  const use: SpareUse = {
+    ready: usable.filter((node) => !isBusy(node)).map(({ name }) => name),
+    inUse: current.map(({ spare, member }) => ({
+      spare: spare.name,
+      member: member.name,
+      isDown: seen.nodes[member.name]?.reached !== true,
+    })),
+  };
+  const mayReturn = usable.length > 0 || current.some(({ member }) => isBusy(member));
+  const state = (): ProtectionState => {
+    if (current.length > 0 && !mayReturn) {
+      return broken("no spare is left", [usedUp(service, use), ...faults]);
+    }
+    if (faults.length > 0) {
+      const names = [...new Set(faults.map(({ subject }) => subject))];
+      const which = names.length === 1 ? `the spare ${names[0]} is` : `the spares ${names.join(", ")} are`;
+      return broken(`${which} not ready`, faults);
+    }
+    if (use.ready.length === 0) return unknown("no spare is free at this moment");
+    const ready = use.ready.join(", ");
+    if (readiness === undefined) return unknown(`${ready} free; ${UNTESTED}`);
+    return problemsIn(readiness).some((one) => isOfSpare(seen, one) && one.result === "unknown")
+      ? unknown(`${ready} free; a test gave no answer`)
+      : working(`${ready} ready`);
+  };
+  return { ...state(), spares: use };
+}
+
+function usedUp(service: string, { inUse }: SpareUse): ProtectionProblem {
+  const members = inUse.map(({ member }) => member);
+  return {
+    subject: "used up",
+    nodes: members,
+    rule: "node",
+    evidence: inUse.map(({ spare, member, isDown }) =>
+      `the spare ${spare} stands in for ${member}, which ${isDown ? "is down" : "cannot join"}`
+    ).join("; "),
+    unblock:
+      `bring ${members.join(" or ")} back (it then serves as a spare; \`quorate failback ${service}\` ` +
+      "switches back), or add a host to `spares:` with `quorate edit`",
+    mayPass: true,
+  };
+}

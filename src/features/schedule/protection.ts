@@ -1,0 +1,128 @@
+/**
+ * Whether anything starts the next run: the systemd timer, cron, or `watch`.
+ *
+ * @module
+ */
+import { dirname, join, resolve } from "node:path";
+import type { Outside } from "../../engine/outside.ts";
+import { find, kindOf, type Machine } from "./machine.ts";
+import { runsOf } from "./runs.ts";
+import { type Asked, askedIn, type Kind } from "./schedule.ts";
+import { SERVICE, TIMER, WATCH } from "./systemd.ts";
+import { fileNameOf } from "../../state/paths.ts";
+import { runningWatch } from "../../state/watch_presence.ts";
+import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
+import type { ProtectedRun, Sources } from "../protection_sources.ts";
+
+const SH_MS = 10_000;
+
+/** The management node. It runs each line only once, so use it for one pass or one command. */
+export function localMachine(here: Outside["here"]): Machine {
+  const answers = new Map<string, Promise<string>>();
+  const run = async (line: string): Promise<string> => {
+    const reply = await here(line, { timeoutMs: SH_MS });
+    if (reply.kind === "exited" && reply.code === 0) return new TextDecoder().decode(reply.stdout);
+    throw new Error(
+      reply.kind === "exited" ? new TextDecoder().decode(reply.stderr).trim() : `no answer: ${line}`,
+    );
+  };
+  return {
+    root: "",
+    sh(line) {
+      const answer = answers.get(line) ?? run(line);
+      answers.set(line, answer);
+      return answer;
+    },
+  };
+}
+
+export interface Installed {
+  readonly kind: Kind;
+  readonly asked: Asked;
+  /** One of its files. */
+  readonly path: string;
+}
+
+/** The scheduler that applies this config, or the folder that it is in. `config` is absolute. */
+export function installedFor(config: string, on: Machine): Installed | undefined {
+  let found: ReturnType<typeof find>;
+  try {
+    found = find(on, []);
+  } catch (error) {
+    if (error instanceof Deno.errors.PermissionDenied) return undefined;
+    throw error;
+  }
+  const kind = kindOf(found);
+  const [file] = found.flatMap(({ ours, text, path }) => {
+    const asked = ours && text !== undefined ? askedIn(text) : undefined;
+    return asked === undefined ? [] : [{ asked, path: `${on.root}${path}` }];
+  });
+  const applies = file !== undefined &&
+    [resolve(config), dirname(config)].includes(resolve(file.asked.config));
+  return kind !== undefined && applies ? { kind, ...file } : undefined;
+}
+
+/** How each kind is started, and where its log is. */
+const KINDS: Readonly<Record<Kind, { readonly name: string; readonly unit: string; readonly log: string }>> =
+  {
+    systemd: { name: TIMER, unit: TIMER, log: `-u ${SERVICE}` },
+    cron: { name: "the cron daemon", unit: "cron", log: "-t quorate" },
+    watch: { name: WATCH, unit: WATCH, log: `-u ${WATCH}` },
+  };
+
+/** A run may exceed `policy.deadline` by this much before it is killed. */
+const OVERRUN_MS = 900_000;
+
+export async function schedulerState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
+  const { machine = localMachine(run.outside.here) } = sources, { service, policy } = run.target;
+  const installed = installedFor(resolve(run.configPath), machine);
+  const dir = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
+  const nowMs = run.outside.clock.wall();
+  // Each run writes to the lock of its service, so no run pays for a record of its own.
+  const checkedMs = writtenMs(join(dir, "locks", fileNameOf(service)));
+  const age = checkedMs === undefined ? "no check yet" : `last check ${spanText(nowMs - checkedMs)} ago`;
+  const deadlineMs = Math.max(
+    policy.deadlineMs,
+    ...run.config?.services.map((s) => s.policy.deadlineMs) ?? [],
+  );
+  const stopped = (evidence: string, unblock: string): ProtectionState =>
+    broken("nothing is checked or repaired", [{ subject: "stopped", rule: "state", evidence, unblock }]);
+  const unlessSilent = (text: string, everyMs: number, sinceMs: number, log: string): ProtectionState =>
+    nowMs - Math.max(checkedMs ?? 0, sinceMs) > 2 * everyMs + deadlineMs + OVERRUN_MS
+      ? stopped(`${text}, but no run checks ${service}: ${age}`, `see ${log}, and run \`quorate validate\``)
+      : working(`${text}, ${age}`);
+
+  const watch = runningWatch(dir, service);
+  if (watch !== undefined) return unlessSilent("watch running", watch.intervalMs, watch.sinceMs, "its log");
+  if (installed === undefined) return notConfigured("none for this config (`quorate schedule install`)");
+  const { kind, asked, path } = installed, { name, unit, log } = KINDS[kind];
+  if (kind === "systemd" && await isScheduledRun(machine)) return working(`${name} has started this run`);
+  if ((await runsOf(machine, kind, asked, new Date(nowMs))).stopped) {
+    return stopped(
+      `${name} is not running`,
+      `run \`systemctl start ${unit}\`; \`journalctl ${log}\` has the log`,
+    );
+  }
+  // The executable's own permissions do not cover /proc.
+  const uptimeMs = 1000 * (Number.parseFloat(await machine.sh("cat /proc/uptime")) || Infinity);
+  const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - uptimeMs);
+  return unlessSilent(
+    `${kind === "systemd" ? "timer" : kind} running`,
+    asked.everyMs,
+    sinceMs,
+    `\`journalctl ${log}\``,
+  );
+}
+
+/** Spares each run of the timer the calls of `systemctl`. */
+const isScheduledRun = async (machine: Machine): Promise<boolean> =>
+  /\/quorate\.service$/m.test(await machine.sh("cat /proc/self/cgroup"));
+
+function writtenMs(path: string): number | undefined {
+  try {
+    return Deno.statSync(path).mtime?.getTime();
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Whether the windows for reboots and defragmentation work: a run falls into them, and they open at the time that the config means.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { inTimeWindow, windowLengthMs, windowText, zoneOffset } from "../../model/time_window.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { cronStarts } from "./cron.ts";
+import type { Machine } from "./machine.ts";
+import { jitterS } from "./schedule.ts";
+import { runningWatch } from "../../state/watch_presence.ts";
+import {
+  broken,
+  notConfigured,
+  type ProtectionProblem,
+  type ProtectionState,
+  spanText,
+  working,
+} from "../../model/protection.ts";
+import { rebootsState } from "../backup/protection.ts";
+import { installedFor, localMachine } from "./protection.ts";
+import type { ProtectedRun, Sources } from "../protection_sources.ts";
+
+export async function rebootsInWindowState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
+  const state = rebootsState(run, sources), window = run.target.policy.reboot?.window;
+  const problems = window === undefined ? [] : await problemsOf("policy.reboot.window", window, run, sources);
+  return problems.length === 0
+    ? state
+    : broken("the reboot window does not work", [...problems, ...state.problems ?? []]);
+}
+
+export async function defragState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
+  const window = run.target.policy.defrag?.window;
+  if (window === undefined) return notConfigured("policy.defrag.window is not set");
+  const problems = await problemsOf("policy.defrag.window", window, run, sources);
+  return problems.length === 0
+    ? working(`in the window ${windowText(window)}`)
+    : broken("the window for defragmentation does not work", problems);
+}
+
+async function problemsOf(
+  key: string,
+  window: string,
+  run: ProtectedRun,
+  sources: Sources,
+): Promise<readonly ProtectionProblem[]> {
+  const { machine = localMachine(run.outside.here) } = sources, nowMs = run.outside.clock.wall();
+  return [
+    ...missed(key, window, run, sources.dir, machine),
+    ...await otherOffset(key, window, nowMs, machine),
+  ];
+}
+
+/** Only a run within a window notices it. The times of cron are known; those of a timer and of `watch` drift. */
+function missed(
+  key: string,
+  window: string,
+  run: ProtectedRun,
+  dir: string,
+  machine: Machine,
+): readonly ProtectionProblem[] {
+  const installed = installedFor(resolve(run.configPath), machine);
+  const watch = runningWatch(
+    installed === undefined ? dir : `${machine.root}${installed.asked.state}`,
+    run.target.service,
+  );
+  const everyMs = watch?.intervalMs ?? installed?.asked.everyMs, lengthMs = windowLengthMs(window);
+  if (everyMs === undefined || everyMs <= lengthMs) return [];
+  const isCron = watch === undefined && installed?.kind === "cron", pauseMs = 1000 * jitterS({ everyMs });
+  const isInside = (ms: number): boolean => inTimeWindow(window, ms) && inTimeWindow(window, ms + pauseMs);
+  if (isCron && cronStarts(everyMs, run.outside.clock.wall(), 8).some(isInside)) return [];
+  return [{
+    subject: "interval",
+    rule: "state",
+    evidence: `${key} is open for ${spanText(lengthMs)}, but a run starts only every ${
+      spanText(everyMs)
+    }, so the runs can miss it`,
+    unblock: `widen the window, or shorten the interval${
+      watch === undefined ? " with `quorate schedule install --every`" : " of `watch`"
+    }`,
+  }];
+}
+
+/** The runtime has its own time zone data, which no update of the machine changes. */
+async function otherOffset(
+  key: string,
+  window: string,
+  nowMs: number,
+  machine: Machine,
+): Promise<readonly ProtectionProblem[]> {
+  const own = zoneOffset(window, nowMs);
+  if (own === undefined) return [];
+  // `date` takes a zone that it does not know for UTC.
+  const file = quote(`/usr/share/zoneinfo/${own.zone}`);
+  const said = await machine.sh(`[ ! -f ${file} ] || TZ=:${file} date -d @${Math.floor(nowMs / 1000)} +%z`);
+  const system = /^[+-]\d{4}$/m.exec(said)?.[0];
+  return system === undefined || system === own.offset ? [] : [{
+    subject: "zone",
+    rule: "state",
+    evidence:
+      `${key} may open at the wrong time: Quorate has the offset ${own.offset} for ${own.zone}, but this machine's tzdata has ${system}`,
+    unblock: "update tzdata; if the offsets still differ, update Quorate, or write the window in UTC",
+  }];
+}

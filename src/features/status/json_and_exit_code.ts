@@ -1,0 +1,315 @@
+/**
+ * What `status` says of services, as data: the shape of its JSON is a contract.
+ *
+ * @module
+ */
+import type { Unsent } from "../../alerts/sent_record.ts";
+import { outageOf } from "../../classify/outage.ts";
+import type { Verdict } from "../../model/change.ts";
+import { tryKey } from "../../model/change_key.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
+import type { BlockedPath } from "../../model/network.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import { type Member, memberOn, type Memory, type Observation, type Target } from "../../model/observation.ts";
+import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
+import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
+import { alarms, standing } from "../../rules/reports/refused_writes_and_alarms.ts";
+import { expiriesIn } from "../../rules/reports/certificate_expiry.ts";
+import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
+import { failedBefore } from "../../rules/retry_backoff.ts";
+import { stateOf } from "../../report/format.ts";
+
+/** One service as it was just seen. */
+export interface Looked {
+  readonly plugin: string;
+  readonly target: Target;
+  readonly seen: Observation;
+  readonly verdict: Verdict;
+  /** What this manager remembers of it. */
+  readonly memory?: Memory;
+  /** When it was seen, in milliseconds since 1970. Left out: now. */
+  readonly wallMs?: number;
+  /** For how many seconds the service's process has run, by node. */
+  readonly uptimes?: Readonly<Record<string, number>>;
+  readonly unsent?: readonly Unsent[];
+  /** Undefined: it was not checked, because a member is unhealthy. */
+  readonly readiness?: Readiness | undefined;
+  readonly protections?: readonly Protection[];
+}
+
+export interface StatusDocument {
+  readonly schemaVersion: 1;
+  readonly services: readonly {
+    readonly name: string;
+    readonly plugin: string;
+    readonly quorum: Observation["state"];
+    readonly case: string;
+    readonly members: readonly MemberStatus[];
+    readonly nodes: readonly {
+      readonly name: string;
+      readonly reachable: boolean;
+      /** The unit: active, inactive, failed, masked, not-found, unknown … */
+      readonly service: string;
+      readonly data: NodeFacts["data"]["state"];
+    }[];
+    /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Left out: none was read. */
+    readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
+    /** Ports of voters that other voters cannot reach. Left out: none. */
+    readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
+    /** Left out: no backups are scheduled. Times are ISO 8601 in UTC, and null where there is no such backup yet. */
+    readonly backups?: {
+      readonly newest: string | null;
+      readonly verified: string | null;
+      readonly copies: readonly { readonly url: string; readonly taken: string | null }[];
+    };
+    /** Of the members, the first to expire first; `notAfter` is ISO 8601 in UTC. Left out: none was read. */
+    readonly certificates?: readonly {
+      readonly node: string;
+      readonly path: string;
+      readonly use: "ca" | "server" | "peer" | "client";
+      readonly notAfter: string;
+    }[];
+    /** What backups, repairs, spares and recoveries need. `checked` is ISO 8601 in UTC. Left out: a member is unhealthy. */
+    readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
+    /** The protections that are configured. Left out: none. */
+    readonly protections?: readonly {
+      readonly name: ProtectionName;
+      readonly state: "working" | "broken" | "unknown";
+      readonly evidence: string;
+      readonly problems: readonly Pick<Refusal, "evidence" | "unblock">[];
+      readonly spares?: SpareUse;
+    }[];
+    /** `policy.paused` is set. */
+    readonly paused?: true;
+    /** `policy.allow`. */
+    readonly allow?: readonly string[];
+    /** `policy.readOnly`. */
+    readonly readOnly?: string;
+    /** Left out: every alert has arrived. */
+    readonly unsentAlerts?: readonly Unsent[];
+  }[];
+}
+
+export interface MemberStatus {
+  readonly node?: string;
+  /** "" for a member that was never started. */
+  readonly name: string;
+  /** Null for a desired member that is not recorded; so are its role and version. */
+  readonly id: string | null;
+  readonly role: "voter" | "learner" | "observer" | null;
+  readonly leader: boolean;
+  readonly health: "healthy" | "unhealthy" | "unknown";
+  /** Its node is in maintenance, so it counts as unhealthy. */
+  readonly maintenance?: true;
+  readonly version: string | null;
+  readonly desired: boolean;
+  readonly recorded: boolean;
+  /** Its data differs from that of the majority. */
+  readonly diverged?: true;
+  /** Why it counts as unhealthy although it answers (S5). */
+  readonly cannotWrite?: string;
+  /** This and the following are left out where they are not known. */
+  readonly address?: string;
+  readonly databaseBytes?: number;
+  readonly quotaBytes?: number;
+  /** Log entries that it is behind the leader. The two are read a moment apart, so a busy cluster shows some lag. */
+  readonly lag?: number;
+  readonly uptimeSeconds?: number;
+}
+
+/** Several services as one document. */
+export const statusDocument = (services: readonly Looked[]): StatusDocument => ({
+  schemaVersion: 1,
+  services: services.map((
+    { plugin, target, seen, verdict, memory, uptimes, readiness, unsent = [], protections = [] },
+  ) => ({
+    name: seen.service,
+    plugin,
+    quorum: stateOf(seen.state, refusalsOf(verdict)),
+    case: caseOf(verdict),
+    members: membersOf(target, seen, uptimes),
+    nodes: target.nodes.map(({ name }) => {
+      const facts = seen.nodes[name];
+      return {
+        name,
+        reachable: facts?.reached ?? false,
+        service: unitText(facts),
+        data: facts?.data.state ?? "unknown",
+      };
+    }),
+    ...survivingLogs(target, seen, memory),
+    ...(seen.blocked === undefined
+      ? {}
+      : { blocked: seen.blocked.map(({ from, to, port }) => ({ from, to, port })) }),
+    ...(seen.backups === undefined ? {} : {
+      backups: {
+        newest: timeOf(seen.backups.newestMs),
+        verified: timeOf(seen.backups.verifiedMs),
+        copies: seen.backups.copies.map(({ url, takenMs }) => ({ url, taken: timeOf(takenMs) })),
+      },
+    }),
+    ...certificatesOf(seen),
+    ...(readiness &&
+      { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
+    ...configuredOf(protections),
+    ...(target.policy.paused ? { paused: true } : {}),
+    ...(target.policy.allow && { allow: target.policy.allow }),
+    ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
+    ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
+  })),
+});
+
+function survivingLogs(
+  target: Target,
+  seen: Observation,
+  memory: Memory | undefined,
+): Pick<StatusDocument["services"][number], "survivors"> {
+  const survivors = checkedSurvivors(target, seen, memory)
+    .map(({ node, log }) => ({ node: node.name, term: `${log.term}`, index: `${log.index}` }));
+  return survivors.length === 0 ? {} : { survivors };
+}
+
+function configuredOf(all: readonly Protection[]): Pick<StatusDocument["services"][number], "protections"> {
+  const protections = all.flatMap(({ name, state, evidence, problems = [], spares }) =>
+    state === "notConfigured" ? [] : [{
+      name,
+      state,
+      evidence,
+      problems: problems.map(({ evidence, unblock }) => ({ evidence, unblock })),
+      ...spares && { spares },
+    }]
+  );
+  return protections.length === 0 ? {} : { protections };
+}
+
+function certificatesOf(seen: Observation): Pick<StatusDocument["services"][number], "certificates"> {
+  const certificates = expiriesIn(seen).map(({ node, path, use, untilMs }) => ({
+    node,
+    path,
+    use,
+    notAfter: new Date(untilMs).toISOString(),
+  }));
+  return certificates.length === 0 ? {} : { certificates };
+}
+
+const timeOf = (ms: number | undefined): string | null =>
+  ms === undefined ? null : new Date(ms).toISOString();
+
+/** Why nothing is changed, or not yet. */
+export const refusalsOf = (verdict: Looked["verdict"]): readonly Refusal[] =>
+  verdict.kind === "refused" || verdict.kind === "wait"
+    ? verdict.refusals
+    : verdict.kind === "quorumLost"
+    ? [verdict.refusal]
+    : [];
+
+/** The case in one word, as `plan` has it. */
+const caseOf = (verdict: Verdict): string =>
+  verdict.kind === "change" ? verdict.change.case : verdict.kind === "wait" ? "waiting" : verdict.kind;
+
+/** The recorded members, and after them the desired ones that are not recorded. */
+export const membersOf = (
+  target: Target,
+  seen: Observation,
+  uptimes: Looked["uptimes"] = {},
+): readonly MemberStatus[] => [
+  ...seen.members.map((m) => ({
+    ...(m.node === undefined ? {} : { node: m.node }),
+    name: m.name,
+    id: m.id,
+    role: m.role,
+    leader: m.leader,
+    health: m.health,
+    ...(m.maintenance && { maintenance: m.maintenance }),
+    version: m.version ?? null,
+    desired: target.desired.some((n) => n.name === m.node),
+    recorded: true,
+    ...(m.diverged ? { diverged: true as const } : {}),
+    ...(m.writeFault && { cannotWrite: m.writeFault.why }),
+    ...measuresOf(m, target, seen, uptimes),
+  })),
+  ...target.desired.filter((n) => memberOn(seen, n.name) === undefined).map((n) => ({
+    node: n.name,
+    name: n.name,
+    id: null,
+    role: null,
+    leader: false,
+    health: "unknown" as const,
+    version: null,
+    desired: true,
+    recorded: false,
+    address: n.address,
+  })),
+];
+
+function measuresOf(
+  { node = "" }: Member,
+  target: Target,
+  seen: Observation,
+  uptimes: NonNullable<Looked["uptimes"]>,
+): Pick<MemberStatus, "address" | "databaseBytes" | "quotaBytes" | "lag" | "uptimeSeconds"> {
+  const address = target.nodes.find((n) => n.name === node)?.address;
+  const own = seen.nodes[node]?.view;
+  const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.view;
+  const { bytes, quotaBytes } = own?.database ?? {};
+  // An index may contain the term, so it says nothing across terms.
+  const lag = own?.index === undefined || leader?.index === undefined || own.term !== leader.term
+    ? undefined
+    : Math.max(0, Number(leader.index - own.index));
+  const uptimeSeconds = Object.hasOwn(uptimes, node) ? uptimes[node] : undefined;
+  return {
+    ...(address === undefined ? {} : { address }),
+    ...(bytes === undefined ? {} : { databaseBytes: bytes }),
+    ...(quotaBytes === undefined ? {} : { quotaBytes }),
+    ...(lag === undefined ? {} : { lag }),
+    ...(uptimeSeconds === undefined ? {} : { uptimeSeconds }),
+  };
+}
+
+/** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
+export const needsNobody = ({ seen, verdict }: Pick<Looked, "seen" | "verdict">): boolean =>
+  verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
+  standing(seen).length === 0;
+
+/** Why the pending change has failed at its last try. */
+export const lastFailureOf = ({ verdict, memory }: Looked): Refusal | undefined =>
+  verdict.kind === "change" && memory !== undefined
+    ? failedBefore(memory, tryKey(verdict.change))
+    : undefined;
+
+/** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
+export function checkCode(looked: Looked): number {
+  const { seen, verdict } = looked;
+  if (verdict.kind === "quorumLost" || outageOf(seen, verdict) !== undefined) return exitCodeOf.quorumLost;
+  if (lastFailureOf(looked) !== undefined) return exitCodeOf.refused;
+  if (looked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
+  if (needsNobody(looked)) return exitCodeOf.unfinished;
+  if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;
+  if (verdict.kind === "wait") return isTransient(looked) ? exitCodeOf.unfinished : exitCodeOf.refused;
+  const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
+    verdict.change.case === "prune";
+  if (!isRoutine) return exitCodeOf.unfinished;
+  return failuresIn(looked.readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
+}
+
+/** A member whose process is younger than this may still be starting. */
+const STARTING_SECONDS = 60;
+
+/**
+ * Whether a wait is likely to end without an operator. One check cannot see how long a member has been unhealthy, so only a
+ * member that has just started is given time: a member that hangs must not count as pending work forever.
+ */
+function isTransient({ seen, uptimes = {} }: Looked): boolean {
+  const isStarting = ({ node = "" }: Member): boolean => (uptimes[node] ?? Infinity) < STARTING_SECONDS;
+  return seen.state === "held" && seen.conflicts.length === 0 &&
+    seen.members.every((m) => m.health === "healthy" || m.maintenance === true || isStarting(m));
+}
+
+/** The state of the unit on a node; a mask says more than what the unit is doing. */
+export const unitText = (facts: NodeFacts | undefined): string =>
+  facts === undefined || !facts.reached
+    ? "unknown"
+    : facts.unit.load === "masked" || facts.unit.load === "not-found"
+    ? facts.unit.load
+    : facts.unit.active;

@@ -1,0 +1,35 @@
+/**
+ * Determines the state of a service's protections at the end of each run, for alerts and metrics.
+ *
+ * @module
+ */
+import type { Observation } from "../model/observation.ts";
+import type { Protection } from "../model/protection.ts";
+import { protectionsOf } from "./protections.ts";
+import { localMachine } from "../features/schedule/protection.ts";
+import { readReadiness } from "../features/readiness/record.ts";
+import { awaitsApproval } from "../rules/s23_allowed_work.ts";
+import { here } from "./local_exec.ts";
+import type { Work } from "./manager.ts";
+
+/** The same work, for one round. A run that has not checked the nodes reports nothing. `dir` is the state directory. */
+export function withProtections(
+  work: Work,
+  dir: string,
+  report: (service: string, protections: readonly Protection[]) => void,
+): Work {
+  const machine = localMachine(here);
+  return async (run, emit) => {
+    let seen: Observation | undefined, isInSync = false;
+    const onObserved = (one: Observation): void => void (seen = one), { name } = run.service;
+    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
+      if (h.event === "observed") isInSync = h.case === "steady";
+      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
+      emit(h);
+    });
+    // Only a run that finds its service in sync keeps these results current.
+    const readiness = isInSync ? readReadiness(dir, name) : undefined;
+    if (seen !== undefined) report(name, await protectionsOf(run, { dir, seen, readiness, machine }));
+    return code;
+  };
+}

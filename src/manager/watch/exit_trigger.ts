@@ -1,0 +1,89 @@
+/**
+ * Wakes a pass when the process of a member exits. One command per member waits for that; nothing is installed there. A trigger
+ * proves nothing: the pass checks everything again. Each node also gets a `PulseTrigger`, for faults without an exit.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { HostNode } from "../../model/node.ts";
+import { preambleFor } from "../../node/shell.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import awaitExit from "./await_exit.sh" with { type: "text" };
+import { PulseTrigger } from "./pulse_trigger.ts";
+
+/** The command ends after this time, so that none is left behind for long if the manager dies. */
+const WAIT_S = 300;
+
+/** Prints `exited`, `none` if no process runs, or nothing after its time. */
+function scriptFor({ service }: ServiceRun, node: HostNode): string {
+  const placed = placedOn(service, node);
+  const words = [placed.unit, placed.process, placed.dataDir].map(quote).join(" ");
+  const call = `${awaitExit}await_exit ${words} ${WAIT_S}`;
+  return `{\n${preambleFor(call, placed)}${call} || echo none\n} </dev/null 2>/dev/null | head -n 1\n`;
+}
+
+type Run = ServiceRun & { readonly configPath: string };
+
+export class ExitTrigger {
+  /** By service: its run, and each of its nodes. All services of a config share the pulse of a node. */
+  readonly #places: ReadonlyMap<string, readonly { run: Run; node: HostNode; pulse: PulseTrigger }[]>;
+  /** The service and the node of each command that waits. */
+  readonly #waiting = new Set<string>();
+  /** The same keys, where the last command ended because the member had exited. */
+  readonly #exited = new Set<string>();
+
+  /** `source` is the node, followed by the sign if that is not an exit. Each source is judged separately for flapping. */
+  constructor(
+    runs: readonly Run[],
+    readonly wake: (service: string, source: string) => void,
+    readonly stop: AbortSignal,
+  ) {
+    const all = runs.flatMap((run) =>
+      [...run.target.desired, ...run.target.spares ?? []].map((node) => ({ run, node }))
+    );
+    const byNode = Map.groupBy(all, ({ run, node }) => `${run.configPath} ${node.name}`);
+    const places = [...byNode.values()].flatMap((here) => {
+      const node = here[0]?.node;
+      if (node === undefined) return [];
+      const onSign = (service: string, sign: string): void => wake(service, `${node.name} ${sign}`);
+      const pulse = new PulseTrigger(here.map(({ run }) => run), node, onSign, stop);
+      return here.map((place) => ({ ...place, pulse }));
+    });
+    this.#places = Map.groupBy(places, ({ run }) => run.service.name);
+  }
+
+  /** Waits on each node of this service that has no waiting command. An exit wakes no other service, and counts for no other. */
+  arm(service: string): void {
+    for (const { run, node, pulse } of this.#places.get(service) ?? []) {
+      pulse.arm();
+      const key = `${service} ${node.name}`;
+      if (this.#waiting.has(key)) continue;
+      this.#waiting.add(key);
+      void this.#await(key, run, node).finally(() => this.#waiting.delete(key));
+    }
+  }
+
+  async #await(key: string, run: ServiceRun, node: HostNode): Promise<void> {
+    const { fleet, clock } = run.outside;
+    while (!this.stop.aborted) {
+      const began = clock.now();
+      const reply = await fleet.run(node.name, scriptFor(run, node), {
+        timeoutMs: (WAIT_S + 30) * 1000,
+        isIdle: true,
+      });
+      const said = reply.kind === "exited" && reply.code === 0
+        ? new TextDecoder().decode(reply.stdout).trim()
+        : undefined;
+      // An empty answer at once would mean that the node cannot wait, for example because its tail has no --pid.
+      if (said === "" && clock.now() - began > 1_000 * WAIT_S / 2) continue;
+      // A connection that is lost may be a host that has died. Where nothing runs, the next pass arms this again.
+      const happened = reply.kind === "lost" || said === "exited";
+      // A member that was repaired may have exited again before this command began.
+      const isStillDown = this.#exited.delete(key) && said === "none";
+      if (said === "exited") this.#exited.add(key);
+      if ((happened || isStillDown) && !this.stop.aborted) this.wake(run.service.name, node.name);
+      return;
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Runs the passes of `watch` for one version of the config. Each service has its own pace, so a long change of one service
+ * does not delay the repair of another.
+ *
+ * @module
+ */
+import { clock } from "../compose.ts";
+import type { Manager, Work } from "../manager.ts";
+import { ExitTrigger } from "./exit_trigger.ts";
+import { Pace } from "./pace.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import { nextDue } from "../../classify/spares/downtime.ts";
+import { StateError } from "../../state/state_error.ts";
+import { announceWatch } from "../../state/watch_presence.ts";
+
+const TICK_MS = 1_000;
+
+interface Watched {
+  readonly intervalMs: number;
+  readonly stop: AbortSignal;
+  /** Called about once a second, also while passes run. False ends the passes after their current step. */
+  goesOn(): boolean;
+  /** Work on all services, which runs once in each interval beside the passes. */
+  readonly regularly?: ((manager: Manager, stop: AbortSignal) => Promise<unknown>) | undefined;
+}
+
+/** Returns when `stop` aborts or `goesOn` is false, and all passes have ended. Throws the first defect of a pass. */
+export async function runPasses(
+  manager: Manager,
+  work: (stop: AbortSignal) => Work,
+  { intervalMs, stop: asked, goesOn, regularly }: Watched,
+): Promise<void> {
+  const end = new AbortController();
+  const stop = AbortSignal.any([asked, end.signal]);
+  const runs = manager.composed.runs();
+  const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
+  const busy = new Set<string>(), passes = new Set<Promise<void>>(), defects: unknown[] = [];
+  using presence = new DisposableStack();
+  const announced = new Set<string>();
+  let nap = new AbortController();
+  const trigger = new ExitTrigger(runs, (name, node) => {
+    paces.get(name)?.triggered(clock.now(), node);
+    nap.abort();
+  }, stop);
+  const timed: Work = async (run, emit) => {
+    const { name } = run.service;
+    const beganMs = clock.wall();
+    let code = 1;
+    try {
+      return code = await work(stop)(run, emit);
+    } finally {
+      const latestMs = code === 0 ? Infinity : await untilReplacement(run, beganMs);
+      paces.get(name)?.ended(clock.now(), code === 0, latestMs);
+      if (!stop.aborted) trigger.arm(name);
+    }
+  };
+  const failed = (error: unknown): void => {
+    defects.push(error);
+    end.abort("another service had an internal error");
+  };
+  const regular = (async () => {
+    while (regularly !== undefined && !stop.aborted) {
+      await clock.sleep(intervalMs, stop);
+      if (stop.aborted) return;
+      await regularly(manager, stop).catch((error) => {
+        if (!(error instanceof StateError)) throw error;
+        manager.settings.warn(error.message);
+      });
+    }
+  })().catch(failed);
+  while (!stop.aborted) {
+    if (!goesOn()) end.abort("the config has changed");
+    const due = new Set(
+      [...paces].filter(([name, pace]) => !busy.has(name) && pace.dueIn(clock.now()) <= 0).map(([name]) =>
+        name
+      ),
+    );
+    if (due.size > 0 && !stop.aborted) {
+      const apart = new Set([...due].filter((name) => paces.get(name)?.isUrgent));
+      for (const name of due) {
+        const held = announced.has(name) ? undefined : announceWatch(manager.settings.dir, name, intervalMs);
+        if (presence.use(held) !== undefined) announced.add(name);
+        busy.add(name);
+        paces.get(name)?.began();
+      }
+      const onEnded = (name: string): void => {
+        busy.delete(name);
+        nap.abort();
+      };
+      const pass = manager.pass(timed, { stop, only: due, apart, onEnded }).then(() => {}, failed).finally(
+        () => passes.delete(pass),
+      );
+      passes.add(pass);
+    }
+    const pauses = [...paces].flatMap(([name, pace]) => busy.has(name) ? [] : pace.dueIn(clock.now()));
+    await clock.sleep(Math.min(TICK_MS, ...pauses), (nap = new AbortController()).signal);
+  }
+  await Promise.all([...passes, regular]);
+  if (defects.length > 0) throw defects[0];
+}
+
+/** The time until a spare is due. What was due before the pass began is left to the ordinary retries. */
+async function untilReplacement({ target, outside }: ServiceRun, beganMs: number): Promise<number> {
+  if (target.spares === undefined) return Infinity;
+  // The pass itself reports a memory that cannot be read.
+  const memory = await outside.store.readMemory().catch(() => undefined);
+  const dueMs = memory === undefined ? Infinity : nextDue(memory, target.policy);
+  return dueMs > beganMs ? dueMs - clock.wall() : Infinity;
+}

@@ -1,0 +1,83 @@
+/**
+ * Wakes a pass when a member is frozen or falls quiet, or its host does not answer. One shell per node reads a few counters when it
+ * is asked. A late answer closes nothing, because a repair may be using the same connection to a host that is only slow.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { HostNode } from "../../model/node.ts";
+import { preambleFor } from "../../node/shell.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import pulseShell from "./pulse.sh" with { type: "text" };
+import { Pulse, type Sign } from "./pulse.ts";
+
+/** A sign takes at most three of these intervals to show. Shorter ones would cost an idle host more than the passes do. */
+const SAMPLE_MS = 1_500;
+const SILENT_MS = 2 * SAMPLE_MS;
+
+/** Defines `answer`. A line that is not empty makes it search for the processes that it lacks. */
+function pulseScript(services: readonly ServiceRun["service"][], node: HostNode): string {
+  const searches = services.map((service, i) => {
+    const placed = placedOn(service, node);
+    const call = `quorate_pids ${[placed.process, placed.unit, placed.dataDir].map(quote).join(" ")}`;
+    return `pulse_search_${i}() (\n${
+      preambleFor(call, placed)
+    }${call} | head -n 1\n)\npid${i}='' cpu${i}=''\n`;
+  });
+  const reads = services.map((_, i) =>
+    `[ -z "$1" ] || [ -e "/proc/\${pid${i}:-none}" ] || ` +
+    `{ pid${i}=$(pulse_search_${i} </dev/null); cpu${i}=$(pulse_cpu_file "$pid${i}"); }\n` +
+    `pulse_read "$pid${i}" "$cpu${i}"\n`
+  );
+  return `exec 2>/dev/null\n${pulseShell}${searches.join("")}answer() {\n${reads.join("")}}\n`;
+}
+
+/** Follows the members of these services on one node. */
+export class PulseTrigger {
+  readonly #pulses: readonly Pulse[];
+  #isRunning = false;
+  #shouldSearch = true;
+
+  constructor(
+    readonly runs: readonly ServiceRun[],
+    readonly node: HostNode,
+    readonly wake: (service: string, sign: Sign) => void,
+    readonly stop: AbortSignal,
+  ) {
+    this.#pulses = runs.map(() => new Pulse());
+  }
+
+  /** Called after a pass, which may have started a member or connected to the node again. */
+  arm(): void {
+    this.#shouldSearch = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    void this.#follow().finally(() => this.#isRunning = false);
+  }
+
+  async #follow(): Promise<void> {
+    const { runs, node, stop } = this;
+    if (runs[0] === undefined) return;
+    const { fleet, clock } = runs[0].outside;
+    const dialog = await fleet.converse?.(node.name, pulseScript(runs.map((run) => run.service), node));
+    if (dialog === undefined) return;
+    const report = (signOf: (pulse: Pulse, i: number) => Sign | undefined): void =>
+      this.#pulses.forEach((pulse, i) => {
+        const sign = signOf(pulse, i), run = runs[i];
+        if (sign !== undefined && run !== undefined && !stop.aborted) this.wake(run.service.name, sign);
+      });
+    while (!stop.aborted) {
+      const asked = dialog.ask(this.#shouldSearch ? "search" : "");
+      this.#shouldSearch = false;
+      const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), SILENT_MS);
+      const samples = (await asked)?.split(";");
+      clearTimeout(overdue);
+      // The exit trigger reports a lost connection.
+      if (samples === undefined) break;
+      report((pulse, i) => pulse.sampled(clock.now(), samples[i] ?? ""));
+      await clock.sleep(SAMPLE_MS, stop);
+    }
+    dialog.close();
+  }
+}

@@ -290,12 +290,18 @@ export type {
   SettingsTest,
   StepContext,
 } from "./src/playbook/contract/plugin.ts";
-export { canonicalIp, isAnyAddress, isLoopbackAddress, readKernelAddress } from "./src/playbook/formats/ip_address.ts";
+export {
+  canonicalIp,
+  isAnyAddress,
+  isLoopbackAddress,
+  readKernelAddress,
+} from "./src/playbook/formats/ip_address.ts";
 export type { Settings } from "./src/model/settings.ts";
 export { hostLike, type Peer, peersOf, sharedSettings } from "./src/playbook/checks/peer_settings.ts";
 export { askSettings, JAVA_FLAGS, propertiesOf, settingsOf } from "./src/playbook/checks/setting_lines.ts";
 export type { ServiceLayout } from "./src/playbook/contract/service_layout.ts";
-export type { SnapshotBytes, SnapshotSight } from "./src/playbook/contract/snapshot.ts";
+export type { SnapshotSight } from "./src/playbook/contract/snapshot.ts";
+export type { SnapshotBytes } from "./src/model/store.ts";
 export type { Supervisor, UnitReading } from "./src/playbook/contract/supervisor.ts";
 
 // Facts about nodes, members and changes.

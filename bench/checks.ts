@@ -9,10 +9,11 @@ import { loadConfig } from "../src/config/find_file.ts";
 import { targetsOf } from "../src/config/targets.ts";
 import { checkScript } from "../src/node/check.ts";
 import type { Plugin } from "../src/playbook/contract/define_plugin.ts";
+import { configFormat } from "../src/manager/registry.ts";
 
 /** Writes `<lab.dir>/checks/<host>` for each host that a service looks at; gives their names. */
 export async function writeChecks(lab: Lab, path: string, plugin: Plugin = etcd): Promise<readonly string[]> {
-  const { config } = await loadConfig({ env: {}, cwd: "/", path }, [plugin]);
+  const { config } = await loadConfig({ env: {}, cwd: "/", path }, { ...configFormat, plugins: [plugin] });
   if (config === undefined) throw new Error(`${path} is no config`);
   const targets = targetsOf(config);
   await Deno.mkdir(`${lab.dir}/checks`, { recursive: true });

@@ -7,9 +7,10 @@ import { etcd } from "../plugins/etcd/mod.ts";
 import { loadConfig } from "../src/config/find_file.ts";
 import { fetchFile } from "../src/engine/steps/download.ts";
 import { compose } from "../src/manager/compose.ts";
+import { configFormat } from "../src/manager/registry.ts";
 
 const [path = "", state = ""] = Deno.args;
-const { config } = await loadConfig({ env: {}, cwd: "/", path }, [etcd]);
+const { config } = await loadConfig({ env: {}, cwd: "/", path }, { ...configFormat, plugins: [etcd] });
 if (config === undefined) throw new Error(`${path} is no config`);
 await using composed = compose(config.services.map((service) => ({ config, service })), state);
 const [run] = composed.runs();

@@ -17,6 +17,7 @@ import { type Observation, type Target, voters } from "../src/model/observation.
 import { planService } from "../src/plan/plan.ts";
 import { sampleCase, sampleCluster, samplePolicy } from "../src/plan/sample.ts";
 import type { Row } from "./rows.ts";
+import { configFormat } from "../src/manager/registry.ts";
 
 const SERVICES = 1_000;
 const MEMBERS = 5;
@@ -51,7 +52,7 @@ export async function plan(rounds = 5): Promise<readonly Row[]> {
 }
 
 async function read(path: string): Promise<void> {
-  const { config } = await loadConfig({ env: {}, cwd: "/", path }, [etcd]);
+  const { config } = await loadConfig({ env: {}, cwd: "/", path }, { ...configFormat, plugins: [etcd] });
   if (config === undefined || targetsOf(config).length !== SERVICES) {
     throw new Error(`${path} was not read`);
   }

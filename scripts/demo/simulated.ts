@@ -5,11 +5,11 @@
  * @module
  */
 import { modelOf } from "../../src/manager/simulator_models.ts";
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetsOf } from "../../src/config/targets.ts";
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
@@ -76,7 +76,7 @@ class Simulated implements Stage {
 
   #read(wish: Wish) {
     const text = configText(wish, {}, (name) => `10.0.0.1${name.slice(1)}`, serviceOf(this.kind));
-    const { config, problems } = parseConfig(text, "quorate.yaml", plugins);
+    const { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
     const [service] = config?.services ?? [];
     if (config === undefined || service === undefined) throw new Error(problems[0]?.message);
     return { config, service };
@@ -127,7 +127,7 @@ class Simulated implements Stage {
 
   async plan(): ReturnType<Stage["plan"]> {
     const { service, target } = this.#bound;
-    return planDocument([planService(service, target, await this.#passing(lookAt(this.#run())))]);
+    return planDocument([planService(service, target, await this.#passing(checkReadOnly(this.#run())))]);
   }
 
   async apply(): Promise<void> {
@@ -157,7 +157,7 @@ class Simulated implements Stage {
 
   async status(): Promise<void> {
     const { service: { plugin }, target } = this.#bound;
-    this.print(statusText({ plugin, target, ...await this.#passing(lookAt(this.#run())) }));
+    this.print(statusText({ plugin, target, ...await this.#passing(checkReadOnly(this.#run())) }));
   }
 
   /** The simulated client asks any member that runs. */

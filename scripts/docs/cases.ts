@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { cases } from "../../src/cli/help/explain_cases.ts";
-import { bind, type Bound, plugins } from "../../src/manager/registry.ts";
+import { bind, type Bound, configFormat } from "../../src/manager/registry.ts";
 import { loadConfig } from "../../src/config/find_file.ts";
 import { type Case, isCase } from "../../src/model/change.ts";
 import type { PlannedStep } from "../../src/model/plan.ts";
@@ -15,7 +15,7 @@ import { code, row } from "./markdown.ts";
 
 async function example(name: string): Promise<Bound> {
   const path = fileURLToPath(new URL(`../../examples/${name}`, import.meta.url));
-  const { config } = await loadConfig({ path, env: {}, cwd: "/" }, plugins);
+  const { config } = await loadConfig({ path, env: {}, cwd: "/" }, configFormat);
   const [service] = config?.services ?? [];
   if (config === undefined || service === undefined) throw new Error(`${path} cannot be read`);
   return bind(config, service);

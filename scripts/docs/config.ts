@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 import { MAX_MIB } from "../../src/config/size_limit.ts";
 import { candidates } from "../../src/config/find_file.ts";
 import { type Part, reference } from "../../src/config/reference.ts";
@@ -11,7 +11,7 @@ import { MAX_PROBLEMS } from "../../src/config/source_positions.ts";
 import { code, row } from "./markdown.ts";
 
 export async function configPage(): Promise<string> {
-  const [file, ssh, lock, node, service, policy, ...options] = reference(plugins).map(table);
+  const [file, ssh, lock, node, service, policy, ...options] = reference(configFormat).map(table);
   const example = await Deno.readTextFile(new URL("../../examples/quorate.yaml", import.meta.url));
   const places = candidates({ env: { HOME: "~", XDG_CONFIG_HOME: "$XDG_CONFIG_HOME" } }).map((c) =>
     code(c.path)

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
 import { needsPerson, type Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
@@ -113,18 +114,6 @@ export const hashOf = (what: unknown): string =>
   createHash("sha256")
     .update(JSON.stringify(what, (_, value) => typeof value === "number" ? undefined : value))
     .digest("hex").slice(0, 16);
-
-/**
- * The words of an author's own refusal, which are all that it has, without counts and times. What is part of a name, an
- * address or an id stays: n1, 10.0.0.11, 2379 behind a colon, 8e9e05c52164694d.
- */
-export const lasting = (text: string): string =>
-  text
-    .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?Z?/g, "#")
-    .replaceAll(/\bonce\b/g, "# times")
-    .replaceAll(/\btime\b/g, "times")
-    .replaceAll(/(?<![\w.:-])\d+(?:\.\d+)?(?:\s?(?:ms|s|min|m|h))?(?![\w:-]|\.\d)/g, "#")
-    .replaceAll(/#(?: #)+/g, "#");
 
 /** The refusals of these problems that did not decide how the run ended. */
 export const standingOf = (troubles: readonly Trouble[], account: Account): readonly Refusal[] =>

@@ -8,9 +8,19 @@ import { dirname } from "node:path";
 import { metricsFailure } from "./metrics_failure.ts";
 import { recordAt, recordPath } from "./sent_record.ts";
 import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
-import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
+import type { Config } from "../config/config.ts";
 
-export async function metricsState({ config }: ProtectedRun, { dir }: Sources): Promise<ProtectionState> {
+interface AlertedRun {
+  readonly service: { readonly name: string };
+  readonly config?: Pick<Config, "metrics" | "alerts">;
+}
+
+/** `dir` is the state directory. */
+interface Sources {
+  readonly dir: string;
+}
+
+export async function metricsState({ config }: AlertedRun, { dir }: Sources): Promise<ProtectionState> {
   const textfile = config?.metrics?.textfile;
   if (textfile === undefined) return notConfigured("metrics.textfile is not set");
   const folder = dirname(textfile), failure = await metricsFailure(dir, textfile);
@@ -38,7 +48,7 @@ export async function metricsState({ config }: ProtectedRun, { dir }: Sources): 
 }
 
 export async function alertsState(
-  { config, service }: ProtectedRun,
+  { config, service }: AlertedRun,
   { dir }: Sources,
 ): Promise<ProtectionState> {
   const { webhook, command } = config?.alerts ?? {};

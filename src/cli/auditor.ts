@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { auditOf } from "../features/audit/audit.ts";
 import { testHosts } from "../features/audit/host_tests.ts";
 import { managementOf } from "../features/audit/management.ts";
-import { lookAt } from "../engine/read_only_check.ts";
+import { checkReadOnly } from "../engine/read_only_check.ts";
 import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
 import type { Audit } from "../model/audit.ts";
@@ -26,7 +26,7 @@ const listens = ({ configPath }: Composition): boolean =>
 export function auditAll(runs: readonly Composition[], dir: string): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const looked = await lookAt(run), { seen } = looked;
+    const looked = await checkReadOnly(run), { seen } = looked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
     const management = managementOf(run, protections, dir, listens(run));

@@ -10,7 +10,7 @@ import { nearest } from "../model/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type Finding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
-import { plugins } from "../manager/registry.ts";
+import { configFormat } from "../manager/registry.ts";
 
 /** What can be worked with of a config, which is one file or a folder of them. */
 export interface Configs {
@@ -67,7 +67,7 @@ export async function readConfigs(
 
 /** The files of the config, with or without errors. */
 export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnType<typeof loadConfigs> =>
-  loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, plugins, ownFiles);
+  loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, configFormat, ownFiles);
 
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
 export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>

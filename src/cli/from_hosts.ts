@@ -8,10 +8,10 @@ import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.t
 import { type Connections, connections } from "../features/adopt/connections.ts";
 import { parseConfig } from "../config/read.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
-import { lookAt } from "../engine/read_only_check.ts";
+import { checkReadOnly } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
-import { plugins } from "../manager/registry.ts";
-import type { Looked, ServicePlan } from "../model/plan.ts";
+import { configFormat, plugins } from "../manager/registry.ts";
+import type { CheckResult, ServicePlan } from "../model/plan.ts";
 import type { Readiness } from "../model/readiness.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark, Wishes } from "../playbook/contract/adopt.ts";
@@ -30,13 +30,13 @@ export type FromFlags = GlobalFlags & {
 /** The service of a candidate config, and the last check with it. */
 interface Checked {
   readonly run: Composition;
-  readonly looked: Looked;
+  readonly looked: CheckResult;
   readonly readiness?: Readiness | undefined;
 }
 
 export const connectionsOf = (cli: Cli, flags: GlobalFlags): Connections =>
   connections((targets) =>
-    sshFleet(targets, { told: viaSsh(cli, flags), ...cli.ssh && { surroundings: cli.ssh } })
+    sshFleet(targets, { onFallback: viaSsh(cli, flags), ...cli.ssh && { surroundings: cli.ssh } })
   );
 
 interface Discovery {
@@ -73,9 +73,9 @@ export async function searchOf(
       `there is no plugin ${flags.service}: --service takes ${plugins.map(({ name }) => name).join(" or ")}`,
     );
   }
-  const checks = new Map<Looked["seen"], Checked>();
+  const checks = new Map<CheckResult["seen"], Checked>();
   const plan: Adopting["plan"] = async (text) => {
-    const { config, problems } = parseConfig(text, file, plugins);
+    const { config, problems } = parseConfig(text, file, configFormat);
     if (config === undefined) return invalid(problems);
     await using composed = compose(
       config.services.map((service) => ({ config, service })),
@@ -91,7 +91,7 @@ export async function searchOf(
       ...own,
       outside: { ...own.outside, store, fleet: shared, checks: nodeChecks(shared, clock) },
     };
-    const looked = await lookAt(run);
+    const looked = await checkReadOnly(run);
     checks.set(looked.seen, { run, looked });
     return planService(run.service, run.target, looked);
   };

@@ -9,7 +9,7 @@ import { firstApplyText } from "../features/adopt/first_apply.ts";
 import { namesakes } from "../features/adopt/names.ts";
 import { withHints } from "../config/init_template.ts";
 import { parseConfig } from "../config/read.ts";
-import { plugins } from "../manager/registry.ts";
+import { configFormat } from "../manager/registry.ts";
 import { subjectOf } from "../model/change.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Remark } from "../playbook/contract/adopt.ts";
@@ -50,7 +50,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
     return refusalCodes[adoption.kind];
   }
   const known = (await checked(adoption.plan).run.outside.store.readMemory()).clusterId;
-  const plugin = parseConfig(adoption.text, file, plugins).config?.services[0]?.plugin;
+  const plugin = parseConfig(adoption.text, file, configFormat).config?.services[0]?.plugin;
   if (plugin === undefined) throw new TypeError("Cannot write the adopted config: it has no service");
   const { adopted, closing } = flags.unattended
     ? await unattended(new Interview(cli, flags, adoption.text, file), adoption, from)

@@ -8,7 +8,7 @@ import type { Config } from "../config/config.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { here } from "../manager/local_exec.ts";
 import { type Installed, installedFor, localMachine } from "../features/schedule/protection.ts";
-import type { Machine } from "../features/schedule/machine.ts";
+import type { Machine } from "../features/protection_sources.ts";
 import { SERVICE, WATCH } from "../features/schedule/systemd.ts";
 import { messageOf } from "../state/state_error.ts";
 import { metricsFolders, ownFolders } from "../features/schedule/writable_folders.ts";

@@ -34,7 +34,7 @@ import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
 import { oneNode, output, toggle } from "./flags.ts";
 import type { Chosen, Config } from "../config/config.ts";
-import type { Work } from "../manager/manager.ts";
+import type { Work } from "../features/job.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 
 export type RecoveryFlags = GlobalFlags & {
@@ -85,7 +85,9 @@ export async function again(
     return EXIT.refused;
   }
   const own = await prepare(run, one);
-  const certificates = hasSigner(run) ? (await import("../features/certs/upkeep.ts")).issuedFirst(run) : undefined;
+  const certificates = hasSigner(run)
+    ? (await import("../features/certs/upkeep.ts")).issuedFirst(run)
+    : undefined;
   const prepared = { ...own, how: { ...own.how, certificates } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)

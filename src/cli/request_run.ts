@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
-import type { Requester } from "../features/maintenance/host.ts";
+import type { Requester } from "../features/requester.ts";
 import { compose, type Composition } from "../manager/compose.ts";
 import { requesterOf } from "../manager/requests.ts";
 import type { Manager } from "../manager/manager.ts";

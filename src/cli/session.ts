@@ -4,6 +4,7 @@
  * @module
  */
 import type { Composed } from "../manager/compose.ts";
+import { type HostJobs, hostJobsOf } from "../manager/host_jobs.ts";
 import { Manager } from "../manager/manager.ts";
 import { type Cli, warningLine } from "./cli.ts";
 import type { Configs, Selection } from "./config.ts";
@@ -38,11 +39,8 @@ export const managerOf = (
   { configs, broken }: Omit<Configs, "path"> = { configs: [], broken: 0 },
 ): Manager => new Manager(composed, { dir, version: VERSION, configs, torn: broken > 0, onEvent, warn });
 
-/** Carries out `policy.reboot`. Undefined unless a service asks for it and the run has all services, which may share hosts. */
-export function rebootsOf(
-  { configs, broken, services }: Selection,
-): ((manager: Manager, stop: AbortSignal) => Promise<number>) | undefined {
+/** The jobs on whole hosts. Undefined unless a service wants one and the run has all services. */
+export function hostJobsFor({ configs, broken, services }: Selection): HostJobs | undefined {
   const hasAll = broken === 0 && services.length === configs.flatMap((one) => one.services).length;
-  if (!hasAll || services.every(({ service }) => service.policy.reboot === undefined)) return undefined;
-  return async (manager, stop) => (await import("../features/maintenance/reboot_policy.ts")).rebootByPolicy(manager, stop);
+  return hasAll ? hostJobsOf(services) : undefined;
 }

@@ -4,15 +4,14 @@
  * @module
  */
 import { recordAt, recordPath } from "../alerts/sent_record.ts";
-import { lookAt } from "../engine/read_only_check.ts";
+import { checkReadOnly } from "../engine/read_only_check.ts";
 import type { ReadinessRun } from "../features/readiness/node_tests.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
 import { readReadiness } from "../features/readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
 import { protectionsOf } from "../manager/protections.ts";
-import type { ProtectedRun } from "../features/protection_sources.ts";
-import type { Machine } from "../features/schedule/machine.ts";
+import type { Machine, ProtectedRun } from "../features/protection_sources.ts";
 import { schedulerFacts } from "../features/status/protections.ts";
 import type { Glance } from "../features/status/many_services.ts";
 import { gistOfRun } from "../report/journal_text.ts";
@@ -32,7 +31,7 @@ export async function glanceAt(
   machine?: Machine,
 ): Promise<Glance> {
   try {
-    const looked = await lookAt(run);
+    const looked = await checkReadOnly(run);
     const [seen, uptimes, readiness, { told: { unsent = [] } }] = await Promise.all([
       withDiagnostics(run, looked.seen),
       uptimesOf(run, looked.seen),

@@ -9,8 +9,6 @@ import type { ServiceConfig } from "./config.ts";
 import type { Finding, Place } from "./source_positions.ts";
 import { isMap } from "./unknown_keys.ts";
 
-const MINUTE_MS = 60_000;
-
 const warn = (place: Place, message: string, hint: string): Finding => (
   { severity: "warning", place, on: "key", said: { message, hint } }
 );
@@ -43,22 +41,6 @@ export function* policyWarnings(
         durationText(policy.joinTimeoutMs)
       } to start and copy the data can never join`,
       "check the unit: 30m is the default",
-    );
-  }
-  const { everyMs, copyTo = [], retain } = policy.backup || {};
-  if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
-    const key = copyTo.length > 0 ? "copyTo" : "retain";
-    yield warn(
-      [...place, "backup", key],
-      `no backups are scheduled, so ${key} applies only when you run \`quorate backup\``,
-      "to schedule backups, add a key such as every: 6h",
-    );
-  }
-  if (everyMs !== undefined && everyMs < MINUTE_MS) {
-    yield warn(
-      [...place, "backup", "every"],
-      `a backup every ${durationText(everyMs)} copies the whole database in almost every run`,
-      "check the unit: an interval such as 1h or 6h is usual",
     );
   }
 }

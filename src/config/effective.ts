@@ -6,6 +6,7 @@
 import type * as v from "valibot";
 import { stringify } from "yaml";
 import type { Config, ServiceConfig } from "./config.ts";
+import type { ConfigFormat, PolicySection } from "./format.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
 import { hideSecrets } from "./secrets.ts";
 import { readSource } from "./source_positions.ts";
@@ -14,17 +15,17 @@ import { isMap, type Shape } from "./unknown_keys.ts";
 type Written = Readonly<Record<string, unknown>>;
 
 /** One YAML document, which is a valid config again. `text` is the file that `config` was read from. */
-export function effectiveText(config: Config, text: string): string {
+export function effectiveText(config: Config, text: string, { sections }: ConfigFormat): string {
   const written = mapOf(readSource(text, config.path).source?.value);
   const [nodes, services] = [mapOf(written.nodes), mapOf(written.services)];
   const effective = {
-    ...mapOf(withDefaults(fileSchema(nodeSchema, serviceSchema(undefined)), written)),
+    ...mapOf(withDefaults(fileSchema(nodeSchema, serviceSchema(sections, undefined)), written)),
     nodes: Object.fromEntries(config.nodes.map(({ name, host, address }) => [
       name,
       { host, address, ...mapOf(nodes[name]) },
     ])),
     services: Object.fromEntries(
-      config.services.map((one) => [one.name, effectiveService(one, mapOf(services[one.name]))]),
+      config.services.map((one) => [one.name, effectiveService(sections, one, mapOf(services[one.name]))]),
     ),
   };
   return `# ${JSON.stringify(config.path)} with its defaults. Secrets are replaced with HIDDEN.\n` +
@@ -32,7 +33,11 @@ export function effectiveText(config: Config, text: string): string {
     stringify(hideSecrets(effective), { lineWidth: 0, aliasDuplicateObjects: false });
 }
 
-function effectiveService({ plugin, spares, policy }: ServiceConfig, written: Written): Written {
+function effectiveService(
+  sections: readonly PolicySection[],
+  { plugin, spares, policy }: ServiceConfig,
+  written: Written,
+): Written {
   const own = mapOf(written.policy), isScheduled = policy.backup && policy.backup.everyMs !== undefined;
   // These defaults are applied where the settings are used, so the schema does not have them.
   const expanded = {
@@ -40,7 +45,7 @@ function effectiveService({ plugin, spares, policy }: ServiceConfig, written: Wr
     ...isScheduled && { backup: { verify: true, retain: {}, ...mapOf(own.backup) } },
     ...own.defrag === true && { defrag: {} },
   };
-  const service = mapOf(withDefaults(serviceSchema(plugin), { ...written, policy: expanded }));
+  const service = mapOf(withDefaults(serviceSchema(sections, plugin), { ...written, policy: expanded }));
   // Without spares these two have no effect, and would get a warning.
   const { replaceAfter: _after, replaceLimit: _limit, ...others } = mapOf(service.policy);
   return spares === undefined ? { ...service, policy: others } : service;

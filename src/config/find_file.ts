@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname, isAbsolute, join } from "node:path";
-import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { ConfigFormat } from "./format.ts";
 import { messageOf } from "../state/state_error.ts";
 import type { OwnFiles, Problem } from "./config.ts";
 import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
@@ -53,11 +53,11 @@ export function candidates({ path, env }: Omit<Wanted, "cwd">): readonly Candida
  */
 export async function loadConfig(
   wanted: Wanted,
-  plugins: readonly Plugin[],
+  format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
 ): Promise<Loaded> {
   for (const place of candidates(wanted)) {
-    const loaded = await loadFile(place, wanted.cwd, plugins, ownFiles);
+    const loaded = await loadFile(place, wanted.cwd, format, ownFiles);
     if (loaded !== undefined) return loaded;
   }
   return notFound(wanted);
@@ -67,7 +67,7 @@ export async function loadConfig(
 export async function loadFile(
   { path, named }: Candidate,
   cwd: string,
-  plugins: readonly Plugin[],
+  format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
 ): Promise<Loaded | undefined> {
   let bytes: Uint8Array;
@@ -92,7 +92,7 @@ export async function loadFile(
   const own = ownFiles !== undefined && text.includes(".ts")
     ? await loadOwn(text, path, cwd, ownFiles)
     : undefined;
-  const reading = parseConfig(text, path, plugins, own, cwd);
+  const reading = parseConfig(text, path, format, own, cwd);
   for (const plugin of new Set(reading.config?.services.map((s) => s.plugin))) await plugin.load?.();
   return { path, text, ...reading };
 }

@@ -12,7 +12,7 @@
  * @module
  */
 import { isAbsolute, join } from "node:path";
-import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { ConfigFormat } from "./format.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
 import { hostsOf, pairsOnNodes } from "./shared_ports_and_paths.ts";
 import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./find_file.ts";
@@ -28,14 +28,14 @@ interface LoadedConfigs {
 /** Finds and reads the config, a file or a folder of them. What goes wrong is a problem, never thrown. */
 export async function loadConfigs(
   wanted: Wanted,
-  plugins: readonly Plugin[],
+  format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
 ): Promise<LoadedConfigs> {
   for (const place of candidates(wanted)) {
     const { path } = place;
     const names = await filesIn(isAbsolute(path) ? path : join(wanted.cwd, path));
     if (names === undefined) {
-      const loaded = await loadFile(place, wanted.cwd, plugins, ownFiles);
+      const loaded = await loadFile(place, wanted.cwd, format, ownFiles);
       if (loaded !== undefined) return { path, files: [loaded] };
       continue;
     }
@@ -47,7 +47,7 @@ export async function loadConfigs(
     // One after the other: what is wrong with a playbook is told by the one that is being loaded.
     for (const name of names) {
       const file = { path: join(path, name), named: "folder" } as const;
-      files.push(await loadFile(file, wanted.cwd, plugins, ownFiles) ?? notFound(wanted));
+      files.push(await loadFile(file, wanted.cwd, format, ownFiles) ?? notFound(wanted));
     }
     return { path, files: together(files) };
   }

@@ -5,14 +5,17 @@
  */
 import { toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
-import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { ConfigFormat } from "./format.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
 
 /** A JSON Schema (draft 7) of `quorate.yaml`. */
-export const configJsonSchema = (plugins: readonly Plugin[]): Readonly<Record<string, unknown>> => ({
+export const configJsonSchema = (format: ConfigFormat): Readonly<Record<string, unknown>> => ({
   title: "quorate.yaml",
-  ...toJsonSchema(fileSchema(nodeSchema, v.union(plugins.map((one) => serviceSchema(one)))), {
-    typeMode: "input",
-  }),
+  ...toJsonSchema(
+    fileSchema(nodeSchema, v.union(format.plugins.map((one) => serviceSchema(format.sections, one)))),
+    {
+      typeMode: "input",
+    },
+  ),
   patternProperties: { "^x-": {} },
 });

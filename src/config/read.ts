@@ -5,11 +5,8 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
-import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "../features/backup/config.ts";
-import { drillOf } from "../features/drill/config.ts";
 import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
-import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 import {
@@ -36,6 +33,7 @@ import type {
 } from "./config.ts";
 import { alertWarnings, policyWarnings } from "./doubtful_policy.ts";
 import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
+import { type ConfigFormat, type PolicySection, readSections } from "./format.ts";
 import { outdentedKey } from "./outdented_key.ts";
 import { isMap, keyProblems, labelOf } from "./unknown_keys.ts";
 import {
@@ -92,7 +90,7 @@ export function namedFiles(text: string, path: string): { readonly [K in keyof N
 export function parseConfig(
   text: string,
   path: string,
-  plugins: readonly Plugin[],
+  format: ConfigFormat,
   own: Named = NONE,
   cwd = ".",
 ): Reading {
@@ -101,7 +99,7 @@ export function parseConfig(
   if (source.value === null || source.value === undefined) {
     return { problems: [...problems, source.problem("error", [], EMPTY)] };
   }
-  const { config, findings, whole } = readValue(source, path, plugins, own, cwd);
+  const { config, findings, whole } = readValue(source, path, format, own, cwd);
   const foreign = [...own.plugins.values(), ...own.playbooks.values()].filter(isProblem);
   const all = [
     ...problems,
@@ -125,7 +123,13 @@ const EMPTY = { message: "the file is empty", hint: "`quorate init` writes one t
 
 const isProblem = (one: OwnPlugin | OwnPlaybook | Problem): one is Problem => "severity" in one;
 
-function readValue(source: Source, path: string, plugins: readonly Plugin[], named: Named, cwd: string) {
+function readValue(
+  source: Source,
+  path: string,
+  { plugins, sections }: ConfigFormat,
+  named: Named,
+  cwd: string,
+) {
   const findings: Finding[] = [];
   // Not `push(...)`: the number of arguments is limited.
   const note = (...lists: readonly Iterable<Finding>[]): void => {
@@ -170,18 +174,20 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
 
   /** By the text of `plugin:`. To make a schema costs more than to read a service with it. */
   const schemas = new Map<unknown, ReturnType<typeof serviceSchema>>();
-  const services = inPlace("services", serviceSchema(undefined, undefined)).flatMap(
+  const services = inPlace("services", serviceSchema(sections, undefined)).flatMap(
     ([name, value]): readonly ServiceConfig[] => {
       const place = ["services", name];
       const raw = isMap(value) ? value : {};
       const loaded = typeof raw.plugin === "string" ? named.plugins.get(raw.plugin) : undefined;
       const own = loaded === undefined || isProblem(loaded) ? undefined : loaded;
       const plugin = own?.plugin ?? plugins.find((p) => p.name === raw.plugin);
-      const schema = schemas.get(raw.plugin) ?? serviceSchema(plugin, own && String(raw.plugin));
+      const schema = schemas.get(raw.plugin) ?? serviceSchema(sections, plugin, own && String(raw.plugin));
       schemas.set(raw.plugin, schema);
       const service = read(schema, value, place);
       note(
-        bucketProblems(raw.policy, [...place, "policy"]),
+        ...sections.map((one) =>
+          one.keyProblems?.(isMap(raw.policy) ? raw.policy[one.key] : undefined, [...place, "policy"]) ?? []
+        ),
         pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
         nodeNames.size === 0
           ? []
@@ -213,7 +219,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
         ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
         options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
         ...(service.nodeOptions === undefined ? {} : { nodeOptions: service.nodeOptions }),
-        policy: policyOf(service.policy, folder),
+        policy: policyOf(service.policy, sections, folder),
       };
       note(
         one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
@@ -221,7 +227,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
         nodeOptionProblems(one, nodeNames, place),
         publishProblems(service.publish ?? [], [...place, "publish"]),
         versionsTwice(service.options, [...place, "options"]),
-        maintenanceProblems(one, [...place, "policy"]),
+        ...sections.map((section) => section.problems?.(one, [...place, "policy"]) ?? []),
         warnings(name, service.members.length, one.policy, place),
         policyWarnings(one, raw.policy, [...place, "policy"]),
       );
@@ -321,15 +327,13 @@ function sshSettings({ become, connectTimeout, ...same }: WrittenSsh): SshSettin
 
 const alertsOf = ({ timeout, ...same }: WrittenAlerts): Alerts => ({ ...same, timeoutMs: timeout });
 
-const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
+const policyOf = (written: WrittenPolicy, sections: readonly PolicySection[], folder: string): Policy => ({
   stabilizeMs: written.stabilize,
   deadAfterMs: written.deadAfter,
   deadlineMs: written.deadline,
   joinTimeoutMs: written.joinTimeout,
-  backup: backupOf(written.backup, placedIn(folder)),
-  ...defragOf(written.defrag),
-  ...(written.drill && { drill: drillOf(written.drill, placedIn(folder)) }),
-  ...(written.reboot && { reboot: written.reboot }),
+  backup: false,
+  ...readSections(sections, written, placedIn(folder)),
   paused: written.paused,
   ...(written.allow && { allow: written.allow }),
   ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),

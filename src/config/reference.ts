@@ -4,7 +4,7 @@
  * @module
  */
 import { DURATION } from "../model/duration.ts";
-import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { ConfigFormat } from "./format.ts";
 import { configJsonSchema } from "./json_schema.ts";
 
 interface Key {
@@ -44,8 +44,8 @@ interface Schema {
 }
 
 /** All keys, part by part. */
-export function reference(plugins: readonly Plugin[]): readonly Part[] {
-  const file: Schema = configJsonSchema(plugins);
+export function reference(format: ConfigFormat): readonly Part[] {
+  const file: Schema = configJsonSchema(format);
   const node = inner(file.properties?.["nodes"]);
   const services = inner(file.properties?.["services"]).anyOf ?? [];
   const [service = {}] = services;

@@ -21,9 +21,8 @@ import {
   versionText,
   WORD,
 } from "./value_types.ts";
-import { backupSchema, defragSchema, rebootSchema } from "../features/backup/config.ts";
 import { workKinds } from "../model/allowed_work.ts";
-import { drillSchema } from "../features/drill/config.ts";
+import { type PolicySection, sectionEntries } from "./format.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
 
@@ -69,109 +68,107 @@ export const nodeSchema = v.strictObject({
   ssh: setting(sshSchema, "SSH settings for this node. They override the top-level `ssh:`.", {}),
 }, "a map with host, such as { host: 10.0.0.11 }");
 
-const policySchema = v.strictObject(
-  {
-    stabilize: optional(
-      duration("How long all members must have been healthy before the next change."),
-      "5s",
-    ),
-    deadAfter: optional(
-      duration("How long the service must have been down before `recover` or `restore` starts."),
-      "60s",
-    ),
-    deadline: optional(
-      duration("The time limit of one run. The next run continues any unfinished work.", 1),
-      "10m",
-    ),
-    joinTimeout: optional(
-      duration(
-        "How long a member may take to start and copy the data. This period may span several runs.",
-        1,
+const policySchema = (sections: readonly PolicySection[]) =>
+  v.strictObject(
+    {
+      stabilize: optional(
+        duration("How long all members must have been healthy before the next change."),
+        "5s",
       ),
-      "30m",
-    ),
-    backup: optional(backupSchema, {}),
-    defrag: optional(defragSchema),
-    drill: optional(drillSchema),
-    reboot: optional(rebootSchema),
-    paused: setting(flag, "Check the service, but change nothing.", false),
-    allow: setting(
-      v.array(
-        v.picklist(workKinds, `one of ${workKinds.join(", ")}`),
-        "a list such as [restart, rejoin], or [] for nothing",
+      deadAfter: optional(
+        duration("How long the service must have been down before `recover` or `restore` starts."),
+        "60s",
       ),
-      "The kinds of work that Quorate may do without approval; docs/unattended.md explains them. Default: all.",
-    ),
-    readOnly: setting(
-      text("the reason, as text"),
-      "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
-    ),
-    removalWindow: optional(
-      duration(
-        "Within a period of this length, Quorate removes fewer than half of the voters, counted across all runs.",
+      deadline: optional(
+        duration("The time limit of one run. The next run continues any unfinished work.", 1),
+        "10m",
       ),
-      "1m",
-    ),
-    replaceAfter: optional(
-      duration("With `spares:`: how long a member must be down before a spare replaces it.", 1_000),
-      "10m",
-    ),
-    replaceLimit: setting(
-      integer(1, 1_000),
-      "With `spares:`: the maximum number of members that spares replace in 24 hours.",
-      2,
-    ),
-    moveAll: setting(flag, "Allow a change that replaces every member.", false),
-    stopDependents: setting(
-      v.union(
-        [flag, v.array(text("a unit, such as patroni.service", WORD))],
-        "true, or a list of units, such as [patroni.service]",
-      ),
-      "Dependent systemd units that Quorate may stop permanently when it removes a member. The value true allows Quorate to stop any dependent unit.",
-    ),
-    removeUnfenced: setting(
-      flag,
-      "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
-      false,
-    ),
-    repairTries: setting(
-      integer(1, 1_000_000),
-      "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
-      5,
-    ),
-    restartAfter: setting(
-      v.union([v.literal(false), duration("")], "a duration such as 5m, or false"),
-      "Restart a member that has run for this long without serving or making progress, if the others hold the quorum. The value false turns that off.",
-      "1m",
-    ),
-    startCheck: setting(
-      flag,
-      "Before a planned stop, test on the node that the member could start again.",
-      true,
-    ),
-    alertAfter: optional(
-      duration(
-        "How long hosts must have been unreachable before an alert is sent. A lost quorum is reported immediately.",
-      ),
-      "5m",
-    ),
-    upgrade: setting(
-      v.strictObject({
-        pause: setting(
-          v.literal("before-last", "before-last"),
-          "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
+      joinTimeout: optional(
+        duration(
+          "How long a member may take to start and copy the data. This period may span several runs.",
+          1,
         ),
-        downgrade: setting(
-          flag,
-          "Allow downgrades: `version:` may be lower than the version that the members run.",
+        "30m",
+      ),
+      ...sectionEntries(sections),
+      paused: setting(flag, "Check the service, but change nothing.", false),
+      allow: setting(
+        v.array(
+          v.picklist(workKinds, `one of ${workKinds.join(", ")}`),
+          "a list such as [restart, rejoin], or [] for nothing",
         ),
-      }, "a map with the keys pause and downgrade"),
-      "How Quorate applies the `version:` of the service.",
-    ),
-  },
-  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, allow, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
-);
-export type WrittenPolicy = v.InferOutput<typeof policySchema>;
+        "The kinds of work that Quorate may do without approval; docs/unattended.md explains them. Default: all.",
+      ),
+      readOnly: setting(
+        text("the reason, as text"),
+        "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
+      ),
+      removalWindow: optional(
+        duration(
+          "Within a period of this length, Quorate removes fewer than half of the voters, counted across all runs.",
+        ),
+        "1m",
+      ),
+      replaceAfter: optional(
+        duration("With `spares:`: how long a member must be down before a spare replaces it.", 1_000),
+        "10m",
+      ),
+      replaceLimit: setting(
+        integer(1, 1_000),
+        "With `spares:`: the maximum number of members that spares replace in 24 hours.",
+        2,
+      ),
+      moveAll: setting(flag, "Allow a change that replaces every member.", false),
+      stopDependents: setting(
+        v.union(
+          [flag, v.array(text("a unit, such as patroni.service", WORD))],
+          "true, or a list of units, such as [patroni.service]",
+        ),
+        "Dependent systemd units that Quorate may stop permanently when it removes a member. The value true allows Quorate to stop any dependent unit.",
+      ),
+      removeUnfenced: setting(
+        flag,
+        "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
+        false,
+      ),
+      repairTries: setting(
+        integer(1, 1_000_000),
+        "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
+        5,
+      ),
+      restartAfter: setting(
+        v.union([v.literal(false), duration("")], "a duration such as 5m, or false"),
+        "Restart a member that has run for this long without serving or making progress, if the others hold the quorum. The value false turns that off.",
+        "1m",
+      ),
+      startCheck: setting(
+        flag,
+        "Before a planned stop, test on the node that the member could start again.",
+        true,
+      ),
+      alertAfter: optional(
+        duration(
+          "How long hosts must have been unreachable before an alert is sent. A lost quorum is reported immediately.",
+        ),
+        "5m",
+      ),
+      upgrade: setting(
+        v.strictObject({
+          pause: setting(
+            v.literal("before-last", "before-last"),
+            "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
+          ),
+          downgrade: setting(
+            flag,
+            "Allow downgrades: `version:` may be lower than the version that the members run.",
+          ),
+        }, "a map with the keys pause and downgrade"),
+        "How Quorate applies the `version:` of the service.",
+      ),
+    },
+    "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, allow, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  );
+export type WrittenPolicy = v.InferOutput<ReturnType<typeof policySchema>>;
 
 const metricsSchema = v.strictObject({
   textfile: v.pipe(
@@ -189,7 +186,11 @@ const nodeNames = v.array(
 const UNREAD: v.GenericSchema<unknown, Options> = v.custom<Options>(() => true);
 
 /** A service of a plugin; of an unknown one, everything but its options. `written`: how the config names it. */
-export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name) =>
+export const serviceSchema = (
+  sections: readonly PolicySection[],
+  plugin: Plugin | undefined,
+  written = plugin?.name,
+) =>
   v.strictObject({
     plugin: v.pipe(
       written === undefined ? text("the name of a plugin") : v.literal(written, written),
@@ -218,7 +219,7 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       ),
       "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
     ),
-    policy: setting(policySchema, "Safety limits, timeouts and scheduled maintenance.", {}),
+    policy: setting(policySchema(sections), "Safety limits, timeouts and scheduled maintenance.", {}),
     publish: optional(publishSchema),
     playbook: setting(
       text("a file such as ./playbook.ts", /^[^\s-].*\.ts$/),

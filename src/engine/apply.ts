@@ -120,7 +120,7 @@ class Loop {
     if (this.#failed !== undefined && seen.state === "held") return this.#failed;
     const needsStable = verdict.kind === "steady" || (verdict.kind === "change" && !isRepair(verdict.change));
     if (this.#isUnstable && needsStable && seen.state === "held" && !end.isDue()) {
-      this.#isUnstable = !await stabilize(state.scene);
+      this.#isUnstable = !await stabilize(state.execution);
       return undefined;
     }
     switch (verdict.kind) {
@@ -231,7 +231,9 @@ class Loop {
     }
     // Only a completed change restarts a wait that has timed out; taking the locks does not.
     this.#waitingSince = undefined;
-    if (disturbs(change) && this.#failed === undefined) this.#isUnstable = !await stabilize(this.state.scene);
+    if (disturbs(change) && this.#failed === undefined) {
+      this.#isUnstable = !await stabilize(this.state.execution);
+    }
     return undefined;
   }
 

@@ -16,9 +16,9 @@ import { viewOf } from "./facts/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { lookAt } from "./read_only_check.ts";
+import { checkReadOnly } from "./read_only_check.ts";
 import { runChange } from "./steps/change.ts";
-import type { Scene } from "./steps/step_context.ts";
+import type { Execution } from "./steps/step_context.ts";
 
 /** What there is to delete. */
 export interface Remains {
@@ -54,7 +54,7 @@ export async function forgetCluster(
   const { target, outside } = run;
   await using local = await outside.store.lock();
   if (local === undefined) return { kind: "busy", holder: "another process on this host" };
-  const first = await lookAt(run);
+  const first = await checkReadOnly(run);
   const judged = forgetting(target, first.seen, clusterId);
   if (judged.refusals.length > 0) return { kind: "refused", refusals: judged.refusals };
   const remains: Remains = { nodes: judged.nodes, memory: first.memory.clusterId === clusterId };
@@ -75,11 +75,11 @@ export async function forgetCluster(
     const view = viewOf(run);
     const again = forgetting(target, await view.observe(), clusterId);
     if (again.refusals.length > 0) return { kind: "refused", refusals: again.refusals };
-    const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+    const execution = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
     const gone: string[] = [];
     for (const node of target.nodes) {
       if (!again.nodes.includes(node.name) || !remains.nodes.includes(node.name)) continue;
-      const why = await forgetOn(scene, node, clusterId);
+      const why = await forgetOn(execution, node, clusterId);
       if (why !== undefined) return { kind: "failed", gone, node: node.name, why };
       gone.push(node.name);
     }
@@ -93,8 +93,8 @@ export async function forgetCluster(
 }
 
 /** Returns why the latch may still be there. */
-async function forgetOn(scene: Scene, node: HostNode, cluster: string): Promise<string | undefined> {
-  const { service, target } = scene.run, seen = scene.view.newest;
+async function forgetOn(execution: Execution, node: HostNode, cluster: string): Promise<string | undefined> {
+  const { service, target } = execution.run, seen = execution.view.newest;
   const { unit, process, dataDir } = placedOn(service, node);
   const change = hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
   const steps = stepsFor(service, target, change, {
@@ -102,7 +102,7 @@ async function forgetOn(scene: Scene, node: HostNode, cluster: string): Promise<
     backup: false,
     joinTimeoutMs: 0,
   });
-  const end = await runChange(scene, { case: change.case, subject: subjectOf(change) }, steps);
+  const end = await runChange(execution, { case: change.case, subject: subjectOf(change) }, steps);
   switch (end.kind) {
     case "done":
       return undefined;

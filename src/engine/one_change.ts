@@ -129,7 +129,7 @@ async function run(
   let late: Promise<Refusal | undefined> | undefined;
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
   return await runSteps({
-    ...state.scene,
+    ...state.execution,
     skipped: await reusedSnapshot(state, change, steps),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     keptMember: (change.case === "remove" || change.case === "replace") &&

@@ -8,9 +8,9 @@ import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
-import type { Member, Memory, Observation, Target } from "../model/observation.ts";
+import type { Member, Observation, Target } from "../model/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
-import type { SnapshotBytes } from "../playbook/contract/snapshot.ts";
+import type { Store } from "../model/store.ts";
 import type { ExistingBackups } from "../rules/s01_backups.ts";
 import type { Leases } from "./lease.ts";
 import type { Checks } from "./facts/node_checks.ts";
@@ -22,49 +22,6 @@ export interface Clock {
   wall(): number;
   /** Resolves early when `signal` aborts. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
-}
-
-/** What this manager keeps between runs, for one service. */
-export interface Store {
-  readMemory(): Promise<Memory>;
-  /** Throws a StateError where nothing can be written. */
-  writeMemory(memory: Memory): Promise<void>;
-  /**
-   * Takes the local lock of the service without waiting; undefined when another process holds it (S20). Throws a
-   * StateError where there can be no lock.
-   */
-  lock(): Promise<AsyncDisposable | undefined>;
-  /** Notes in the local lock, if this store holds it, that a change has begun, such as "add n4". Never throws. */
-  announce?(change: string): void;
-  /** What the holder of the local lock has noted there; undefined if nothing. */
-  holder?(): LockNote | undefined;
-  /** Why a change could not be written down now, such as a full disk; undefined where it can. */
-  trouble(): Promise<string | undefined>;
-  /**
-   * Opens a place for a snapshot: pieces are written aside; `keep` gives it its name once its hash is verified and
-   * prunes older ones beyond `keep`; `drop` takes it away.
-   */
-  snapshot(kind: string): Promise<SnapshotFile>;
-  /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
-  newestSnapshot?(kind: string): Promise<number | undefined>;
-  /** Opens a file of the management node to be read; throws where that cannot be. */
-  open(path: string): Promise<SnapshotBytes & Disposable>;
-}
-
-export interface LockNote {
-  /** "host:pid since TIME". */
-  readonly holder: string;
-  /** The newest change that the holder has announced. */
-  readonly changing: string | undefined;
-}
-
-export interface SnapshotFile {
-  readonly path: string;
-  write(piece: Uint8Array): Promise<void>;
-  /** Lower-case hex SHA-256 of all pieces so far. */
-  sha256(): string;
-  keep(count: number): Promise<void>;
-  drop(): Promise<void>;
 }
 
 /** Notes on the nodes that say when a manager last saw a member return. Neither method fails. */

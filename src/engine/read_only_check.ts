@@ -10,7 +10,7 @@ import { tasksBeside } from "../classify/tasks.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { Notice } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
-import type { Looked } from "../model/plan.ts";
+import type { CheckResult } from "../model/plan.ts";
 import { flappingNotices } from "../rules/quorum/s06_recent_outage.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
@@ -55,7 +55,7 @@ export const inputOf = (
 });
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
-export async function lookAt(run: ServiceRun): Promise<Looked> {
+export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
   const looked = await checkService(run), backups = await backupStatusOf(run, looked.verdict);
   if (backups === undefined) return looked;
   const problems = backups.problems.map((r): Notice => ({
@@ -66,7 +66,7 @@ export async function lookAt(run: ServiceRun): Promise<Looked> {
   return { ...looked, seen: { ...looked.seen, backups, notices } };
 }
 
-async function checkService(run: ServiceRun): Promise<Looked> {
+async function checkService(run: ServiceRun): Promise<CheckResult> {
   const view = viewOf(run);
   const [checked, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   // Restarts the counts of downtime that `apply` would restart.

@@ -188,7 +188,7 @@ class Beginning {
     }, steps);
     // A host that comes back meanwhile may hold what is given up, whatever the config wants of it (S19).
     view.concern(target.nodes.map((n) => n.name));
-    const scene = {
+    const execution = {
       run: this.service,
       view,
       locks,
@@ -200,11 +200,11 @@ class Beginning {
     // What must be known to work comes before the first fence. It may take as long as the replay of a log, and a majority may
     // have come back meanwhile, served and gone again: so all is judged once more.
     const fence = Math.max(0, steps.findIndex((s) => s.effect.does === "fences"));
-    let end = await runSteps(scene, steps.slice(0, fence));
+    let end = await runSteps(execution, steps.slice(0, fence));
     if (end.kind === "done") {
       const now = fence === 0 ? undefined : await judgedNow();
       if (now !== undefined && isRefused(now)) return this.#refused(now);
-      end = await runSteps(scene, steps.slice(fence));
+      end = await runSteps(execution, steps.slice(fence));
     }
     await this.#remember(view.newest);
     switch (end.kind) {

@@ -16,7 +16,7 @@ import { type Ending, type Preparation, RunEnd } from "./run_end.ts";
 import type { Held } from "./run_lock.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { Unable } from "./steps/failed_preflight.ts";
-import type { Scene } from "./steps/step_context.ts";
+import type { Execution } from "./steps/step_context.ts";
 
 /** An older observation is repeated once the locks are held. */
 const OLD_MS = 5_000;
@@ -62,7 +62,7 @@ export class RunState {
     this.findings = new Findings(this.view, this.unable, emit, this.stored);
   }
 
-  get scene(): Scene {
+  get execution(): Execution {
     const { run, view, locks, emit, end: { lease, stop, deadlineAt } } = this;
     return { run, view, locks, lease, emit, stop, deadlineAt, monitored: this.stored.now };
   }

@@ -17,7 +17,7 @@ import type { RunState } from "./run_state.ts";
 import { shareReturns } from "./shared_returns.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
-import type { Scene } from "./steps/step_context.ts";
+import type { Execution } from "./steps/step_context.ts";
 
 export class Spares {
   readonly #warnings = new Set<string>();
@@ -61,7 +61,7 @@ export class Spares {
     this.#hasSnapshot = true;
     if ((await state.findings.compare(run, seen)).divergence !== undefined) return true;
     const subject = `snapshot before replacing ${change.member.node ?? change.member.id}`;
-    const end = await runChange(state.scene, { case: "task", subject }, snapshot);
+    const end = await runChange(state.execution, { case: "task", subject }, snapshot);
     await stored.write(afterEarlySnapshot(stored.now, outside.clock.wall(), target.policy));
     state.view.invalidate();
     // After any other end, the replacement takes its own snapshot.
@@ -77,7 +77,7 @@ export async function reusedSnapshot(
   { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,
   change: Change,
   steps: readonly Step[],
-): Promise<Scene["skipped"]> {
+): Promise<Execution["skipped"]> {
   const snapshot = snapshotStepsIn(steps), download = snapshot[1]?.action;
   if (memory.down === undefined || download?.do !== "fetch") return undefined;
   const takenMs = await store.newestSnapshot?.(download.kind);

@@ -6,7 +6,7 @@
 import type { Observation } from "../model/observation.ts";
 import { WHOLE_CHECK_MS } from "./facts/view.ts";
 import { Monitor } from "./steps/monitor.ts";
-import type { Scene } from "./steps/step_context.ts";
+import type { Execution } from "./steps/step_context.ts";
 
 /** A cluster that does not become stable is classified again, because another change may be what it needs. */
 const BOUND_MS = 15_000;
@@ -15,14 +15,14 @@ const BOUND_MS = 15_000;
  * Waits until no member that was healthy after the change has failed a check for `policy.stabilize`. Returns false if the service
  * has no quorum, or became worse.
  */
-export async function stabilize(scene: Scene): Promise<boolean> {
-  const { run: { target, outside: { clock } }, view, emit, stop, deadlineAt } = scene;
+export async function stabilize(execution: Execution): Promise<boolean> {
+  const { run: { target, outside: { clock } }, view, emit, stop, deadlineAt } = execution;
   const ms = target.policy.stabilizeMs;
   if (ms === 0) return true;
   emit({ event: "stabilizing", ms });
   const first = await view.see("all");
   if (first.state !== "held") return false;
-  await using monitor = new Monitor(scene, scene.monitored ?? { attempts: {} });
+  await using monitor = new Monitor(execution, execution.monitored ?? { attempts: {} });
   const healthy = first.members.filter((m) => m.health === "healthy").map((m) => m.id);
   const bound = clock.now() + Math.max(3 * ms, BOUND_MS);
   let since = clock.now();

@@ -7,7 +7,6 @@ import type { Config } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Readiness } from "../model/readiness.ts";
-import type { Machine } from "./schedule/machine.ts";
 
 /** A service, and the config that it is in. */
 export interface ProtectedRun extends ServiceRun {
@@ -23,4 +22,12 @@ export interface Sources {
   readonly readiness: Readiness | undefined;
   /** The management node. Services that share a `localMachine` ask systemd only once. */
   readonly machine?: Machine;
+}
+
+/** The management node. */
+export interface Machine {
+  /** The root of its file system; another folder in tests. */
+  readonly root: string;
+  /** Runs a line of `sh`, and throws its error output if it fails. */
+  sh(line: string): Promise<string>;
 }

@@ -4,15 +4,15 @@
  * @module
  */
 import { targetIn } from "../config/targets.ts";
-import type { Clock, ServiceRun } from "../engine/outside.ts";
+import type { Clock } from "../engine/outside.ts";
 import type { Request } from "../model/request.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore, snapshotsDir } from "../state/store.ts";
-import type { Told } from "../ssh/pool_and_jump_hosts.ts";
+import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
-import type { Chosen, Config } from "../config/config.ts";
+import type { Chosen } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
-import type { Backups } from "../features/backup/records.ts";
+import type { BackupRun } from "../features/backup/records.ts";
 import { scheduleOf } from "../features/backup/schedule.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { withBackupTask } from "../features/backup/shown_in_plan.ts";
@@ -28,30 +28,25 @@ export interface Composed extends AsyncDisposable {
   /** The services, or `only` those of these names, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
   runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
-/** A service with the real world around it, and the config file that it is in. */
-export interface Composition extends ServiceRun {
-  readonly configPath: string;
-  readonly config?: Config;
-  /** Undefined if the plugin has no backups. */
-  readonly backups?: Backups | undefined;
-}
+/** A service with the real world around it, its config file and its backups. */
+export type Composition = BackupRun;
 
 /**
- * Services with the real world around them. They share one connection a node. `told` hears why a host is reached by the
+ * Services with the real world around them. They share one connection a node. `onFallback` gets the reason why a host is reached by the
  * system's `ssh`.
  */
 export function compose(
   services: readonly Chosen[],
   stateDir: string,
   { ssh }: { readonly ssh?: Surroundings } = {},
-  told?: Told,
+  onFallback?: OnFallback,
 ): Composed {
   const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
   const configs = [...new Set(services.map(({ config }) => config))];
   const fleets = sharedFleets(configs.map((config) => config.nodes), {
     holder,
     ...(ssh === undefined ? {} : { surroundings: ssh }),
-    ...(told === undefined ? {} : { told }),
+    ...(onFallback === undefined ? {} : { onFallback }),
   });
   const shared = configs.map((config, i) => {
     const fleet = fleets[i];
@@ -74,7 +69,11 @@ export function compose(
         const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
         const surplus = readSnapshot &&
           (async (paths: readonly string[], keep: number) =>
-            (await import("../features/backup/restore_points.ts")).surplusSnapshots(paths, keep, readSnapshot));
+            (await import("../features/backup/restore_points.ts")).surplusSnapshots(
+              paths,
+              keep,
+              readSnapshot,
+            ));
         const store = fileStore(stateDir, service.name, backupDir, surplus);
         const existingBackups = async () =>
           (await import("../features/backup/search_before_bootstrap.ts"))

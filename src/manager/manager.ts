@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { keepService } from "../features/certs/job.ts";
+import { applyWithJobs, jobs } from "./jobs.ts";
 import type { Config } from "../config/config.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
@@ -14,28 +14,16 @@ import type { Request } from "../model/request.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
-import { withoutBackupTask } from "../features/backup/shown_in_plan.ts";
-import { dueBackups, type Rounds, writeBackupMetrics } from "../features/backup/job.ts";
+import type { EndedPass, JobPass, Work } from "../features/job.ts";
+import { besideRepairs, type Rounds } from "./beside_repairs.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
-import { withReadiness } from "../features/readiness/job.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
 
-export interface ManagerSettings {
-  /** The state directory. */
-  readonly dir: string;
-  readonly version: string;
-  /** The configs whose alerts and metrics are wanted. */
-  readonly configs: readonly Config[];
-  /** Some config files have errors, so the metrics of their services are kept. */
-  readonly torn: boolean;
+interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
   onEvent(event: Event): void;
-  warn(text: string): void;
 }
-
-/** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
-export type Work = (run: Composition, emit: (h: Happening) => void) => Promise<number>;
 
 interface Pass {
   readonly stop: AbortSignal;
@@ -59,7 +47,7 @@ export class Manager {
     this.#isOutdated = changeWatch(filesOf(settings.configs));
   }
 
-  /** Does the work for each service, side by side, then the backups and drills that are due. Returns the worst exit code. */
+  /** Does the work for each service, side by side, then the jobs that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
     const { configs } = this.settings, { stop, parallel, only, apart } = pass;
     const runs = this.#runs(pass.request, only, apart),
@@ -67,7 +55,8 @@ export class Manager {
       healthy = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
-    const whole = isCommand ? work : withReadiness(work, this.settings, stop);
+    const forJobs: JobPass = { ...this.settings, clock, stop };
+    const whole = isCommand ? work : jobs.reduce((all, job) => job.afterRun?.(all, forJobs) ?? all, work);
     const noting: Work = (run, emit) =>
       whole(run, (h) => {
         if (h.event === "observed") {
@@ -85,20 +74,24 @@ export class Manager {
       quietly: (run, work) => this.#round([run], work, { stop }, []),
       repair: () => this.repair({ stop, parallel, only, apart }),
     };
-    const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), rounds);
-    await writeBackupMetrics(runs, this.settings);
-    const drills = runs.some(({ target }) => target.policy.drill?.everyMs !== undefined)
-      ? await (await import("../features/drill/schedule.ts")).dueDrills(runs, healthy, this.settings, rounds)
-      : 0;
-    return worstExit([code, backups, drills]);
+    const ended: EndedPass = {
+      ...forJobs,
+      runs,
+      serving,
+      healthy,
+      besideRepairs: (due, work, problems) => besideRepairs(due, work, problems, rounds),
+    };
+    const codes = [code];
+    for (const job of jobs) codes.push(await job.afterPass?.(ended) ?? 0);
+    return worstExit(codes);
   }
 
-  /** Applies the services once more beside other work of this process, without backups and drills. */
+  /** Applies the services once more beside other work of this process, without the jobs that follow a pass. */
   async repair(pass: Pass): Promise<void> {
     const { stop, only, apart } = pass;
     // Another run may have applied the new config already, and the old one would take that back.
     if (only?.size === 0 || this.#isOutdated()) return;
-    const work: Work = async (run, emit) => exitCodeOf[(await keepService(run, emit, stop)).outcome];
+    const work: Work = async (run, emit) => exitCodeOf[(await applyWithJobs(run, emit, stop)).outcome];
     await this.#round(this.#runs(undefined, only, apart), work, pass, this.settings.configs);
   }
 
@@ -138,7 +131,7 @@ export class Manager {
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {
         const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
-        onEvent(withBackupProblems(run, event));
+        onEvent(withJobProblems(run, event));
         alerts?.onEvent(event);
         return event;
       };
@@ -161,7 +154,7 @@ export class Manager {
         return exitCodeOf.unfinished;
       }
       try {
-        return await checked({ ...run, service: withoutBackupTask(run.service) }, emit);
+        return await checked(withoutPlannedJobs(run), emit);
       } catch (error) {
         const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
         emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });
@@ -197,8 +190,16 @@ function filesOf(configs: readonly Config[]): readonly string[] {
   return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
 }
 
-/** Scripts read a failed or overdue backup from this event. Its alert comes from `src/protections`. */
-const withBackupProblems = ({ backupStatus }: Composition, event: Event): Event =>
-  event.event === "observed" && backupStatus !== undefined
-    ? { ...event, troubles: [...event.troubles ?? [], ...backupStatus().problems] }
-    : event;
+function withoutPlannedJobs(run: Composition): Composition {
+  const { service } = run,
+    tasks = service.tasks?.filter(({ name }) => jobs.every((job) => job.plannedAs !== name));
+  return tasks === undefined || tasks.length === service.tasks?.length
+    ? run
+    : { ...run, service: { ...service, tasks } };
+}
+
+function withJobProblems(run: Composition, event: Event): Event {
+  if (event.event !== "observed") return event;
+  const lists = jobs.map((job) => job.problems?.(run)).filter((list) => list !== undefined);
+  return lists.length === 0 ? event : { ...event, troubles: [...event.troubles ?? [], ...lists.flat()] };
+}

@@ -8,11 +8,13 @@ import { alertsState, metricsState } from "../alerts/protection.ts";
 import { caState, clientCertificatesState } from "../features/certs/protection.ts";
 import { type Protection, type ProtectionName, type ProtectionState, unknown } from "../model/protection.ts";
 import { readinessState } from "../features/readiness/protection.ts";
-import { backupsState, copiesState, drillState } from "../features/backup/protection.ts";
+import { backupsState, copiesState } from "../features/backup/protection.ts";
+import { drillState } from "../features/drill/protection.ts";
 import { schedulerState } from "../features/schedule/protection.ts";
 import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
 import { sparesState } from "../features/readiness/spare_protection.ts";
-import { defragState, rebootsInWindowState } from "../features/schedule/windows.ts";
+import { defragState } from "../features/defrag/protection.ts";
+import { rebootsInWindowState } from "../features/maintenance/protection.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
 

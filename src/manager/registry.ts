@@ -1,5 +1,5 @@
 /**
- * The list of the built-in plugins, and the binding of a config's service to its plugin. A new plugin is added here; a lazy one
+ * The list of the built-in plugins and config sections, and the binding of a config's service to its plugin. A new plugin is added here; a lazy one
  * also in extensions.ts.
  *
  * @module
@@ -9,7 +9,12 @@ import * as etcd from "../../plugins/etcd/mod.ts";
 import { kafkaKraftOptions } from "../../plugins/kafka-kraft/options_spec.ts";
 import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
+import type { ConfigFormat } from "../config/format.ts";
 import { targetIn } from "../config/targets.ts";
+import { backupSection } from "../features/backup/config.ts";
+import { defragSection } from "../features/defrag/config.ts";
+import { drillSection } from "../features/drill/config.ts";
+import { rebootSection } from "../features/maintenance/config.ts";
 import { DEFRAG_DEFAULTS } from "../model/defrag_thresholds.ts";
 import { memberOn, type Target } from "../model/observation.ts";
 import { approvedBy, approving } from "../model/allowed_work.ts";
@@ -45,6 +50,11 @@ export const builtIn = [
 ] as const;
 
 export const plugins: readonly Plugin[] = builtIn.map(({ plugin }) => plugin);
+
+export const configFormat: ConfigFormat = {
+  plugins,
+  sections: [backupSection, defragSection, drillSection, rebootSection],
+};
 
 /** A service bound to its plugin, and what a run wants of it. */
 export interface Bound {

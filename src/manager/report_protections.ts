@@ -10,7 +10,7 @@ import { localMachine } from "../features/schedule/protection.ts";
 import { readReadiness } from "../features/readiness/record.ts";
 import { awaitsApproval } from "../rules/s23_allowed_work.ts";
 import { here } from "./local_exec.ts";
-import type { Work } from "./manager.ts";
+import type { Work } from "../features/job.ts";
 
 /** The same work, for one round. A run that has not checked the nodes reports nothing. `dir` is the state directory. */
 export function withProtections(

@@ -6,7 +6,7 @@
 import { applyService } from "../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../engine/lock_wait.ts";
 import { type HostWorkEnd, runHostWork } from "../engine/steps/host_work.ts";
-import type { Requester } from "../features/maintenance/host.ts";
+import type { Requester } from "../features/requester.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
 import type { Composition } from "./compose.ts";

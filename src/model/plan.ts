@@ -9,8 +9,8 @@ import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { SettingChange } from "./settings.ts";
 
-/** What a look gave. */
-export interface Looked {
+/** The result of one check of a service. */
+export interface CheckResult {
   readonly seen: Observation;
   readonly verdict: Verdict;
   /** Has the spares that stand in for members. Left out: the target of the config. */

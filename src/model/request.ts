@@ -5,7 +5,6 @@
  */
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { HostNode } from "./node.ts";
-import type { Step } from "../playbook/dsl/step.ts";
 
 interface Requests {
   /** Stops the member on `node`, and marks it as in maintenance. `extend`: takes over the mark of an earlier request. */
@@ -68,8 +67,11 @@ interface HostWorks {
     readonly process: string;
     readonly dataDir: string;
   };
-  /** `steps`: those that `src/features/certs` has found due on these nodes. */
-  readonly certificates: { readonly nodes: readonly HostNode[]; readonly steps: readonly CertificateStep[] };
+  /** `steps`: those that `src/features/certs` has found due on these nodes. The model knows only their ids. */
+  readonly certificates: {
+    readonly nodes: readonly HostNode[];
+    readonly steps: readonly { readonly id: CertificateStepId }[];
+  };
 }
 
 export const CERTIFICATE_STEPS = [
@@ -80,7 +82,7 @@ export const CERTIFICATE_STEPS = [
   "install",
   "restart",
 ] as const;
-export type CertificateStep = Step<`${typeof CERTIFICATE_STEPS[number]}${"" | `:${string}`}`>;
+export type CertificateStepId = `${typeof CERTIFICATE_STEPS[number]}${"" | `:${string}`}`;
 
 /** Work on a host that is the same for every service. Each is a case of the playbook. */
 export type HostWork<K extends keyof HostWorks = keyof HostWorks> = {

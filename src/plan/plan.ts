@@ -7,7 +7,7 @@ import { classify } from "../classify/classify.ts";
 import { concerns, withLacking, withMore } from "../classify/missing_needs.ts";
 import type { Verdict } from "../model/change.ts";
 import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
-import type { Looked, PlannedChange, ServicePlan } from "../model/plan.ts";
+import type { CheckResult, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
 import type { Step } from "../playbook/dsl/step.ts";
@@ -28,7 +28,7 @@ const MOST_CHANGES = 128;
 export function planService(
   service: Service,
   configured: Target,
-  looked: Looked,
+  looked: CheckResult,
   request?: Request,
 ): ServicePlan {
   const { target = configured, lacking = {} } = looked;

@@ -47,3 +47,15 @@ export function bytes(n: number): string {
 /** " on n1"; nothing for a wait, which acts on no node, nor for a step whose id names the node. */
 export const placeText = (on = "", id = ""): string =>
   on === "" || on === "everywhere" || id.endsWith(`:${on}`) ? "" : ` on ${on}`;
+
+/**
+ * The words of an author's own refusal, which are all that it has, without counts and times. What is part of a name, an
+ * address or an id stays: n1, 10.0.0.11, 2379 behind a colon, 8e9e05c52164694d.
+ */
+export const lasting = (text: string): string =>
+  text
+    .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?Z?/g, "#")
+    .replaceAll(/\bonce\b/g, "# times")
+    .replaceAll(/\btime\b/g, "times")
+    .replaceAll(/(?<![\w.:-])\d+(?:\.\d+)?(?:\s?(?:ms|s|min|m|h))?(?![\w:-]|\.\d)/g, "#")
+    .replaceAll(/#(?: #)+/g, "#");

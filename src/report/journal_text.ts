@@ -6,7 +6,7 @@
 import { changeTitle } from "../model/change.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
-import { lasting } from "../alerts/problems.ts";
+import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
 import { needsPerson } from "../model/refusal.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";

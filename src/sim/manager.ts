@@ -5,7 +5,8 @@
  * @module
  */
 import type { Checks } from "../engine/facts/node_checks.ts";
-import type { Outside, ReturnNotes, Store } from "../engine/outside.ts";
+import type { Outside, ReturnNotes } from "../engine/outside.ts";
+import type { Store } from "../model/store.ts";
 import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";

@@ -8,7 +8,7 @@ import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from
 import { overPipes, type Spawn, uploadFile } from "./openssh/large_files.ts";
 import { fetchFile } from "./session/download.ts";
 import { type Limit, limit } from "./limit.ts";
-import { type Line, Lines, type Told } from "./pool_and_jump_hosts.ts";
+import { type Line, Lines, type OnFallback } from "./pool_and_jump_hosts.ts";
 import { takeLock } from "./session/lock_session.ts";
 import { type Manner, runScript } from "./session/exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
@@ -29,7 +29,7 @@ export interface SshFleetOptions {
   /** The files and the environment to find endpoints with. @default {readSurroundings()} */
   readonly surroundings?: Surroundings;
   /** Called with a host, and the reason why the system's `ssh` connects to it and not the built-in client. */
-  readonly told?: Told;
+  readonly onFallback?: OnFallback;
 }
 
 /** Scripts and files on one node at a time; the other sessions of a connection are left to locks. */
@@ -77,7 +77,7 @@ class SshFleet implements Fleet {
       limit(options.maxConnecting ?? 32),
       life,
       () => this.#surroundings().home,
-      options.told ?? (() => {}),
+      options.onFallback ?? (() => {}),
     );
     this.#maxOutput = options.maxOutput ?? 8 * 1024 * 1024;
     this.#holder = options.holder ?? `${hostname()}:${Deno.pid} since ${new Date().toISOString()}`;

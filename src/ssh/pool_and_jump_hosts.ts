@@ -92,8 +92,8 @@ class Network<C extends Connection> {
   }
 }
 
-/** What is told about a host that the system's `ssh` connects to. */
-export type Told = (host: string, why: string) => void;
+/** Gets the reason why a host is reached with the system's `ssh`. */
+export type OnFallback = (host: string, why: string) => void;
 
 /** What all connections of a fleet have in common. */
 export class Lines {
@@ -103,7 +103,7 @@ export class Lines {
   readonly #choices = new Map<string, Promise<Choice>>();
   /** The endpoints at which the system's `ssh` has failed to connect for a transfer. */
   readonly #withoutTransfers = new Set<string>();
-  readonly #told: Told;
+  readonly #onFallback: OnFallback;
   readonly #builtIn: Network<BuiltIn>;
   readonly #openSsh: Network<OpenSsh>;
 
@@ -113,8 +113,8 @@ export class Lines {
   }
 
   /** `home`: where the user's own `.ssh` is. */
-  constructor(connecting: Limit, life: Life, home: () => string, told: Told) {
-    this.#told = told;
+  constructor(connecting: Limit, life: Life, home: () => string, onFallback: OnFallback) {
+    this.#onFallback = onFallback;
     let means: Means | undefined;
     let masters: Masters | undefined;
     this.#builtIn = new Network(async (endpoint, via) => {
@@ -158,7 +158,7 @@ export class Lines {
     this.#choices.set(id, choosing);
     const choice = await choosing;
     if (choice.client === "openssh") {
-      if (known === undefined) this.#told(endpoint.name, choice.why);
+      if (known === undefined) this.#onFallback(endpoint.name, choice.why);
       return await this.#openSsh.open(endpoint);
     }
     const opened = await this.#builtIn.open(endpoint);
@@ -167,7 +167,7 @@ export class Lines {
     if (why === undefined) return opened;
     // Also if that fails: a server that counts refused logins should see no more than one each time.
     this.#choices.set(id, Promise.resolve({ client: "openssh", why }));
-    this.#told(endpoint.name, why);
+    this.#onFallback(endpoint.name, why);
     const other = await this.#openSsh.open(endpoint);
     return isTrouble(other) && opened.unblock !== NO_COMMON_ALGORITHM
       ? {

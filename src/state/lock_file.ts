@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { LockNote } from "../engine/outside.ts";
+import type { LockNote } from "../model/store.ts";
 
 interface LockFile {
   /** Undefined if the lock is held. Throws what the file system says. */

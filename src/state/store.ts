@@ -11,7 +11,7 @@ import { openSnapshot } from "./snapshot_file.ts";
 import { fileIn } from "./journal.ts";
 import { memoryOf } from "./memory_format.ts";
 import { lockFile } from "./lock_file.ts";
-import type { SnapshotFile, Store } from "../engine/outside.ts";
+import type { SnapshotFile, Store } from "../model/store.ts";
 import { reasonOf, StateError } from "./state_error.ts";
 import { fileNameOf, snapshotsDir } from "./paths.ts";
 import { listSnapshots } from "./snapshots.ts";

@@ -11,8 +11,8 @@ import { parseConfig } from "../../src/config/read.ts";
 import { applyService } from "../../src/engine/apply.ts";
 import { type Request, toRebuild } from "../../src/model/request.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
-import { bind } from "../../src/manager/registry.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
+import { bind, configFormat } from "../../src/manager/registry.ts";
 import { modelOf, simulationFor } from "../../src/manager/simulator_models.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
@@ -59,7 +59,8 @@ export class Simulator implements Testbed {
     const nodes = Object.fromEntries(this.hosts.map((name, at) => [name, { host: `192.0.2.${at + 1}` }]));
     const services = { [this.service]: serviceConfig(plugin.name, members, options, more) };
     const text = stringify({ version: 1, nodes, services });
-    const { config, problems } = parseConfig(text, "quorate.yaml", [plugin]), service = config?.services[0];
+    const { config, problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] }),
+      service = config?.services[0];
     this.#chosen = config && service ? { config, service } : JSON.stringify(problems);
   }
 
@@ -183,12 +184,16 @@ export class Simulator implements Testbed {
     if (typeof started === "string") return { code: 78, events, text: started };
     const { process, run } = started;
     if (args[0] === "status") {
-      const looked = { plugin: run.service.plugin, target: run.target, ...await this.#await(lookAt(run)) };
+      const looked = {
+        plugin: run.service.plugin,
+        target: run.target,
+        ...await this.#await(checkReadOnly(run)),
+      };
       const code = args.includes("--check") ? checkCode(looked) : 0;
       return { code, events, text: ink(fleetText([looked], false), false) };
     }
     if (args[0] === "plan" || args.includes("--dry-run")) {
-      const plan = planService(run.service, run.target, await this.#await(lookAt(run)), run.request);
+      const plan = planService(run.service, run.target, await this.#await(checkReadOnly(run)), run.request);
       return {
         code: plan.refusals.length === 0 ? 0 : 3,
         events,

@@ -7,14 +7,14 @@
 import assert from "node:assert/strict";
 import { ownFiles } from "../../src/cli/config.ts";
 import { compose } from "../../src/manager/compose.ts";
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 import { loadConfig } from "../../src/config/find_file.ts";
 import { watchChanges } from "./watch.ts";
 
 // Loading a custom plugin redirects the console to standard error.
 const { log } = console;
 const [path = "", state = "", most] = Deno.args;
-const { config } = await loadConfig({ path, env: {}, cwd: Deno.cwd() }, plugins, ownFiles);
+const { config } = await loadConfig({ path, env: {}, cwd: Deno.cwd() }, configFormat, ownFiles);
 assert.ok(config, `${path} is no config`);
 await using composed = compose(config.services.map((service) => ({ config, service })), state);
 log(

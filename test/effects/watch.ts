@@ -6,7 +6,7 @@
  * @module
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../src/model/fleet.ts";
 import type { Happening, Outcome } from "../../src/model/event.ts";
@@ -74,7 +74,7 @@ export async function watchChanges(most: number, newRun: () => Watchable): Promi
 }
 
 async function watchChange(run: Watchable): Promise<WatchedChange | undefined> {
-  const { verdict, seen } = await lookAt(run);
+  const { verdict, seen } = await checkReadOnly(run);
   if (verdict.kind !== "change") return undefined;
   const { after } = planChange(run.service, run.target, seen, verdict.change, true);
   const steps: Watched[] = [];
@@ -153,7 +153,7 @@ function watchedFleet(run: ServiceRun, tell: (watched: Watched) => void): Fleet 
     },
   };
 }
-const look = async (run: ServiceRun): Promise<Observation> => (await lookAt(run)).seen;
+const look = async (run: ServiceRun): Promise<Observation> => (await checkReadOnly(run)).seen;
 type RunOptions = Parameters<Session["run"]>[1];
 
 /** Looks until nothing differs, or for a while; what differs then. */

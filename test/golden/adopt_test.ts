@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Host } from "../../src/features/adopt/probe.ts";
 import { waysOf } from "../../src/features/adopt/candidate_configs.ts";
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat, plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
 import type { Adopt, Wishes } from "../../src/playbook/contract/adopt.ts";
@@ -129,7 +129,7 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
       input.options ?? {},
     );
     for (const text of texts) {
-      const { problems } = parseConfig(text, "quorate.yaml", [plugin]);
+      const { problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] });
       assert.deepEqual(problems.filter((p) => p.severity === "error"), [], text);
     }
     const said = texts.length > 0

@@ -11,6 +11,7 @@ import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
 import { forAll, mostly } from "./for_all.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 
 const syntax = ["\n", "# ", ": ", "'", '"', "}\n", "]", "- ", "&a", "*a", "!!x", "%", "--\n", "="];
 const invisible = ["\u2028", "\u0085", "\u202e"];
@@ -132,7 +133,7 @@ function testAdoption(
       assert.ok(texts.length > 0 || remarks.some((r) => r.kind === "stop"));
       for (const one of texts) {
         configs++;
-        const { config, problems } = parseConfig(one, "quorate.yaml", [plugin]);
+        const { config, problems } = parseConfig(one, "quorate.yaml", { ...configFormat, plugins: [plugin] });
         const wrong = problems.filter((p) => p.severity === "error");
         // Each word is one that a config takes; what clashes is for a person to sort out.
         if (wrong.some((p) => /have the same address|has two options that conflict/.test(p.message))) {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parseConfig } from "../../src/config/read.ts";
 import { renderProblem } from "../../src/config/error_text.ts";
-import { plugins } from "../unit/config/plugins.ts";
 import { forAll } from "./for_all.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 
 const examples = new URL("../../examples/", import.meta.url);
 const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>
@@ -12,7 +12,7 @@ const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>
 
 /** Reads and renders; every position must be in the text. */
 function problemsOf(text: string): readonly string[] {
-  const { config, problems } = parseConfig(text, "q.yaml", plugins);
+  const { config, problems } = parseConfig(text, "q.yaml", configFormat);
   const lines = text.split("\n");
   assert.equal(config === undefined, problems.some((p) => p.severity === "error"));
   return problems.map((p) => {

@@ -1,6 +1,6 @@
 /** A fleet by seed on which nothing goes wrong: what a plan of it says, and what a run then does. */
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import { subjectOf } from "../../src/model/change.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";
@@ -140,7 +140,7 @@ export async function lookAhead(fleet: Fleet, seed: number): Promise<Ahead> {
 
   const looked = { plan: undefined as ServicePlan | undefined };
   const run = runOf(service, target);
-  lookAt(run).then((seen) => {
+  checkReadOnly(run).then((seen) => {
     looked.plan = planService(service, target, seen);
   });
   await world.time.pass(() => looked.plan !== undefined, world.time.now + HOUR_MS);

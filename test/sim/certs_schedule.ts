@@ -16,8 +16,8 @@ import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
-import type { Looked } from "../../src/model/plan.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
+import type { CheckResult } from "../../src/model/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { modelOf } from "../../src/manager/simulator_models.ts";
 import { authority, type CaName, caOf, DAY_MS, leafOf, LIFETIME_MS, prepare } from "./certs/authorities.ts";
@@ -187,8 +187,8 @@ class Schedule {
       configPath: "quorate.yaml",
       authority: authority(this.signer, () => false),
     };
-    let looked: Looked | undefined;
-    lookAt(run).then((found) => looked = found);
+    let looked: CheckResult | undefined;
+    checkReadOnly(run).then((found) => looked = found);
     await world.pass(HOUR_MS, () => looked !== undefined);
     const plan = await withCertificates(run, looked!, (one) => planService(service, target, one));
     const started = recordStarts(world);

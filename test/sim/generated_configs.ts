@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { parseConfig } from "../../src/config/read.ts";
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 import { simulationFor } from "../../src/manager/simulator_models.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
 
@@ -230,7 +230,7 @@ export const yamlOf = (config: Generated): string => stringify(config, { aliasDu
 
 /** What `quorate simulate` plays for a config. Throws if the config is invalid. */
 export function subjectOf(generated: Generated): Subject {
-  const text = yamlOf(generated), { config, problems } = parseConfig(text, "quorate.yaml", plugins);
+  const text = yamlOf(generated), { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
   const [service] = config?.services ?? [];
   assert.ok(config && service, `${text}\n${JSON.stringify(problems)}`);
   return simulationFor({ config, service })?.subject ?? assert.fail();

@@ -3,7 +3,7 @@
  * runs of `apply` that follow it.
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import { subjectOf as changed } from "../../src/model/change.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { ServicePlan } from "../../src/model/plan.ts";
@@ -185,7 +185,7 @@ export async function planAndApply(seed: number): Promise<Compared> {
   } else if (random.percent(15) && wipe(world, host)) story.push(`${host.name} is wiped`);
   await pass(20_000);
 
-  const run = runOf(after), plan = planService(run.service, run.target, await finish(lookAt(run)));
+  const run = runOf(after), plan = planService(run.service, run.target, await finish(checkReadOnly(run)));
   const started = recordStarts(world), ran: string[] = [];
   const { outcome } = await apply(after, undefined, (change) => ran.push(change));
   story.push(

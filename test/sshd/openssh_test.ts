@@ -44,7 +44,7 @@ async function manager(sshd: Sshd, config: string, agent?: string): Promise<Mana
     fleet,
     async tries(host, ssh) {
       const why: string[] = [];
-      await using ours = fleet(host, ssh, { told: (_, reason) => void why.push(reason) });
+      await using ours = fleet(host, ssh, { onFallback: (_, reason) => void why.push(reason) });
       return { reply: await ours.run("n", "true", { timeoutMs }), why };
     },
   };
@@ -131,7 +131,7 @@ builtIn.test(
     for (const file of [key, `${key}.pub`, `${key}-cert.pub`]) await Deno.remove(file);
     const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`), agent.socket);
     const why: string[] = [];
-    await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
+    await using fleet = ours.fleet("db", {}, { onFallback: (_, reason) => void why.push(reason) });
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
     assert.deepEqual(why, ["the agent has a certificate"]);
 
@@ -225,7 +225,7 @@ builtIn.test("a host that asks for nothing special is the built-in client's, and
   );
   const before = children(Deno.pid);
   const why: string[] = [];
-  await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
+  await using fleet = ours.fleet("db", {}, { onFallback: (_, reason) => void why.push(reason) });
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
   assert.deepEqual([why, children(Deno.pid)], [[], before]);
 });
@@ -237,7 +237,7 @@ builtIn.test(
     await certified(sshd, `${ours.home}/.ssh/id_ed25519`);
     await keygen(`${ours.home}/.ssh/id_ecdsa`, "ecdsa");
     const why: string[] = [];
-    await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
+    await using fleet = ours.fleet("db", {}, { onFallback: (_, reason) => void why.push(reason) });
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
     sshd.signalSessions();
     await until("it is gone", () => sshd.sessions().length === 0);

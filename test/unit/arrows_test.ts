@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { codeOf, files, filesIn, type Import, imports } from "./imports.ts";
 
-const folderOf = (path: string): string => path.split("/").slice(0, 2).join("/");
-const told = (list: readonly Import[]): readonly string[] => list.map((i) => `${i.from} imports ${i.to}`);
+/** Each feature counts as a folder of its own. */
+const folderOf = (path: string): string =>
+  /^src\/features\/\w+(?=\/)/.exec(path)?.[0] ?? path.split("/").slice(0, 2).join("/");
+const listed = (list: readonly Import[]): readonly string[] => list.map((i) => `${i.from} imports ${i.to}`);
 
 /** All of our files that these reach, types included. */
 function reach(from: readonly string[]): ReadonlySet<string> {
@@ -23,7 +25,6 @@ const pure = [
   "src/classify",
   "src/observe",
   "src/playbook",
-  "src/playbook/formats",
   "src/plan",
   "plugins/ceph-mon",
   "plugins/etcd",
@@ -34,7 +35,7 @@ const pure = [
 Deno.test("the import lines are read: many of them, and all that are ours exist", () => {
   assert.ok(imports.length > 200);
   const ours = imports.filter((i) => i.to.startsWith("src/") || i.to.startsWith("plugins/"));
-  assert.deepEqual(told(ours.filter((i) => i.to.endsWith(".ts") && !files.includes(i.to))), []);
+  assert.deepEqual(listed(ours.filter((i) => i.to.endsWith(".ts") && !files.includes(i.to))), []);
 });
 
 for (const folder of pure) {
@@ -43,7 +44,7 @@ for (const folder of pure) {
     const foreign = imports.filter((i) =>
       reached.has(i.from) && !files.includes(i.to) && !/\.(sh|py)$/.test(i.to)
     );
-    assert.deepEqual(told(foreign), [], "no package and nothing of the runtime");
+    assert.deepEqual(listed(foreign), [], "no package and nothing of the runtime");
     // `process.roles` is a setting of Kafka.
     const doing = [...reached].filter((f) =>
       /\b(Deno|process|performance|localStorage)\.(?!roles\b)|\bDate\.now\(|new Date\(\)|Math\.random\(|\b(setTimeout|setInterval)\(/
@@ -58,12 +59,19 @@ for (const folder of pure) {
 Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
   const plugins = imports.filter((i) => i.from.startsWith("plugins/"));
   assert.ok(plugins.length > 10);
-  assert.deepEqual(told(plugins.filter((i) => i.to !== "mod.ts" && folderOf(i.to) !== folderOf(i.from))), []);
+  assert.deepEqual(
+    listed(plugins.filter((i) => i.to !== "mod.ts" && folderOf(i.to) !== folderOf(i.from))),
+    [],
+  );
 });
 
 Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only, and never with a body of its own", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
-  assert.deepEqual([...from].sort(), ["src/playbook/formats", "src/model", "src/playbook", "src/supervisors"]);
+  assert.deepEqual([...from].sort(), [
+    "src/model",
+    "src/playbook",
+    "src/supervisors",
+  ]);
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 
@@ -78,11 +86,12 @@ Deno.test("mod.ts lists its exports by name, and no plugin or example imports a 
   assert.deepEqual(uses, []);
 });
 
-Deno.test("nothing imports the command line but the executable, and no plugin but src/manager and src/sim", () => {
+Deno.test("nothing imports the command line but the executable, and no plugin but three folders", () => {
   const into = (folder: string) =>
     imports.filter((i) => i.to.startsWith(folder) && !i.from.startsWith(folder));
   assert.deepEqual([...new Set(into("src/cli/").map((i) => i.from))], ["src/main.ts"]);
   assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))].sort(), [
+    "src/authoring",
     "src/manager",
     "src/sim",
   ]);
@@ -115,23 +124,28 @@ for (
 
 Deno.test("SSH knows the model only", () => {
   const ours = imports.filter((i) => i.from.startsWith("src/ssh/") && files.includes(i.to));
-  assert.deepEqual(told(ours.filter((i) => !/^src\/(ssh|model)\//.test(i.to))), []);
+  assert.deepEqual(listed(ours.filter((i) => !/^src\/(ssh|model)\//.test(i.to))), []);
 });
 
-Deno.test("folders import each other in no circle, types apart", () => {
+Deno.test("folders import each other in no cycle, not even through types", () => {
   const next = new Map<string, Set<string>>();
   for (const i of imports) {
     const [a, b] = [folderOf(i.from), folderOf(i.to)];
-    if (i.typeOnly || a === b || !files.includes(i.to)) continue;
+    if (a === b || !files.includes(i.to)) continue;
     next.set(a, (next.get(a) ?? new Set()).add(b));
   }
-  const circleFrom = (path: readonly string[]): readonly string[] | undefined => {
-    for (const to of next.get(path.at(-1) ?? "") ?? []) {
-      if (to === path[0]) return [...path, to];
-      const found = path.includes(to) ? undefined : circleFrom([...path, to]);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  };
-  assert.deepEqual([...next.keys()].map((f) => circleFrom([f])).filter((c) => c !== undefined), []);
+  // What is left when folders without imports are removed again and again is in a cycle, or imports one.
+  for (let size = -1; size !== next.size;) {
+    size = next.size;
+    for (const [from, to] of next) if ([...to].every((one) => !next.has(one))) next.delete(from);
+  }
+  assert.deepEqual([...next.keys()], []);
+});
+
+Deno.test("src has at most 20 top folders, and a pass names no feature", () => {
+  const top = new Set(files.flatMap((file) => /^src\/(\w+)\//.exec(file)?.[1] ?? []));
+  assert.ok(top.size <= 20, [...top].join(" "));
+  const pass = "src/manager/manager.ts";
+  assert.deepEqual(listed(imports.filter((i) => i.from === pass && /^src\/features\/\w+\//.test(i.to))), []);
+  assert.doesNotMatch(codeOf(pass), /backup|drill|readiness|reboot|certificate/i);
 });

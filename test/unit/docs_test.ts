@@ -4,7 +4,7 @@ import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/help/explain_cases.ts";
 import { keyText, ruleText, termText, topics } from "../../src/cli/help/explain_topics.ts";
 import { reference } from "../../src/config/reference.ts";
-import { plugins } from "../../src/manager/registry.ts";
+import { configFormat } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { ruleNames } from "../../src/model/refusal.ts";
 
@@ -51,7 +51,9 @@ Deno.test("`quorate explain` prints no Markdown table, code block or link", () =
 });
 
 Deno.test("the reference names durations, and the words that a list accepts", () => {
-  const values = new Map(reference(plugins).flatMap(({ keys }) => keys.map((key) => [key.name, key.value])));
+  const values = new Map(
+    reference(configFormat).flatMap(({ keys }) => keys.map((key) => [key.name, key.value])),
+  );
   for (const key of ["stabilize", "backup.every", "tls.issue.lifetime"]) {
     assert.equal(values.get(key), "duration");
   }
@@ -92,7 +94,7 @@ Deno.test("links between pages lead somewhere", () => {
 
 Deno.test("the signals that docs/timer.md shows are a config that is right", () => {
   const [, yaml = ""] = /```yaml\n([\s\S]*?)```/.exec(read("docs/timer.md")) ?? [];
-  const { config, problems } = parseConfig(read("examples/quorate.yaml") + yaml, "q.yaml", plugins);
+  const { config, problems } = parseConfig(read("examples/quorate.yaml") + yaml, "q.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.equal(config?.alerts?.command?.[0], "/usr/local/bin/notify");
   assert.match(config?.metrics?.textfile ?? "", /\.prom$/);

@@ -6,7 +6,7 @@
  */
 import { type Asks, isPath, linesOf, outputOf, type Remark, runningOn, stopOn, type Wishes } from "quorate";
 import { settingsIn } from "../settings/config_file.ts";
-import { flagOf, keyOf, type Told } from "../settings/sources.ts";
+import { type EtcdSettings, flagOf, keyOf } from "../settings/sources.ts";
 import { etcdOptions } from "../options_spec.ts";
 
 /** One running etcd. */
@@ -25,7 +25,7 @@ export interface Found {
   /** Its environment file; the first that names etcd's variables. */
   readonly envFile: string | undefined;
   /** What of it the next look sees: the variables of that file, and flags. */
-  readonly told: Told;
+  readonly told: EtcdSettings;
   /** A file of `ETCDCTL_*` variables that a shell can read. */
   readonly ctlEnv: string | undefined;
 }

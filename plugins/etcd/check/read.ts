@@ -37,7 +37,7 @@ import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
-import type { Told } from "../settings/sources.ts";
+import type { EtcdSettings } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { readSpace } from "../tasks/space.ts";
 import { versionSaid } from "../versions/version.ts";
@@ -93,7 +93,7 @@ export function readEtcd(
 }
 
 /** A node that has never run has no setting yet. */
-const logInUse = (told: Told, view: ServiceView | undefined, o: EtcdOptions): string | undefined =>
+const logInUse = (told: EtcdSettings, view: ServiceView | undefined, o: EtcdOptions): string | undefined =>
   inEffect(told, "ETCD_WAL_DIR")?.value ??
     (view?.identity !== undefined && view.pristine === "no" ? `${o.dataDir}/member/wal` : undefined);
 

@@ -8,11 +8,16 @@ import { type Asks, type HostNode, type Notice, outputOf } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { LISTEN_CLIENT, LISTEN_PEER, ownSettings } from "../settings/desired_settings.ts";
 import { isDefault, sameSetting } from "../settings/drift.ts";
-import { configFileOf, flagOf, type Told } from "../settings/sources.ts";
+import { configFileOf, type EtcdSettings, flagOf } from "../settings/sources.ts";
 import { otherName } from "../versions/settings.ts";
 import { assignmentsIn, isUnread } from "./read_settings.ts";
 
-export function unreadFileNotices(asks: Asks, told: Told, node: HostNode, o: EtcdOptions): readonly Notice[] {
+export function unreadFileNotices(
+  asks: Asks,
+  told: EtcdSettings,
+  node: HostNode,
+  o: EtcdOptions,
+): readonly Notice[] {
   if (configFileOf(told) !== undefined || !isUnread(outputOf(asks.unit) ?? "", o.envFile)) return [];
   if (asks.told?.code !== 0) return [];
   const keys = lacking(new Map(assignmentsIn(asks.told)), node, o);

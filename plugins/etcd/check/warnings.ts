@@ -9,7 +9,14 @@ import { type EtcdOptions, tlsFor } from "../options.ts";
 import { aloneBy } from "../settings/force_new_cluster.ts";
 import { movesBy } from "../settings/data_dir_moved.ts";
 import { LISTEN_CLIENT, LISTEN_PEER } from "../settings/desired_settings.ts";
-import { configFileOf, flagged, flagOf, IN_LATER_FILE, shadowed, type Told } from "../settings/sources.ts";
+import {
+  configFileOf,
+  type EtcdSettings,
+  flagged,
+  flagOf,
+  IN_LATER_FILE,
+  shadowed,
+} from "../settings/sources.ts";
 import { flawOf } from "../settings/nested_data.ts";
 import { etcdFaults } from "../versions/advisories.ts";
 import { crlWarnings } from "../versions/crl.ts";
@@ -19,7 +26,7 @@ import { endsWith, ignoredBy } from "../versions/settings.ts";
 export const etcdNotices = (
   view: ServiceView | undefined,
   installed: string | undefined,
-  told: Told | undefined,
+  told: EtcdSettings | undefined,
   options: EtcdOptions,
   former?: string,
 ): readonly Notice[] => [
@@ -61,7 +68,7 @@ function formerNotices(
 /** Why the next start of `program` would fail or do harm. */
 export function startFaults(
   program: string | undefined,
-  told: Told,
+  told: EtcdSettings,
   options: EtcdOptions,
 ): readonly string[] {
   const { unit, envFile } = options, version = parseVersion(program);
@@ -79,7 +86,11 @@ export function startFaults(
   ].filter((text) => text !== undefined);
 }
 
-function settingNotices(program: string | undefined, told: Told, options: EtcdOptions): readonly Notice[] {
+function settingNotices(
+  program: string | undefined,
+  told: EtcdSettings,
+  options: EtcdOptions,
+): readonly Notice[] {
   const version = parseVersion(program), flaw = flawOf(told, options);
   const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.what);
   const texts = [
@@ -95,7 +106,7 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
   return texts.filter((text) => text !== undefined).map((text) => ({ code: "unit", text }));
 }
 
-const passes = (unit: string, told: Told, key: string): string =>
+const passes = (unit: string, told: EtcdSettings, key: string): string =>
   `${unit} passes ${flagOf(key)}=${flagged(told, key)}`;
 
 /** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
@@ -110,7 +121,7 @@ function overriddenCa(o: EtcdOptions): readonly string[] {
 }
 
 /** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */
-function plainPeersByFlag(told: Told, o: EtcdOptions): readonly string[] {
+function plainPeersByFlag(told: EtcdSettings, o: EtcdOptions): readonly string[] {
   const urls = flagged(told, "ETCD_LISTEN_PEER_URLS");
   return !o.configureMembers || tlsFor(o, "peers") === undefined || !urls?.startsWith("http:") ? [] : [
     `peers connect without TLS, because ${o.unit} passes --listen-peer-urls=${urls}: move that flag into ${o.envFile} ` +
@@ -119,7 +130,7 @@ function plainPeersByFlag(told: Told, o: EtcdOptions): readonly string[] {
 }
 
 /** The settings of the config that have no effect. Of a list of URLs only the scheme counts, because hosts may name other addresses. */
-function overriddenByLaterFile(told: Told, o: EtcdOptions): readonly string[] {
+function overriddenByLaterFile(told: EtcdSettings, o: EtcdOptions): readonly string[] {
   if (!o.configureMembers || configFileOf(told) !== undefined) return [];
   const later = (key: string): string | undefined => told[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
@@ -136,7 +147,7 @@ function overriddenByLaterFile(told: Told, o: EtcdOptions): readonly string[] {
 }
 
 /** Where the config is not what a member does, and Quorate leaves it so. */
-function otherwise(told: Told, options: EtcdOptions): readonly string[] {
+function otherwise(told: EtcdSettings, options: EtcdOptions): readonly string[] {
   const { configureMembers, env, tls, unit } = options;
   if (!configureMembers || configFileOf(told) !== undefined) return [];
   const overridden = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted);

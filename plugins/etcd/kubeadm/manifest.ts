@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { isOn, type Told } from "../settings/sources.ts";
+import { type EtcdSettings, isOn } from "../settings/sources.ts";
 
 export interface Manifest {
   /** By their names with dashes, such as `--data-dir`. */
-  readonly flags: Told;
+  readonly flags: EtcdSettings;
   /** From the tag of the image. */
   readonly version: string | undefined;
   /** The paths that are both a `hostPath` and a `mountPath`. */

@@ -10,7 +10,7 @@ import { podOf } from "../kubeadm/reading.ts";
 import type { EtcdOptions } from "../options.ts";
 import { INITIAL_CLUSTER, INITIAL_STATE } from "../settings/desired_settings.ts";
 import { inEffect } from "../settings/effective.ts";
-import { isOn, type Told } from "../settings/sources.ts";
+import { type EtcdSettings, isOn } from "../settings/sources.ts";
 import { spaceDetails } from "../tasks/space.ts";
 
 type Outlook = ReturnType<NonNullable<ReadinessCapability["outlook"]>>;
@@ -43,7 +43,7 @@ export function etcdOutlook(o: EtcdOptions, facts: NodeFacts, seen: Observation)
 }
 
 /** Source: `bootstrapCluster` in etcd's server/etcdserver/bootstrap.go. Without a list, etcd lists only the member itself. */
-function emptyStart(told: Told, members: number): NonNullable<Outlook["emptyStart"]> {
+function emptyStart(told: EtcdSettings, members: number): NonNullable<Outlook["emptyStart"]> {
   const discovery = ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS"]
     .map((key) => inEffect(told, key)).find((one) => one !== undefined);
   if (discovery !== undefined) {

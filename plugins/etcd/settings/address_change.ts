@@ -26,7 +26,7 @@ import {
 } from "quorate";
 import { type EtcdOptions, hostIn, isIp } from "../options.ts";
 import { inEffect, placeOf, type Setting } from "./effective.ts";
-import { OVERRULED, RESOLVED, STALE, type Told, UNREAD } from "./sources.ts";
+import { type EtcdSettings, OVERRULED, RESOLVED, STALE, UNREAD } from "./sources.ts";
 import { startOf } from "../versions/rules.ts";
 
 const LISTEN = ["PEER", "CLIENT", "CLIENT_HTTP", "METRICS"].map((name) => `ETCD_LISTEN_${name}_URLS`);
@@ -45,7 +45,7 @@ interface Stale {
 /** Reads the answer `addresses` of a check. `own`: the member as its own database lists it. */
 export function readStale(
   { addresses }: Asks,
-  told: Told,
+  told: EtcdSettings,
   n: HostNode,
   own: RecordedMember | undefined,
 ): Stale {
@@ -66,7 +66,7 @@ export function readStale(
 }
 
 /** The keys that a check adds to the settings of a node with stale addresses. */
-export function staleKeys(asks: Asks, { all }: Stale): Told {
+export function staleKeys(asks: Asks, { all }: Stale): EtcdSettings {
   if (all.length === 0) return {};
   const local = asks.addresses?.out.split("\n").map(canonicalIp) ?? [];
   const own = (asks["own-name"]?.out.match(/^\S+/gm) ?? []).map(canonicalIp)
@@ -81,7 +81,7 @@ interface Correction extends Setting {
 }
 
 /** The settings that name an address that the host no longer has. */
-function correctionsOf(told: Told, n: HostNode, o: EtcdOptions): readonly Correction[] {
+function correctionsOf(told: EtcdSettings, n: HostNode, o: EtcdOptions): readonly Correction[] {
   const stale = told[STALE]?.split(",") ?? [];
   const address = canonicalIp(n.address);
   // etcd binds to addresses only. A wildcard in place of the old one would expose the member more than before.
@@ -106,16 +106,21 @@ function correctionsOf(told: Told, n: HostNode, o: EtcdOptions): readonly Correc
   });
 }
 
-const isWritable = ({ by, wanted }: Correction, told: Told): boolean =>
+const isWritable = ({ by, wanted }: Correction, told: EtcdSettings): boolean =>
   wanted !== undefined && told[UNREAD] === undefined && told[OVERRULED] === undefined &&
   (by === "envFile" || by === "unit");
 
 /** Corrections that only an operator can make. A member with data ignores its initial peer URL, and one that joins gets it from us. */
-const manual = (told: Told, n: HostNode, o: EtcdOptions): readonly Correction[] =>
+const manual = (told: EtcdSettings, n: HostNode, o: EtcdOptions): readonly Correction[] =>
   correctionsOf(told, n, o).filter((one) => !isWritable(one, told) && !one.key.startsWith("ETCD_INITIAL_"));
 
 /** The address that keeps a member from serving although Quorate starts it. */
-export const lastingAddress = (stale: Stale, told: Told, n: HostNode, o: EtcdOptions): string | undefined =>
+export const lastingAddress = (
+  stale: Stale,
+  told: EtcdSettings,
+  n: HostNode,
+  o: EtcdOptions,
+): string | undefined =>
   stale.recorded ?? (!o.configureMembers || manual(told, n, o).length > 0 ? stale.all[0] : undefined);
 
 /** Writes the node's address in place of those that its host no longer has. No steps if there are none. */

@@ -7,10 +7,10 @@
 import type { Change, Observation, Refusal } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
-import { configFileOf, MOVES, type Told } from "./sources.ts";
+import { configFileOf, type EtcdSettings, MOVES } from "./sources.ts";
 
 /** What a person has to correct; undefined if the next start finds the data. */
-export const movesBy = (told: Told, { envFile }: EtcdOptions): string | undefined =>
+export const movesBy = (told: EtcdSettings, { envFile }: EtcdOptions): string | undefined =>
   told[MOVES] &&
   `${configFileOf(told) ?? envFile} has ${
     told[MOVES]

@@ -7,6 +7,7 @@ import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } 
 import { type EtcdOptions, peerUrl, withScheme } from "../options.ts";
 import {
   configFileOf,
+  type EtcdSettings,
   flagged,
   IN_UNIT,
   isOfFirstStart,
@@ -14,7 +15,6 @@ import {
   keyOf,
   overriding,
   shadowed,
-  type Told,
   UNHEARD,
   UNREAD,
 } from "./sources.ts";
@@ -73,7 +73,7 @@ export function etcdDrift(
       : lost || (ours && startsEmpty(there))
       ? sealing(there, options, node, lost)
       : {}),
-    // Told again what the flag says, etcd_set_keys puts the variable out of force.
+    // EtcdSettings again what the flag says, etcd_set_keys puts the variable out of force.
     ...Object.fromEntries(shadowed(there).map((key) => [key, flagged(there, key) ?? ""])),
     ...(isWritable(there, options) ? together : {}),
   };
@@ -86,17 +86,17 @@ export function etcdDrift(
 }
 
 /** Whether the host has lost its settings: etcd listens on no address, and the other members expect it at `wantedPeer`. */
-const isLost = (there: Told, { peerUrls }: Pick<Member, "peerUrls">, wantedPeer: string): boolean =>
+const isLost = (there: EtcdSettings, { peerUrls }: Pick<Member, "peerUrls">, wantedPeer: string): boolean =>
   there[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
 
 /** The environment file has settings that Quorate keeps. */
-export const inFile = (there: Told): boolean => LISTEN_PEER in there || LISTEN_CLIENT in there;
+export const inFile = (there: EtcdSettings): boolean => LISTEN_PEER in there || LISTEN_CLIENT in there;
 
 /**
  * A member list may come from outside the environment file and the flags: from a variable of the unit, from discovery, or from a
  * setting of the first start that Quorate does not know.
  */
-const hasForeignList = (there: Told): boolean =>
+const hasForeignList = (there: EtcdSettings): boolean =>
   Object.entries(there).some(([name, value]) => {
     const key = name.startsWith("--") ? keyOf(name) : name.replace(IN_UNIT, "");
     return value !== "" && isOfFirstStart(key) &&
@@ -109,7 +109,7 @@ const KNOWN_AT_FIRST_START =
  * With `existing` and a list of the others, etcd starts on an empty disk under its former id, with its vote (seen on 3.5). With `new`
  * it asks the others first, and exits. Earlier releases of Quorate wrote `existing` beside such a list.
  */
-const unsealing = (there: Told): Readonly<Record<string, string>> =>
+const unsealing = (there: EtcdSettings): Readonly<Record<string, string>> =>
   there[INITIAL_STATE] === "existing" && flagged(there, INITIAL_STATE) === undefined
     ? { [INITIAL_STATE]: "new" }
     : {};
@@ -122,7 +122,7 @@ const unsealing = (there: Told): Readonly<Record<string, string>> =>
  * `existing` written beside a flag that lists others.
  */
 function sealing(
-  there: Told,
+  there: EtcdSettings,
   options: EtcdOptions,
   node: HostNode,
   lost: boolean,
@@ -136,7 +136,7 @@ function sealing(
 }
 
 /** The settings of a formed member would let it start after the loss of its disk. */
-export function startsEmpty(there: Told): boolean {
+export function startsEmpty(there: EtcdSettings): boolean {
   const list = flagged(there, INITIAL_CLUSTER) ?? there[INITIAL_CLUSTER];
   const state = flagged(there, INITIAL_STATE) ?? there[INITIAL_STATE];
   return (state ?? (list === undefined ? "existing" : "new")) !== "existing" ||

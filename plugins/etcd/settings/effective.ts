@@ -5,7 +5,7 @@
  * @module
  */
 import type { EtcdOptions } from "../options.ts";
-import { configFileOf, flagged, flagOf, IN_CONFIG, IN_UNIT, type Told, UNREAD } from "./sources.ts";
+import { configFileOf, type EtcdSettings, flagged, flagOf, IN_CONFIG, IN_UNIT, UNREAD } from "./sources.ts";
 
 export interface Setting {
   readonly value: string;
@@ -18,7 +18,7 @@ const given = (value: string | undefined, name: string, by: Setting["by"]): Sett
   value ? { value, name, by } : undefined;
 
 /** `key` is the name of the variable. Undefined if etcd uses its default. */
-export function inEffect(told: Told, key: string): Setting | undefined {
+export function inEffect(told: EtcdSettings, key: string): Setting | undefined {
   if (configFileOf(told) !== undefined) {
     return given(told[IN_CONFIG + key], flagOf(key).slice(2), "configFile");
   }
@@ -27,7 +27,11 @@ export function inEffect(told: Told, key: string): Setting | undefined {
 }
 
 /** Where an operator finds the setting on its node. */
-export const placeOf = ({ by }: Pick<Setting, "by">, told: Told, { envFile, unit }: EtcdOptions): string =>
+export const placeOf = (
+  { by }: Pick<Setting, "by">,
+  told: EtcdSettings,
+  { envFile, unit }: EtcdOptions,
+): string =>
   by === "envFile"
     ? envFile
     : by === "configFile"

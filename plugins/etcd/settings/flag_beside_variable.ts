@@ -5,10 +5,10 @@
  */
 import { configures, given, type HostNode, node, run, sh, step, text } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { flagged, shadowed, type Told } from "./sources.ts";
+import { type EtcdSettings, flagged, shadowed } from "./sources.ts";
 
 /** Puts variables out of force beside which a flag stands: etcd does not start with both. No steps where there are none. */
-export const unshadow = (n: HostNode, told: Told | undefined, o: EtcdOptions) => {
+export const unshadow = (n: HostNode, told: EtcdSettings | undefined, o: EtcdOptions) => {
   const keys = told === undefined || !o.configureMembers ? [] : shadowed(told);
   const words = keys.map((key) => text`${key}=${told === undefined ? "" : flagged(told, key) ?? ""}`);
   return given(keys.length > 0 && n, (at) => [

@@ -18,20 +18,20 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
-import { configFileOf, FORCE, FORCED, isOn, OVERRULED, type Told, UNREAD } from "./sources.ts";
+import { configFileOf, type EtcdSettings, FORCE, FORCED, isOn, OVERRULED, UNREAD } from "./sources.ts";
 
 /** What Quorate writes in the place of that variable. */
 export const together = { [FORCE]: "false" } as const;
 
 /** The environment file says it, the next start obeys that file, and Quorate may write there. */
-export const isWritable = (told: Told, { configureMembers }: EtcdOptions): boolean =>
+export const isWritable = (told: EtcdSettings, { configureMembers }: EtcdOptions): boolean =>
   configureMembers && isOn(told[FORCE]) && configFileOf(told) === undefined &&
   (told[FORCED] ?? FORCE) === FORCE &&
   told[OVERRULED] === undefined && told[UNREAD] === undefined;
 
 /** Where the next start hears it, as a person looks for it: `setting` in `file`. Undefined if it does not. */
 export function aloneBy(
-  told: Told,
+  told: EtcdSettings,
   { unit, envFile }: EtcdOptions,
 ): { readonly setting: string; readonly file: string } | undefined {
   const by = told[FORCED];

@@ -25,7 +25,7 @@ import {
   wait,
 } from "quorate";
 import type { Context } from "../context.ts";
-import { configFileOf, flagged, OVERRULED, type Told, UNREAD } from "./sources.ts";
+import { configFileOf, type EtcdSettings, flagged, OVERRULED, UNREAD } from "./sources.ts";
 
 const OF_ONE_START = [
   "ETCD_NAME",
@@ -35,7 +35,7 @@ const OF_ONE_START = [
 ];
 
 /** The environment file alone does not tell this node's etcd which cluster to join. */
-export const needsMore = (told: Told): boolean =>
+export const needsMore = (told: EtcdSettings): boolean =>
   configFileOf(told) !== undefined || told[UNREAD] !== undefined || told[OVERRULED] !== undefined ||
   OF_ONE_START.some((key) => flagged(told, key) !== undefined);
 

@@ -31,7 +31,7 @@ import {
   urlsIn,
   urlsLikePeers,
 } from "./listen_like_peers.ts";
-import { configFileOf, overriding, STALE, type Told, UNHEARD, UNREAD } from "./sources.ts";
+import { configFileOf, type EtcdSettings, overriding, STALE, UNHEARD, UNREAD } from "./sources.ts";
 
 /** What a step or a check knows of the service. */
 export interface Cluster {
@@ -51,7 +51,7 @@ const entryOf = (n: HostNode, { seen, options }: Cluster): Member | undefined =>
   [memberOn(seen, n.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(n, options)));
 
 /** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
-function hasOwnSettings(n: HostNode, told: Told, c: Cluster): boolean {
+function hasOwnSettings(n: HostNode, told: EtcdSettings, c: Cluster): boolean {
   const url = peerUrl(n, c.options), advertised = inEffect(told, ADVERTISE_PEER)?.value;
   const listens = urlsIn(inEffect(told, LISTEN_PEER)?.value);
   return listens.length > 0 && told[STALE] === undefined && (!isLocalOnly(listens) || isLocalOnly([url])) &&
@@ -126,7 +126,7 @@ export function settingsToJoin(n: HostNode, c: Cluster, program: string | undefi
 }
 
 /** What all peers have besides the config. Their version may be another one, and TLS follows from the options. */
-function lostWithFile(j: Joiner, told: Told, wanted: Settings): Settings {
+function lostWithFile(j: Joiner, told: EtcdSettings, wanted: Settings): Settings {
   const isFree = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
     !/^ETCD_(\w*AUTO_TLS|CONFIG_FILE)$/.test(key) &&

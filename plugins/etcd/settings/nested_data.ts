@@ -13,7 +13,7 @@ import type { Change, HostNode, Observation, Refusal } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { inEffect } from "./effective.ts";
-import { NESTED, type Told } from "./sources.ts";
+import { type EtcdSettings, NESTED } from "./sources.ts";
 
 interface Flaw {
   readonly what: string;
@@ -22,7 +22,7 @@ interface Flaw {
 }
 
 /** What a person should correct before a member has to go; undefined if its data directory is whole and its own. */
-export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | undefined {
+export function flawOf(told: EtcdSettings, { dataDir, walDir }: EtcdOptions): Flaw | undefined {
   const inner = told[NESTED];
   if (inner !== undefined) {
     return {

@@ -15,7 +15,7 @@
  * The settings that a node's etcd gets: variables of the environment file and flags, each by its name, e.g.
  * `{ ETCD_NAME: "n1", "--data-dir": "/var/lib/etcd" }`. The constants below are further keys, which say how the settings reach etcd.
  */
-export type Told = Readonly<Record<string, string>>;
+export type EtcdSettings = Readonly<Record<string, string>>;
 
 /** Every check asks for about a hundred names. The limit is for names that come from nodes. */
 const flags = new Map<string, string>();
@@ -34,7 +34,7 @@ export const keyOf = (flag: string): string =>
   `ETCD_${flag.replace(/^--?/, "").toUpperCase().replaceAll("-", "_")}`;
 
 /** What a flag says of this setting, so that its variable must not be there. */
-export const flagged = (told: Told, key: string): string | undefined => told[flagOf(key)];
+export const flagged = (told: EtcdSettings, key: string): string | undefined => told[flagOf(key)];
 
 /** The unit does not read the environment file that Quorate writes. */
 export const UNREAD = "unread";
@@ -76,7 +76,7 @@ export const IN_UNIT = "unit:";
 export const IN_LATER_FILE = "later:";
 
 /** The value that etcd gets whatever the environment file says: from a flag, or from a file that the unit reads later. */
-export const overriding = (told: Told, key: string): string | undefined =>
+export const overriding = (told: EtcdSettings, key: string): string | undefined =>
   flagged(told, key) ?? told[IN_LATER_FILE + key];
 
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
@@ -89,11 +89,11 @@ export const isOfFirstStart = (key: string): boolean => /^ETCD_(INITIAL_|DISCOVE
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
 
 /** The config file that makes etcd ignore all else. */
-export const configFileOf = (told: Told): string | undefined =>
+export const configFileOf = (told: EtcdSettings): string | undefined =>
   told["--config-file"] ?? told.ETCD_CONFIG_FILE;
 
 /** Settings that are a flag and stand in the environment file as well: etcd does not start with them, unless it ignores both. */
-export const shadowed = (told: Told): readonly string[] =>
+export const shadowed = (told: EtcdSettings): readonly string[] =>
   configFileOf(told) !== undefined
     ? []
     : Object.keys(told).filter((key) => key.startsWith("ETCD_") && flagged(told, key) !== undefined);

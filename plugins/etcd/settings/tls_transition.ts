@@ -29,7 +29,7 @@ import {
 import { type EtcdOptions, isSelfSigned, tlsFor, TRANSITION } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect } from "./effective.ts";
-import { isOn, type Told } from "./sources.ts";
+import { type EtcdSettings, isOn } from "./sources.ts";
 
 const isPlain = (url: string): boolean => url.startsWith("http:");
 const allPlain = (urls: readonly string[]): boolean => urls.length > 0 && urls.every(isPlain);
@@ -137,7 +137,7 @@ export function besideSelfSigned(o: EtcdOptions, change: Change, seen: Observati
 }
 
 /** Reminds of the last phase, unless the config has decided. */
-export function plainClientsNotice(o: EtcdOptions, told: Told | undefined): readonly Notice[] {
+export function plainClientsNotice(o: EtcdOptions, told: EtcdSettings | undefined): readonly Notice[] {
   const tls = tlsFor(o, "clients");
   const urls = inEffect(told ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
   const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));

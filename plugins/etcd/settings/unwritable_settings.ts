@@ -11,7 +11,7 @@
 import type { Change, HostNode, Observation, Refusal } from "quorate";
 import { ownSettings } from "./desired_settings.ts";
 import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
-import { configFileOf, flagged, flagOf, type Told } from "./sources.ts";
+import { configFileOf, type EtcdSettings, flagged, flagOf } from "./sources.ts";
 import { detailsOf } from "../details.ts";
 import { startOf } from "../versions/rules.ts";
 
@@ -71,7 +71,7 @@ function withoutCertificate({ name }: HostNode, { nodes }: Observation): Untold 
   };
 }
 
-function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | undefined {
+function notNew(node: HostNode, options: EtcdOptions, told: EtcdSettings): Untold | undefined {
   const { unit, envFile } = options;
   const file = configFileOf(told);
   if (file !== undefined) {

@@ -22,13 +22,13 @@ import {
 import { inFile } from "../settings/drift.ts";
 import type { EtcdOptions } from "../options.ts";
 import type { Context } from "../context.ts";
-import { configFileOf, type Told } from "../settings/sources.ts";
+import { configFileOf, type EtcdSettings } from "../settings/sources.ts";
 import { named, otherName } from "../versions/settings.ts";
 
 /** The variables to rename before this version starts: the present name, and the one that it has then. */
 export function renames(
   { configureMembers, env }: EtcdOptions,
-  told: Told,
+  told: EtcdSettings,
   version: Version | undefined,
 ): readonly (readonly [string, string])[] {
   if (!configureMembers || !inFile(told) || configFileOf(told) !== undefined) return [];
@@ -41,7 +41,7 @@ export function renames(
 }
 
 /** The settings of a node as they are after these renames. */
-export const renamed = (told: Told, pairs: readonly (readonly [string, string])[]): Told =>
+export const renamed = (told: EtcdSettings, pairs: readonly (readonly [string, string])[]): EtcdSettings =>
   Object.fromEntries(
     Object.entries(told).map(([key, value]) => [pairs.find(([former]) => former === key)?.[1] ?? key, value]),
   );

@@ -15,7 +15,7 @@ import {
   quote,
   type Refusal,
 } from "quorate";
-import { OLD_CRL, type Told } from "../settings/sources.ts";
+import { type EtcdSettings, OLD_CRL } from "../settings/sources.ts";
 import { startOf } from "./rules.ts";
 
 const isStrict = (version: string | undefined): boolean => minorOf(parseVersion(version) ?? [3, 0, 0]) >= 306;
@@ -27,7 +27,7 @@ interface Flaw {
   readonly command?: string;
 }
 
-function flawIn(told: Told | undefined): Flaw | undefined {
+function flawIn(told: EtcdSettings | undefined): Flaw | undefined {
   const [, kind, file] = /^(pem|v1) (.*)$/.exec(told?.[OLD_CRL] ?? "") ?? [];
   if (file === undefined) return undefined;
   if (kind === "v1") {
@@ -77,7 +77,7 @@ export function unreadableCrl(change: Change, seen: Observation): Refusal | unde
 }
 
 /** The warning for a node that already has 3.6 or later. */
-export function crlWarnings(version: string | undefined, told: Told): readonly string[] {
+export function crlWarnings(version: string | undefined, told: EtcdSettings): readonly string[] {
   const flaw = isStrict(version) ? flawIn(told) : undefined;
   return flaw === undefined ? [] : [
     `etcd ${version} rejects TLS connections, because the revocation list ${flaw.file} ${flaw.is}; ${flaw.advice}`,

@@ -14,7 +14,7 @@ import {
 import { ownSettings } from "../settings/desired_settings.ts";
 import type { EtcdOptions } from "../options.ts";
 import { placeOf } from "../settings/effective.ts";
-import type { Told } from "../settings/sources.ts";
+import type { EtcdSettings } from "../settings/sources.ts";
 import { renamed, renames } from "../upgrade/renamed_variables.ts";
 import { startOf } from "./rules.ts";
 import { endsWith, ignoredBy, named } from "./settings.ts";
@@ -45,7 +45,12 @@ export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation
 }
 
 /** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
-function wouldIgnore(options: EtcdOptions, name: string, version: Version, told: Told): Refusal | undefined {
+function wouldIgnore(
+  options: EtcdOptions,
+  name: string,
+  version: Version,
+  told: EtcdSettings,
+): Refusal | undefined {
   const ignored = ignoredBy(version, told);
   const places = new Set(ignored.map((one) => placeOf(one, told, options)));
   return ignored.length === 0 ? undefined : {

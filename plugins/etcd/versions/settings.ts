@@ -6,7 +6,7 @@
  */
 import { below, minorOf, parseVersion, type Version, versionText } from "quorate";
 import { inEffect, type Setting } from "../settings/effective.ts";
-import { flagged, flagOf, isOn, type Told } from "../settings/sources.ts";
+import { type EtcdSettings, flagged, flagOf, isOn } from "../settings/sources.ts";
 
 /** Sources: the upgrade guides of 3.5, 3.6 and 3.7, and etcd's server/embed and server/etcdmain of those tags. */
 interface Gone {
@@ -52,7 +52,7 @@ const GATES: Readonly<Record<string, string>> = {
 const renamed = RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}` }));
 
 /** The name that a variable has for this version. 3.6 has both names and exits if both are set, so the one in `told` stays. */
-function nameFor(version: Version, key: string, told: Told): string {
+function nameFor(version: Version, key: string, told: EtcdSettings): string {
   const names = renamed.find(({ old, now }) => key === old || key === now);
   if (names === undefined) return key;
   if (minorOf(version) >= 307) return names.now;
@@ -66,7 +66,7 @@ function nameFor(version: Version, key: string, told: Told): string {
 export const named = (
   env: Readonly<Record<string, string>>,
   version: Version | undefined,
-  told: Told = {},
+  told: EtcdSettings = {},
 ): Readonly<Record<string, string>> =>
   version === undefined
     ? env
@@ -153,7 +153,7 @@ const unknownTo = (version: Version): readonly Gone[] => [
 ];
 
 /** What keeps this version from starting with these settings. */
-export function endsWith(version: Version, told: Told): readonly Unfit[] {
+export function endsWith(version: Version, told: EtcdSettings): readonly Unfit[] {
   const name = `etcd ${versionText(version)}`;
   // etcd parses its flags also if it then ignores them for a config file.
   const passed = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined);
@@ -178,7 +178,7 @@ export function endsWith(version: Version, told: Told): readonly Unfit[] {
 }
 
 /** Only 3.6 has both names of a setting, and accepts only one of them. It also lacks the feature gates of 3.7. */
-function endsIn36(name: string, told: Told): readonly Unfit[] {
+function endsIn36(name: string, told: EtcdSettings): readonly Unfit[] {
   const gates = inEffect(told, "ETCD_FEATURE_GATES");
   const hasGate = (gate: string): boolean => new RegExp(`\\b${gate}=`).test(gates?.value ?? "");
   const both = [
@@ -209,7 +209,7 @@ function endsIn36(name: string, told: Told): readonly Unfit[] {
 }
 
 /** Settings that have an effect and that this version silently ignores. `what` also names the replacement, if there is one. */
-export const ignoredBy = (version: Version, told: Told): readonly Pick<Unfit, "what" | "by">[] =>
+export const ignoredBy = (version: Version, told: EtcdSettings): readonly Pick<Unfit, "what" | "by">[] =>
   unknownTo(version).flatMap(({ key, instead }) => {
     const set = inEffect(told, key);
     if (set === undefined || set.by === "flag" || isIdle(key, set.value, told)) return [];
@@ -220,7 +220,7 @@ export const ignoredBy = (version: Version, told: Told): readonly Pick<Unfit, "w
   });
 
 /** The setting switches nothing on, as in etcd's sample config file and in the templates of deployment tools. */
-const isIdle = (key: string, value: string, told: Told): boolean =>
+const isIdle = (key: string, value: string, told: EtcdSettings): boolean =>
   key.startsWith("ETCD_PROXY")
     ? (inEffect(told, "ETCD_PROXY")?.value ?? "off") === "off"
     : (key === "ETCD_ENABLE_V2" || key === "ETCD_DEBUG") && !isOn(value);

@@ -6,7 +6,12 @@
 import { millis } from "../../model/duration.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Target } from "../../model/observation.ts";
-import { isOptions, type Options, type OptionsSpec, type OptionValue } from "../../playbook/contract/options.ts";
+import {
+  isOptions,
+  type Options,
+  type OptionsSpec,
+  type OptionValue,
+} from "../../playbook/contract/options.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { type Cases, isCases } from "../../playbook/dsl/playbook.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { keepService } from "../../features/certs/job.ts";
+import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
@@ -14,13 +14,13 @@ import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { requireNode, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
-import { managerOf, openSession, rebootsOf } from "../session.ts";
+import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { whileRepairing } from "../../manager/while_repairing.ts";
 import { changeWatch } from "../../state/file_stamp.ts";
 import { atLeastOne, output, services, time, toggle } from "../flags.ts";
 import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
 import { command } from "../command.ts";
-import type { Work } from "../../manager/manager.ts";
+import type { Work } from "../../features/job.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
 
 type ApplyFlags = RunFlags & AllowFlag & {
@@ -101,10 +101,10 @@ export async function applyTo(
   const work: Work = (one, emit) => applyInTurn(one, waitOf(one), report, emit, reportsWaiting);
   const pass = { stop: stop.signal, parallel: flags.parallel }, isPlain = request === undefined;
   const code = await manager.pass(work, { ...pass, request, repairsMeanwhile: isPlain });
-  const reboots = isPlain ? rebootsOf(read) : undefined;
-  const rebooted = reboots &&
-    await whileRepairing(reboots(manager, stop.signal), () => manager.repair(pass), stop.signal);
-  return withBroken(read, worstExit([code, rebooted || 0]));
+  const hostJobs = isPlain ? hostJobsFor(read) : undefined;
+  const onHosts = hostJobs &&
+    await whileRepairing(hostJobs(manager, stop.signal), () => manager.repair(pass), stop.signal);
+  return withBroken(read, worstExit([code, onHosts || 0]));
 }
 
 /**
@@ -136,7 +136,7 @@ async function applyInTurn(
     },
   };
   const { stop } = wait;
-  const { outcome } = await inTurn(run, patience, emit, stop, (emit) => keepService(run, emit, stop));
+  const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyWithJobs(run, emit, stop));
   if (run.request !== undefined && run.request.do !== "retry" && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(

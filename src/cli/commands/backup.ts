@@ -8,7 +8,7 @@ import { snapshotPath } from "../../features/backup/records.ts";
 import { scheduleOf } from "../../features/backup/schedule.ts";
 import type { Chosen } from "../../config/config.ts";
 import { backupWork } from "../../features/backup/job.ts";
-import { compose } from "../../manager/compose.ts";
+import { compose, type Composition } from "../../manager/compose.ts";
 import { type Cli, EXIT, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectService } from "../config.ts";
@@ -27,17 +27,24 @@ async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<numb
   const one = await selectService(cli, flags, name);
   if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups");
   if (flags.dryRun) return await showSteps(cli, flags, one);
-  return await withManager(cli, flags, [one], (manager, stop, { note }) =>
-    manager.pass(async (run, emit) => {
-      const code = await backupWork(stop)(run, emit), { backups } = run;
-      const newest = code === EXIT.ok && backups && scheduleOf(backups, Date.now()).newest;
-      if (newest) {
-        note(
-          `${name}: ${newest.verified ? "verified" : "not verified"}: ${snapshotPath(backups, newest.name)}`,
-        );
-      }
-      return code;
-    }, { stop, request }));
+  return await withManager(
+    cli,
+    flags,
+    [one],
+    (manager, stop, { note }) =>
+      manager.pass(async (run: Composition, emit) => {
+        const code = await backupWork(stop)(run, emit), { backups } = run;
+        const newest = code === EXIT.ok && backups && scheduleOf(backups, Date.now()).newest;
+        if (newest) {
+          note(
+            `${name}: ${newest.verified ? "verified" : "not verified"}: ${
+              snapshotPath(backups, newest.name)
+            }`,
+          );
+        }
+        return code;
+      }, { stop, request }),
+  );
 }
 
 async function showSteps(cli: Cli, flags: RequestFlags, one: Chosen): Promise<number> {

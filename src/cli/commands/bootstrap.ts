@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import { refusalsOf } from "../../features/status/json_and_exit_code.ts";
 import { confirmationOf } from "../../rules/s01_backups.ts";
@@ -40,7 +40,10 @@ async function confirmation(cli: Cli, flags: BootstrapFlags, name: string): Prom
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run?.outside.existingBackups === undefined) throw new TypeError(`${name} was not bound`);
-  const [{ seen, verdict }, existing] = await Promise.all([lookAt(run), run.outside.existingBackups()]);
+  const [{ seen, verdict }, existing] = await Promise.all([
+    checkReadOnly(run),
+    run.outside.existingBackups(),
+  ]);
   if (seen.state === "held" || seen.state === "lost") {
     throw new Exit(EXIT.refused, `${name} already has a cluster: see \`quorate status\``);
   }

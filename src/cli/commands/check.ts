@@ -17,7 +17,7 @@ import type { Line } from "../../report/lines.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
 import { own, rehearsed } from "../../authoring/extensions.ts";
-import { plugins, serviceOf } from "../../manager/registry.ts";
+import { configFormat, plugins, serviceOf } from "../../manager/registry.ts";
 import { KIND } from "../version.ts";
 import { oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
@@ -95,7 +95,7 @@ function onSamples(
       },
     },
   });
-  const { config, problems } = parseConfig(text, path, plugins, named);
+  const { config, problems } = parseConfig(text, path, configFormat, named);
   const [service] = config?.services ?? [];
   if (config === undefined || service === undefined) {
     return { problems: problems.map((p) => ({ ...p, line: 0, column: 0, hint })) };

@@ -26,7 +26,7 @@ import { blank, type Line } from "../../report/lines.ts";
 import { changesTimer, timerOf } from "../installed_timer.ts";
 import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
-import { plugins } from "../../manager/registry.ts";
+import { configFormat } from "../../manager/registry.ts";
 import { oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -220,7 +220,7 @@ async function check(
   { path, others }: Edited,
   copy: string,
 ): Promise<Config | undefined> {
-  const read = await loadFile({ path: copy, named: "-c" }, cli.cwd, plugins, ownFiles);
+  const read = await loadFile({ path: copy, named: "-c" }, cli.cwd, configFormat, ownFiles);
   const file = read === undefined ? undefined : together([read, ...others])[0];
   if (file === undefined) return undefined;
   const problems = [...file.problems, ...await rehearsed(file), ...await reviewed(file, mistakesAsWarnings)];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { requireNode, selectService } from "../config.ts";
@@ -31,7 +31,7 @@ async function moveLeader(cli: Cli, flags: RequestFlags, service: string, to?: s
   return await withRequester(cli, flags, [one], async (requester) => {
     const code = await requester.perform(service, request);
     for (const run of code === 0 ? requester.runs() : []) {
-      const leader = (await lookAt(run)).seen.members.find((m) => m.leader);
+      const leader = (await checkReadOnly(run)).seen.members.find((m) => m.leader);
       if (leader !== undefined) requester.note(`${service}: ${leader.node ?? leader.id} is the leader`);
     }
     return code;

@@ -4,7 +4,7 @@
  * @module
  */
 import { withCertificates } from "../../features/certs/job.ts";
-import { lookAt } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { Request } from "../../model/request.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/exit_codes.ts";
@@ -83,7 +83,7 @@ async function planOf(
     const { service, target, request } = run;
     const plan = await withCertificates(
       run,
-      await lookAt(run),
+      await checkReadOnly(run),
       (looked) =>
         withImpacts(planService(service, target, looked, request), service, looked.target ?? target),
     );

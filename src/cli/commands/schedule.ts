@@ -20,11 +20,11 @@ import {
   hasLogrotate,
   isFolder,
   kindOf,
-  type Machine,
   put,
   runsCron,
   runsSystemd,
 } from "../../features/schedule/machine.ts";
+import type { Machine } from "../../features/protection_sources.ts";
 import { runsOf } from "../../features/schedule/runs.ts";
 import {
   type Asked,

@@ -6,12 +6,12 @@
 import { configJsonSchema } from "../../config/json_schema.ts";
 import { jsonText } from "../../report/json.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
-import { plugins } from "../../manager/registry.ts";
+import { configFormat } from "../../manager/registry.ts";
 import { command } from "../command.ts";
 
 export default command("schema", schema);
 
 function schema(cli: Cli, _flags: GlobalFlags): Promise<number> {
-  cli.out.write(jsonText(configJsonSchema(plugins)));
+  cli.out.write(jsonText(configJsonSchema(configFormat)));
   return Promise.resolve(EXIT.ok);
 }

@@ -6,7 +6,7 @@
 import { worstExit } from "../../model/exit_codes.ts";
 import { fleetText } from "../../features/status/many_services.ts";
 import { blank } from "../../report/lines.ts";
-import { checkCode, type Looked, statusDocument } from "../../features/status/json_and_exit_code.ts";
+import { checkCode, type CheckedService, statusDocument } from "../../features/status/json_and_exit_code.ts";
 import { labelled } from "../../features/status/text.ts";
 import { schedulerFacts } from "../../features/status/protections.ts";
 import { localMachine } from "../../features/schedule/protection.ts";
@@ -48,7 +48,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   const machine = localMachine(here), runs = composed.runs();
   const glances = await Promise.all(runs.map((run) => glanceAt(run, dir, "current", machine)));
-  const looked = glances.filter((one): one is Looked => "verdict" in one);
+  const looked = glances.filter((one): one is CheckedService => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
     print(cli, flags, [

@@ -10,6 +10,7 @@ import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { command } from "../command.ts";
 import { toggle } from "../flags.ts";
+import { configFormat } from "../../manager/registry.ts";
 
 export default command<GlobalFlags & { readonly effective: boolean }, []>("validate", validate, {
   flags: { effective: toggle("Print the config as YAML, with its defaults and without its secrets") },
@@ -28,7 +29,7 @@ export async function validate(
   if (flags.effective) {
     const { effectiveText } = await import("../../config/effective.ts");
     const documents = read.files.flatMap(({ config, text }) =>
-      config !== undefined && read.configs.includes(config) ? effectiveText(config, text) : []
+      config !== undefined && read.configs.includes(config) ? effectiveText(config, text, configFormat) : []
     );
     cli.out.write(documents.join("---\n"));
   } else if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));

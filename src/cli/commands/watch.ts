@@ -5,12 +5,12 @@
  */
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
-import { keepService } from "../../features/certs/job.ts";
+import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { clock, compose, type Composed } from "../../manager/compose.ts";
-import type { Work } from "../../manager/manager.ts";
+import type { Work } from "../../features/job.ts";
 import { stampOf } from "../../state/file_stamp.ts";
 import { type Address, addressOf, type Page, serve } from "../../manager/watch/http.ts";
 import { runPasses } from "../../manager/watch/passes.ts";
@@ -21,7 +21,7 @@ import { command, orExitCode } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { output, services, time } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
-import { managerOf, openSession, rebootsOf } from "../session.ts";
+import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
@@ -75,7 +75,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       intervalMs,
       stop: stop.signal,
       goesOn: () => !hasChangedSinceRead && stampOf(files) === stamp && clock.now() < rereadAt,
-      regularly: state.isValid ? rebootsOf(read) : undefined,
+      regularly: state.isValid ? hostJobsFor(read) : undefined,
     });
     if (stop.signal.aborted) return EXIT.ok;
     // An editor may still be writing.
@@ -94,7 +94,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
 /** A pass never waits for another run: it comes again soon. */
 const apply = (stop: AbortSignal): Work => async (run, emit) => {
   const impatient = { waits: () => false, why: () => undefined };
-  const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => keepService(run, emit, stop));
+  const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => applyWithJobs(run, emit, stop));
   return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
 };
 

@@ -5,7 +5,7 @@
  */
 import { loadConfigs } from "../../config/folder.ts";
 import { ownFiles } from "../config.ts";
-import { plugins } from "../../manager/registry.ts";
+import { configFormat } from "../../manager/registry.ts";
 
 /** The service and node names in the config that the command line names, or else in the default config. */
 export async function namesIn(
@@ -16,7 +16,7 @@ export async function namesIn(
   const at = args.findLastIndex((arg) => arg === "-c" || arg === "--config");
   const path = args[at + 1];
   const wanted = { env, cwd, ...(at === -1 || path === undefined ? {} : { path }) };
-  const { files } = await loadConfigs(wanted, plugins, ownFiles);
+  const { files } = await loadConfigs(wanted, configFormat, ownFiles);
   const configs = files.flatMap(({ config }) => config ?? []);
   return {
     services: configs.flatMap((config) => config.services.map((s) => s.name)),

@@ -12,7 +12,7 @@ import { caseNames } from "../../model/change.ts";
 import { ruleNames } from "../../model/refusal.ts";
 import { blank, type Line } from "../../report/lines.ts";
 import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";
-import { plugins } from "../../manager/registry.ts";
+import { configFormat } from "../../manager/registry.ts";
 
 /** The section of docs/refusals.md about a rule. The name is case-insensitive. */
 export function ruleText(name: string): readonly Line[] | undefined {
@@ -76,7 +76,7 @@ export function keyText(name: string): readonly Line[] | undefined {
 }
 
 const keys = () =>
-  reference(plugins).flatMap(({ place, plugin, keys }: Part) =>
+  reference(configFormat).flatMap(({ place, plugin, keys }: Part) =>
     keys.map((key) => ({ ...key, plugin, path: place === "" ? key.name : `${place}.${key.name}` }))
   );
 

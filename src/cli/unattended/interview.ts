@@ -9,7 +9,7 @@ import { missingFiles } from "../../config/local_files.ts";
 import { parseConfig } from "../../config/read.ts";
 import type { Said } from "../../config/source_positions.ts";
 import { mistakesIn } from "../../manager/config_review.ts";
-import { plugins } from "../../manager/registry.ts";
+import { configFormat } from "../../manager/registry.ts";
 import { hang } from "../../report/lines.ts";
 import { definitions } from "../../report/wrap.ts";
 import { type Cli, errorLine, EXIT, Exit, type GlobalFlags, say } from "../cli.ts";
@@ -106,9 +106,9 @@ export class Interview {
 
   /** The config with these choices, as text and as it is loaded. Throws {@linkcode BadAnswer} if it has an error. */
   config(choices = this.choices): Chosen & { readonly text: string } {
-    const name = parseConfig(this.adopted, this.file, plugins).config?.services[0]?.name ?? "";
+    const name = parseConfig(this.adopted, this.file, configFormat).config?.services[0]?.name ?? "";
     const text = withChoices(this.adopted, name, choices);
-    const { config, problems } = parseConfig(text, this.file, plugins), service = config?.services[0];
+    const { config, problems } = parseConfig(text, this.file, configFormat), service = config?.services[0];
     if (config !== undefined && service !== undefined) return { config, service, text };
     throw new BadAnswer(problems.filter((one) => one.severity === "error").map(problemText).join("; "));
   }

@@ -6,7 +6,7 @@
 import { type NamedChange, nameIn } from "../../model/change.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { type ChangeEnd, runSteps } from "./runner.ts";
-import type { Scene } from "./step_context.ts";
+import type { Execution } from "./step_context.ts";
 
 /** How events name a change. `cures`: the alarm that it ends. */
 interface Named extends NamedChange {
@@ -15,7 +15,7 @@ interface Named extends NamedChange {
 
 /** Returns the function that reports the completion. */
 export function reportStart(
-  { run: { outside: { clock } }, emit }: Pick<Scene, "run" | "emit">,
+  { run: { outside: { clock } }, emit }: Pick<Execution, "run" | "emit">,
   change: Named,
   steps: readonly Step[],
 ): () => void {
@@ -24,9 +24,13 @@ export function reportStart(
   return () => emit({ event: "changeDone", ...nameIn(change), ms: clock.now() - began });
 }
 
-export async function runChange(scene: Scene, change: Named, steps: readonly Step[]): Promise<ChangeEnd> {
-  const reportDone = reportStart(scene, change, steps);
-  const end = await runSteps(scene, steps);
+export async function runChange(
+  execution: Execution,
+  change: Named,
+  steps: readonly Step[],
+): Promise<ChangeEnd> {
+  const reportDone = reportStart(execution, change, steps);
+  const end = await runSteps(execution, steps);
   if (end.kind === "done") reportDone();
   return end;
 }

@@ -30,14 +30,14 @@ import { followers } from "../facts/refresh_scope.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
 import { untilStarted } from "./slow_start.ts";
 import {
-  brokenOff,
   earlyEnd,
+  type Execution,
   lastLines,
   leaseForbids,
-  type Scene,
   script,
   sessionOn,
   type StepEnd,
+  whyInterrupted,
 } from "./step_context.ts";
 import { type Guarded, guarded, prepare, type Prepared, type Ready, VERIFY_MS } from "./guard_and_rules.ts";
 
@@ -52,88 +52,90 @@ const LOST_PAUSE_MS = 1_000;
  * the command, what an earlier step has proven for it, and says how that ended if it proves it no more.
  */
 export async function act(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   action: Acting,
   name: StepName,
   renew?: () => Promise<StepEnd | undefined>,
 ): Promise<StepEnd> {
-  const { view, run: { outside: { clock } } } = scene;
+  const { view, run: { outside: { clock } } } = execution;
   const began = clock.now();
-  if (step.effect.does === "reboots" && wasSent(scene, step.effect.node)) {
+  if (step.effect.does === "reboots" && wasSent(execution, step.effect.node)) {
     const { node } = step.effect;
-    using _running = scene.monitor?.runs(step.effect, []);
-    scene.emit({ event: "stepStarted", step: name, on: node });
-    const before = scene.reboot?.before ?? view.newest.nodes[node]?.boot;
-    return await untilRebooted(scene, name, node, before) ?? done(scene, step, name, began, undefined);
+    using _running = execution.monitor?.runs(step.effect, []);
+    execution.emit({ event: "stepStarted", step: name, on: node });
+    const before = execution.reboot?.before ?? view.newest.nodes[node]?.boot;
+    return await untilRebooted(execution, name, node, before) ??
+      done(execution, step, name, began, undefined);
   }
   let told = false;
   const ended = (end: StepEnd): StepEnd =>
     end.kind === "refused" && told && changesMembership(step.effect) ? { ...end, sent: true } : end;
   for (let lost = 0;;) {
     // Before every try, not only the first: what a retry is told "not yet" about may have changed its meaning.
-    const guard = await guarded(scene, step);
-    if (await isElecting(scene, step, guard, began)) continue;
+    const guard = await guarded(execution, step);
+    if (await isElecting(execution, step, guard, began)) continue;
     if (guard.kind !== "go") {
       // An earlier try of ours whose answer was lost has done it.
-      if (guard.kind === "already" && told) return done(scene, step, name, began, undefined);
+      if (guard.kind === "already" && told) return done(execution, step, name, began, undefined);
       if (guard.kind === "already") {
-        scene.emit({ event: "stepSkipped", step: name, why: guard.why });
+        execution.emit({ event: "stepSkipped", step: name, why: guard.why });
         return { kind: "skipped" };
       }
       return ended(guard);
     }
-    const prepared = await prepare(scene, step, action);
-    if (await isElecting(scene, step, prepared, began)) continue;
+    const prepared = await prepare(execution, step, action);
+    if (await isElecting(execution, step, prepared, began)) continue;
     if (prepared.kind !== "ready") return ended(prepared);
     const { on, text, filled, source, alongside } = prepared;
     const judgedAt = clock.now();
-    const session = on === "management" ? undefined : await sessionOn(scene, on);
+    const session = on === "management" ? undefined : await sessionOn(execution, on);
     if (session !== undefined && "kind" in session) return session;
     const others: [Session, Source][] = [];
     for (const other of alongside) {
-      const own = await sessionOn(scene, other.on);
+      const own = await sessionOn(execution, other.on);
       if ("kind" in own) return own;
       others.push([own, other]);
     }
-    const forbidden = step.effect.does === "nothing" ? undefined : await leaseForbids(scene);
+    const forbidden = step.effect.does === "nothing" ? undefined : await leaseForbids(execution);
     if (forbidden !== undefined) return forbidden;
     const unproven = await renew?.();
     if (unproven !== undefined) return unproven;
     // A lock of our own that was lost, or the lease, may have been waited for: what was judged before that is old.
     if (clock.now() - judgedAt > JUST_NOW_MS) {
-      const why = brokenOff(scene);
+      const why = whyInterrupted(execution);
       if (why !== undefined) return { kind: "interrupted", why };
       continue;
     }
     const command = [shown(text, source), ...alongside.map((one) => `# also on ${one.on}: ${one.text}`)].join(
       "\n",
     );
-    if (!told) scene.emit({ event: "stepStarted", step: name, on, command });
+    if (!told) execution.emit({ event: "stepStarted", step: name, on, command });
     told = true;
     const sentAt = clock.now();
     const rebooted = step.effect.does === "reboots" ? step.effect.node : undefined;
     const boot = view.newest.nodes[rebooted ?? ""]?.boot;
-    if (boot !== undefined) await scene.reboot?.note(boot);
+    if (boot !== undefined) await execution.reboot?.note(boot);
     // They are counted for its promotion, and looked at while it starts.
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
     const marked = rebooted === on ? withRebootMark(filled) : filled;
-    const progress = progressOf(scene, name);
-    const running = scene.monitor?.runs(step.effect, [on, ...alongside.map((one) => one.on)]);
+    const progress = progressOf(execution, name);
+    const running = execution.monitor?.runs(step.effect, [on, ...alongside.map((one) => one.on)]);
     const replies = await Promise.all([
-      send(scene, step, action, session, marked, source, progress),
+      send(execution, step, action, session, marked, source, progress),
       ...others.map(async ([own, of]): Promise<Reply> => {
         const there = { ...step, effect: { ...step.effect, node: of.on } };
-        return { ...await send(scene, there, action, own, of.text, "none", progress), of };
+        return { ...await send(execution, there, action, own, of.text, "none", progress), of };
       }),
     ]).finally(() => running?.[Symbol.dispose]());
     const first = replies.find((one) => one.kind !== "exited" || one.code !== 0) ?? replies[0];
     if (rebooted !== undefined && maybeRebooting(first)) {
-      return await untilRebooted(scene, name, rebooted, boot) ?? done(scene, step, name, began, undefined);
+      return await untilRebooted(execution, name, rebooted, boot) ??
+        done(execution, step, name, began, undefined);
     }
     if (step.effect.does === "maintains") {
       if (first.kind !== "timedOut" && maybeRebooting(first)) {
-        return done(scene, step, name, began, undefined);
+        return done(execution, step, name, began, undefined);
       }
       // The output of an operator's command is printed separately, and is not journaled.
       const said = step.effect.reboots && first.kind === "exited"
@@ -144,15 +146,16 @@ export async function act(
         failure: { ...failure({ on, text }, first, said), next: `check the host ${on}` },
       };
     }
-    const { reply, end } = await untilStarted(scene, step, name, { on, text, sentAt, first });
-    view.recordEffect(deedOf(scene, step, prepared, reply));
+    const { reply, end } = await untilStarted(execution, step, name, { on, text, sentAt, first });
+    view.recordEffect(deedOf(execution, step, prepared, reply));
     if (end !== undefined) return end;
     if (reply.kind === "exited" && reply.code === 0) {
       const output = action.do === "run" && action.signs !== undefined
-        ? await scene.sign?.(action.signs, new TextDecoder().decode(reply.stdout).trim())
+        ? await execution.sign?.(action.signs, new TextDecoder().decode(reply.stdout).trim())
         : lastLines(reply.stdout);
       if (typeof output === "object") return { kind: "failed", failure: { on, ...output } };
-      return await verified(scene, step, on, text) ?? done(scene, step, name, began, output, notesIn(first));
+      return await verified(execution, step, on, text) ??
+        done(execution, step, name, began, output, notesIn(first));
     }
     const no = saysNo(step, reply);
     if (no !== undefined) return { kind: "refused", refusal: no };
@@ -163,13 +166,13 @@ export async function act(
       : reply.trouble.detail;
     const failed: StepEnd = {
       kind: "failed",
-      failure: failure({ on, text }, reply, quoted(scene, step, said)),
+      failure: failure({ on, text }, reply, quoted(execution, step, said)),
     };
     // The members may serve again by now, and must not all be interrupted a second time. A second installation would
     // delete the former files, which a failed one restores.
     if (isJoint(step.effect) || writesCertificates(step.effect)) return failed;
     // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
-    const early = earlyEnd(scene);
+    const early = earlyEnd(execution);
     if (reply.kind === "lost" || reply.kind === "timedOut") {
       // What hung for its whole deadline is tried once more at most.
       lost += reply.kind === "lost" ? 1 : LOST_TRIES - 1;
@@ -179,7 +182,7 @@ export async function act(
           ? {
             kind: "interrupted",
             why: `Quorate cannot check on ${on} whether ${
-              placedAt(scene.run.service, scene.run.target.nodes, on).unit
+              placedAt(execution.run.service, execution.run.target.nodes, on).unit
             } is up`,
           }
           : failed;
@@ -195,14 +198,14 @@ export async function act(
       (retry.when !== undefined && !said.includes(retry.when))
     ) return failed;
     if (early !== undefined) return early;
-    scene.emit({ event: "stepWaiting", step: name, why: said.split("\n").at(-1) ?? "" });
+    execution.emit({ event: "stepWaiting", step: name, why: said.split("\n").at(-1) ?? "" });
     await clock.sleep(retry.everyMs);
     view.invalidate();
   }
 }
 
 /** A failed start prints the end of the service's log. Its fatal line is enough, and long lines are shortened. */
-function quoted({ run }: Scene, { effect }: Step, output: string): string {
+function quoted({ run }: Execution, { effect }: Step, output: string): string {
   if (effect.does !== "starts" && effect.does !== "restarts") return output;
   const fatal = run.service.fatalLine?.(output)?.line;
   return (fatal ?? output).split("\n").map(shortened).join("\n");
@@ -210,23 +213,23 @@ function quoted({ run }: Scene, { effect }: Step, output: string): string {
 
 /** A step that waits for elections, and for which nobody can tell enough just now (S24): another look may. */
 async function isElecting(
-  scene: Scene,
+  execution: Execution,
   { retry }: Step,
   end: Guarded | Prepared,
   began: number,
 ): Promise<boolean> {
-  const { clock } = scene.run.outside;
+  const { clock } = execution.run.outside;
   const waits = end.kind === "refused" && end.refusal.rule === "S24" && retry?.unserved === true &&
-    clock.now() - began <= retry.forMs && brokenOff(scene) === undefined;
+    clock.now() - began <= retry.forMs && whyInterrupted(execution) === undefined;
   if (!waits) return false;
   await clock.sleep(retry.everyMs);
-  scene.view.invalidate();
+  execution.view.invalidate();
   return true;
 }
 
 /** What became of a step's command, and what its answer proves. */
 function deedOf(
-  { run, view }: Scene,
+  { run, view }: Execution,
   { effect, action }: Step,
   { on, counted }: Ready,
   reply: Reply,
@@ -256,20 +259,20 @@ const notesIn = (reply: Reply): string | undefined =>
     : undefined;
 
 function done(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   name: StepName,
   began: number,
   output: string | undefined,
   notes?: string,
 ): StepEnd {
-  const ms = scene.run.outside.clock.now() - began;
+  const ms = execution.run.outside.clock.now() - began;
   const warnings = warningsOf(step, output);
-  for (const text of warnings) scene.emit({ event: "warned", text });
+  for (const text of warnings) execution.emit({ event: "warned", text });
   const tell = (step.effect.does === "nothing" || writesCertificates(step.effect)) && output !== undefined &&
     output !== "" &&
     warnings.length === 0;
-  scene.emit({
+  execution.emit({
     event: "stepDone",
     step: name,
     ms,
@@ -280,7 +283,7 @@ function done(
 
 /** Without a session: on the management node. */
 async function send(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   action: Acting,
   session: Session | undefined,
@@ -288,14 +291,14 @@ async function send(
   source: Source | "none",
   progress: Progress,
 ): Promise<Reply> {
-  if (session === undefined) return await scene.run.outside.here(text, { timeoutMs: step.timeoutMs });
-  if (action.do === "fetch") return await fetchFile(scene.run, session, action, step.timeoutMs, progress);
-  if (action.do === "put") return await putFile(scene.run, session, action, step.timeoutMs, progress);
-  if (action.command.judged !== undefined) return await runJudged(scene, step, session, action.command);
-  const { clock } = scene.run.outside;
+  if (session === undefined) return await execution.run.outside.here(text, { timeoutMs: step.timeoutMs });
+  if (action.do === "fetch") return await fetchFile(execution.run, session, action, step.timeoutMs, progress);
+  if (action.do === "put") return await putFile(execution.run, session, action, step.timeoutMs, progress);
+  if (action.command.judged !== undefined) return await runJudged(execution, step, session, action.command);
+  const { clock } = execution.run.outside;
   const latest = clock.now() + NOT_AFTER_MS;
-  const own = script(text, scene.run, session.node);
-  const body = source === "none" ? own : await withInput(own, source, scene.run, step.timeoutMs);
+  const own = script(text, execution.run, session.node);
+  const body = source === "none" ? own : await withInput(own, source, execution.run, step.timeoutMs);
   if (typeof body !== "string") return body;
   const { effect } = step;
   return await session.run(body, {
@@ -309,13 +312,18 @@ async function send(
 }
 
 /** A step that says how to see its effect has failed unless it is seen. */
-async function verified(scene: Scene, step: Step, on: string, text: string): Promise<StepEnd | undefined> {
+async function verified(
+  execution: Execution,
+  step: Step,
+  on: string,
+  text: string,
+): Promise<StepEnd | undefined> {
   if (step.verify === undefined) return undefined;
-  const { clock } = scene.run.outside;
+  const { clock } = execution.run.outside;
   const until = clock.now() + VERIFY_MS;
   // A leader hands over before it is touched, and then all votes are counted: one look is enough for both.
   const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
-  const seen = await scene.view.until(step.verify, () => clock.now() > until, first);
+  const seen = await execution.view.until(step.verify, () => clock.now() > until, first);
   if (seen !== undefined) return undefined;
   return {
     kind: "failed",

@@ -7,7 +7,8 @@ import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
-import type { ServiceRun, SnapshotFile } from "../outside.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { SnapshotFile } from "../../model/store.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { Progress } from "./progress.ts";
 

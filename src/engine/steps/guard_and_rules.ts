@@ -24,7 +24,7 @@ import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { whomItConcerns } from "../facts/refresh_scope.ts";
-import { earlyEnd, filledIn, type Scene, type StepEnd } from "./step_context.ts";
+import { earlyEnd, type Execution, filledIn, type StepEnd } from "./step_context.ts";
 
 export const VERIFY_MS = 10_000;
 /** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
@@ -38,15 +38,15 @@ export type Guarded =
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 /** Unknown is not false: it neither skips nor runs a step (S24). */
-export async function guarded(scene: Scene, step: Step): Promise<Guarded> {
+export async function guarded(execution: Execution, step: Step): Promise<Guarded> {
   const probe = step.unless ?? step.onlyIf;
   if (probe === undefined) return { kind: "go" };
-  const said = await scene.view.ask(probe);
+  const said = await execution.view.ask(probe);
   if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
   const go = step.unless === undefined ? said === "yes" : said === "no";
   return go
     ? { kind: "go" }
-    : { kind: "already", why: probeText(step.unless ? probe : not(probe), scene.view.newest.members) };
+    : { kind: "already", why: probeText(step.unless ? probe : not(probe), execution.view.newest.members) };
 }
 
 export const notKnown = (id: string, probe: Probe): Refusal => ({
@@ -71,8 +71,8 @@ export interface Ready {
 export type Prepared = Ready | StepEnd;
 
 /** The rules, the place and the late values, all from one fresh observation. */
-export async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepared> {
-  const { run, view, locks } = scene;
+export async function prepare(execution: Execution, step: Step, action: Acting): Promise<Prepared> {
+  const { run, view, locks } = execution;
   const { clock } = run.outside;
   // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
   // `quorate rebuild` may stop a member that still votes.
@@ -82,7 +82,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
   const needsLocks = cannot || writesCertificates(step.effect);
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.
-  if (step.effect.does === "removes" && step.effect.member === scene.dead) view.recheck(scene.dead);
+  if (step.effect.does === "removes" && step.effect.member === execution.dead) view.recheck(execution.dead);
   // The other members must be seen to serve after this one has stopped (S15).
   const rebuilds = step.effect.does === "setsAside" && step.effect.rebuilds === true;
   if (rebuilds) view.invalidate();
@@ -101,7 +101,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
       waited = true;
       continue;
     }
-    if (isBack(scene, step.effect, seen) || lostKeptMember(scene, step.effect, seen)) {
+    if (isBack(execution, step.effect, seen) || lostKeptMember(execution, step.effect, seen)) {
       return { kind: "outdated" };
     }
     const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
@@ -115,7 +115,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
     const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
     mayPassUntil ??= forbidden?.passes ? clock.now() + RECHECK_MS : undefined;
     const mayPass = forbidden?.passes === true && clock.now() < (mayPassUntil ?? 0);
-    if ((isEarly || mayPass) && earlyEnd(scene) === undefined) {
+    if ((isEarly || mayPass) && earlyEnd(execution) === undefined) {
       await clock.sleep(pollPause(clock.now() - since, 500));
       view.invalidate();
       continue;
@@ -124,7 +124,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
       return { kind: "refused", refusal: plain(forbidden) };
     }
     const on = resolveWhere(step.on, seen);
-    const commands = commandsOf(scene, action, seen), source = sourceOf(action, seen, run);
+    const commands = commandsOf(execution, action, seen), source = sourceOf(action, seen, run);
     if (unclear === undefined && on !== undefined && commands !== undefined && source !== undefined) {
       return { kind: "ready", on, ...commands, source, counted: seen.members };
     }
@@ -151,7 +151,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
 
 /** Undefined while a late value does not exist. */
 function commandsOf(
-  { run, values }: Scene,
+  { run, values }: Execution,
   action: Acting,
   seen: Observation,
 ): Pick<Ready, "text" | "filled" | "alongside"> | undefined {
@@ -168,11 +168,11 @@ function commandsOf(
 }
 
 /** S10: an operator may have removed the last member that the config keeps since the change was chosen. */
-const lostKeptMember = ({ keptMember, run }: Scene, effect: Effect, seen: Observation): boolean =>
+const lostKeptMember = ({ keptMember, run }: Execution, effect: Effect, seen: Observation): boolean =>
   keptMember === true && effect.does === "removes" && seen.state === "held" &&
   keepsNobody(run.target, seen) !== undefined;
 
 /** S4: who was dead when the change was chosen may have restarted since. */
-const isBack = ({ dead }: Scene, effect: Effect, seen: Observation): boolean =>
+const isBack = ({ dead }: Execution, effect: Effect, seen: Observation): boolean =>
   effect.does === "removes" && effect.member === dead && seen.state === "held" &&
   memberById(seen, dead)?.health === "healthy";

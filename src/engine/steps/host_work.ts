@@ -47,10 +47,10 @@ export async function runHostWork(
     on: (name) =>
       Promise.resolve({ kind: "held", session: unlocked(run.outside.fleet, name, (found) => reply = found) }),
   };
-  const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+  const execution = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
   const subject = `${subjectOf(change)}${work.do === "rebootHost" && work.forUpdate ? " (update)" : ""}`;
   const end = refusal === undefined
-    ? await runChange(scene, { case: change.case, subject }, steps)
+    ? await runChange(execution, { case: change.case, subject }, steps)
     : { kind: "refused", refusal } as const;
   switch (end.kind) {
     case "done":

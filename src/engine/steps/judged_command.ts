@@ -8,14 +8,14 @@ import type { Judgement } from "../../playbook/contract/plugin.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { REFUSES } from "./failed_preflight.ts";
-import { filledIn, type Scene, script } from "./step_context.ts";
+import { type Execution, filledIn, script } from "./step_context.ts";
 
 /** Facts can be much longer than messages. Kafka describes a million partitions in 90 MB of hex. */
 const MAX_OUTPUT = 128 * 1024 ** 2;
 
 /** Sends `first`, and each further command that the plugin asks for. All of them together have the step's timeout. */
 export async function runJudged(
-  { run, view }: Scene,
+  { run, view }: Execution,
   step: Step,
   session: Session,
   first: Command,

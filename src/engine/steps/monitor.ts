@@ -20,12 +20,12 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import { observedEvent } from "../facts/observed_event.ts";
 import { viewOf, WHOLE_CHECK_MS } from "../facts/view.ts";
 import { inputOf } from "../read_only_check.ts";
-import type { Monitoring, Scene } from "./step_context.ts";
+import type { Execution, Monitoring } from "./step_context.ts";
 
 /** An unchanged state is reported this often, because some alerts depend on how long a problem has lasted. */
 const REPEAT_MS = 30_000;
 
-type Monitored = Pick<Scene, "run" | "view" | "emit">;
+type Monitored = Pick<Execution, "run" | "view" | "emit">;
 
 /** Starts these members. It must not throw for a problem on a node. */
 type StartMembers = (nodes: readonly HostNode[], seen: Observation) => Promise<void>;
@@ -52,22 +52,22 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   /** `memory` can only forbid a start (S4). */
   constructor(
-    readonly scene: Monitored,
+    readonly execution: Monitored,
     readonly memory: Memory,
     readonly steps: readonly Step[] = [],
     readonly start?: StartMembers,
   ) {
-    const { newest } = scene.view;
+    const { newest } = execution.view;
     this.#baseline = new Baseline(newest);
     this.#checkedAt = this.#now;
     this.#lostSince = newest.state === "held" ? undefined : this.#now;
     this.#reported = { at: this.#now, news: newsOf(newest) };
-    this.#listener = scene.view.onWholeCheck((seen, ms) => this.#judge(seen, ms));
+    this.#listener = execution.view.onWholeCheck((seen, ms) => this.#judge(seen, ms));
     this.#checkBesideCommands().catch((error) => this.#defect ??= { error });
   }
 
   get #now(): number {
-    return this.scene.run.outside.clock.now();
+    return this.execution.run.outside.clock.now();
   }
 
   runs(effect: Effect, on: readonly string[]): Disposable {
@@ -99,7 +99,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   /** It has a view of its own, so that no step sees its facts discarded. */
   async #checkBesideCommands(): Promise<void> {
-    const { run } = this.scene, { timer } = run.outside, { signal } = this.#ended;
+    const { run } = this.execution, { timer } = run.outside, { signal } = this.#ended;
     if (timer === undefined) return;
     for (const view = viewOf(run);;) {
       // A wait that polls checks sooner than this, and then no other check is needed.
@@ -119,7 +119,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
   #judge(seen: Observation, ms: number): void {
     const now = this.#checkedAt = this.#now, excused = new Set([...this.#touched, ...this.#busy]);
     const verdict = seen.state === "lost"
-      ? classify(inputOf({ ...this.scene.run, request: undefined }, seen, this.memory, true))
+      ? classify(inputOf({ ...this.execution.run, request: undefined }, seen, this.memory, true))
       : undefined;
     const due = verdict?.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
     const stopped = due.filter(({ name }) =>
@@ -168,10 +168,10 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const silent = voters(seen).filter(({ node = "", health, maintenance }) =>
       health === "unhealthy" && !maintenance && seen.nodes[node]?.reached === false &&
       !this.#isPlanned(node) &&
-      this.scene.run.target.desired.some((n) => n.name === node)
+      this.execution.run.target.desired.some((n) => n.name === node)
     );
     const troubles = [...event.troubles ?? [], ...silent.map((m) => silentMember(m, seen))];
-    this.scene.emit({ ...event, troubles });
+    this.execution.emit({ ...event, troubles });
   }
 
   /** A step of the change acts on the member of this node. */

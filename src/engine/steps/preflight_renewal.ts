@@ -8,7 +8,7 @@ import { type Effect, triedBy } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
 import { act } from "./command_step.ts";
 import type { Named } from "./parallel_lanes.ts";
-import type { Scene, StepEnd } from "./step_context.ts";
+import type { Execution, StepEnd } from "./step_context.ts";
 
 /** A trial takes half a second, and few changes need longer from it to the removal. */
 const PROOF_MS = 5_000;
@@ -19,7 +19,7 @@ const RENEWALS = 3;
 export class Trials {
   readonly #proofs = new Map<string, { readonly trial: Named; readonly at: number }>();
 
-  constructor(readonly scene: Scene) {}
+  constructor(readonly execution: Execution) {}
 
   /** A step has ended well. */
   done(one: Named): void {
@@ -51,13 +51,13 @@ export class Trials {
   async #repeat(trial: Named): Promise<StepEnd | undefined> {
     const { action } = trial.step;
     if (!isActing(action)) return undefined;
-    const end = await act(this.scene, trial.step, action, trial.name);
+    const end = await act(this.execution, trial.step, action, trial.name);
     if (end.kind !== "done" && end.kind !== "skipped") return end;
     this.done(trial);
     return undefined;
   }
 
   #now(): number {
-    return this.scene.run.outside.clock.now();
+    return this.execution.run.outside.clock.now();
   }
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { StepName } from "../../model/event.ts";
-import type { Scene } from "./step_context.ts";
+import type { Execution } from "./step_context.ts";
 
 /** Gets the bytes so far, and the total if it is known. */
 export type Progress = (bytes: number, totalBytes: number | undefined) => void;
@@ -13,7 +13,7 @@ const REPORT_MS = 1_000;
 const MEASURE_MS = 2_000;
 
 /** Reports at most once a second, with the average rate since its first call. */
-export function progressOf({ run, emit }: Pick<Scene, "run" | "emit">, step: StepName): Progress {
+export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step: StepName): Progress {
   const { clock } = run.outside;
   let first: { readonly at: number; readonly bytes: number } | undefined;
   let reportedAt = -Infinity;
@@ -35,10 +35,10 @@ export function progressOf({ run, emit }: Pick<Scene, "run" | "emit">, step: Ste
 }
 
 /** Until it is disposed, reports the size of the data on a node that joins. The total is the size of the leader's database. */
-export function followCatchUp(scene: Scene, step: StepName, node: string): Disposable {
-  const { clock, dataBytes } = scene.run.outside;
-  const end = new AbortController(), report = progressOf(scene, step);
-  const { members, nodes } = scene.view.newest;
+export function followCatchUp(execution: Execution, step: StepName, node: string): Disposable {
+  const { clock, dataBytes } = execution.run.outside;
+  const end = new AbortController(), report = progressOf(execution, step);
+  const { members, nodes } = execution.view.newest;
   const total = nodes[members.find((m) => m.leader)?.node ?? ""]?.view?.database?.bytes;
   void (async () => {
     while (dataBytes !== undefined && !end.signal.aborted) {

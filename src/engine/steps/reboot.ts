@@ -7,7 +7,7 @@
 import type { StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
-import type { Scene, StepEnd } from "./step_context.ts";
+import type { Execution, StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";
 
 const POLL_MS = 1_000;
@@ -21,22 +21,22 @@ export const maybeRebooting = (reply: Reply): boolean =>
   reply.kind !== "unreachable" && (reply.kind !== "exited" || reply.code === 0 || reply.code > 128);
 
 /** Whether an earlier run has sent the reboot of this change, or any run one that is still pending. */
-export function wasSent({ view, reboot }: Scene, node: string): boolean {
+export function wasSent({ view, reboot }: Execution, node: string): boolean {
   const { boot, rebootPending } = view.newest.nodes[node] ?? {};
   return rebootPending === true || (reboot?.before !== undefined && reboot.before !== boot);
 }
 
 /** Undefined once the host has another boot id than `before`, and runs the service. */
 export async function untilRebooted(
-  scene: Scene,
+  execution: Execution,
   name: StepName,
   node: string,
   before: string | undefined,
 ): Promise<StepEnd | undefined> {
-  const { run: { outside: { clock }, target: { policy } }, view } = scene;
-  const waiting = new Waiting(scene, name, `until ${node} is back from its reboot`);
+  const { run: { outside: { clock }, target: { policy } }, view } = execution;
+  const waiting = new Waiting(execution, name, `until ${node} is back from its reboot`);
   for (const until = clock.now() + policy.joinTimeoutMs; clock.now() < until;) {
-    await clock.sleep(POLL_MS, scene.stop);
+    await clock.sleep(POLL_MS, execution.stop);
     view.invalidate();
     const seen = await view.see("all"), { boot = before, process, rebootPending } = seen.nodes[node] ?? {};
     if (before !== undefined && boot !== before && !rebootPending && process === "yes") return undefined;

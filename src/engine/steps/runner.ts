@@ -13,7 +13,7 @@ import { needsNetwork } from "../../rules/s28_network.ts";
 import { act } from "./command_step.ts";
 import { ask } from "./wait_step.ts";
 import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
-import { brokenOff, outdated, type Scene, type StepEnd } from "./step_context.ts";
+import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { Trials } from "./preflight_renewal.ts";
@@ -30,18 +30,18 @@ export type ChangeEnd =
   & ({ readonly kind: "done" } | Broken);
 
 /** Runs the steps of one change. */
-export async function runSteps(given: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
+export async function runSteps(given: Execution, steps: readonly Step[]): Promise<ChangeEnd> {
   await using monitor = given.monitored &&
     new Monitor(given, given.monitored, steps, (nodes, seen) => startBeside(given, nodes, seen));
-  const scene = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
+  const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
   const tried: Step[] = [];
-  const trials = new Trials(scene);
+  const trials = new Trials(execution);
   const removed: string[] = [];
   let acted = false;
   let fetchingMs = 0;
   let joiner: string | undefined;
   for (const stretch of stretchesOf(steps)) {
-    const lanes = lanesOf(stretch, scene.view.newest);
+    const lanes = lanesOf(stretch, execution.view.newest);
     let broken: Broken | undefined;
     // What runs well beside a failure stays: the next run goes on from there.
     let failed: readonly Step[] = [];
@@ -51,24 +51,24 @@ export async function runSteps(given: Scene, steps: readonly Step[]): Promise<Ch
       for (const one of lane) {
         // What runs beside it has failed: no further step is begun.
         if (broken !== undefined) return;
-        const why = brokenOff(scene);
+        const why = whyInterrupted(execution);
         if (why !== undefined) {
-          broken ??= { kind: "interrupted", why: `${why}${tooShort(scene, fetchingMs)}` };
+          broken ??= { kind: "interrupted", why: `${why}${tooShort(execution, fetchingMs)}` };
           return;
         }
         own.push(one.step);
         begun.push(one.step);
-        const began = scene.run.outside.clock.now();
+        const began = execution.run.outside.clock.now();
         const { effect, action } = one.step;
         const joins = effect.does === "starts" && effect.as === "existing";
         if (joins) joiner = effect.node;
         using _progress = joiner !== undefined && (joins || action.do === "wait")
-          ? followCatchUp(scene, one.name, joiner)
+          ? followCatchUp(execution, one.name, joiner)
           : undefined;
         // A command without a declared effect may still change what the wait after it asks for.
-        if (action.do === "wait" && isPlainCommand(steps[one.name.index - 2])) scene.view.invalidate();
-        const end = await runStep(scene, one, steps[one.name.index], trials);
-        if (action.do === "fetch") fetchingMs += scene.run.outside.clock.now() - began;
+        if (action.do === "wait" && isPlainCommand(steps[one.name.index - 2])) execution.view.invalidate();
+        const end = await runStep(execution, one, steps[one.name.index], trials);
+        if (action.do === "fetch") fetchingMs += execution.run.outside.clock.now() - began;
         if (end.kind === "skipped") continue;
         if (end.kind === "done" || end.kind === "failed") acted ||= effect.does !== "nothing";
         if (end.kind === "refused" && end.sent) acted = true;
@@ -89,15 +89,15 @@ export async function runSteps(given: Scene, steps: readonly Step[]): Promise<Ch
     }
     if (broken.kind === "failed") {
       const all = [...tried, ...failed];
-      await undo(scene, broken.failure.stalled ? all.filter(rollsBack) : all);
+      await undo(execution, broken.failure.stalled ? all.filter(rollsBack) : all);
     }
     // A rule that refuses because of a new fault must not end the run that can repair that fault.
-    const end = (broken.kind === "refused" && outdated(scene)) || broken;
+    const end = (broken.kind === "refused" && outdated(execution)) || broken;
     if (end.kind === "outdated" && end.why !== undefined) {
       const hooks = steps.filter((step) =>
         step.afterChange && !tried.includes(step) && !begun.includes(step)
       );
-      scene.emit({ event: "warned", text: gaveWayText(end.why, hooks) });
+      execution.emit({ event: "warned", text: gaveWayText(end.why, hooks) });
     }
     return { ...end, acted, removed };
   }
@@ -111,8 +111,12 @@ const gaveWayText = (why: string, hooks: readonly Step[]): string =>
     : `. If the change is complete by then, run these steps by hand: ${hooks.map((s) => s.id).join(", ")}`);
 
 /** Starts stopped members while a command of another change runs. monitor.ts says why that is safe. */
-async function startBeside(scene: Scene, nodes: readonly HostNode[], seen: Observation): Promise<void> {
-  const { run, locks, lease, emit, stop, deadlineAt } = scene, { service, target } = run;
+async function startBeside(
+  execution: Execution,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): Promise<void> {
+  const { run, locks, lease, emit, stop, deadlineAt } = execution, { service, target } = run;
   const steps = stepsFor(service, target, { case: "restart", nodes }, stepContext(target, seen));
   const names = nodes.map((n) => n.name);
   const isHarmless = ({ effect }: Step): boolean =>
@@ -130,7 +134,7 @@ const isPlainCommand = (step: Step | undefined): boolean =>
   step?.action.do === "run" && step.effect.does === "nothing";
 
 /** Each run takes a snapshot of its own before members change: where that takes most of the time, no run gets further. */
-const tooShort = ({ stop, run: { target } }: Scene, fetchingMs: number): string =>
+const tooShort = ({ stop, run: { target } }: Execution, fetchingMs: number): string =>
   !stop.aborted && 2 * fetchingMs > target.policy.deadlineMs
     ? `, and the snapshot took ${Math.round(fetchingMs / 1000)} s of that time: raise policy.deadline`
     : "";
@@ -138,28 +142,28 @@ const tooShort = ({ stop, run: { target } }: Scene, fetchingMs: number): string 
 type Broken = Exclude<StepEnd, { readonly kind: "done" } | { readonly kind: "skipped" }>;
 
 async function runStep(
-  scene: Scene,
+  execution: Execution,
   { step, name }: Named,
   next: Step | undefined,
   trials: Trials,
 ): Promise<StepEnd> {
-  const { clock } = scene.run.outside;
+  const { clock } = execution.run.outside;
   const began = clock.now();
   const { action } = step;
-  if (scene.skipped?.steps.includes(step)) {
-    scene.emit({ event: "stepSkipped", step: name, why: scene.skipped.why });
+  if (execution.skipped?.steps.includes(step)) {
+    execution.emit({ event: "stepSkipped", step: name, why: execution.skipped.why });
     return { kind: "skipped" };
   }
-  const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
-  const lacking = scene.lateNeeds?.before === step ? await scene.lateNeeds.check() : undefined;
-  const refusal = blocked ?? lacking ?? (scene.beforeStep && await scene.beforeStep(step.effect));
+  const blocked = needsNetwork(step.effect) ? await execution.lateNetworkCheck?.() : undefined;
+  const lacking = execution.lateNeeds?.before === step ? await execution.lateNeeds.check() : undefined;
+  const refusal = blocked ?? lacking ?? (execution.beforeStep && await execution.beforeStep(step.effect));
   if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
-    ? await act(scene, step, action, name, trials.renewal(step.effect))
-    : await ask(scene, step, action, name, next);
+    ? await act(execution, step, action, name, trials.renewal(step.effect))
+    : await ask(execution, step, action, name, next);
   if (end.kind !== "failed") return end;
   const failure = step.afterChange ? { ...end.failure, next: NOT_REPEATED } : end.failure;
-  scene.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure });
+  execution.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure });
   return { ...end, failure };
 }
 

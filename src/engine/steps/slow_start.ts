@@ -9,7 +9,7 @@ import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { leaseForbids, type Scene, script, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
+import { type Execution, leaseForbids, script, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
 import { rollsBack, Waiting } from "./waiting.ts";
 
 /** The exit code of both: EX_TEMPFAIL of sysexits.h, which neither systemctl nor `timeout` ends with. */
@@ -33,21 +33,23 @@ interface Sent {
  * continues, and a member that joins is not removed.
  */
 export async function untilStarted(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   name: StepName,
   { on, text, sentAt, first }: Sent,
 ): Promise<{ readonly reply: Reply; readonly end?: StepEnd }> {
-  const { run, view } = scene;
+  const { run, view } = execution;
   const { clock } = run.outside;
   let reply = first;
   if ((step.effect.does !== "starts" && step.effect.does !== "restarts") || !goesOn(reply)) return { reply };
   const { unit } = placedAt(run.service, run.target.nodes, on);
-  const waiting = new Waiting(scene, name, `${unit} is still starting`);
+  const waiting = new Waiting(execution, name, `${unit} is still starting`);
   waiting.report();
   for (let lost = 0;;) {
-    await clock.sleep(PAUSE_MS, scene.stop);
-    if (scene.stop.aborted) return { reply, end: { kind: "interrupted", why: whyStopped(scene.stop) } };
+    await clock.sleep(PAUSE_MS, execution.stop);
+    if (execution.stop.aborted) {
+      return { reply, end: { kind: "interrupted", why: whyStopped(execution.stop) } };
+    }
     view.invalidate();
     const end = waiting.judge(await view.see("all"), [on]);
     if (end !== undefined) return { reply, end };
@@ -64,7 +66,7 @@ export async function untilStarted(
       };
       return { reply, end: { kind: "failed", failure } };
     }
-    const session = await leaseForbids(scene) ?? await sessionOn(scene, on);
+    const session = await leaseForbids(execution) ?? await sessionOn(execution, on);
     if ("kind" in session) return { reply, end: session };
     reply = await session.run(script(text, run, on, clock.now() - sentAt), { timeoutMs: step.timeoutMs });
     if (goesOn(reply)) lost = 0;

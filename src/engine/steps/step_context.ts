@@ -30,7 +30,7 @@ export interface Monitoring {
   settled(seen: Observation): void;
 }
 
-export interface Scene {
+export interface Execution {
   readonly run: ServiceRun;
   readonly view: View;
   readonly locks: Locks;
@@ -71,7 +71,7 @@ export const whyStopped = ({ reason }: AbortSignal): string =>
   typeof reason === "string" ? reason : "asked to stop";
 
 /** Why no step may begin, or be tried again, any more: a stop that was asked for, or the deadline. */
-export const brokenOff = ({ stop, run, deadlineAt }: Scene): string | undefined =>
+export const whyInterrupted = ({ stop, run, deadlineAt }: Execution): string | undefined =>
   stop.aborted
     ? whyStopped(stop)
     : run.outside.clock.now() > deadlineAt
@@ -79,13 +79,13 @@ export const brokenOff = ({ stop, run, deadlineAt }: Scene): string | undefined 
     : undefined;
 
 /** Ends a wait if the service has become worse meanwhile. */
-export const outdated = ({ monitor }: Scene): Extract<StepEnd, { kind: "outdated" }> | undefined =>
+export const outdated = ({ monitor }: Execution): Extract<StepEnd, { kind: "outdated" }> | undefined =>
   monitor?.worse === undefined ? undefined : { kind: "outdated", why: monitor.worse };
 
 /** Why a step must not wait or try any longer. */
-export function earlyEnd(scene: Scene): StepEnd | undefined {
-  const why = brokenOff(scene);
-  return why === undefined ? outdated(scene) : { kind: "interrupted", why };
+export function earlyEnd(execution: Execution): StepEnd | undefined {
+  const why = whyInterrupted(execution);
+  return why === undefined ? outdated(execution) : { kind: "interrupted", why };
 }
 
 /** How a step ended. */
@@ -106,7 +106,7 @@ export function filledIn(
   command: Command,
   seen: Observation,
   { service, target }: ServiceRun,
-  values?: Scene["values"],
+  values?: Execution["values"],
 ): string | undefined {
   const valueOf = (late: Late): string | undefined =>
     (late.late === "derived" ? values?.get(late.key) : undefined) ??
@@ -131,13 +131,13 @@ const OWN_LOCK_MS = 20_000;
 
 /** The session that holds the lock on a node. A lock that our own lost session still holds is waited for. */
 export async function sessionOn(
-  scene: Scene,
+  execution: Execution,
   node: string,
 ): Promise<Session | Extract<StepEnd, { kind: "refused" | "yielded" }>> {
-  const { clock, holder } = scene.run.outside;
+  const { clock, holder } = execution.run.outside;
   const since = clock.now();
   for (;;) {
-    const reply = await scene.locks.on(node);
+    const reply = await execution.locks.on(node);
     if (reply.kind === "held") return reply.session;
     if (reply.kind === "refused") return reply;
     const own = reply.holder.startsWith(holder);
@@ -151,7 +151,7 @@ export async function sessionOn(
  * each step that changes something, and before what takes one back.
  */
 export async function leaseForbids(
-  { lease }: Scene,
+  { lease }: Execution,
 ): Promise<Extract<StepEnd, { kind: "refused" | "yielded" }> | undefined> {
   const hold = await lease.holds();
   switch (hold.kind) {

@@ -8,7 +8,7 @@ import { probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./command_step.ts";
-import { filledIn, leaseForbids, type Scene, script, sessionOn } from "./step_context.ts";
+import { type Execution, filledIn, leaseForbids, script, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 
 /** An undo may have to install a program again, and to wait for another installation before that. */
@@ -24,55 +24,55 @@ interface Ended {
 }
 
 /** Takes back what can and must be taken back, the last first; each only if it still is what it was. */
-export async function undo(scene: Scene, tried: readonly Step[]): Promise<void> {
+export async function undo(execution: Execution, tried: readonly Step[]): Promise<void> {
   for (const step of [...tried].reverse()) {
-    const end = step.undo === undefined ? undefined : await takeBack(scene, step, step.undo);
-    if (end !== undefined) scene.emit({ event: "undone", step: step.id, ...end });
+    const end = step.undo === undefined ? undefined : await takeBack(execution, step, step.undo);
+    if (end !== undefined) execution.emit({ event: "undone", step: step.id, ...end });
   }
 }
 
-async function takeBack(scene: Scene, step: Step, how: Undo): Promise<Ended | undefined> {
-  const { clock } = scene.run.outside;
+async function takeBack(execution: Execution, step: Step, how: Undo): Promise<Ended | undefined> {
+  const { clock } = execution.run.outside;
   for (let judgements = 1;; judgements++) {
-    const judged = await judge(scene, step, how);
+    const judged = await judge(execution, step, how);
     if (judged === undefined || "ok" in judged) return judged;
     const { on, text } = judged;
     const judgedAt = clock.now();
-    const session = await leaseForbids(scene) ?? await sessionOn(scene, on);
+    const session = await leaseForbids(execution) ?? await sessionOn(execution, on);
     const detail = `${on}: ${text}`;
     if ("kind" in session) return { ok: false, detail };
     // A lock that was lost, or the lease, may have been waited for: a member may have come back since.
     if (clock.now() - judgedAt > JUST_NOW_MS && judgements < JUDGEMENTS) continue;
-    const reply = await session.run(script(text, scene.run, on), {
+    const reply = await session.run(script(text, execution.run, on), {
       timeoutMs: UNDO_MS,
       notAfterMs: NOT_AFTER_MS,
     });
-    scene.view.invalidate();
+    execution.view.invalidate();
     return { ok: reply.kind === "exited" && reply.code === 0, detail };
   }
 }
 
 /** The command and its node, or why there is none; undefined: there is nothing to take back. */
 async function judge(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   how: Undo,
 ): Promise<{ readonly on: string; readonly text: string } | Ended | undefined> {
-  const alive = await scene.locks.alive();
+  const alive = await execution.locks.alive();
   // One look answers whether it still is what it was, and what the command is: between two it may have become a voter.
-  scene.view.invalidate();
-  await scene.view.see("all");
-  const still = await scene.view.ask(how.if);
+  execution.view.invalidate();
+  await execution.view.see("all");
+  const still = await execution.view.ask(how.if);
   // While the members' lists differ, one that lacks the learner does not prove that it is gone.
   const isDisputed = step.effect.does === "registersLearner" &&
-    scene.view.newest.conflicts.some((r) => r.rule === "S2");
+    execution.view.newest.conflicts.some((r) => r.rule === "S2");
   if (still === "no" && !isDisputed) return undefined;
   if (still !== "yes") return { ok: false, detail: `it is unknown whether ${probeText(how.if)}` };
-  const seen = scene.view.newest;
+  const seen = execution.view.newest;
   const stop = seen.conflicts[0] ?? forbidsEffect(seen, how.effect) ??
-    scene.locks.lost(scene.run.target, seen, alive);
+    execution.locks.lost(execution.run.target, seen, alive);
   const on = resolveWhere(step.on, seen);
-  const text = filledIn(how.command, seen, scene.run);
+  const text = filledIn(how.command, seen, execution.run);
   return stop !== undefined || on === undefined || text === undefined
     ? { ok: false, detail: stop?.evidence ?? "there is no node to run the step on" }
     : { on, text };

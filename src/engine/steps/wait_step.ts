@@ -12,7 +12,7 @@ import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { hasExpired } from "../../rules/reports/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
-import type { Scene, StepEnd } from "./step_context.ts";
+import type { Execution, StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";
 
 /** What was started and has ended by itself is not waited for; a start that is only queued looks the same for a moment. */
@@ -20,7 +20,7 @@ const ENDED_MS = 5_000;
 
 /** Runs a step that looks; `next` is the one after it. */
 export async function ask(
-  scene: Scene,
+  execution: Execution,
   step: Step,
   action: Asking,
   name: StepName,
@@ -30,14 +30,14 @@ export async function ask(
     case "refuse":
       return { kind: "refused", refusal: refusalOf(action) };
     case "must": {
-      const { clock } = scene.run.outside;
+      const { clock } = execution.run.outside;
       const began = clock.now();
-      scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
+      execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
       // The same look tells whether this holds, and whether who is removed next is still dead.
-      if (next?.effect.does === "removes") scene.view.recheck(next.effect.member);
-      const said = await scene.view.ask(action.hold);
+      if (next?.effect.does === "removes") execution.view.recheck(next.effect.member);
+      const said = await execution.view.ask(action.hold);
       if (said === "yes") {
-        scene.emit({ event: "stepDone", step: name, ms: clock.now() - began });
+        execution.emit({ event: "stepDone", step: name, ms: clock.now() - began });
         return { kind: "done" };
       }
       return {
@@ -52,13 +52,13 @@ export async function ask(
       };
     }
     case "wait":
-      return await waitFor(scene, step, action.until, name);
+      return await waitFor(execution, step, action.until, name);
   }
 }
 
-async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
-  const { service, target, outside: { clock } } = scene.run;
-  const began = clock.now(), waiting = new Waiting(scene, name, `until ${probeText(until)}`);
+async function waitFor(execution: Execution, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
+  const { service, target, outside: { clock } } = execution.run;
+  const began = clock.now(), waiting = new Waiting(execution, name, `until ${probeText(until)}`);
   const loopingIn = crashLoops();
   let runningAt = began;
   const exited = (on: string, { nodes }: Observation): StepEnd => {
@@ -80,7 +80,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
     const pending = pendingNodes(until, seen), own = subjectsOf(until);
     // Nothing is known about what a playbook's own condition depends on, so only its timeout ends such a wait.
     const early = waiting.judge(seen, pending, pending.filter((node) => own.includes(node)));
-    if (early?.kind === "outdated" || scene.stop.aborted) return early;
+    if (early?.kind === "outdated" || execution.stop.aborted) return early;
     const looping = loopingIn(awaited(until, seen), seen), ended = looping ?? endedOn(until, seen);
     if (ended === undefined) runningAt = clock.now();
     const limitMs = onlyStarts(until, seen)
@@ -103,13 +103,13 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
       },
     };
   };
-  scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
+  execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
   let end: StepEnd | undefined;
   // The first check usually brings the result, and then the next step needs no check of its own.
-  const seen = await scene.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
+  const seen = await execution.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
   if (end !== undefined) return end;
-  if (seen !== undefined && until.ask === "settled") scene.monitor?.settled(seen);
-  scene.emit({ event: "stepDone", step: name, ms: clock.now() - began });
+  if (seen !== undefined && until.ask === "settled") execution.monitor?.settled(seen);
+  execution.emit({ event: "stepDone", step: name, ms: clock.now() - began });
   return { kind: "done" };
 }
 

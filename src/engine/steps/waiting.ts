@@ -8,7 +8,7 @@ import { diagnosisOf, progressMark, type Stall } from "../../classify/stalled.ts
 import type { Failure, StepName } from "../../model/event.ts";
 import { memberOn, type Observation, type Policy } from "../../model/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { brokenOff, outdated, type Scene, type StepEnd } from "./step_context.ts";
+import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
 /** A member that has just started may be idle during an election, however short `policy.restartAfter` is. */
 const LEAST_STALL_MS = 30_000;
@@ -36,19 +36,19 @@ export class Waiting {
   #reported: { readonly at: number; readonly words: string } | undefined;
 
   /** `why` follows the word "waiting:", as in "until n4 is in sync". */
-  constructor(readonly scene: Scene, readonly name: StepName, readonly why: string) {
+  constructor(readonly execution: Execution, readonly name: StepName, readonly why: string) {
     // Without the stalls of earlier checks, runs with a near deadline would never report the member.
-    this.#stalls = new Map(Object.entries(scene.knownStalls ?? {}));
+    this.#stalls = new Map(Object.entries(execution.knownStalls ?? {}));
   }
 
   /** Reports the wait, and again when `lastSeen` has changed in more than its numbers. */
   report(): void {
-    const now = this.scene.run.outside.clock.now(), words = this.lastSeen.replaceAll(/\d+/g, "");
+    const now = this.execution.run.outside.clock.now(), words = this.lastSeen.replaceAll(/\d+/g, "");
     const before = this.#reported;
     if (before !== undefined && (now - before.at < REPORT_MS || before.words === words)) return;
     // Most waits end within seconds, and their first check says nothing of use.
     this.#reported = { at: now, words: before === undefined ? "" : words };
-    this.scene.emit({ event: "stepWaiting", step: this.name, why: before ? this.#text : this.why });
+    this.execution.emit({ event: "stepWaiting", step: this.name, why: before ? this.#text : this.why });
   }
 
   /**
@@ -56,7 +56,9 @@ export class Waiting {
    * make progress. Returns the end of the step, if it must not wait any longer.
    */
   judge(seen: Observation, pending: readonly string[], working = pending): StepEnd | undefined {
-    const { scene } = this, now = scene.run.outside.clock.now(), limitMs = scene.stallLimitMs ?? Infinity;
+    const { execution } = this,
+      now = execution.run.outside.clock.now(),
+      limitMs = execution.stallLimitMs ?? Infinity;
     this.lastSeen = [
       ...seen.state === "lost" ? ["no quorum"] : [],
       ...pending.flatMap((node) => this.#stateOf(seen, node) ?? []),
@@ -69,9 +71,9 @@ export class Waiting {
       if (stall === undefined) this.#stalls.delete(node);
       else this.#stalls.set(node, stall);
     }
-    const early = outdated(scene) ?? this.#interrupted();
+    const early = outdated(execution) ?? this.#interrupted();
     const stalled = working.find((node) => now - (this.#stalls.get(node)?.sinceMs ?? now) >= limitMs);
-    if (early?.kind === "outdated" || scene.stop.aborted || stalled === undefined) return early;
+    if (early?.kind === "outdated" || execution.stop.aborted || stalled === undefined) return early;
     const failure: Failure = {
       on: stalled,
       cause: "notTrueInTime",
@@ -85,9 +87,12 @@ export class Waiting {
   }
 
   #interrupted(): StepEnd | undefined {
-    const why = brokenOff(this.scene);
+    const why = whyInterrupted(this.execution);
     if (why === undefined) return undefined;
-    return { kind: "interrupted", why: this.scene.stop.aborted ? why : `${why} (waiting: ${this.#text})` };
+    return {
+      kind: "interrupted",
+      why: this.execution.stop.aborted ? why : `${why} (waiting: ${this.#text})`,
+    };
   }
 
   get #text(): string {
@@ -95,7 +100,7 @@ export class Waiting {
   }
 
   #stateOf(seen: Observation, name: string): string | undefined {
-    const node = this.scene.run.target.nodes.find((n) => n.name === name), f = seen.nodes[name];
+    const node = this.execution.run.target.nodes.find((n) => n.name === name), f = seen.nodes[name];
     if (node === undefined || f === undefined) return undefined;
     if (!f.reached) return `${name} cannot be reached${f.trouble ? ` (${f.trouble.detail})` : ""}`;
     if (f.process === "no") {

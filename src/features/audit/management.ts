@@ -5,13 +5,13 @@
  */
 import type { Config } from "../../config/config.ts";
 import { readDrillRecord } from "../drill/record.ts";
-import type { Composition } from "../../manager/compose.ts";
+import type { BackupRun } from "../backup/records.ts";
 import type { Protection, ProtectionName } from "../../model/protection.ts";
 import type { Management, Problem } from "./situation.ts";
 
 /** `dir` is the state directory. `servesMetrics`: a `watch` serves them over HTTP. */
 export function managementOf(
-  { config, service: { name } }: Composition,
+  { config, service: { name } }: BackupRun,
   protections: readonly Protection[],
   dir: string,
   servesMetrics: boolean,

@@ -5,7 +5,15 @@
  */
 import type { Audit, AuditFinding, AuditRow } from "../../model/audit.ts";
 import { quorumLine } from "../../report/format.ts";
-import { checkedFact, escaped, factsHtml, htmlPage, lineHtml, spanHtml, withCode } from "../../report/html.ts";
+import {
+  checkedFact,
+  escaped,
+  factsHtml,
+  htmlPage,
+  lineHtml,
+  spanHtml,
+  withCode,
+} from "../../report/html.ts";
 import { EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
 
 const findingHtml = (one: AuditFinding): string =>

@@ -9,7 +9,7 @@ import type { AuditFinding } from "../../model/audit.ts";
 import type { Drill } from "../../model/drill.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
-import type { Looked } from "../../model/plan.ts";
+import type { CheckResult } from "../../model/plan.ts";
 import { type Emergency, problemsIn, type Readiness } from "../../model/readiness.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Outlook } from "../../playbook/contract/capabilities/readiness.ts";
@@ -38,7 +38,7 @@ export interface Management {
 
 export interface Situation {
   readonly run: ReadinessRun;
-  readonly looked: Pick<Looked, "seen" | "memory" | "wallMs">;
+  readonly looked: Pick<CheckResult, "seen" | "memory" | "wallMs">;
   /** Undefined while a member is unhealthy. */
   readonly readiness: Readiness | undefined;
   readonly hosts: Readonly<Record<string, HostTests>>;

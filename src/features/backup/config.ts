@@ -5,9 +5,10 @@
  */
 import * as v from "valibot";
 import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../../model/backup_policy.ts";
-import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../model/defrag_thresholds.ts";
+import { durationText } from "../../model/duration.ts";
+import type { PolicySection } from "../../config/format.ts";
 import type { ServiceConfig } from "../../config/config.ts";
-import { file, flag, integer, interval, path, setting, text, timeWindow } from "../../config/value_types.ts";
+import { file, flag, integer, interval, path, setting, text } from "../../config/value_types.ts";
 import { AS_WRITTEN } from "../../config/pasted_characters.ts";
 import { isMap, keyProblems } from "../../config/unknown_keys.ts";
 import type { Finding, Place } from "../../config/source_positions.ts";
@@ -48,7 +49,7 @@ const bucketSchema = v.strictObject({
 const count = (doc: string, min: number, fallback: number) => setting(integer(min, 10_000), doc, fallback);
 const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
 
-export const backupSchema = v.union([
+const backupSchema = v.union([
   v.pipe(v.literal(false), about("false: no backups, and no snapshot before a change.")),
   v.pipe(
     v.strictObject({
@@ -99,7 +100,7 @@ export const backupSchema = v.union([
 ], BACKUP);
 
 /** `placed` resolves a path against the folder of the config. */
-export function backupOf(
+function backupOf(
   written: v.InferOutput<typeof backupSchema>,
   placed: (path: string) => string,
 ): BackupPolicy | false {
@@ -119,50 +120,19 @@ export function backupOf(
 }
 
 /** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
-export function* bucketProblems(policy: unknown, place: Place): Generator<Finding> {
-  const targets = isMap(policy) && isMap(policy["backup"]) ? policy["backup"]["copyTo"] : undefined;
+function* bucketProblems(written: unknown, place: Place): Generator<Finding> {
+  const targets = isMap(written) ? written["copyTo"] : undefined;
   for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {
     if (isMap(one)) yield* keyProblems(bucketSchema, one, [...place, "backup", "copyTo", at]);
   }
 }
 
-const DEFRAG = "true, false, or a map with the keys unusedPercent, minSizeMiB, window and compact";
-
-export const defragSchema = v.pipe(
-  v.union([
-    flag,
-    v.strictObject({
-      unusedPercent: setting(
-        integer(1, 99),
-        "Defragment a member when this percentage of its database file is unused.",
-        DEFRAG_DEFAULTS.unusedPercent,
-      ),
-      minSizeMiB: setting(
-        integer(0, 1_000_000),
-        "Leave smaller database files alone.",
-        DEFRAG_DEFAULTS.minSizeMiB,
-      ),
-      window: optional(
-        timeWindow("Start only in this window, written like `reboot.window`. A full database does not wait."),
-      ),
-      compact: setting(
-        flag,
-        "When the database is full, discard the history of all keys, defragment, and clear the alarm.",
-        DEFRAG_DEFAULTS.compact,
-      ),
-    }, DEFRAG),
-  ], DEFRAG),
-  about("Defragment the members automatically, one at a time. Default: false."),
-);
-
-export const defragOf = (
-  written: v.InferOutput<typeof defragSchema> = false,
-): { readonly defrag?: DefragPolicy } =>
-  written === false ? {} : { defrag: written === true ? DEFRAG_DEFAULTS : written };
-
-/** Maintenance that the service's plugin does not offer. `place` is that of the policy. */
-export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
-  const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
+function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
+  const { everyMs, copyTo = [], encryptTo, retain } = policy.backup || {};
+  const warn = (keys: Place, message: string, hint: string): Finding => ({
+    ...at(keys, message, hint),
+    severity: "warning",
+  });
   const at = (keys: Place, message: string, hint: string): Finding => (
     { place: [...place, ...keys], on: "key", said: { message, hint } }
   );
@@ -183,18 +153,28 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
       "give each target its own path or prefix",
     );
   }
-  if (policy.defrag !== undefined && plugin.defragments !== true) {
-    yield at(["defrag"], `the plugin ${plugin.name} does not support defragmentation`, "remove defrag");
+  if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
+    const key = copyTo.length > 0 ? "copyTo" : "retain";
+    yield warn(
+      ["backup", key],
+      `no backups are scheduled, so ${key} applies only when you run \`quorate backup\``,
+      "to schedule backups, add a key such as every: 6h",
+    );
+  }
+  if (everyMs !== undefined && everyMs < 60_000) {
+    yield warn(
+      ["backup", "every"],
+      `a backup every ${durationText(everyMs)} copies the whole database in almost every run`,
+      "check the unit: an interval such as 1h or 6h is usual",
+    );
   }
 }
 
-export const rebootSchema = v.pipe(
-  v.strictObject({
-    window: timeWindow(
-      "Begin a reboot only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`.",
-    ),
-  }, "a map with window"),
-  about(
-    "Reboot hosts, one at a time, when an update requires a reboot. Every service on the host must allow reboots.",
-  ),
-);
+export const backupSection: PolicySection<v.InferOutput<typeof backupSchema>> = {
+  key: "backup",
+  schema: backupSchema,
+  fallback: {},
+  read: (written, placed) => ({ backup: backupOf(written, placed) }),
+  keyProblems: bucketProblems,
+  problems: backupProblems,
+};

@@ -1,28 +1,27 @@
 /**
- * Runs the backups that are due after a pass, and keeps repairing the services meanwhile.
+ * Runs the backups that are due after a pass, and writes their metrics.
  *
  * @module
  */
-import { worstExit } from "../../model/exit_codes.ts";
+import { BACKUP } from "../../playbook/standard/backup.ts";
 import { reasonOf } from "../../state/state_error.ts";
+import type { EndedPass, Job, Work } from "../job.ts";
+import type { BackupRun } from "./records.ts";
 import { scheduleOf } from "./schedule.ts";
-import { clock, type Composition } from "../../manager/compose.ts";
-import type { ManagerSettings, Work } from "../../manager/manager.ts";
-import { whileRepairing } from "../../manager/while_repairing.ts";
 
-export interface Rounds {
-  readonly stop: AbortSignal;
-  /** The config is no longer the one that this process has read. */
-  isOutdated(): boolean;
-  /** Does the work for one service, without alerts. */
-  quietly(run: Composition, work: Work): Promise<number>;
-  /** Applies all services of the pass again, with alerts. */
-  repair(): Promise<unknown>;
-}
+export const backupJob: Job = {
+  plannedAs: BACKUP,
+  problems: (run) => run.backupStatus?.().problems,
+  async afterPass(pass) {
+    const code = await dueBackups(pass);
+    await writeBackupMetrics(pass);
+    return code;
+  },
+};
 
 /** The work of one backup run. Without the request `backup`, it does only what is due. */
-export const backupWork = (stop: AbortSignal): Work => async (run, emit) => {
-  const { backups } = run;
+export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, emit) => {
+  const { backups, outside: { clock } } = run;
   if (backups === undefined) {
     throw new TypeError(`Cannot back up ${run.service.name}: its plugin has no backups`);
   }
@@ -41,55 +40,28 @@ export const backupWork = (stop: AbortSignal): Work => async (run, emit) => {
 };
 
 /** Returns the worst exit code of the backups. One runs at a time, which bounds the memory. */
-export async function dueBackups(runs: readonly Composition[], rounds: Rounds): Promise<number> {
-  const due = runs.filter(({ backups }) => {
+async function dueBackups(pass: EndedPass): Promise<number> {
+  const { runs, serving, clock } = pass;
+  const due = runs.filter(({ service, backups }: BackupRun) => {
+    if (!serving.has(service.name)) return false;
     const schedule = backups?.policy.everyMs === undefined ? undefined : scheduleOf(backups, clock.wall());
     return schedule !== undefined && (schedule.isDue || schedule.dueCopies.length > 0);
   });
   const problems = (): string =>
     JSON.stringify(due.map((run) => run.backupStatus?.().problems.map((r) => r.reason)));
-  return await besideRepairs(due, backupWork, problems, rounds);
+  return await pass.besideRepairs(due, backupWork, problems);
 }
 
-/** Does long work for one service after the other. If the text of `problems` changes with it, a last check sends the alerts. */
-export async function besideRepairs(
-  due: readonly Composition[],
-  work: (stop: AbortSignal) => Work,
-  problems: () => string,
-  rounds: Rounds,
-): Promise<number> {
-  if (due.length === 0 || rounds.stop.aborted) return 0;
-  const before = problems(), outdated = new AbortController();
-  const stop = AbortSignal.any([rounds.stop, outdated.signal]);
-  const repair = async (): Promise<void> => {
-    // The next run applies the new config, and does the work.
-    if (rounds.isOutdated()) return outdated.abort("the config has changed");
-    await rounds.repair();
-  };
-  const workOnAll = async (): Promise<number> => {
-    const codes: number[] = [];
-    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, work(stop)));
-    return worstExit(codes);
-  };
-  const code = await whileRepairing(workOnAll(), repair, stop);
-  // Incidents start and end with a check of the service.
-  if (!stop.aborted && problems() !== before) await repair();
-  return code;
-}
-
-export async function writeBackupMetrics(
-  runs: readonly Composition[],
-  settings: ManagerSettings,
-): Promise<void> {
-  const fileOf = new Map(settings.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
-  for (const [textfile, own] of Map.groupBy(runs, ({ configPath }) => fileOf.get(configPath))) {
+async function writeBackupMetrics(pass: EndedPass): Promise<void> {
+  const fileOf = new Map(pass.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
+  for (const [textfile, own] of Map.groupBy(pass.runs, ({ configPath }) => fileOf.get(configPath))) {
     if (textfile === undefined) continue;
     const { updateMetrics } = await import("./metrics.ts");
     await updateMetrics(
       textfile,
       new Map(own.map((run) => [run.service.name, run.backupStatus?.()])),
-      settings,
+      pass,
     )
-      .catch((error) => settings.warn(`the metrics ${textfile} could not be written: ${reasonOf(error)}`));
+      .catch((error) => pass.warn(`the metrics ${textfile} could not be written: ${reasonOf(error)}`));
   }
 }

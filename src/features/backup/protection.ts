@@ -1,10 +1,8 @@
 /**
- * Whether backups, their copies, drills and reboots happen as the config schedules them.
+ * Whether backups and their copies happen as the config schedules them.
  *
  * @module
  */
-import { drillProblems, readDrillRecord } from "../drill/record.ts";
-import { delayedReboots } from "../maintenance/reboot_progress.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
 import {
   broken,
@@ -15,7 +13,7 @@ import {
   unknown,
   working,
 } from "../../model/protection.ts";
-import type { ProtectedRun, Sources } from "../protection_sources.ts";
+import type { ProtectedRun } from "../protection_sources.ts";
 
 const BACKUP = "backup";
 
@@ -47,40 +45,4 @@ export function copiesState(run: ProtectedRun): ProtectionState {
     `${url} has ${takenMs === undefined ? "no copy yet" : `a copy that is ${spanText(nowMs - takenMs)} old`}`
   ).join("; ");
   return status.copies.some(({ takenMs }) => takenMs === undefined) ? unknown(evidence) : working(evidence);
-}
-
-export function drillState({ target, outside }: ProtectedRun, { dir }: Sources): ProtectionState {
-  const { service, policy: { drill } } = target, nowMs = outside.clock.wall();
-  if (drill?.everyMs === undefined) return notConfigured("policy.drill.every is not set");
-  const { last } = readDrillRecord(dir, service);
-  const hasFailed = last?.checks.some(({ result }) => result === "failed") === true;
-  const problems = drillProblems(dir, service, drill, nowMs).map((one): ProtectionProblem => ({
-    ...one,
-    rule: "state",
-    subject: "drill",
-    // A run reports its protections before it starts the drill that is due.
-    ...!hasFailed && { mayPass: true },
-  }));
-  if (problems.length > 0) return broken("a drill has failed or is overdue", problems);
-  return last === undefined
-    ? unknown("there was no drill yet")
-    : working(`no check failed ${spanText(nowMs - Date.parse(last.endedAt))} ago`);
-}
-
-export function rebootsState(
-  { target }: Pick<ProtectedRun, "target">,
-  { dir }: Pick<Sources, "dir">,
-): ProtectionState {
-  if (target.policy.reboot === undefined) return notConfigured("policy.reboot is not set");
-  const problems = delayedReboots(dir, target.service).map((
-    { node, evidence, unblock },
-  ): ProtectionProblem => ({
-    subject: node,
-    rule: "node",
-    evidence: `${node} needs a reboot, but policy.reboot has not rebooted it: ${evidence}`,
-    unblock,
-    reason: { kind: "stepForbids", step: `reboot:${node}` },
-    mayPass: true,
-  }));
-  return problems.length > 0 ? broken("a reboot is overdue", problems) : working("no reboot is overdue");
 }

@@ -3,10 +3,12 @@
  *
  * @module
  */
+import type { ConfiguredRun } from "../job.ts";
 import { dirname, join } from "node:path";
 import * as v from "valibot";
 import type { BackupPolicy } from "../../model/backup_policy.ts";
-import type { SnapshotBytes, SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { SnapshotBytes } from "../../model/store.ts";
 import type { Surroundings } from "../../ssh/config/endpoint.ts";
 import type { SshSettings } from "../../ssh/config/settings.ts";
 import { writeAside } from "../../state/atomic_write.ts";
@@ -77,4 +79,9 @@ export function localBackups(backups: Backups): readonly Manifest[] {
         : [];
     })
   );
+}
+
+/** A service with its backups. Undefined if its plugin has none. */
+export interface BackupRun extends ConfiguredRun {
+  readonly backups?: Backups | undefined;
 }

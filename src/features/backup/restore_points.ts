@@ -4,7 +4,8 @@
  * @module
  */
 import { basename } from "node:path";
-import type { SnapshotBytes, SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import type { SnapshotBytes } from "../../model/store.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import type { SnapshotKept } from "../../state/snapshots.ts";
 import type { Copy } from "./copies.ts";

@@ -8,10 +8,11 @@
 import { viewOf } from "../../engine/facts/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
 import { type Locks, nodeLocks } from "../../engine/node_locks.ts";
-import type { ServiceRun, Store } from "../../engine/outside.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Store } from "../../model/store.ts";
 import { reportStart } from "../../engine/steps/change.ts";
 import { type ChangeEnd, runSteps } from "../../engine/steps/runner.ts";
-import type { Scene } from "../../engine/steps/step_context.ts";
+import type { Execution } from "../../engine/steps/step_context.ts";
 import { subjectOf } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -72,12 +73,12 @@ export async function takeBackup(
     const lock = await locks.on(change.node.name);
     if (lock.kind === "refused") return unsuccessful(lock, emit);
     if (lock.kind === "busy") return busy(lock.holder);
-    const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
-    const reportDone = reportStart(scene, { case: change.case, subject: subjectOf(change) }, steps);
-    const end = await runSteps(scene, steps);
+    const execution = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+    const reportDone = reportStart(execution, { case: change.case, subject: subjectOf(change) }, steps);
+    const end = await runSteps(execution, steps);
     if (end.kind !== "done") {
       // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
-      if (lock.session.held) await cleanUp(scene, steps);
+      if (lock.session.held) await cleanUp(execution, steps);
       return unsuccessful(end, emit);
     }
     if (downloaded === undefined) {
@@ -98,13 +99,13 @@ export function backupLocks(run: ServiceRun): Locks {
 }
 
 /** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */
-export async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
+export async function cleanUp(execution: Execution, steps: readonly Step[]): Promise<void> {
   const index = steps.findIndex(({ id }) => id === CLEAN_UP), step = steps[index];
   if (step === undefined) return;
   const position = { index: index + 1, total: steps.length };
   const emit: Emit = (h) =>
-    scene.emit("step" in h && h.event !== "undone" ? { ...h, step: { ...h.step, ...position } } : h);
-  await runSteps({ ...scene, emit, stop: new AbortController().signal }, [{
+    execution.emit("step" in h && h.event !== "undone" ? { ...h, step: { ...h.step, ...position } } : h);
+  await runSteps({ ...execution, emit, stop: new AbortController().signal }, [{
     ...step,
     timeoutMs: CLEAN_UP_MS,
   }]);

@@ -6,7 +6,7 @@
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { CertificateStep } from "../../model/request.ts";
+import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep } from "../../playbook/certificates.ts";
 import { titleOf } from "../../playbook/dsl/step.ts";
 import { needsRestart, type NodeWork, type Situation, workOf, workText } from "./due_files.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Scene } from "../../engine/steps/step_context.ts";
+import type { Execution } from "../../engine/steps/step_context.ts";
 import type { NodeFacts } from "../../model/node.ts";
-import type { CertificateStep } from "../../model/request.ts";
+import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep, endpointOf, inTurn, proofOf } from "../../playbook/certificates.ts";
 import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Command, derived, sh } from "../../playbook/dsl/command.ts";
@@ -38,7 +38,7 @@ export async function installation(
   s: Situation,
   work: NodeWork,
   seen: Clocks,
-): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Scene, "sign" | "values">> {
+): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Execution, "sign" | "values">> {
   const { on, bundles, renewals } = work, { node } = on;
   const values = new Map(
     bundles.flatMap(({ path, cas }) => cas.length > 0 ? [[contentOf(path), pemOf(cas)]] : []),
@@ -57,7 +57,7 @@ export async function installation(
   }));
   const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
   const command = sh`${filesOn(run, node).files} && ${installCommand(s, work)}`;
-  const sign: Scene["sign"] = async (file, request) => {
+  const sign: Execution["sign"] = async (file, request) => {
     try {
       const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
       if (leaf === undefined) {

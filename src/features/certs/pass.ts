@@ -13,13 +13,13 @@ import { cannotRecord } from "../../engine/run_memory.ts";
 import { stabilize } from "../../engine/stabilize.ts";
 import { runChange } from "../../engine/steps/change.ts";
 import { failureText } from "../../engine/steps/runner.ts";
-import { brokenOff, type Scene } from "../../engine/steps/step_context.ts";
+import { type Execution, whyInterrupted } from "../../engine/steps/step_context.ts";
 import { allows } from "../../model/allowed_work.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { CertificateStep } from "../../model/request.ts";
+import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { Baseline } from "../../observe/baseline.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
@@ -53,7 +53,7 @@ export class CertificatePass implements Preparation {
   #hasBegun = false;
   /** The run must end with this. */
   #end: Ending | undefined;
-  readonly #scene: Scene;
+  readonly #execution: Execution;
 
   constructor(
     readonly run: ManagedRun,
@@ -62,7 +62,7 @@ export class CertificatePass implements Preparation {
     stop: AbortSignal,
   ) {
     const deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
-    this.#scene = {
+    this.#execution = {
       run,
       view: viewWithFiles(run),
       locks: nodeLocks(run),
@@ -82,7 +82,7 @@ export class CertificatePass implements Preparation {
   }
 
   async carryOut(seen: Observation): Promise<Ending | undefined> {
-    const { run } = this, { locks } = this.#scene;
+    const { run } = this, { locks } = this.#execution;
     const trouble = this.held.unwritten ?? await run.outside.store.trouble();
     const forbidden = trouble === undefined ? paused(run.target) ?? notAllowed(run) : cannotRecord(trouble);
     this.#hasBegun = true;
@@ -103,13 +103,13 @@ export class CertificatePass implements Preparation {
   }
 
   #yielded(holder: string): Ending {
-    this.#scene.emit({ event: "yielded", holder });
+    this.#execution.emit({ event: "yielded", holder });
     return { outcome: this.changed > 0 ? "unfinished" : "yielded" };
   }
 
   /** Undefined if the cluster may not be this service. */
   async #check(): Promise<Checked | undefined> {
-    const { run } = this, { view, locks } = this.#scene;
+    const { run } = this, { view, locks } = this.#execution;
     view.forget();
     const alive = await locks.alive(), seen = await view.observe();
     const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
@@ -142,7 +142,7 @@ export class CertificatePass implements Preparation {
 
   /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
   async #restartExpired(): Promise<readonly Refusal[]> {
-    const { run } = this, { view, stop } = this.#scene, { clock } = run.outside;
+    const { run } = this, { view, stop } = this.#execution, { clock } = run.outside;
     for (const restarted = new Set<HostNode>();;) {
       const checked = await this.#check();
       if (checked === undefined) return [];
@@ -155,7 +155,7 @@ export class CertificatePass implements Preparation {
         nowMs: clock.wall(),
       });
       const [first, ...others] = nodes;
-      if (first === undefined || brokenOff(this.#scene) || nodes.some((n) => restarted.has(n))) {
+      if (first === undefined || whyInterrupted(this.#execution) || nodes.some((n) => restarted.has(n))) {
         return refusals;
       }
       if (!await this.#change(nodes, [restartStep(run, [first, ...others], jointly)])) return refusals;
@@ -172,7 +172,7 @@ export class CertificatePass implements Preparation {
         return isWorse || clock.now() > until || stop.aborted;
       });
       if (jointly !== undefined || isWorse) return refusals;
-      await stabilize(this.#scene);
+      await stabilize(this.#execution);
     }
   }
 
@@ -180,14 +180,16 @@ export class CertificatePass implements Preparation {
   async #change(
     nodes: readonly HostNode[],
     own: readonly CertificateStep[],
-    issuer?: Partial<Scene>,
+    issuer?: Partial<Execution>,
   ): Promise<boolean> {
     const names = nodes.map(({ name }) => name), monitored = await this.run.outside.store.readMemory();
-    const scene = { ...this.#scene, ...issuer, monitored };
-    const steps = amended(this.run, scene.view.newest, nodes, own);
+    const execution = { ...this.#execution, ...issuer, monitored };
+    const steps = amended(this.run, execution.view.newest, nodes, own);
     // A step that takes one vote away needs the locks of a majority, as in any other change.
-    scene.locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);
-    const end = await runChange(scene, { case: CERTIFICATES, subject: names.join(",") }, steps);
+    execution.locks.narrowTo(
+      steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined,
+    );
+    const end = await runChange(execution, { case: CERTIFICATES, subject: names.join(",") }, steps);
     if (end.kind === "done") this.changed++;
     if (end.kind === "failed") this.failure ??= failureText(end.failure);
     if (end.kind === "refused") this.refusals.push(end.refusal);

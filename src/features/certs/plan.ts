@@ -6,7 +6,7 @@
 import { classify } from "../../classify/classify.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { Observation } from "../../model/observation.ts";
-import type { Looked, PlannedStep, ServicePlan } from "../../model/plan.ts";
+import type { CheckResult, PlannedStep, ServicePlan } from "../../model/plan.ts";
 import { planStep } from "../../plan/steps.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import type { ShownPlan } from "../../report/impact.ts";
@@ -19,8 +19,8 @@ import { amended, type ManagedRun } from "./situation.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
-  looked: Looked,
-  planOf: (looked: Looked) => ShownPlan,
+  looked: CheckResult,
+  planOf: (looked: CheckResult) => ShownPlan,
 ): Promise<ShownPlan> {
   const due = dueOn(run, looked.seen), lines = dueText(due);
   const plan = planOf(afterInstallation(run, due, looked));
@@ -53,7 +53,11 @@ export async function plannedSteps(
 }
 
 /** The result of a check, with the marks that the installation will leave. */
-function afterInstallation(run: ManagedRun, { s, nodes: work, expired }: Due, looked: Looked): Looked {
+function afterInstallation(
+  run: ManagedRun,
+  { s, nodes: work, expired }: Due,
+  looked: CheckResult,
+): CheckResult {
   const c = run.service.certificates, nodes = { ...looked.seen.nodes };
   for (const on of s?.inventories ?? []) {
     const facts = nodes[on.node.name], output = facts?.tasks?.[CERTIFICATES] ?? "";

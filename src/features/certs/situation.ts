@@ -8,7 +8,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
 import type { Certificates, Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, listFiles, withFiles } from "../../playbook/certificates.ts";
-import type { CertificateStep } from "../../model/request.ts";
+import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { hostChange } from "../../plan/requests.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Command } from "../../playbook/dsl/command.ts";

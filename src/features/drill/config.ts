@@ -4,10 +4,10 @@
  * @module
  */
 import * as v from "valibot";
-import type { DrillPolicy } from "../../model/drill.ts";
+import type { PolicySection } from "../../config/format.ts";
 import { file, interval, setting } from "../../config/value_types.ts";
 
-export const drillSchema = v.pipe(
+const drillSchema = v.pipe(
   v.strictObject({
     every: v.exactOptional(
       interval("Run `quorate drill` this often, such as `7d`, without `--live`. Default: never.", 60_000),
@@ -20,8 +20,10 @@ export const drillSchema = v.pipe(
   v.description("Test the copies, the spares, the CA and the alerts regularly."),
 );
 
-/** `placed` resolves a path against the folder of the config. */
-export const drillOf = (
-  { every, identity }: v.InferOutput<typeof drillSchema>,
-  placed: (path: string) => string,
-): DrillPolicy => ({ ...every && { everyMs: every }, ...identity && { identity: placed(identity) } });
+export const drillSection: PolicySection<v.InferOutput<typeof drillSchema>> = {
+  key: "drill",
+  schema: drillSchema,
+  read: ({ every, identity }, placed) => ({
+    drill: { ...every && { everyMs: every }, ...identity && { identity: placed(identity) } },
+  }),
+};

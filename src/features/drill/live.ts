@@ -5,13 +5,13 @@
  * @module
  */
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
-import { lookAt } from "../../engine/read_only_check.ts";
-import type { Composition } from "../../manager/compose.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
+import type { BackupRun } from "../backup/records.ts";
 import { changeTitle } from "../../model/change.ts";
 import { type DrillCheck, verdictOf } from "../../model/drill.ts";
 import type { Happening } from "../../model/event.ts";
 import { memberOn, memberText, type Observation, stepContext, voters } from "../../model/observation.ts";
-import type { Looked } from "../../model/plan.ts";
+import type { CheckResult } from "../../model/plan.ts";
 import { quorumText } from "../../model/quorum.ts";
 import type { Request } from "../../model/request.ts";
 import { failed, type Finding, passed, timed, unproven } from "./test_run.ts";
@@ -19,7 +19,7 @@ import { failed, type Finding, passed, timed, unproven } from "./test_run.ts";
 interface LiveRun {
   readonly stop: AbortSignal;
   /** The service, with no cached facts. */
-  fresh(): Composition;
+  fresh(): BackupRun;
   /** Carries a request out, and returns its events. */
   perform(request: Request): Promise<readonly Happening[]>;
 }
@@ -42,8 +42,8 @@ export async function testLive(
   return checks;
 }
 
-const check = (run: Composition): Promise<Looked> =>
-  lookAt({ ...run, service: withoutBackupTask(run.service) });
+const check = (run: BackupRun): Promise<CheckResult> =>
+  checkReadOnly({ ...run, service: withoutBackupTask(run.service) });
 const refused = (evidence: string, unblock: string): Finding => ({ result: "refused", evidence, unblock });
 
 const hasFullMargin = ({ state, conflicts, quorum, members }: Observation): boolean =>
@@ -52,7 +52,7 @@ const hasFullMargin = ({ state, conflicts, quorum, members }: Observation): bool
 
 function obstacleOf(
   { stop }: LiveRun,
-  { seen, verdict }: Looked,
+  { seen, verdict }: CheckResult,
   earlier: readonly DrillCheck[],
 ): Finding | undefined {
   if (stop.aborted) return unproven("the drill was interrupted", "run the drill again");
@@ -76,8 +76,8 @@ function obstacleOf(
 
 async function transfer(
   live: LiveRun,
-  { service, target, outside }: Composition,
-  { seen }: Looked,
+  { service, target, outside }: BackupRun,
+  { seen }: CheckResult,
 ): Promise<Finding> {
   const member = seen.members.find((m) => m.leader),
     node = target.nodes.find(({ name }) => name === member?.node);
@@ -104,7 +104,7 @@ async function transfer(
     : passed(`leadership moved from ${node.name} to ${memberText(next)} (${timesIn(events)})`);
 }
 
-async function rebuild(live: LiveRun, { service }: Composition, { seen }: Looked): Promise<Finding> {
+async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckResult): Promise<Finding> {
   const node = voters(seen).find((m) => !m.leader && m.node !== undefined)?.node;
   if (node === undefined) {
     return unproven("no follower is on a node of the config", "add its host under `nodes:`");

@@ -17,11 +17,11 @@ import { ink } from "../../report/lines.ts";
 import { writeAside } from "../../state/atomic_write.ts";
 import { fileNameOf } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import type { ManagerSettings, Work } from "../../manager/manager.ts";
+import type { JobPass, Work } from "../job.ts";
 
-type Place = Pick<ManagerSettings, "dir" | "version">;
+type Place = Pick<JobPass, "dir" | "version">;
 
-interface DrillJob {
+interface DrillOrder {
   readonly services: readonly Chosen[];
   readonly testAlerts: AlertTest;
   readonly identity?: string | undefined;
@@ -31,7 +31,7 @@ interface DrillJob {
 }
 
 /** The harmless part of a drill. An interrupted one leaves no result. */
-export const drillWork = (place: Place, job: DrillJob): Work => async (run, emit) => {
+export const drillWork = (place: Place, job: DrillOrder): Work => async (run, emit) => {
   const { stop } = job, { name, plugin } = run.service, startedAt = new Date().toISOString();
   const chosen = job.services.find(({ service }) => service.name === name);
   if (chosen === undefined) throw new TypeError(`Cannot drill ${name}: it is in no config`);

@@ -8,23 +8,16 @@ import { drillProblems, isDrillDue, readDrillRecord, writeDrillRecord } from "./
 import { lockFile } from "../../state/lock_file.ts";
 import { fileNameOf } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { besideRepairs, type Rounds } from "../backup/job.ts";
-import { clock, type Composition } from "../../manager/compose.ts";
-import type { ManagerSettings } from "../../manager/manager.ts";
+import type { ConfiguredRun, EndedPass } from "../job.ts";
 
-/** `healthy` names the services whose voters are all healthy. The others wait, so that a drill adds no load to a repair. */
-export async function dueDrills(
-  runs: readonly Composition[],
-  healthy: ReadonlySet<string>,
-  settings: ManagerSettings,
-  rounds: Rounds,
-): Promise<number> {
-  const { dir, configs } = settings, due: Composition[] = [];
+/** A service with an unhealthy voter waits, so that a drill adds no load to a repair. */
+export async function dueDrills(pass: EndedPass): Promise<number> {
+  const { dir, configs, runs, healthy, clock } = pass, due: ConfiguredRun[] = [];
   await using locks = new AsyncDisposableStack();
   for (const run of runs) {
     const { name } = run.service, everyMs = run.target.policy.drill?.everyMs, nowMs = clock.wall();
     const record = readDrillRecord(dir, name);
-    if (everyMs === undefined || rounds.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
+    if (everyMs === undefined || pass.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
     try {
       if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });
       // The passes of `watch` overlap.
@@ -33,7 +26,7 @@ export async function dueDrills(
         : undefined;
       if (locks.use(lock) !== undefined) due.push(run);
     } catch (error) {
-      settings.warn(
+      pass.warn(
         `${name}: no drill runs, because its record cannot be stored in ${dir}: ${reasonOf(error)}`,
       );
     }
@@ -50,17 +43,16 @@ export async function dueDrills(
     JSON.stringify(
       due.map(({ target }) => drillProblems(dir, target.service, target.policy.drill, clock.wall())),
     );
-  return await besideRepairs(
+  return await pass.besideRepairs(
     due,
     (stop) => async (run, emit) => {
       // A drill that is interrupted must not start again in every run.
       const { name } = run.service;
       await writeDrillRecord(dir, name, { ...readDrillRecord(dir, name), triedMs: clock.wall() }).catch((
         error,
-      ) => settings.warn(`${name}: the start of the drill cannot be stored in ${dir}: ${reasonOf(error)}`));
-      return await drillWork(settings, { services, testAlerts, stop })(run, emit);
+      ) => pass.warn(`${name}: the start of the drill cannot be stored in ${dir}: ${reasonOf(error)}`));
+      return await drillWork(pass, { services, testAlerts, stop })(run, emit);
     },
     problems,
-    rounds,
   );
 }

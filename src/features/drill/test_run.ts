@@ -8,14 +8,14 @@ import type { View } from "../../engine/facts/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
 import type { Locks } from "../../engine/node_locks.ts";
 import { runChange } from "../../engine/steps/change.ts";
-import type { Composition } from "../../manager/compose.ts";
+import type { BackupRun } from "../backup/records.ts";
 import type { DrillCheck, DrillPart } from "../../model/drill.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
 export interface DrillRun {
-  readonly run: Composition;
+  readonly run: BackupRun;
   readonly view: View;
   readonly stop: AbortSignal;
   emit(h: Happening): void;
@@ -93,10 +93,10 @@ export async function runHarmless(
     // The guards must not rely on facts from before the lock.
     drill.view.invalidate();
     if (stillApplies !== undefined && !stillApplies(await drill.view.observe())) return { kind: "outdated" };
-    const scene = { ...drill, locks, lease: nodeLocksOnly(), emit, deadlineAt: Infinity };
-    const end = await runChange(scene, { case: "task", subject }, steps);
+    const execution = { ...drill, locks, lease: nodeLocksOnly(), emit, deadlineAt: Infinity };
+    const end = await runChange(execution, { case: "task", subject }, steps);
     if (end.kind === "done") return { kind: "done", events };
-    if (lock.session.held) await cleanUp(scene, steps);
+    if (lock.session.held) await cleanUp(execution, steps);
     return end;
   } finally {
     await locks.close();

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/read_only_check.ts";
+import type { Requester } from "../requester.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { HostWorkEnd } from "../../engine/steps/host_work.ts";
 import { shellFor } from "../../node/shell.ts";
 import { lastLines } from "../../engine/steps/step_context.ts";
 import { approvedBy, approving } from "../../model/allowed_work.ts";
@@ -15,19 +15,6 @@ import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import type { HostWork, Request } from "../../model/request.ts";
 import shell from "./host.sh" with { type: "text" };
-
-/** What planned work needs of the process that does it. */
-export interface Requester<R extends ServiceRun = ServiceRun> {
-  /** All services, with no facts from earlier checks. */
-  runs(): readonly R[];
-  /** Carries a request out on one service, reports it, and returns the exit code. */
-  perform(service: string, request: Request): Promise<number>;
-  /** The same for work on a host in maintenance; see `runHostWork`. */
-  onHost(service: string, node: string, work: HostWork, isLast: boolean): Promise<HostWorkEnd>;
-  note(text: string): void;
-  warn(text: string): void;
-  readonly stop: AbortSignal;
-}
 
 export type Maintain = Omit<Request<"maintain">, "do" | "node">;
 
@@ -103,7 +90,7 @@ export class Host<R extends ServiceRun = ServiceRun> {
   async maintain(request: Maintain): Promise<number> {
     const judged = await Promise.all(
       this.maintenanceRuns(request).map(async (run) => {
-        const { verdict, seen } = await lookAt(run), { node } = run.request;
+        const { verdict, seen } = await checkReadOnly(run), { node } = run.request;
         const isFine = verdict.kind === "change" || verdict.kind === "steady";
         return { run, node, isFine, wasMarked: seen.nodes[node]?.hold !== undefined };
       }),
@@ -175,7 +162,7 @@ export class Host<R extends ServiceRun = ServiceRun> {
   #states() {
     return Promise.all(
       this.services().map(async ({ run, node }) => {
-        const { seen } = await lookAt(run), isHeld = seen.nodes[node]?.hold !== undefined;
+        const { seen } = await checkReadOnly(run), isHeld = seen.nodes[node]?.hold !== undefined;
         return {
           service: run.service.name,
           node,

@@ -4,12 +4,13 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import { maybeRebooting } from "../../engine/steps/reboot.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Tri } from "../../model/tri.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import { type Host, type Maintain, nameIn, type Requester, whyNot } from "./host.ts";
+import { type Host, type Maintain, nameIn, whyNot } from "./host.ts";
+import type { Requester } from "../requester.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 import { askUnprotected, rebootAdvice, type Unprotected, unprotectedIn } from "./unprotected.ts";
 
@@ -92,7 +93,7 @@ async function continuation(
     return earlier;
   }
   if (earlier.current === undefined) return undefined;
-  const checks = await Promise.all(requester.runs().map(lookAt));
+  const checks = await Promise.all(requester.runs().map(checkReadOnly));
   const facts = checks.flatMap(({ seen }) => Object.values(seen.nodes));
   if (facts.every(({ hold }) => hold?.token !== earlier.token)) return undefined;
   requester.warn(
@@ -181,7 +182,9 @@ export async function inOrder(
   current: string | undefined,
 ): Promise<readonly Host[]> {
   if (hosts.length < 2) return hosts;
-  const looks = await Promise.all(requester.runs().map(async (run) => ({ run, ...await lookAt(run) })));
+  const looks = await Promise.all(
+    requester.runs().map(async (run) => ({ run, ...await checkReadOnly(run) })),
+  );
   const rank = ({ node }: Host): number =>
     node.name === current
       ? -1

@@ -7,7 +7,8 @@
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { backoffMs } from "../../rules/retry_backoff.ts";
-import type { Host, Requester } from "./host.ts";
+import type { Host } from "./host.ts";
+import type { Requester } from "../requester.ts";
 import { answerOf, cannotTell, CONTINUE_MS, inOrder, keyOf, rebootOne } from "./reboot.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 import { rebootAdvice, type Unprotected } from "./unprotected.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/read_only_check.ts";
+import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { Event } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -12,24 +12,17 @@ import { inTimeWindow } from "../../model/time_window.ts";
 import { type Host, hostsOf } from "./host.ts";
 import { type Failure, rebootUnattended } from "./reboot_by_policy.ts";
 import { BY_POLICY, progressFile, progressLock } from "./reboot_progress.ts";
-import { clock } from "../../manager/compose.ts";
-import { requesterOf } from "../../manager/requests.ts";
-import { Manager } from "../../manager/manager.ts";
+import type { HostPass } from "../job.ts";
 
-/** The manager has all services of the config. Returns the exit code. */
-export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promise<number> {
-  const { composed, settings } = manager;
-  await using local = await progressLock(settings.dir);
+/** Returns the exit code. */
+export async function rebootByPolicy(pass: HostPass): Promise<number> {
+  const { dir, clock, stop } = pass;
+  await using local = await progressLock(dir);
   if (local === undefined || stop.aborted) return 0;
   let failure: Failure | undefined;
-  const onEvent = (event: Event): void => {
-    failure ??= failureIn(event);
-    settings.onEvent(event);
-  };
-  const asOperator = requesterOf(
-    new Manager(composed, { ...settings, onEvent, configs: [] }),
-    stop,
-    { note: () => {}, warn: (text) => failure ??= { evidence: text, unblock: "check that host" } },
+  const asOperator = pass.requester(
+    (event) => failure ??= failureIn(event),
+    (text) => failure ??= { evidence: text, unblock: "check that host" },
   );
   const requester: typeof asOperator = {
     ...asOperator,
@@ -42,7 +35,7 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
   const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)
   );
-  return await rebootUnattended(requester, progressFile(settings.dir, BY_POLICY), {
+  return await rebootUnattended(requester, progressFile(dir, BY_POLICY), {
     hosts,
     by: `policy.reboot@${Deno.hostname()}`,
     token: crypto.getRandomValues(new Uint8Array(8)).toHex(),
@@ -55,7 +48,7 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
       failure = undefined;
       return taken;
     },
-    warn: (text) => settings.warn(`policy.reboot: ${text}`),
+    warn: (text) => pass.warn(`policy.reboot: ${text}`),
   });
 }
 
@@ -74,6 +67,6 @@ const policiesOn = (host: Host): readonly ServiceRun["target"]["policy"][] =>
   );
 
 async function isSteady(run: ServiceRun): Promise<boolean> {
-  const { verdict, seen } = await lookAt({ ...run, service: { ...run.service, tasks: [] } });
+  const { verdict, seen } = await checkReadOnly({ ...run, service: { ...run.service, tasks: [] } });
   return verdict.kind === "steady" && seen.members.every((m) => m.health === "healthy");
 }

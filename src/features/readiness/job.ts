@@ -20,50 +20,49 @@ import {
 } from "./record.ts";
 import { awaitsApproval } from "../../rules/s23_allowed_work.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import type { Composition } from "../../manager/compose.ts";
-import type { ManagerSettings, Work } from "../../manager/manager.ts";
+import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 
 /** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
-export const withReadiness =
-  (work: Work, settings: Pick<ManagerSettings, "dir" | "version">, stop: AbortSignal): Work =>
-  async (run, emit) => {
-    const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
-    // The facts of the checks that began after the last step.
-    let current = new Map<string, NodeFacts>();
-    const check: Checks["check"] = async (service, node, toTheEnd) => {
-      const since = current, found = await checks.check(service, node, toTheEnd);
-      facts.set(node.name, found);
-      since.set(node.name, found);
-      return found;
-    };
-    let end: Happening | undefined, isHealthy = false, isInSync = false;
-    const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
-      if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
-      if (h.event === "observed") isInSync = h.case === "steady";
-      if (["stepStarted", "stepDone", "stepFailed"].includes(h.event)) current = new Map();
-      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
-      // A service that is in sync is refused if, for example, its CA is missing.
-      const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
-      if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;
-      else emit(h);
-    });
-    if (end === undefined) return code;
-    const stamps = stampsOf(run, facts, settings.version),
-      last = readReadiness(settings.dir, run.service.name);
-    const nowMs = run.outside.clock.wall();
-    // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
-    const isRetried = failuresIn(last).length > 0 &&
-      nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
-    if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
-      const checking = knowing(run, current);
-      for (const text of await refresh(checking, settings.dir, stamps, last)) emit({ event: "warned", text });
-    }
-    emit(end);
-    return code;
+const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => async (run, emit) => {
+  const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
+  // The facts of the checks that began after the last step.
+  let current = new Map<string, NodeFacts>();
+  const check: Checks["check"] = async (service, node, toTheEnd) => {
+    const since = current, found = await checks.check(service, node, toTheEnd);
+    facts.set(node.name, found);
+    since.set(node.name, found);
+    return found;
   };
+  let end: Happening | undefined, isHealthy = false, isInSync = false;
+  const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
+    if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
+    if (h.event === "observed") isInSync = h.case === "steady";
+    if (["stepStarted", "stepDone", "stepFailed"].includes(h.event)) current = new Map();
+    if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
+    // A service that is in sync is refused if, for example, its CA is missing.
+    const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
+    if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;
+    else emit(h);
+  });
+  if (end === undefined) return code;
+  const stamps = stampsOf(run, facts, version),
+    last = readReadiness(dir, run.service.name);
+  const nowMs = run.outside.clock.wall();
+  // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
+  const isRetried = failuresIn(last).length > 0 &&
+    nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
+  if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
+    const checking = knowing(run, current);
+    for (const text of await refresh(checking, dir, stamps, last)) emit({ event: "warned", text });
+  }
+  emit(end);
+  return code;
+};
+
+export const readinessJob: Job = { afterRun: withReadiness };
 
 /** The first check of each node is answered with these facts, which the run has just gathered. */
-function knowing(run: Composition, facts: ReadonlyMap<string, NodeFacts>): Composition {
+function knowing(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>): ConfiguredRun {
   const unused = new Map(facts), { checks } = run.outside;
   const check: Checks["check"] = (service, node, toTheEnd) => {
     const known = unused.get(node.name);
@@ -76,7 +75,7 @@ function knowing(run: Composition, facts: ReadonlyMap<string, NodeFacts>): Compo
 const hashOf = (value: unknown): string => createHash("sha256").update(JSON.stringify(value)).digest("hex");
 
 /** They change with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
-function stampsOf(run: Composition, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
+function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
   const { desired, spares = [] } = run.target, config = [version, writtenMs(run.configPath)];
   const stateOf = ({ name }: HostNode): unknown => {
     const f = facts.get(name);
@@ -104,7 +103,7 @@ function writtenMs(path: string): number | undefined {
 
 /** Runs the checks and stores their results. Returns the warnings. */
 async function refresh(
-  run: Composition,
+  run: ConfiguredRun,
   dir: string,
   stamps: Stamps,
   last: ReadinessRecord | undefined,

@@ -7,7 +7,13 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import { failuresIn, problemsIn, type Readiness, type ReadinessProblem } from "../../model/readiness.ts";
 import { emergencyNames, problemTexts } from "./problems.ts";
 import { unfit } from "../../rules/node_fit.ts";
-import { broken, type ProtectionProblem, type ProtectionState, unknown, working } from "../../model/protection.ts";
+import {
+  broken,
+  type ProtectionProblem,
+  type ProtectionState,
+  unknown,
+  working,
+} from "../../model/protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export const UNTESTED = "tested only while all members are healthy and can be managed";

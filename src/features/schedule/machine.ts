@@ -3,19 +3,13 @@
  *
  * @module
  */
+import type { Machine } from "../protection_sources.ts";
 import { dirname } from "node:path";
 import { writeAside } from "../../state/atomic_write.ts";
 import { CRON_FILE } from "./cron.ts";
 import { LOGROTATE_FILE } from "./logrotate.ts";
 import { isOurs, type Kind, type Wanted } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
-
-/** Where a machine's root is; another one in tests. */
-export interface Machine {
-  readonly root: string;
-  /** Runs a line of `sh`; throws what it said where it fails, unless it may. */
-  sh(line: string): Promise<string>;
-}
 
 /** A file on the machine against what it shall be. */
 export interface Found {

@@ -5,14 +5,14 @@
  */
 import { dirname, join, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
-import { find, kindOf, type Machine } from "./machine.ts";
+import { find, kindOf } from "./machine.ts";
+import type { Machine, ProtectedRun, Sources } from "../protection_sources.ts";
 import { runsOf } from "./runs.ts";
 import { type Asked, askedIn, type Kind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 import { fileNameOf } from "../../state/paths.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
-import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 const SH_MS = 10_000;
 

@@ -4,7 +4,8 @@
  * @module
  */
 import { lastRun } from "./cron.ts";
-import { type Machine, runsCron } from "./machine.ts";
+import { runsCron } from "./machine.ts";
+import type { Machine } from "../protection_sources.ts";
 import type { Asked, Kind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 

@@ -1,45 +1,20 @@
 /**
- * Whether the windows for reboots and defragmentation work: a run falls into them, and they open at the time that the config means.
+ * Whether a window for unattended work is usable: a run falls into it, and it opens at the time that the config means.
  *
  * @module
  */
 import { resolve } from "node:path";
-import { inTimeWindow, windowLengthMs, windowText, zoneOffset } from "../../model/time_window.ts";
+import { inTimeWindow, windowLengthMs, zoneOffset } from "../../model/time_window.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { cronStarts } from "./cron.ts";
-import type { Machine } from "./machine.ts";
+import type { Machine, ProtectedRun, Sources } from "../protection_sources.ts";
 import { jitterS } from "./schedule.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
-import {
-  broken,
-  notConfigured,
-  type ProtectionProblem,
-  type ProtectionState,
-  spanText,
-  working,
-} from "../../model/protection.ts";
-import { rebootsState } from "../backup/protection.ts";
+import { type ProtectionProblem, spanText } from "../../model/protection.ts";
 import { installedFor, localMachine } from "./protection.ts";
-import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
-export async function rebootsInWindowState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
-  const state = rebootsState(run, sources), window = run.target.policy.reboot?.window;
-  const problems = window === undefined ? [] : await problemsOf("policy.reboot.window", window, run, sources);
-  return problems.length === 0
-    ? state
-    : broken("the reboot window does not work", [...problems, ...state.problems ?? []]);
-}
-
-export async function defragState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
-  const window = run.target.policy.defrag?.window;
-  if (window === undefined) return notConfigured("policy.defrag.window is not set");
-  const problems = await problemsOf("policy.defrag.window", window, run, sources);
-  return problems.length === 0
-    ? working(`in the window ${windowText(window)}`)
-    : broken("the window for defragmentation does not work", problems);
-}
-
-async function problemsOf(
+/** `key` names the window in the config. */
+export async function windowProblems(
   key: string,
   window: string,
   run: ProtectedRun,

@@ -10,7 +10,13 @@ import { tryKey } from "../../model/change_key.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { BlockedPath } from "../../model/network.ts";
 import type { NodeFacts } from "../../model/node.ts";
-import { type Member, memberOn, type Memory, type Observation, type Target } from "../../model/observation.ts";
+import {
+  type Member,
+  memberOn,
+  type Memory,
+  type Observation,
+  type Target,
+} from "../../model/observation.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
 import { needsPerson, type Refusal } from "../../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
@@ -21,7 +27,7 @@ import { failedBefore } from "../../rules/retry_backoff.ts";
 import { stateOf } from "../../report/format.ts";
 
 /** One service as it was just seen. */
-export interface Looked {
+export interface CheckedService {
   readonly plugin: string;
   readonly target: Target;
   readonly seen: Observation;
@@ -119,7 +125,7 @@ export interface MemberStatus {
 }
 
 /** Several services as one document. */
-export const statusDocument = (services: readonly Looked[]): StatusDocument => ({
+export const statusDocument = (services: readonly CheckedService[]): StatusDocument => ({
   schemaVersion: 1,
   services: services.map((
     { plugin, target, seen, verdict, memory, uptimes, readiness, unsent = [], protections = [] },
@@ -197,7 +203,7 @@ const timeOf = (ms: number | undefined): string | null =>
   ms === undefined ? null : new Date(ms).toISOString();
 
 /** Why nothing is changed, or not yet. */
-export const refusalsOf = (verdict: Looked["verdict"]): readonly Refusal[] =>
+export const refusalsOf = (verdict: CheckedService["verdict"]): readonly Refusal[] =>
   verdict.kind === "refused" || verdict.kind === "wait"
     ? verdict.refusals
     : verdict.kind === "quorumLost"
@@ -212,7 +218,7 @@ const caseOf = (verdict: Verdict): string =>
 export const membersOf = (
   target: Target,
   seen: Observation,
-  uptimes: Looked["uptimes"] = {},
+  uptimes: CheckedService["uptimes"] = {},
 ): readonly MemberStatus[] => [
   ...seen.members.map((m) => ({
     ...(m.node === undefined ? {} : { node: m.node }),
@@ -247,7 +253,7 @@ function measuresOf(
   { node = "" }: Member,
   target: Target,
   seen: Observation,
-  uptimes: NonNullable<Looked["uptimes"]>,
+  uptimes: NonNullable<CheckedService["uptimes"]>,
 ): Pick<MemberStatus, "address" | "databaseBytes" | "quotaBytes" | "lag" | "uptimeSeconds"> {
   const address = target.nodes.find((n) => n.name === node)?.address;
   const own = seen.nodes[node]?.view;
@@ -268,18 +274,18 @@ function measuresOf(
 }
 
 /** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
-export const needsNobody = ({ seen, verdict }: Pick<Looked, "seen" | "verdict">): boolean =>
+export const needsNobody = ({ seen, verdict }: Pick<CheckedService, "seen" | "verdict">): boolean =>
   verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
   standing(seen).length === 0;
 
 /** Why the pending change has failed at its last try. */
-export const lastFailureOf = ({ verdict, memory }: Looked): Refusal | undefined =>
+export const lastFailureOf = ({ verdict, memory }: CheckedService): Refusal | undefined =>
   verdict.kind === "change" && memory !== undefined
     ? failedBefore(memory, tryKey(verdict.change))
     : undefined;
 
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
-export function checkCode(looked: Looked): number {
+export function checkCode(looked: CheckedService): number {
   const { seen, verdict } = looked;
   if (verdict.kind === "quorumLost" || outageOf(seen, verdict) !== undefined) return exitCodeOf.quorumLost;
   if (lastFailureOf(looked) !== undefined) return exitCodeOf.refused;
@@ -300,7 +306,7 @@ const STARTING_SECONDS = 60;
  * Whether a wait is likely to end without an operator. One check cannot see how long a member has been unhealthy, so only a
  * member that has just started is given time: a member that hangs must not count as pending work forever.
  */
-function isTransient({ seen, uptimes = {} }: Looked): boolean {
+function isTransient({ seen, uptimes = {} }: CheckedService): boolean {
   const isStarting = ({ node = "" }: Member): boolean => (uptimes[node] ?? Infinity) < STARTING_SECONDS;
   return seen.state === "held" && seen.conflicts.length === 0 &&
     seen.members.every((m) => m.health === "healthy" || m.maintenance === true || isStarting(m));

@@ -8,14 +8,14 @@ import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { hang, type Line, type Style } from "../../report/lines.ts";
 import { isWarning, noticesOf } from "../../report/warnings.ts";
-import { type Looked, needsNobody } from "./json_and_exit_code.ts";
+import { type CheckedService, needsNobody } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
 import { statusText } from "./text.ts";
 import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
 import { count, votersText } from "../../report/format.ts";
 
 /** What a look at a service came to; one that could not be made has failed. */
-export type Glance = Looked | { readonly service: string; readonly failed: string };
+export type Glance = CheckedService | { readonly service: string; readonly failed: string };
 
 /** From what needs a person most to what needs nobody. */
 const URGENCY = [

@@ -10,7 +10,15 @@ import type { JournalRun } from "../../state/journal_reader.ts";
 import { byUrgency, type Glance, summary } from "./many_services.ts";
 import { journalRows } from "../../report/journal_text.ts";
 import { auditSection } from "../audit/report_html.ts";
-import { checkedFact, escaped, factsHtml, htmlPage, lineHtml, spanHtml, withCode } from "../../report/html.ts";
+import {
+  checkedFact,
+  escaped,
+  factsHtml,
+  htmlPage,
+  lineHtml,
+  spanHtml,
+  withCode,
+} from "../../report/html.ts";
 import type { Span } from "../../report/lines.ts";
 import { isWarning } from "../../report/warnings.ts";
 import { head, statusParts, type Table } from "./text.ts";

@@ -7,7 +7,7 @@ import { problemsIn } from "../../model/readiness.ts";
 import type { Protection, ProtectionName, ProtectionProblem } from "../../model/protection.ts";
 import { problemLine, problemTexts } from "../readiness/problems.ts";
 import type { Span } from "../../report/lines.ts";
-import type { Looked } from "./json_and_exit_code.ts";
+import type { CheckedService } from "./json_and_exit_code.ts";
 import type { NodeNotice } from "../../report/warnings.ts";
 
 type Fact = readonly [string, Span];
@@ -28,18 +28,18 @@ const spanOf = ({ state, evidence }: Protection): Span =>
 
 const lineOf = ({ evidence, unblock }: ProtectionProblem): string => `${evidence}. To fix it: ${unblock}`;
 
-export const protectionFacts = ({ protections = [] }: Looked): readonly Fact[] =>
+export const protectionFacts = ({ protections = [] }: CheckedService): readonly Fact[] =>
   protections.flatMap((one) => {
     const label = LABELS[one.name];
     return label === undefined || one.state === "notConfigured" ? [] : [[label, spanOf(one)] as const];
   });
 
 /** The scheduler is left out: it is the same for all services, and is reported once. */
-export const brokenIn = ({ protections = [] }: Looked): readonly Protection[] =>
+export const brokenIn = ({ protections = [] }: CheckedService): readonly Protection[] =>
   protections.filter(({ name, state }) => state === "broken" && name !== "scheduler");
 
 /** The line about the scheduler of these services; none if no service could be checked. */
-export function schedulerFacts(services: readonly Looked[]): readonly Fact[] {
+export function schedulerFacts(services: readonly CheckedService[]): readonly Fact[] {
   const all = services.flatMap(({ protections = [] }) =>
     protections.filter(({ name }) => name === "scheduler")
   );
@@ -50,7 +50,10 @@ export function schedulerFacts(services: readonly Looked[]): readonly Fact[] {
 }
 
 /** The problems of the protections, the other results of the readiness checks, and those of `notices` that they do not repeat. */
-export function withProtectionNotices(looked: Looked, notices: readonly NodeNotice[]): readonly NodeNotice[] {
+export function withProtectionNotices(
+  looked: CheckedService,
+  notices: readonly NodeNotice[],
+): readonly NodeNotice[] {
   const { protections, readiness, seen } = looked;
   const problems = brokenIn(looked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
   const isReported = (node: string | undefined): boolean =>

@@ -20,8 +20,8 @@ import { bytes, stateOf, stateText, votersText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "../../report/warnings.ts";
 import {
+  type CheckedService,
   lastFailureOf,
-  type Looked,
   membersOf,
   type MemberStatus,
   needsNobody,
@@ -48,7 +48,7 @@ interface StatusParts {
 }
 
 /** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
-export function statusParts(looked: Looked, verbose: boolean): StatusParts {
+export function statusParts(looked: CheckedService, verbose: boolean): StatusParts {
   const { target, seen, verdict, uptimes, unsent = [] } = looked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
   const refusals = [...first, ...rest, ...[lastFailureOf(looked) ?? []].flat()];
@@ -110,7 +110,7 @@ export const labelled = (
 ): Line => [["dim", `  ${label.padEnd(8)} `], value];
 
 /** One service, its problems first. */
-export function statusText(looked: Looked, verbose = false): readonly Line[] {
+export function statusText(looked: CheckedService, verbose = false): readonly Line[] {
   const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(looked, verbose);
   const last = [...noticeBlock(notices), ...operation.map(labelled)];
   return [
@@ -135,7 +135,7 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   unknown: "yellow",
 };
 
-function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
+function verdictText(looked: CheckedService, standing: readonly Refusal[]): Span {
   const { verdict } = looked, isLost = outageOf(looked.seen, verdict) !== undefined;
   switch (verdict.kind) {
     case "steady": {
@@ -168,7 +168,7 @@ function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
 }
 
 /** After a lost quorum: the surviving logs, and what a recovery from the newest one may lose. */
-function survivorFacts({ target, seen, memory }: Looked): StatusParts["facts"] {
+function survivorFacts({ target, seen, memory }: CheckedService): StatusParts["facts"] {
   const survivors = checkedSurvivors(target, seen, memory), [newest] = survivors;
   if (newest === undefined) return [];
   const voters = votersOf(seen).toSorted(inOrder);
@@ -196,7 +196,7 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
   ];
 }
 
-function certificateFacts(seen: Looked["seen"], nowMs: number): StatusParts["facts"] {
+function certificateFacts(seen: CheckedService["seen"], nowMs: number): StatusParts["facts"] {
   const [first] = expiriesIn(seen);
   if (first === undefined) return [];
   const { node, path, untilMs, state } = first, age = shortAge(Math.abs(untilMs - nowMs) / 1000);
@@ -206,7 +206,7 @@ function certificateFacts(seen: Looked["seen"], nowMs: number): StatusParts["fac
   return [["certs", state === "valid" ? text : [state === "expired" ? "red" : "yellow", text]]];
 }
 
-function readinessFacts({ readiness }: Looked, verbose: boolean): StatusParts["facts"] {
+function readinessFacts({ readiness }: CheckedService, verbose: boolean): StatusParts["facts"] {
   if (readiness === undefined) return [];
   const failures = failuresIn(readiness),
     doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));

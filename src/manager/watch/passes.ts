@@ -5,7 +5,8 @@
  * @module
  */
 import { clock } from "../compose.ts";
-import type { Manager, Work } from "../manager.ts";
+import type { Manager } from "../manager.ts";
+import type { Work } from "../../features/job.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";
 import type { ServiceRun } from "../../engine/outside.ts";

@@ -5,18 +5,6 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 
-/** A file, read in pieces. */
-export interface SnapshotBytes {
-  /** Bytes. */
-  readonly size: number;
-  /** Reads `length` bytes at the offset `at`, or fewer at the end of the file. */
-  read(at: number, length: number): Promise<Uint8Array>;
-  /** Lower-case hex SHA-256 of the first `length` bytes. */
-  sha256(length: number): Promise<string>;
-  /** Only the revision, `landmarks` and `recovered` are wanted, so the reader need not verify the whole file. */
-  readonly skipChecks?: true;
-}
-
 /** The metadata of a snapshot. A field is undefined if the file does not contain it. */
 export interface SnapshotSight {
   /** The newest revision of the data. */

@@ -17,7 +17,7 @@ import {
 import { made, noList, NoSteps } from "./malformed.ts";
 import type { StepContext } from "../contract/plugin.ts";
 import { type BackupStepId, type BackupSubject, standardBackup } from "../standard/backup.ts";
-import { type HostCases, hostCases } from "../standard/host_cases.ts";
+import { type CertificateStep, type HostCases, hostCases } from "../standard/host_cases.ts";
 import { type Task, taskSteps } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
 
@@ -215,7 +215,8 @@ export function stepsOf<O>(
     if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
     if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });
     if (work.do === "certificates") {
-      return (cases.certificates ?? hostCases.certificates)({ ...work, ...about });
+      const steps = work.steps as readonly CertificateStep[];
+      return (cases.certificates ?? hostCases.certificates)({ ...work, ...about, steps });
     }
   }
   if (change.case === "task") return taskSteps(cases, { ...change, ...rest });

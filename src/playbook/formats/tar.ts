@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { SnapshotBytes } from "../contract/snapshot.ts";
+import type { SnapshotBytes } from "../../model/store.ts";
 
 const BLOCK = 512;
 const PIECE = 1024 * 1024;

@@ -5,14 +5,19 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
-import type { HostWork } from "../../model/request.ts";
+import type { CertificateStepId, HostWork } from "../../model/request.ts";
 import { sh } from "../dsl/command.ts";
-import { run, step } from "../dsl/step.ts";
+import { run, type Step, step } from "../dsl/step.ts";
 import { node } from "../dsl/where.ts";
+
+export type CertificateStep = Step<CertificateStepId>;
 
 /** What each of these cases is about. */
 export type HostCases = {
-  readonly [K in HostWork["do"]]: Omit<HostWork<K>, "do"> & { readonly node: HostNode };
+  readonly [K in HostWork["do"]]:
+    & Omit<HostWork<K>, "do" | "steps">
+    & { readonly node: HostNode }
+    & (K extends "certificates" ? { readonly steps: readonly CertificateStep[] } : unknown);
 };
 
 export const hostCases = {

@@ -6,7 +6,8 @@ import type { Refusal } from "../../../src/model/refusal.ts";
 import type { Account } from "../../../src/alerts/run_summary.ts";
 import { after, type Asked, type Incident, judge } from "../../../src/alerts/incident.ts";
 import { type Late, missedAfter } from "../../../src/alerts/undelivered.ts";
-import { lasting, troublesOf } from "../../../src/alerts/problems.ts";
+import { troublesOf } from "../../../src/alerts/problems.ts";
+import { lasting } from "../../../src/report/format.ts";
 import { runs } from "../report/samples.ts";
 import { accountOf, recovered } from "./receiver.ts";
 

@@ -1,7 +1,7 @@
 /** A manager's backups, with real files and a simulated clock and cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import type { SnapshotFile } from "../../../src/engine/outside.ts";
+import type { SnapshotFile } from "../../../src/model/store.ts";
 import type { BackupPolicy } from "../../../src/model/backup_policy.ts";
 import { listCopies } from "../../../src/features/backup/copies.ts";
 import type { Contents } from "../../../src/features/backup/rebuilt_cluster.ts";

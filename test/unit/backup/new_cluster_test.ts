@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { backupsForbid } from "../../../src/engine/facts/backups_check.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import { lookAt } from "../../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { besideBackups, confirmationOf } from "../../../src/rules/s01_backups.ts";
 import { listCopies } from "../../../src/features/backup/copies.ts";
 import { existingBackups } from "../../../src/features/backup/search_before_bootstrap.ts";
@@ -156,14 +156,14 @@ Deno.test("status and apply refuse a bootstrap beside backups, and finish one th
     ...world.run,
     outside: { ...world.run.outside, existingBackups: () => Promise.resolve(existing) },
   };
-  const { verdict } = await lookAt(run);
+  const { verdict } = await checkReadOnly(run);
   assert.equal(verdict.kind === "refused" && verdict.refusals[0]?.reason?.kind, "backupsExist");
   const { outcome } = await applyService(run, (h) => world.events.push(h), world.stop.signal);
   assert.deepEqual([outcome, world.refusedBy()], ["refused", ["S1"]]);
   assert.equal(
-    (await lookAt({ ...run, request: { do: "bootstrap", despite: "backup-1" } })).verdict.kind,
+    (await checkReadOnly({ ...run, request: { do: "bootstrap", despite: "backup-1" } })).verdict.kind,
     "change",
   );
-  const { seen } = await lookAt(new World(target("n1 n2 n3", "n1 n2 n3"), "n1 n2 n3").run);
+  const { seen } = await checkReadOnly(new World(target("n1 n2 n3", "n1 n2 n3"), "n1 n2 n3").run);
   assert.equal(await backupsForbid(run, { case: "bootstrap", nodes: [], token: "" }, seen), undefined);
 });

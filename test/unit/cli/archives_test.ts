@@ -5,6 +5,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import { definePlugin } from "../../../src/playbook/contract/define_plugin.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
 import { emptyFolder, unreachable } from "./run.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const sumOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 const SUM = sumOf("release");
@@ -18,7 +19,7 @@ const plugin = definePlugin({
 const withOptions = (options: object): string =>
   unreachable.replace("policy:", `version: v3.5.33, options: ${JSON.stringify(options)}, policy:`);
 const read = (options: object) =>
-  parseConfig(withOptions(options), "conf/q.yaml", [plugin], undefined, "/etc");
+  parseConfig(withOptions(options), "conf/q.yaml", { ...configFormat, plugins: [plugin] }, undefined, "/etc");
 
 Deno.test("versions lose their v, and relative archives start at the folder of the config", () => {
   const [service] = read({

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { endpointsOf } from "../../../src/manager/leases.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { emptyFolder } from "./run.ts";
 
@@ -18,7 +18,7 @@ services:
   locks: { plugin: etcd, members: [n1, n2, n3], options: { clientPort: 1 } }
   other: { plugin: etcd, members: [n4] }
 `;
-const read = (lock: string) => parseConfig(config(lock), "q.yaml", plugins);
+const read = (lock: string) => parseConfig(config(lock), "q.yaml", configFormat);
 const said = (lock: string): readonly string[] =>
   read(lock).problems.filter((p) => p.severity === "error").map((p) =>
     `${p.line}:${p.column} ${p.message}; ${p.expected}${
@@ -41,7 +41,9 @@ Deno.test("lock: names an etcd of the config or endpoints; durations, files and 
 
 Deno.test("lock: an etcd of the config that never forgets is warned of, and one that does is not", () => {
   const warned = (text: string): number =>
-    parseConfig(text, "q.yaml", plugins).problems.filter((p) => /never deletes old revisions/.test(p.message))
+    parseConfig(text, "q.yaml", configFormat).problems.filter((p) =>
+      /never deletes old revisions/.test(p.message)
+    )
       .length;
   const text = config("{ etcd: locks }");
   assert.equal(warned(text), 1);

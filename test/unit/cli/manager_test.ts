@@ -4,14 +4,14 @@ import { parseConfig } from "../../../src/config/read.ts";
 import type { Event } from "../../../src/model/event.ts";
 import { compose, type Composition } from "../../../src/manager/compose.ts";
 import { Manager } from "../../../src/manager/manager.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 Deno.test("each pass has its own run id, bindings, checks and metrics, over the same connections", async () => {
   const dir = await Deno.makeTempDir();
   const textfile = `${dir}/quorate.prom`;
   const text = `{ version: 1, nodes: { n1: { host: n1.invalid } }, metrics: { textfile: ${textfile} },
     services: { kv: { plugin: etcd, members: [n1] } } }`;
-  const config = parseConfig(text, "q.yaml", plugins).config ?? assert.fail();
+  const config = parseConfig(text, "q.yaml", configFormat).config ?? assert.fail();
   const composed = compose(config.services.map((service) => ({ config, service })), dir);
   const events: Event[] = [], runs: Composition[] = [], metrics: string[] = [];
   const manager = new Manager(composed, {

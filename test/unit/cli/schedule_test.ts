@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { installing, settingsOf, withoutFolder } from "../../../src/cli/commands/schedule.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import { createFolders } from "../../../src/features/schedule/missing_folders.ts";
 import { aroundNobody, cliOf, piped } from "./around.ts";
 import { emptyFolder, unreachable } from "./run.ts";
 
 emptyFolder.test("a folder for metrics that does not exist is named", async ({ dir }) => {
   const text = `${unreachable}metrics: { textfile: /metrics/quorate.prom }\n`;
-  const { config } = parseConfig(text, "q.yaml", plugins);
+  const { config } = parseConfig(text, "q.yaml", configFormat);
   assert.ok(config !== undefined);
   assert.deepEqual(withoutFolder({ root: dir }, [config]), [
     "no metrics are written: there is no folder /metrics; `quorate schedule install` creates it",
@@ -46,7 +46,7 @@ emptyFolder.test("missing folders are created, except one for copies that may be
     "stabilize: 100ms",
     `backup: { dir: ${dir}/own, copyTo: [${dir}/share/q] }`,
   );
-  const { config } = parseConfig(`${text}metrics: { textfile: ${dir}/a/b/q.prom }\n`, "q.yaml", plugins);
+  const { config } = parseConfig(`${text}metrics: { textfile: ${dir}/a/b/q.prom }\n`, "q.yaml", configFormat);
   assert.ok(config !== undefined);
   assert.match(
     (await createFolders([config], dir)).join("\n"),

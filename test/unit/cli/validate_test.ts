@@ -1,7 +1,7 @@
 /** `quorate validate` on typical mistakes: which are errors, which are warnings, and that none stops a repair. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat, plugins } from "../../../src/manager/registry.ts";
 import { emptyFolder, unreachable } from "./run.ts";
 
 const KEY = "age1gqcjnrf9hn97tnf375efu78qxz5q9z0yq362c3ca9aj8e48tk3hsr68amp";
@@ -165,7 +165,7 @@ emptyFolder.test("the effective config has the defaults, and loads as the same c
     assert.deepEqual([code, err], [0, ""], text);
     assert.match(out, /address: 127\.0\.0\.2\n[^]* {6}joinTimeout: 30m\n/);
     assert.equal(/unusedPercent: \d+/.test(out), service.includes("defrag"));
-    const [again, original] = [out, text].map((one) => parseConfig(one, "quorate.yaml", plugins));
+    const [again, original] = [out, text].map((one) => parseConfig(one, "quorate.yaml", configFormat));
     assert.deepEqual([again?.problems, again?.config], [[], original?.config]);
   }
 });
@@ -180,5 +180,5 @@ emptyFolder.test("the effective config hides secrets, and still loads", async ({
   assert.equal(code, 0, err);
   assert.doesNotMatch(out, /s3cr3t/);
   assert.match(out, /HIDDEN -Xmx1g[^]*webhook: https:\/\/example\.org\/HIDDEN\n/);
-  assert.deepEqual(parseConfig(out, "quorate.yaml", plugins).problems, []);
+  assert.deepEqual(parseConfig(out, "quorate.yaml", configFormat).problems, []);
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { loadConfigs } from "../../../src/config/folder.ts";
-import { plugins } from "./plugins.ts";
 import { tempFolder } from "../temp_folder.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const file = (service: string, hosts = "h", more = ""): string =>
   `version: 1
@@ -12,7 +12,7 @@ services: { ${service}: { plugin: etcd, members: [n1, n2, n3]${more} } }
 /** What a folder with these files is read as. */
 async function read(files: Readonly<Record<string, string>>) {
   using cwd = tempFolder(files, "conf.d");
-  const loaded = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, plugins);
+  const loaded = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, configFormat);
   return loaded.files.map(({ path, config, problems }) => ({
     path,
     services: config?.services.map((s) => s.name),
@@ -46,7 +46,7 @@ Deno.test("a folder or a link to nothing that is called like a config is told as
   using cwd = tempFolder();
   await Deno.mkdir(`${cwd.path}/conf.d/a.yaml`, { recursive: true });
   await Deno.symlink("nowhere", `${cwd.path}/conf.d/b.yaml`);
-  const { files } = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, plugins);
+  const { files } = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, configFormat);
   const hint =
     "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
   assert.deepEqual(files.map(({ problems }) => problems.map((p) => [p.path, p.message, p.hint])), [

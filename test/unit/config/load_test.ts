@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { candidates, decode, loadConfig } from "../../../src/config/find_file.ts";
-import { plugins } from "./plugins.ts";
 import { tempFolder } from "../temp_folder.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const GOOD = `version: 1
 nodes: { n1: { host: h1 }, n2: { host: h2 }, n3: { host: h3 } }
@@ -29,13 +29,13 @@ Deno.test("a config is looked for in the order of the manual", () => {
 Deno.test("the config of the working directory wins over that of the user", async () => {
   using xdg = tempFolder({ "quorate/quorate.yaml": GOOD }), cwd = tempFolder();
   const wanted = { env: { XDG_CONFIG_HOME: xdg.path }, cwd: cwd.path };
-  assert.equal((await loadConfig(wanted, plugins)).config?.path, `${xdg.path}/quorate/quorate.yaml`);
+  assert.equal((await loadConfig(wanted, configFormat)).config?.path, `${xdg.path}/quorate/quorate.yaml`);
   await Deno.writeTextFile(`${cwd.path}/quorate.yaml`, GOOD);
-  assert.equal((await loadConfig(wanted, plugins)).config?.path, "quorate.yaml");
+  assert.equal((await loadConfig(wanted, configFormat)).config?.path, "quorate.yaml");
 });
 
 Deno.test("without a config, every place that was looked at is said, and how to start", async () => {
-  const { problems } = await loadConfig({ env: { HOME: "/nowhere" }, cwd: "/nowhere" }, plugins);
+  const { problems } = await loadConfig({ env: { HOME: "/nowhere" }, cwd: "/nowhere" }, configFormat);
   const [problem] = problems;
   assert.equal(problem?.message, "no config was found");
   assert.equal(
@@ -47,12 +47,12 @@ Deno.test("without a config, every place that was looked at is said, and how to 
 
 Deno.test("a file that was named is not replaced by another one", async () => {
   using folder = tempFolder({ "quorate.yaml": GOOD });
-  const named = await loadConfig({ path: "other.yaml", env: {}, cwd: folder.path }, plugins);
+  const named = await loadConfig({ path: "other.yaml", env: {}, cwd: folder.path }, configFormat);
   assert.equal(named.config, undefined);
   assert.deepEqual(named.problems.map((p) => [p.path, p.line, p.message]), [
     ["other.yaml", 0, "cannot read the config: there is no such file"],
   ]);
-  const byEnv = await loadConfig({ env: { QUORATE_CONFIG: folder.path }, cwd: folder.path }, plugins);
+  const byEnv = await loadConfig({ env: { QUORATE_CONFIG: folder.path }, cwd: folder.path }, configFormat);
   assert.deepEqual(byEnv.problems.map((p) => p.message), ["cannot read the config: it is a directory"]);
   assert.match(byEnv.problems[0]?.hint ?? "", /\$QUORATE_CONFIG/);
 });

@@ -1,7 +1,7 @@
 /** `policy.backup` and `policy.defrag`. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const read = (policy: string, plugin = "etcd") =>
   parseConfig(
@@ -9,7 +9,7 @@ const read = (policy: string, plugin = "etcd") =>
 nodes: { n1: { host: a }, n2: { host: b }, n3: { host: c } }
 services: { one: { plugin: ${plugin}, members: [n1, n2, n3], policy: { ${policy} } } }`,
     "/etc/quorate/quorate.yaml",
-    plugins,
+    configFormat,
   );
 
 Deno.test("backups and defragmentation are off unless the config asks for them", () => {

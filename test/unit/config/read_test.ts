@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import { plugins } from "./plugins.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const NODES = `version: 1
 nodes:
@@ -13,7 +14,7 @@ const service = (more: string, plugin = "etcd", others = "") =>
   `${NODES}services: {\n  a: { plugin: ${plugin}, members: [n1, n2, n3],\n${more} },\n${others}}\n`;
 
 const seen = (text: string) =>
-  parseConfig(text, "q.yaml", plugins).problems.map((p) =>
+  parseConfig(text, "q.yaml", configFormat).problems.map((p) =>
     `${p.line}:${p.column} ${p.severity}: ${p.message}${p.didYouMean ? ` (${p.didYouMean}?)` : ""}`
   );
 
@@ -237,7 +238,7 @@ for (const [what, text, problems] of wrong) {
 
 Deno.test("parseConfig() reads who is told of what", () => {
   const read = (more: string) =>
-    parseConfig(`${service("  x: 1", "etcd").replace("  x: 1", "")}${more}`, "q.yaml", plugins);
+    parseConfig(`${service("  x: 1", "etcd").replace("  x: 1", "")}${more}`, "q.yaml", configFormat);
   const { config, problems } = read(
     "metrics: { textfile: /m/q.prom }\nalerts: { command: [/n, -x], on: [failure], timeout: 5s }\n",
   );
@@ -263,12 +264,12 @@ Deno.test("parseConfig() reads who is told of what", () => {
 });
 
 Deno.test("parseConfig() gives no config with an error, and one with a warning", () => {
-  assert.equal(parseConfig(service("  x: 1"), "q.yaml", plugins).config, undefined);
-  assert.ok(parseConfig(service("  policy: { backup: false }"), "q.yaml", plugins).config);
+  assert.equal(parseConfig(service("  x: 1"), "q.yaml", configFormat).config, undefined);
+  assert.ok(parseConfig(service("  policy: { backup: false }"), "q.yaml", configFormat).config);
 });
 
 Deno.test("parseConfig() fills in the defaults", () => {
-  const { config, problems } = parseConfig(service(""), "/etc/quorate/quorate.yaml", plugins);
+  const { config, problems } = parseConfig(service(""), "/etc/quorate/quorate.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.deepEqual(config?.nodes[1], { name: "n2", host: "h2", address: "h2", labels: {}, ssh: {} });
   assert.deepEqual(config?.services, [{
@@ -309,7 +310,7 @@ Deno.test("parseConfig() keeps members in config order, whatever the order of th
   const { config } = parseConfig(
     `${NODES}services:\n  a: { plugin: etcd, members: [n3, n1, n2] }\n`,
     "q",
-    plugins,
+    configFormat,
   );
   assert.deepEqual(config?.services[0]?.members.map((m) => m.name), ["n3", "n1", "n2"]);
 });
@@ -326,7 +327,7 @@ services:
   a: { plugin: etcd, members: [n1, n2, n3] }
 `,
     "/etc/quorate/quorate.yaml",
-    plugins,
+    configFormat,
   );
   const all = {
     user: "ops",
@@ -346,7 +347,7 @@ Deno.test("parseConfig() reads every kind of option", () => {
       "kinds",
     ),
     "q.yaml",
-    plugins,
+    configFormat,
   );
   assert.deepEqual(config?.services[0]?.options, {
     word: "w",
@@ -380,5 +381,5 @@ Deno.test("members that are all on this host may be called so", () => {
 nodes: { n1: { host: localhost }, n2: { host: 127.0.0.2 }, n3: { host: "::1" }, n4: { host: h4 } }
 services: { a: { plugin: etcd, members: [n1, n2, n3] } }
 `;
-  assert.deepEqual(parseConfig(text, "q.yaml", plugins).problems, []);
+  assert.deepEqual(parseConfig(text, "q.yaml", configFormat).problems, []);
 });

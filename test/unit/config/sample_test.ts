@@ -4,14 +4,17 @@ import { isMap } from "../../../src/config/unknown_keys.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleConfig, withHints } from "../../../src/config/init_template.ts";
-import { plugins as builtIn } from "../../../src/manager/registry.ts";
+import { configFormat, plugins as builtIn } from "../../../src/manager/registry.ts";
 import { plugins } from "./plugins.ts";
 
 const examples = new URL("../../../examples/", import.meta.url);
 
 for (const { name } of [...Deno.readDirSync(examples)].filter((one) => one.name.endsWith(".yaml"))) {
   Deno.test(`the example ${name} is valid, without a warning`, async () => {
-    const { config, problems } = await loadConfig({ path: name, env: {}, cwd: examples.pathname }, builtIn);
+    const { config, problems } = await loadConfig({ path: name, env: {}, cwd: examples.pathname }, {
+      ...configFormat,
+      plugins: builtIn,
+    });
     assert.deepEqual(problems, []);
     assert.ok(config);
   });
@@ -20,10 +23,10 @@ for (const { name } of [...Deno.readDirSync(examples)].filter((one) => one.name.
 for (const plugin of plugins) {
   Deno.test(`the sample for ${plugin.name} is valid as it is, and with every line taken in`, () => {
     const sample = sampleConfig([plugin]);
-    const bare = parseConfig(sample, "quorate.yaml", [plugin]);
+    const bare = parseConfig(sample, "quorate.yaml", { ...configFormat, plugins: [plugin] });
     assert.deepEqual(bare.problems, []);
     const whole = sample.replaceAll(/^( *)# ( *[A-Za-z]+:( |$))/gm, "$1$2");
-    const full = parseConfig(whole, "quorate.yaml", [plugin]);
+    const full = parseConfig(whole, "quorate.yaml", { ...configFormat, plugins: [plugin] });
     assert.deepEqual(full.problems, []);
     assert.deepEqual(full.config?.services[0]?.policy, bare.config?.services[0]?.policy);
     for (const [name, option] of Object.entries(plugin.options)) {
@@ -40,7 +43,7 @@ Deno.test("the hints for an adopted config turn nothing on, and are valid when t
       const nodes = "nodes: { a: { host: a }, b: { host: b }, c: { host: c } }";
       const text =
         `version: 1\n${nodes}\nservices:\n  s:\n    plugin: ${plugin.name}\n    members: [a, b, c]\n${policy}`;
-      const read = (one: string) => parseConfig(one, "quorate.yaml", builtIn),
+      const read = (one: string) => parseConfig(one, "quorate.yaml", { ...configFormat, plugins: builtIn }),
         hinted = withHints(text, plugin);
       assert.deepEqual(read(hinted).config, read(text).config);
       const full = read(hinted.replaceAll(/^( *)# ( *[A-Za-z]+:( |$))/gm, "$1$2"));
@@ -63,7 +66,7 @@ Deno.test("the JSON Schema describes every key that the reader takes", () => {
     walk(schema.additionalProperties, `${at}.*`);
     for (const one of Array.isArray(schema.anyOf) ? schema.anyOf : []) walk(one, at);
   };
-  const schema = configJsonSchema(plugins);
+  const schema = configJsonSchema(configFormat);
   walk(schema, "");
   assert.deepEqual(missing, []);
   const text = JSON.stringify(schema);

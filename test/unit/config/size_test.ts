@@ -4,8 +4,8 @@ import { loadConfigs } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { long } from "../../lab/scope.ts";
 import { inFolder, unreachable } from "../cli/run.ts";
-import { plugins } from "./plugins.ts";
 import { shapes } from "./shapes.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 Deno.test("three times the input takes about three times the work, whatever its shape", async () => {
   const args = ["run", "-A", "--no-check", new URL("work.ts", import.meta.url).pathname, "200", "600"];
@@ -39,7 +39,7 @@ Deno.test("a pipe is read if it is named; in a folder, it and a large file hold 
     await write("a.yaml", unreachable);
     await write("c.yaml", "");
     await Deno.truncate(`${dir}/c.yaml`, 2 ** 40);
-    const { files } = await loadConfigs({ path: dir, env: {}, cwd: "/" }, plugins);
+    const { files } = await loadConfigs({ path: dir, env: {}, cwd: "/" }, configFormat);
     assert.deepEqual(
       files.map(({ config, problems }) => config === undefined ? problems[0]?.message : "read"),
       [
@@ -53,7 +53,7 @@ Deno.test("a pipe is read if it is named; in a folder, it and a large file hold 
 Deno.test("of very many errors the first hundred are shown, and all are counted", () => {
   const count = long ? 150_000 : 1_500;
   const keys = Array.from({ length: count }, (_, i) => `k${i}:\n`).join("");
-  const { problems } = parseConfig(unreachable + keys, "q.yaml", plugins);
+  const { problems } = parseConfig(unreachable + keys, "q.yaml", configFormat);
   assert.deepEqual([problems.length, problems[0]?.message], [101, `only 100 of ${count} errors are shown`]);
 });
 
@@ -62,7 +62,7 @@ Deno.test("a large map that many services merge is refused before it is copied f
   const { problems } = parseConfig(
     `x-a: &a { ${map} }\nx-b:\n${"- <<: *a\n".repeat(2_000)}`,
     "q.yaml",
-    plugins,
+    configFormat,
   );
   assert.match(problems.map((p) => p.message).join(), /^the aliases of this file .* expand too far/);
 });

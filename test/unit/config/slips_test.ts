@@ -1,7 +1,7 @@
 /** Files as people save and paste them: each slip is named at its cause, and nothing else is. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "./plugins.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const GOOD = `version: 1
 nodes:
@@ -13,7 +13,7 @@ services:
     plugin: etcd
     members: [n1, n2, n3]
 `;
-const seen = (text: string) => parseConfig(text, "q.yaml", plugins);
+const seen = (text: string) => parseConfig(text, "q.yaml", configFormat);
 const NBSP = "\u00a0";
 
 /** What was typed for what, where the problem is, and a word of its message, its hint or the right form. */

@@ -3,10 +3,10 @@ import { parse } from "yaml";
 import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblems } from "../../../src/config/error_text.ts";
 import { readSource } from "../../../src/config/source_positions.ts";
-import { plugins } from "./plugins.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const seen = (text: string) =>
-  parseConfig(text, "q.yaml", plugins).problems.map((p) => `${p.line}:${p.column} ${p.message}`);
+  parseConfig(text, "q.yaml", configFormat).problems.map((p) => `${p.line}:${p.column} ${p.message}`);
 
 Deno.test("a file without end of brackets is an error, not a crash", () => {
   assert.deepEqual(seen("[".repeat(100_000)), ["1:1 the file cannot be read: it is nested too deeply"]);
@@ -40,7 +40,7 @@ ${
     ).join("\n")
   }
 `;
-  const { config, problems } = parseConfig(text, "q.yaml", plugins);
+  const { config, problems } = parseConfig(text, "q.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.equal(config?.services.at(-1)?.policy.stabilizeMs, 10_000);
   assert.equal(config?.services.at(-1)?.policy.deadAfterMs, 10_000);
@@ -61,7 +61,7 @@ Deno.test("keys are text, also where they look like numbers or nothing", () => {
 nodes: { 1: { host: h1 }, 02: { host: h2 }, null: { host: h3 } }
 services: { 1e3: { plugin: etcd, members: ["1", "02", "null"] } }
 `;
-  const { config, problems } = parseConfig(text, "q.yaml", plugins);
+  const { config, problems } = parseConfig(text, "q.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.deepEqual(config?.nodes.map((n) => n.name), ["1", "02", "null"]);
   assert.deepEqual(config?.services.map((s) => s.name), ["1e3"]);
@@ -89,7 +89,7 @@ Deno.test("YAML of other kinds is refused in plain words", () => {
 Deno.test("a lone carriage return ends a line, also in the frame of a problem", () => {
   const text = "version: 1\rnodes:\r  n1: { hosst: h1 }\rservices: {}\r";
   const shown = (one: string): string =>
-    renderProblems(parseConfig(one, "q.yaml", plugins).problems, one, { colour: false });
+    renderProblems(parseConfig(one, "q.yaml", configFormat).problems, one, { colour: false });
   assert.match(shown(text), /q.yaml:3:9: error: unknown key "hosst"/);
   assert.equal(shown(text), shown(text.replaceAll("\r", "\n")));
 });

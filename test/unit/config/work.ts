@@ -6,8 +6,8 @@ import { together } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblems } from "../../../src/config/error_text.ts";
 import { targetsOf } from "../../../src/config/targets.ts";
-import { plugins } from "./plugins.ts";
 import { shapes } from "./shapes.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 let work = 0;
 
@@ -37,7 +37,7 @@ function workOf(texts: string | readonly string[]): number {
   const before = work;
   const files = [texts].flat().map((text, i) => {
     const path = `${i}.yaml`;
-    return { path, text, ...parseConfig(text, path, plugins) };
+    return { path, text, ...parseConfig(text, path, configFormat) };
   });
   for (const { problems, text, config } of together(files)) {
     renderProblems(problems, text, { colour: false });

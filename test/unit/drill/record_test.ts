@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
-import { drillProblems, isDrillDue, readDrillRecord, writeDrillRecord } from "../../../src/features/drill/record.ts";
+import {
+  drillProblems,
+  isDrillDue,
+  readDrillRecord,
+  writeDrillRecord,
+} from "../../../src/features/drill/record.ts";
 import { type Drill, type DrillCheck, verdictOf } from "../../../src/model/drill.ts";
 
 const HOUR = 3_600_000, WEEK = 168 * HOUR, AT = "2027-01-04T02:00:00.000Z", AT_MS = Date.parse(AT);

@@ -1,6 +1,6 @@
 /** S3, S27: what must be proven before members count as one cluster, and before their first latches. */
 import assert from "node:assert/strict";
-import { lookAt } from "../../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { provenEqual } from "../../../src/model/divergence.ts";
 import type { Fingerprint, NodeFacts, ServiceView } from "../../../src/model/node.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
@@ -29,7 +29,7 @@ function ledBy(w: World, own: string, term: () => bigint | undefined) {
 Deno.test("a member that keeps following another leader is another cluster, although ids and lists are equal", async () => {
   for (const term of [2n, 7n]) {
     const w = world("n1 n2 n3 n4");
-    const { seen, verdict } = await lookAt(ledBy(w, "n3", () => term));
+    const { seen, verdict } = await checkReadOnly(ledBy(w, "n3", () => term));
     assert.ok(verdict.kind === "refused");
     assert.deepEqual(verdict.refusals.map((r) => r.reason), [{ kind: "twoLeaders", nodes: ["n3"] }]);
     assert.match(verdict.refusals[0]?.unblock ?? "", /that of n1, n2, .*stop the service on n3/);
@@ -41,7 +41,7 @@ Deno.test("a member that keeps following another leader is another cluster, alth
 
 Deno.test("an election between the answers is no second cluster", async () => {
   for (const terms of [[1n], [1n, 1n], [3n, 4n, 5n, 6n]]) {
-    const { verdict } = await lookAt(ledBy(world(THREE), "n3", () => terms.shift()));
+    const { verdict } = await checkReadOnly(ledBy(world(THREE), "n3", () => terms.shift()));
     assert.equal(verdict.kind, "steady");
   }
 });
@@ -95,7 +95,7 @@ Deno.test("a member with other data gets no latch, and no manager calls the clus
   assert.deepEqual(await apply(), { outcome: "refused", latched: "n1 n2", warnings: [] });
   assert.deepEqual(w.refusedBy(), ["S27"]);
   w.memory = { attempts: {} };
-  const { verdict } = await lookAt(serviceRun);
+  const { verdict } = await checkReadOnly(serviceRun);
   assert.deepEqual(verdict.kind === "refused" && verdict.refusals.map((r) => r.rule), ["S27"]);
 });
 
@@ -117,7 +117,7 @@ Deno.test("where the data cannot be compared in full, the latches are written, a
   ] as const;
   for (const [hashes, expected] of cases) {
     const { serviceRun, apply } = adopted(hashes);
-    const notices = (await lookAt(serviceRun)).seen.notices?.filter(({ code }) => code === "identity");
+    const notices = (await checkReadOnly(serviceRun)).seen.notices?.filter(({ code }) => code === "identity");
     assert.match(notices?.[0]?.text ?? "", expected);
     const { outcome, latched, warnings } = await apply();
     assert.deepEqual([outcome, latched], ["converged", THREE]);

@@ -1,6 +1,6 @@
 /** S6 after an outage. Source: http://status.serverdensity.com/incidents/mkndjdppmhpf. */
 import assert from "node:assert/strict";
-import { lookAt } from "../../../src/engine/read_only_check.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -60,7 +60,7 @@ Deno.test("S6: after two outages, the restart is refused for five minutes, and `
   await flap(w, "n3");
   await flap(w, "n3");
   assert.deepEqual(memoryOf(JSON.stringify(w.memory)), w.memory);
-  assert.match((await lookAt(w.run)).seen.notices?.[0]?.text ?? "", /^n3 has failed 2 times/);
+  assert.match((await checkReadOnly(w.run)).seen.notices?.[0]?.text ?? "", /^n3 has failed 2 times/);
   w.drifted.add("n2");
   await ends(w, "refused", 0);
   assert.deepEqual([w.refusedBy(), w.log], [["S6"], []]);

@@ -7,7 +7,7 @@ import {
   staleKeys,
   staleSettings,
 } from "../../../plugins/etcd/settings/address_change.ts";
-import type { Told } from "../../../plugins/etcd/settings/sources.ts";
+import type { EtcdSettings } from "../../../plugins/etcd/settings/sources.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { n1 } from "../node/host.ts";
@@ -16,12 +16,12 @@ import { options } from "./options.ts";
 import { member, seeing } from "./seeing.ts";
 
 const OLD = "10.1.0.11";
-const staleOf = (told: Told, recorded: string, has = "127.0.0.1\n10.9.0.11\n", node: HostNode = n1) =>
+const staleOf = (told: EtcdSettings, recorded: string, has = "127.0.0.1\n10.9.0.11\n", node: HostNode = n1) =>
   readStale({ addresses: { code: 0, out: has, err: "" } }, told, node, {
     ...member,
     peerUrls: [`http://${recorded}:2380`],
   });
-const listens = (host: string): Told => ({ ETCD_LISTEN_PEER_URLS: `http://${host}:2380` });
+const listens = (host: string): EtcdSettings => ({ ETCD_LISTEN_PEER_URLS: `http://${host}:2380` });
 
 Deno.test("a listen address or a recorded one is stale if the host does not have it", () => {
   assert.deepEqual(staleOf(listens(OLD), OLD), { all: [OLD], recorded: OLD });
@@ -54,11 +54,12 @@ const moved = {
   ETCD_LISTEN_METRICS_URLS: `http://${OLD}:2381`,
   ETCD_ADVERTISE_CLIENT_URLS: `http://${OLD}:2379`,
 };
-const written = (settings: Told, node = n1): readonly string[] =>
+const written = (settings: EtcdSettings, node = n1): readonly string[] =>
   readdress(node, seeing({ settings }), options).flatMap(({ action }) =>
     action.do === "run" ? renderCommand(action.command, () => "").split(" ").slice(3) : []
   );
-const refused = (settings: Told) => staleSettings(options, { case: "add", node: n1 }, seeing({ settings }));
+const refused = (settings: EtcdSettings) =>
+  staleSettings(options, { case: "add", node: n1 }, seeing({ settings }));
 
 Deno.test("in the environment file only the old address is replaced", () => {
   assert.deepEqual(written(moved), [
@@ -67,7 +68,7 @@ Deno.test("in the environment file only the old address is replaced", () => {
     "ETCD_ADVERTISE_CLIENT_URLS=http://10.9.0.11:2379",
   ]);
   const said = (out: string) => ({ code: 0, out, err: "" }), named = { ...n1, address: "n1.example" };
-  const resolving = (to: string): Told => ({
+  const resolving = (to: string): EtcdSettings => ({
     ...moved,
     ...staleKeys({ addresses: said("127.0.1.1\n10.9.0.11\n"), "own-name": said(`${to} STREAM\n`) }, {
       all: [OLD],

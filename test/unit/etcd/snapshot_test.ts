@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
-import type { SnapshotBytes } from "../../../src/playbook/contract/snapshot.ts";
+import type { SnapshotBytes } from "../../../src/model/store.ts";
 import { contentsOf, historyOf } from "../../../src/features/backup/rebuilt_cluster.ts";
 
 const hashOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");

@@ -12,6 +12,7 @@ import { shellFor } from "../../../src/node/shell.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { tempFolder } from "../temp_folder.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 
 const { service } = bound({ plugin: kafkaKraft, options: { settings: { "num.io.threads": "4" } } });
 const CONFIG = "/etc/kafka/controller.properties";
@@ -174,7 +175,9 @@ Deno.test("a cluster is not adopted if its hosts differ, or if stopping a contro
 Deno.test("the config of `init` has node ids, and `validate` refuses one that is used twice", async () => {
   const text = sampleConfig([kafkaKraft]);
   const mistakes = (text: string) =>
-    mistakesIn(parseConfig(text, "quorate.yaml", [kafkaKraft]).config ?? assert.fail());
+    mistakesIn(
+      parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [kafkaKraft] }).config ?? assert.fail(),
+    );
   assert.deepEqual(await mistakes(text), []);
   assert.match(
     JSON.stringify(await mistakes(text.replace("3002", "3001"))),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { planCase } from "quorate/testing";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
-import { plugins, serviceOf } from "../../../src/manager/registry.ts";
+import { configFormat, plugins, serviceOf } from "../../../src/manager/registry.ts";
 import { lazyPlugin } from "../../../src/playbook/contract/lazy_plugin.ts";
 import { imports } from "../imports.ts";
 
@@ -31,7 +31,8 @@ Deno.test("reading a config loads the plugins that it uses, and no others", asyn
   const lazy = lazyPlugin(kafkaKraft, () => (loads++, Promise.resolve(kafkaKraft)));
   const cwd = new URL("../../../examples/", import.meta.url).pathname;
   const read = async (path: string) =>
-    (await loadConfig({ path, env: {}, cwd }, [lazy, ...plugins.slice(0, 3)])).config ?? assert.fail();
+    (await loadConfig({ path, env: {}, cwd }, { ...configFormat, plugins: [lazy, ...plugins.slice(0, 3)] }))
+      .config ?? assert.fail();
   await read("ceph.yaml");
   assert.equal(loads, 0);
   assert.throws(() => lazy.bind({ name: "s", options: {}, nodes: [] }), /is not loaded/);

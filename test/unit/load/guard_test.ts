@@ -1,7 +1,7 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
 import { baseId, type HostNode, type Service } from "../../../mod.ts";
-import { bind, plugins } from "../../../src/manager/registry.ts";
+import { bind, configFormat, plugins } from "../../../src/manager/registry.ts";
 import { own, rehearsed } from "../../../src/authoring/extensions.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
@@ -34,7 +34,7 @@ const late = `${head}export default extend(etcdPlaybook, {
 async function bound(author: Author) {
   const { config, problems } = await loadConfig(
     { path: "q.yaml", env: {}, cwd: author.dir },
-    plugins,
+    configFormat,
     () => Promise.resolve(own),
   );
   assert.deepEqual(problems, []);
@@ -128,7 +128,7 @@ Deno.test("every hook of a plugin is guarded, and a service that is bound again 
   using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(hooks) });
   const { config } = await loadConfig(
     { path: "q.yaml", env: {}, cwd: author.dir },
-    plugins,
+    configFormat,
     () => Promise.resolve(own),
   );
   const one = config?.services[0];

@@ -1,10 +1,11 @@
 /** Rolling reboots on a scripted fleet. test/lab/reboot_test.ts has real hosts. */
 import assert from "node:assert/strict";
-import { hostsOf, type Requester } from "../../../src/features/maintenance/host.ts";
+import { hostsOf } from "../../../src/features/maintenance/host.ts";
+import type { Requester } from "../../../src/features/requester.ts";
 import { rebootHosts } from "../../../src/features/maintenance/reboot.ts";
 import { rebootUnattended } from "../../../src/features/maintenance/reboot_by_policy.ts";
 import { BY_POLICY, progressFile } from "../../../src/features/maintenance/reboot_progress.ts";
-import { rebootsState } from "../../../src/features/backup/protection.ts";
+import { rebootsState } from "../../../src/features/maintenance/protection.ts";
 import { exited, world } from "../engine/world.ts";
 
 /** Members on n1 to n3, and the spare n4. Every host needs a reboot until it has had one. */

@@ -8,14 +8,14 @@ import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service, sight } from "./host.ts";
 import { onHost } from "./on_host.ts";
 
-interface Looked {
+interface CheckResult {
   readonly facts: NodeFacts;
   /** What the plugin was given to read. */
   readonly asks: Asks;
 }
 
 /** Runs the check of one service, and reads it. */
-async function look(host: Host, more: Partial<Service> = {}): Promise<Looked> {
+async function look(host: Host, more: Partial<Service> = {}): Promise<CheckResult> {
   let asks: Asks = {};
   const s = service(host, { read: (given) => (asks = given, sight({})), ...more });
   const sentMs = Date.now();

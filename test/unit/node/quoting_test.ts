@@ -4,7 +4,7 @@ import { unitFile as etcdUnit } from "../../../plugins/etcd/settings/first_start
 import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { unitFile as zookeeperUnit } from "../../../plugins/zookeeper/settings/first_start.ts";
 import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { areOptionsOf } from "../../../src/playbook/contract/options.ts";
@@ -28,7 +28,7 @@ Deno.test("a word of a script is read back as it was", async () => {
 const read = (plugin: string, options: object) => {
   const services = { s: { plugin, members: ["n1"], options } };
   const text = JSON.stringify({ version: 1, nodes: { n1: { host: "n1" } }, services });
-  const { config, problems } = parseConfig(text, "/etc/quorate/q.yaml", plugins);
+  const { config, problems } = parseConfig(text, "/etc/quorate/q.yaml", configFormat);
   const [service] = config?.services ?? [];
   assert.ok(service, JSON.stringify(problems));
   return service;

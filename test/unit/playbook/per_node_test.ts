@@ -4,7 +4,7 @@ import { commonOptions, renderCommand, type Step } from "../../../mod.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import { placedOn } from "../../../src/playbook/contract/placement.ts";
-import { bind, plugins } from "../../../src/manager/registry.ts";
+import { bind, configFormat } from "../../../src/manager/registry.ts";
 
 const read = (more: string) =>
   parseConfig(
@@ -13,7 +13,7 @@ nodes: { n1: { host: h1 }, n2: { host: h2 }, n3: { host: h3 }, n4: { host: h4 } 
 services: { kv: { plugin: etcd, members: [n1, n2, n3, n4], ${more} } }
 `,
     "q.yaml",
-    plugins,
+    configFormat,
   );
 const errorsOf = (more: string) =>
   read(more).problems.filter((p) => p.severity === "error").map((p) => p.message);

@@ -6,7 +6,7 @@ import { windowLengthMs, zoneOffset } from "../../../src/model/time_window.ts";
 import { localMachine } from "../../../src/features/schedule/protection.ts";
 import { protectionsOf } from "../../../src/manager/protections.ts";
 import { CRON_FILE } from "../../../src/features/schedule/cron.ts";
-import type { Machine } from "../../../src/features/schedule/machine.ts";
+import type { Machine } from "../../../src/features/protection_sources.ts";
 import { heading } from "../../../src/features/schedule/schedule.ts";
 import { announceWatch } from "../../../src/state/watch_presence.ts";
 import { cluster, target } from "../core_samples.ts";

@@ -7,7 +7,7 @@
  */
 import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
@@ -44,7 +44,7 @@ export async function surface(): Promise<ReadonlyMap<string, readonly string[]>>
   return new Map([
     ...commands(),
     ["exit codes", Object.entries({ ...EXIT, ...exitCodeOf }).map(([name, code]) => `${name}=${code}`)],
-    ["config", [...found(configJsonSchema(plugins), "")]],
+    ["config", [...found(configJsonSchema(configFormat), "")]],
     ...types.flat(),
     ...stepIds(),
     ["shell functions", matches(nodeShell, /^(quorate_\w+)\(\)/gm)],

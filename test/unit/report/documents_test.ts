@@ -5,13 +5,13 @@ import { ink } from "../../../src/report/lines.ts";
 import { planDocument } from "../../../src/report/plan_json.ts";
 import { planSummary, planText } from "../../../src/report/plan_text.ts";
 import { runbook } from "../../../src/report/plan_shell_script.ts";
-import { type Looked, statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
+import { type CheckedService, statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
 import { statusText } from "../../../src/features/status/text.ts";
 import { golden } from "./golden.ts";
 import { events, facts, host, observation, plans, refusal, runs, target } from "./samples.ts";
 
 const seen = observation();
-const looked: readonly Looked[] = [
+const looked: readonly CheckedService[] = [
   { plugin: "etcd", target, seen, verdict: { kind: "change", change: { case: "add", node: host("n4") } } },
   {
     plugin: "etcd",

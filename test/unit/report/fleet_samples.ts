@@ -1,6 +1,6 @@
 /** Services with every fact that `status` shows, and a status page with markup in all text from outside. */
 import { sampleCluster, samplePolicy } from "../../../src/plan/sample.ts";
-import type { Looked } from "../../../src/features/status/json_and_exit_code.ts";
+import type { CheckedService } from "../../../src/features/status/json_and_exit_code.ts";
 import type { StatusPage } from "../../../src/features/status/page.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { hostDown } from "../alerts/receiver.ts";
@@ -13,7 +13,7 @@ const nodes = ["n10", "n3", "n1", "n4", "n2"].map((name) => ({
 const target = { service: "metadata", desired: nodes, nodes, policy: { ...samplePolicy, paused: true } };
 const base = sampleCluster(target, nodes);
 
-export const fiveMembers: Looked = {
+export const fiveMembers: CheckedService = {
   plugin: "etcd",
   target,
   verdict: { kind: "steady" },

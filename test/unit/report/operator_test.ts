@@ -11,7 +11,7 @@ import { statusPage } from "../../../src/features/status/page.ts";
 import { statusText } from "../../../src/features/status/text.ts";
 import { changesTimer } from "../../../src/cli/installed_timer.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import { hostDown, recovered } from "../alerts/receiver.ts";
 import { emptyFolder, unreachable, withConfig } from "../cli/run.ts";
 import { fiveMembers, HOSTILE, hostilePage } from "./fleet_samples.ts";
@@ -127,7 +127,9 @@ Deno.test("status gives the age of the backups and of their copies", () => {
 
 Deno.test("an edit needs a new timer if it adds a folder to write to, and not for other members", () => {
   const needsTimer = (edited: string): boolean => {
-    const [before, after] = [unreachable, edited].map((text) => parseConfig(text, "q.yaml", plugins).config);
+    const [before, after] = [unreachable, edited].map((text) =>
+      parseConfig(text, "q.yaml", configFormat).config
+    );
     assert.ok(after);
     return changesTimer(before, after);
   };

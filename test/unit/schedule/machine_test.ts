@@ -4,10 +4,10 @@ import {
   find,
   hasLogrotate,
   kindOf,
-  type Machine,
   put,
   runsCron,
 } from "../../../src/features/schedule/machine.ts";
+import type { Machine } from "../../../src/features/protection_sources.ts";
 import { runsOf } from "../../../src/features/schedule/runs.ts";
 import type { Schedule } from "../../../src/features/schedule/schedule.ts";
 import { cronFile } from "../../../src/features/schedule/cron.ts";

@@ -4,8 +4,9 @@ import { until } from "../../../lab/process.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
 import { clock, compose, type Composed } from "../../../src/manager/compose.ts";
-import { Manager, type Work } from "../../../src/manager/manager.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { Manager } from "../../../src/manager/manager.ts";
+import type { Work } from "../../../src/features/job.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import { limit } from "../../../src/ssh/limit.ts";
 import { runPasses } from "../../../src/manager/watch/passes.ts";
@@ -24,7 +25,7 @@ const prints = (text: string): Reply => ({
 /** Passes that check the one host of both services. The test decides when the commands on that host end. */
 async function watching() {
   const dir = await Deno.makeTempDir(), stop = new AbortController(), thaw = Promise.withResolvers<void>();
-  const config = parseConfig(CONFIG, "q.yaml", plugins).config ?? assert.fail();
+  const config = parseConfig(CONFIG, "q.yaml", configFormat).config ?? assert.fail();
   const real = compose(config.services.map((service) => ({ config, service })), dir);
   const host = { isZkFrozen: false, waits: new Map<string, (reply: Reply) => void>() };
   const fleet: Fleet = {

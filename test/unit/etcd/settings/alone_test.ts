@@ -4,7 +4,13 @@ import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
 import { clearForceNewCluster, wouldLeave } from "../../../../plugins/etcd/settings/force_new_cluster.ts";
-import { FORCE, FORCED, OVERRULED, type Told, UNREAD } from "../../../../plugins/etcd/settings/sources.ts";
+import {
+  type EtcdSettings,
+  FORCE,
+  FORCED,
+  OVERRULED,
+  UNREAD,
+} from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
@@ -14,7 +20,7 @@ import { options } from "../options.ts";
 import { member, seeing } from "../seeing.ts";
 import { readTold } from "../../../../plugins/etcd/check/read_settings.ts";
 
-const saying = (settings: Told) => seeing({ settings });
+const saying = (settings: EtcdSettings) => seeing({ settings });
 const { tls: _tls, ctlEnv: _ctlEnv, ...plain } = options;
 const theirs = { ...options, configureMembers: false };
 const starts: readonly Change[] = [
@@ -36,7 +42,7 @@ Deno.test("what the environment file says of it is corrected before a start", ()
 
 Deno.test("no member is started or restarted that Quorate cannot keep from it", () => {
   for (const change of starts) {
-    const refusal = (told: Told, o = options) => wouldLeave(o, change, saying(told));
+    const refusal = (told: EtcdSettings, o = options) => wouldLeave(o, change, saying(told));
     assert.match(
       refusal({ [FORCED]: "--force-new-cluster" })?.unblock ?? "",
       /^remove --force-new-cluster from/,

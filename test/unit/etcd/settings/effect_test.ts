@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { forbidsOf } from "../../../../plugins/etcd/forbids.ts";
 import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";
-import type { Told } from "../../../../plugins/etcd/settings/sources.ts";
+import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { endsWith, ignoredBy } from "../../../../plugins/etcd/versions/settings.ts";
 import type { Change } from "../../../../src/model/change.ts";
@@ -96,7 +96,7 @@ Deno.test("a variable that the unit no longer sets does not forbid the next star
   assert.deepEqual(await ignored(""), []);
 });
 
-const inFile = (settings: Told): Told => ({
+const inFile = (settings: EtcdSettings): EtcdSettings => ({
   "--config-file": "/e.yaml",
   ...Object.fromEntries(Object.entries(settings).map(([key, value]) => [`config:${key}`, value])),
 });

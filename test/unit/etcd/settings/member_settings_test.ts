@@ -7,7 +7,7 @@ import {
   peerUrlsToJoin,
   settingsToJoin,
 } from "../../../../plugins/etcd/settings/member_settings.ts";
-import type { Told } from "../../../../plugins/etcd/settings/sources.ts";
+import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
 import type { HostNode } from "../../../../src/model/node.ts";
 import type { Member } from "../../../../src/model/observation.ts";
 import { unreached } from "../../../../src/node/parse.ts";
@@ -18,12 +18,12 @@ const host = (i: number): HostNode => ({ name: `n${i}`, host: `n${i}`, address: 
 const n3 = host(3), nodes = [1, 2, 3].map(host);
 
 /** Peers use names in one network, and clients addresses in another. */
-const urls = (i: number): Told => ({
+const urls = (i: number): EtcdSettings => ({
   ETCD_LISTEN_PEER_URLS: `http://10.0.0.${i}:2380`,
   ETCD_LISTEN_CLIENT_URLS: `http://10.8.0.${i}:2379`,
   ETCD_ADVERTISE_CLIENT_URLS: `http://10.8.0.${i}:2379`,
 });
-const file = (i: number): Told => ({
+const file = (i: number): EtcdSettings => ({
   ...urls(i),
   ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://n${i}:2380`,
   ETCD_MAX_WALS: "7",
@@ -39,7 +39,7 @@ const entry = (i: number): Member => ({
 });
 
 /** n3 has these settings, and this entry in the member list. */
-function cluster(own: Told, third: Member | undefined, more: Partial<EtcdOptions> = {}) {
+function cluster(own: EtcdSettings, third: Member | undefined, more: Partial<EtcdOptions> = {}) {
   const facts = nodes.map((n, at) => [n.name, {
     ...unreached(n, { kind: "lost", detail: "" }),
     settings: n === nodes[2] ? own : file(at + 1),

@@ -1,0 +1,43 @@
+/**
+ * What plugins and features add to the format of the config. `src/manager/registry.ts` has the built-in ones.
+ *
+ * @module
+ */
+import * as v from "valibot";
+import type { Policy } from "../model/observation.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { ServiceConfig } from "./config.ts";
+import type { Finding, Place } from "./source_positions.ts";
+
+export interface ConfigFormat {
+  readonly plugins: readonly Plugin[];
+  /** In the order of the docs. */
+  readonly sections: readonly PolicySection[];
+}
+
+/** A key of `policy:` that belongs to a feature. `place` is that of the policy. */
+export interface PolicySection<Written = unknown> {
+  readonly key: string;
+  readonly schema: v.GenericSchema<unknown, Written>;
+  /** What a config without the key is read as. Left out: the feature is off. */
+  readonly fallback?: unknown;
+  /** `placed` resolves a path against the folder of the config. */
+  read(written: Written, placed: (path: string) => string): Partial<Policy>;
+  /** Mistakes that the schema does not find, in a value that may be invalid. */
+  keyProblems?(written: unknown, place: Place): Iterable<Finding>;
+  /** Errors and warnings for a service that was read. */
+  problems?(service: ServiceConfig, place: Place): Iterable<Finding>;
+}
+
+export const sectionEntries = (
+  sections: readonly PolicySection[],
+): Readonly<Record<never, v.GenericSchema>> =>
+  Object.fromEntries(sections.map(({ key, schema, fallback }) => [key, v.exactOptional(schema, fallback)]));
+
+/** The part of the policy that these sections read. `written` has passed their schemas. */
+export const readSections = (
+  sections: readonly PolicySection[],
+  written: Readonly<Record<string, unknown>>,
+  placed: (path: string) => string,
+): Partial<Policy> =>
+  Object.assign({}, ...sections.map((one) => one.key in written ? one.read(written[one.key], placed) : {}));

@@ -1,0 +1,44 @@
+/**
+ * Runs the long work of a job, and keeps repairing the services meanwhile.
+ *
+ * @module
+ */
+import type { ConfiguredRun, Work } from "../features/job.ts";
+import { worstExit } from "../model/exit_codes.ts";
+import { whileRepairing } from "./while_repairing.ts";
+
+export interface Rounds {
+  readonly stop: AbortSignal;
+  /** The config is no longer the one that this process has read. */
+  isOutdated(): boolean;
+  /** Does the work for one service, without alerts. */
+  quietly(run: ConfiguredRun, work: Work): Promise<number>;
+  /** Applies all services of the pass again, with alerts. */
+  repair(): Promise<unknown>;
+}
+
+/** See `EndedPass.besideRepairs`. */
+export async function besideRepairs(
+  due: readonly ConfiguredRun[],
+  work: (stop: AbortSignal) => Work,
+  problems: () => string,
+  rounds: Rounds,
+): Promise<number> {
+  if (due.length === 0 || rounds.stop.aborted) return 0;
+  const before = problems(), outdated = new AbortController();
+  const stop = AbortSignal.any([rounds.stop, outdated.signal]);
+  const repair = async (): Promise<void> => {
+    // The next run applies the new config, and does the work.
+    if (rounds.isOutdated()) return outdated.abort("the config has changed");
+    await rounds.repair();
+  };
+  const workOnAll = async (): Promise<number> => {
+    const codes: number[] = [];
+    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, work(stop)));
+    return worstExit(codes);
+  };
+  const code = await whileRepairing(workOnAll(), repair, stop);
+  // Incidents start and end with a check of the service.
+  if (!stop.aborted && problems() !== before) await repair();
+  return code;
+}

@@ -1,0 +1,27 @@
+/**
+ * The list of the unattended jobs. A new job is added here, its protection in protections.ts, and its config in registry.ts.
+ *
+ * @module
+ */
+import { applyService } from "../engine/apply.ts";
+import type { Applied } from "../engine/run_lock.ts";
+import { backupJob } from "../features/backup/job.ts";
+import { certificateJob } from "../features/certs/job.ts";
+import { drillJob } from "../features/drill/job.ts";
+import type { ConfiguredRun, Job } from "../features/job.ts";
+import { rebootJob } from "../features/maintenance/job.ts";
+import { readinessJob } from "../features/readiness/job.ts";
+import type { Happening } from "../model/event.ts";
+
+/** In the order in which they run. A drill tests the newest backup. */
+export const jobs: readonly Job[] = [certificateJob, readinessJob, backupJob, drillJob, rebootJob];
+
+/** Applies a service, including the work that must precede its changes. Only one job may have such work for a service. */
+export function applyWithJobs(
+  run: ConfiguredRun,
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
+): Promise<Applied> {
+  const [apply] = jobs.flatMap((job) => job.beforeChanges?.(run) ?? []);
+  return apply === undefined ? applyService(run, emit, stop) : apply(emit, stop);
+}

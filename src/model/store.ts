@@ -1,0 +1,61 @@
+/**
+ * What a manager stores for one service. `src/state` implements it with files, and the simulator in memory.
+ *
+ * @module
+ */
+import type { Memory } from "./observation.ts";
+
+/** What this manager keeps between runs, for one service. */
+export interface Store {
+  readMemory(): Promise<Memory>;
+  /** Throws a StateError where nothing can be written. */
+  writeMemory(memory: Memory): Promise<void>;
+  /**
+   * Takes the local lock of the service without waiting; undefined when another process holds it (S20). Throws a
+   * StateError where there can be no lock.
+   */
+  lock(): Promise<AsyncDisposable | undefined>;
+  /** Notes in the local lock, if this store holds it, that a change has begun, such as "add n4". Never throws. */
+  announce?(change: string): void;
+  /** What the holder of the local lock has noted there; undefined if nothing. */
+  holder?(): LockNote | undefined;
+  /** Why a change could not be written down now, such as a full disk; undefined where it can. */
+  trouble(): Promise<string | undefined>;
+  /**
+   * Opens a place for a snapshot: pieces are written aside; `keep` gives it its name once its hash is verified and
+   * prunes older ones beyond `keep`; `drop` takes it away.
+   */
+  snapshot(kind: string): Promise<SnapshotFile>;
+  /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
+  newestSnapshot?(kind: string): Promise<number | undefined>;
+  /** Opens a file of the management node to be read; throws where that cannot be. */
+  open(path: string): Promise<SnapshotBytes & Disposable>;
+}
+
+export interface LockNote {
+  /** "host:pid since TIME". */
+  readonly holder: string;
+  /** The newest change that the holder has announced. */
+  readonly changing: string | undefined;
+}
+
+export interface SnapshotFile {
+  readonly path: string;
+  write(piece: Uint8Array): Promise<void>;
+  /** Lower-case hex SHA-256 of all pieces so far. */
+  sha256(): string;
+  keep(count: number): Promise<void>;
+  drop(): Promise<void>;
+}
+
+/** A file, read in pieces. */
+export interface SnapshotBytes {
+  /** Bytes. */
+  readonly size: number;
+  /** Reads `length` bytes at the offset `at`, or fewer at the end of the file. */
+  read(at: number, length: number): Promise<Uint8Array>;
+  /** Lower-case hex SHA-256 of the first `length` bytes. */
+  sha256(length: number): Promise<string>;
+  /** Only the revision, `landmarks` and `recovered` are wanted, so the reader need not verify the whole file. */
+  readonly skipChecks?: true;
+}

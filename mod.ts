@@ -67,13 +67,16 @@ export {
   packageOptions,
   type PackageUpgrade,
   packageUpgrade,
+  upgradePhases,
 } from "./src/playbook/standard/package_upgrade.ts";
+export { standardPhases } from "./src/playbook/standard/phases.ts";
 export { type StandardPlaybook, standardPlaybook } from "./src/playbook/standard/playbook.ts";
 export {
   type NewCluster,
   prepareNewCluster,
   putSnapshot,
   readyIn,
+  recoveryPhases,
   recoverySteps,
 } from "./src/playbook/standard/recovery.ts";
 export {
@@ -88,6 +91,16 @@ export {
   waitFormed,
   waitQuorum,
 } from "./src/playbook/standard/steps.ts";
+export {
+  bySetUp,
+  defineTable,
+  type Phase,
+  type PhaseFacts,
+  type SetUp,
+  type Table,
+  type TableCase,
+  type TableSpec,
+} from "./src/playbook/standard/table.ts";
 
 // Steps, commands, probes and effects; `extend`, hooks and tasks.
 export {

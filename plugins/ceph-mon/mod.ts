@@ -14,7 +14,7 @@ import { nameTwice, noSuchNode } from "./settings/monitor_names.ts";
 import { monitorEffective } from "./settings/inspection.ts";
 import { badAddress } from "./settings/public_network.ts";
 import { addressesOf, hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
-import { cephMonPlaybook } from "./playbook.ts";
+import cephMonPlaybook from "./playbook.ts";
 import { electionOf, readMonitor, readPeers } from "./check/read.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
 import { monitorBackup } from "./tasks/backup.ts";
@@ -26,7 +26,8 @@ import { cephMonOptions } from "./options_spec.ts";
 import { monitorReadiness, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 
-export { cephMonPlaybook } from "./playbook.ts";
+export { cephMonPhases, cephMonTable } from "./operations.ts";
+export { default as cephMonPlaybook } from "./playbook.ts";
 export type { CephMonOptions } from "./options.ts";
 
 const shell = `${cephMonShell}\n${backupShell}\n${readinessShell}`;

@@ -1,115 +1,113 @@
 /**
- * The playbook of Ceph monitors: its operations, and the cases in which Ceph differs from the standard order.
+ * The playbook of Ceph's monitors: each case lists its phases in the order in which they run. A monitor is
+ * never registered or promoted: it copies the data after its start, and then adds itself to the monmap as a
+ * voter.
  *
- * A monitor is never registered or promoted: it copies the data after its start, and then adds itself to the monmap as a
- * voter. There is no leadership transfer, and Quorate manages no settings.
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - It moves `snapshot` to the end of an `add` to two or more voters that tolerate no failure, unless your
+ *   own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module
  */
-import * as q from "quorate";
-import { given, sh } from "quorate";
-import { clearSeed, createSeed, startNew } from "./bootstrap.ts";
-import {
-  type Bound,
-  type Context,
-  contextOf,
-  duringElection,
-  election,
-  layout,
-  monitors,
-} from "./context.ts";
-import {
-  createStore,
-  enable,
-  endRetries,
-  preflight,
-  stage,
-  stageToJoin,
-  start,
-  startAgain,
-  waitJoined,
-} from "./join_steps.ts";
-import { recoverFromDisk, restoreSnapshot } from "./recovery/steps.ts";
-import { firstMonitor, joinsAlone, mustBeNoMember, startSecond } from "./second_monitor.ts";
-import { latch, mustBeSpare, snapshot } from "./shared_steps.ts";
-import { endInterruptedUpgrade, upgradeSteps } from "./upgrade/steps.ts";
+import { cephMonPhases, cephMonTable } from "./operations.ts";
 
-const operations = {
-  context: contextOf,
-  layout,
-  snapshot,
-  latch,
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  preflight,         // checks that a monitor can start on the new node (`try`)
+  snapshot,          // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  stage,             // prepares the node; in a join, creates an empty store (`stage`, `make`)
+  join,              // starts the monitor, and waits for it (`start-existing`, `wait-in-quorum`, `boot`)
+  waitJoined,        // waits until the new voter is healthy (`wait-joined`)
+  leave,             // removes the old member from the member list (`remove`)
+  decommission,      // stops the old member for good, and renames its data (`fence`, `set-aside`)
+  settle,            // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
 
-  stage: (n, c, change) =>
-    change.case === "bootstrap" ? [stage(n, c)] : [
-      // A dead monitor is removed only for a node that has shown that it can start one (S12).
-      ...given(change.case === "replace" && change.dead, () => [preflight(n, c)]),
-      stageToJoin(n, c),
-      createStore(n, c),
-    ],
-  start: (n, c) => [start(n, c)],
-  catchUp: (n, c) => [waitJoined(n, c), enable(n, c)],
-  // The removed monitor exits automatically. To stop it while the monmap names it would stop all writes for 15 s.
-  remove: (m) => [
-    q.removeStep(m, sh`ceph_do ${monitors} mon remove ${m.id} ${election}`, {
-      title: `remove the monitor ${m.id}; writes pause for up to 5 s`,
-      elects: true,
-      retry: duringElection,
-    }),
-  ],
-  /**
-   * A wiped monitor has forgotten what it acknowledged. Together with a monitor that was behind, it would be a majority that
-   * lacks writes: seen on 16.2 and later, and Ceph does not notice. Once the others have held the quorum without it, every
-   * acknowledged write is on a majority that does not need its copy. So the monmap of its new store comes from a quorum that
-   * was formed without it, after its disk was seen empty.
-   */
-  rejoin: (n, c, { member }) => [
-    ...endRetries(n, c),
-    q.mustHaveQuorum(n),
-    stageToJoin(n, c),
-    createStore(n, c, member),
-    startAgain(n, c),
-    waitJoined(n, c),
-    enable(n, c),
-  ],
-  resume: (n, c, change) => {
-    const first = change.case === "restart" ? firstMonitor(n, c.seen) : undefined;
-    return [first === undefined ? q.startOwn(n, c.seen, layout(c, n)) : startSecond(n, c, first)];
+  writeIntent,       // records that a bootstrap has begun (`intent`)
+  configureNew,      // creates the monitor key and the first monmap, on one node (`found`)
+  startNew,          // starts each member for the first time (`start-new`), or again (`start`)
+  enable,            // lets the members start at boot (`existing`)
+  clearIntent,       // deletes the record of the bootstrap (`formed`)
+
+  fence,             // stops the service, and keeps it from starting (`fence`)
+  fenceRemains,      // fences a node that has remains of its data (`fence`)
+  endRetries,        // fences a unit that keeps restarting on the empty disk (`fence`)
+  checkEmpty,        // checks that the data is still gone (`must-be-empty`)
+  checkNoMember,     // checks that no monitor waits for this one (`start`, `must-be-no-member`)
+  checkOthers,       // checks that the other monitors answer, if this one runs (`spare`)
+  checkQuorum,       // checks that the others hold the quorum (`must-be-served`)
+  setAside,          // renames the data directory, or its remains (`set-aside`)
+  setRemainsAside,   // renames those remains (`set-aside`)
+  rejoin,            // creates an empty store, and starts the monitor under its old name (`stage`,
+                     // `make`, `start-existing`, `wait-in-quorum`, `boot`)
+  latchIfMissing,    // records the member id, if the node has no latch (`latch`)
+  prune,             // deletes the oldest data that was set aside (`prune`)
+
+  start,             // starts members on their own data (`start`)
+  finishInterrupted, // finishes an interrupted join or upgrade (`boot`, `works`)
+  restart,           // checks the other monitors, and restarts this one (`spare`, `restart`)
+  stop,              // checks the other monitors, and stops this one (`spare`, `stop`)
+  latch,             // records the member id on the node (`latch`)
+  waitQuorum,        // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,       // waits until all are healthy (`wait-all`)
+
+  prepareUpgrade,    // first member only: free space, snapshot (`room`, `snapshot`, `fetch-snapshot`)
+  install,           // installs the new version, and tests it on a copy (`bring`, `install`)
+  switchVersion,     // restarts the monitor (`restart`, `wait-all`)
+  endUpgrade,        // deletes the leftover files (`works`)
+
+  upload,            // copies the snapshot to the node (`put-snapshot`)
+  fenceAll,          // fences every reachable node, the others first (`fence`)
+  prepareData,       // builds the data of the new cluster beside the old data (`ready`)
+  activate,          // puts the new data in place (`succeed`)
+  startAlone,        // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  refuse,            // changes nothing, and says what helps (`refuse`)
+} = cephMonPhases;
+
+// deno-fmt-ignore
+export default cephMonTable({
+  bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, enable, latch, clearIntent],
+  add: [snapshot, stage, join, settle],
+  // A removed monitor exits. To stop it while the monmap names it would stop all writes for 15 s.
+  remove: [snapshot, leave, decommission, settle],
+  replace: {
+    // A dead monitor is removed only for a node that has shown that it can start one.
+    dead: [snapshot, preflight, stage, leave, decommission, join, settle],
+    healthy: [snapshot, stage, join, waitJoined, leave, decommission, settle],
   },
-  stop: (n, c) => [mustBeSpare(n, c), q.stopStep(n, layout(c, n), { elects: true })],
-  restart: (n, c) => [mustBeSpare(n, c), q.restartStep(n, layout(c, n), { elects: true })],
-
-  configureNew: createSeed,
-  startNew,
-  clearIntent: clearSeed,
-} satisfies q.Operations<Bound, Context>;
-
-const standard = q.standardPlaybook(operations);
-
-export const cephMonPlaybook = q.playbook<Bound>()({
-  ...standard,
   // A monitor that was looking for the others may have joined them before it was fenced.
-  retire: (f) => {
-    const c = contextOf(f);
-    return [
-      q.fence(f.node, layout(c, f.node)),
-      ...given(joinsAlone(f.node, f.seen), (first) => [startSecond(f.node, c, first)]),
-      mustBeNoMember(f.node),
-      q.setAside(f.node, f.staleId ?? "none", layout(c, f.node)),
-    ];
-  },
-  rebuild: (f) => [
-    ...given(f.seen.nodes[f.node.name]?.process === "yes", () => [mustBeSpare(f.node, contextOf(f))]),
-    ...standard.rebuild(f),
-  ],
-  // After the latch, an interrupted join or upgrade is finished.
-  repairConfig: (f) =>
-    given(q.holdsItsData(f.seen, f.member), () => [
-      ...standard.repairConfig(f),
-      ...given(f.seen.nodes[f.node.name]?.joining, () => [enable(f.node, contextOf(f))]),
-      ...endInterruptedUpgrade(f.node, contextOf(f)),
-    ]),
-  upgrade: (f) => upgradeSteps(f, contextOf(f)),
-  recover: (f) => recoverFromDisk(f, contextOf(f)),
-  restore: (f) => restoreSnapshot(f, contextOf(f)),
+  retire: [fence, checkNoMember, setAside],
+
+  restart: [start, waitQuorum],
+  repairCrashed: [start, waitHealthy],
+  // A wiped monitor has forgotten what it acknowledged. Together with a monitor that was behind, it would be a
+  // majority that lacks writes: seen on 16.2 and later, and Ceph does not notice. So its new store gets the
+  // monmap of a quorum that was formed without it, after its disk was seen empty.
+  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, endRetries, checkQuorum, rejoin, settle],
+  // `repairWiped` follows.
+  rebuild: [checkOthers, latchIfMissing, fence, setAside],
+  // Quorate manages no settings of a monitor.
+  repairConfig: [latch, finishInterrupted],
+  prune: [prune],
+
+  upgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
+  // An earlier release cannot read the store of a later one.
+  downgrade: null,
+
+  // Ceph has no leadership transfer: the other members elect a leader.
+  task: null,
+  restartMember: [restart],
+  stopMember: [stop],
+
+  quorumLost: [refuse],
+  recover: [fenceAll, prepareData, activate, startAlone],
+  restore: [upload, fenceAll, prepareData, activate, startAlone],
 });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Binding, broughtVersions, definePlugin, type ServiceView, type Tri } from "quorate";
+import { type Binding, broughtVersions, bySetUp, definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptEtcd } from "./adopt/adopt.ts";
 import { etcdAskPeers, etcdCheck } from "./check/check.ts";
 import { etcdCertificates } from "./certs/files.ts";
@@ -20,7 +20,8 @@ import { damageTestsOf } from "./check/damage_tests.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
 import { type EtcdOptions, ON_NODE, peerUrl, withScheme } from "./options.ts";
-import { etcdPlaybook } from "./playbook.ts";
+import underSystemd from "./playbook.ts";
+import inStaticPods from "./kubeadm/playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
 import { startCheckOf } from "./preflight/preflight.ts";
@@ -44,8 +45,12 @@ import { diskLatency } from "./check/disk_latency.ts";
 import { etcdReadiness, readinessShell } from "./readiness/needs.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 
-export { etcdPlaybook } from "./playbook.ts";
+export { kubeadmPhases, kubeadmTable } from "./kubeadm/operations.ts";
+export { etcdPhases, etcdTable } from "./operations.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
+
+/** The built-in playbook, for both set-ups. */
+export const etcdPlaybook = bySetUp(underSystemd, inStaticPods);
 
 const shell = [etcdShell, defragShell, backupShell, readinessShell].join("\n");
 

@@ -1,145 +1,131 @@
 /**
- * etcd's playbook: its operations, and the cases in which etcd differs from the standard order.
+ * The playbook of etcd under systemd, also in containers: each case lists its phases in the order in which
+ * they run. Phases in inner brackets run in parallel.
+ *
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - It moves `snapshot` to the end of `repairWiped`, and of an `add` to two or more voters that tolerate no
+ *   failure, unless your own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module
  */
-import * as q from "quorate";
-import { derived, given, memberId, sh, text } from "quorate";
-import { type Bound, type Context, contextOf, layout } from "./context.ts";
-import { endpoints, etcdctl } from "./etcdctl.ts";
-import { withStaticPods } from "./kubeadm/playbook.ts";
-import { NAMED } from "./late_values.ts";
-import { startLearner } from "./learner_start.ts";
-import { memberName, peerUrl } from "./options.ts";
-import { preflight } from "./preflight/preflight.ts";
-import { recoverFromDisk, restoreSnapshot } from "./recovery/steps.ts";
-import { updateOwnAddress } from "./settings/address_change.ts";
-import { initialSettings, sealCommand, sealStep } from "./settings/first_start.ts";
-import { clearForceNewCluster } from "./settings/force_new_cluster.ts";
-import { restartWithoutWrapper } from "./settings/join_wrapper.ts";
-import { nameToJoin, peerUrlsToJoin } from "./settings/member_settings.ts";
-import { reconfigure, repairSettings, setForNextStart } from "./settings/steps.ts";
-import { preflightTls } from "./settings/tls_transition.ts";
-import { snapshot, startTogether, transfer, writeUnit } from "./shared_steps.ts";
-import { cancelDowngrade } from "./upgrade/cancel.ts";
-import { downgradeSteps } from "./upgrade/downgrade.ts";
-import { install, startOrRollBack, startTogetherOrRollBack, upgradeSteps } from "./upgrade/steps.ts";
-import { checkDataForJoin, checkDataForRestart } from "./upgrade/v2_store_and_learners.ts";
-import { versionForBootstrap, versionToStart } from "./upgrade/version_to_install.ts";
+import { etcdPhases, etcdTable } from "./operations.ts";
 
-export type { Bound };
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  preflight,       // installs etcd if needed, and checks that it can start on the new node (`try`)
+  snapshot,        // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  stage,           // prepares the unit and an empty data directory (`stage`)
+  join,            // adds a learner, starts it, and waits until it is in sync (`register-learner`,
+                   // `configure`, `start-existing`, `wait-in-sync`, `seal`)
+  promote,         // makes the new member a voter (`promote`)
+  waitJoined,      // waits until the new voter is healthy (`wait-joined`)
+  leave,           // transfers leadership, and removes the old member (`hand-over`, `remove`)
+  decommission,    // stops the old member for good, and renames its data (`fence`, `set-aside`)
+  settle,          // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
 
-/**
- * etcd refuses member changes with these words for about five seconds after a start, and while a member is dead. Since 3.5.30,
- * 3.6.11 and 3.7 a dead member only matters if the connected members are no quorum of one more voter.
- */
-const retry = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
+  writeIntent,     // records that a bootstrap has begun (`intent`)
+  configureNew,    // writes the settings of a new cluster (`configure-new`)
+  startNew,        // starts each member for the first time (`start-new`), or again (`start`)
+  enable,          // lets the members start at boot (`existing`)
+  clearIntent,     // deletes the record of the bootstrap (`formed`)
 
-/** etcdctl for the healthy voters. With `json`, a member change prints the new member list. */
-const ctl = (c: Context, format?: "json", leaving?: q.Member) =>
-  etcdctl(c.options, endpoints(c, leaving), format);
-const setKeys = ({ options: o }: Context) => sh`etcd_set_keys ${o.unit} ${o.envFile}`;
-/** A node without etcd gets this version in a bootstrap. */
-const firstVersion = (n: q.HostNode, c: Context) =>
-  versionForBootstrap({ etcd: c.options, version: c.version }, n, c.seen);
+  fence,           // stops the service, and keeps it from starting (`fence`)
+  checkEmpty,      // checks that the data is still gone (`must-be-empty`)
+  setAside,        // renames the data directory, or its remains (`set-aside`)
+  latchIfMissing,  // records the member id, if the node has no latch (`latch`)
+  prune,           // deletes the oldest data that was set aside (`prune`)
 
-const operations = {
-  context: contextOf,
-  layout,
-  parallel: true,
-  snapshot,
-  transfer,
-  reconfigure,
+  repairSettings,  // corrects settings with which a member would not start (`configure`, `readdress`)
+  start,           // starts members on their own data (`start`)
+  startOrRollBack, // starts the member; rolls a failed upgrade back (`start`, `wait-all`)
+  checkRestart,    // checks TLS and the data; a snapshot for a new peer URL (`snapshot`, `fetch-snapshot`)
+  reconfigure,     // changes the peer URL and settings, and restarts (`update`, `configure`, `restart`)
+  setForNextStart, // writes settings that matter only at a start (`configure`)
+  transfer,        // transfers leadership, if the member leads (`hand-over`)
+  restart,         // restarts the member (`restart`)
+  stop,            // stops the member (`stop`)
+  latch,           // records the member id on the node (`latch`)
+  waitQuorum,      // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,     // waits until all are healthy (`wait-all`)
 
-  preflight: (n, c, change) => [
-    ...cancelDowngrade(c),
-    ...checkDataForJoin(n, c),
-    ...install(n, c),
-    ...preflight(n, c, change),
-  ],
-  stage: (n, c, change) => {
-    const { unit, dataDir, binary } = c.options, isNew = change.case === "bootstrap";
-    return [
-      ...isNew ? install(n, c, firstVersion(n, c)) : q.clearLatch(n, c.seen, layout(c)),
-      ...q.discardPackageData(n, c.seen, layout(c)),
-      // In a join the preflight has written the unit.
-      ...isNew ? writeUnit(n, c) : [],
-      q.stageNode(n, layout(c), sh`etcd_stage ${c.service} ${unit} ${dataDir} ${binary}`),
-    ];
+  checkUnit,       // checks that the unit starts a version that an operator has installed (`starts-it`)
+  cancelDowngrade, // cancels an unfinished downgrade (`cancel`)
+  checkFiles,      // first member only: checksums and free space (`archives`, `room`)
+  checkData,       // checks that the new version can use the data (`check-data`, `write`)
+  snapshotOnce,    // first member only: takes a snapshot (`snapshot`, `fetch-snapshot`)
+  copy,            // copies the new version to the node (`bring`)
+  enableDowngrade, // first member only: all members convert their data (`go-back`, `wait-stored`)
+  install,         // installs the new version, without a restart (`install`)
+  prepareCluster,  // waits for the cluster version; prepares 3.6 (`agreed`, `record-voters`)
+  adaptSettings,   // renames variables for the new version (`rename`)
+  switchVersion,   // restarts the member; rolls back if it fails (`hand-over`, `restart`, `wait-all`)
+  endUpgrade,      // records success; the last member deletes the old binaries (`works`, `clean`)
+
+  readdress,       // writes the host's new address, if it has one (`readdress`)
+  rehearse,        // tests the recovery on a copy of the data (`rehearse`)
+  writeUnit,       // writes the unit, if it is missing (`unit`)
+  configureAlone,  // configures a host that never was a member (`configure`)
+  unpackSnapshot,  // restores the snapshot beside the old data (`put-snapshot`, `ready`)
+  fenceAll,        // fences every reachable node, the others first (`fence`)
+  prepareData,     // builds the data of the new cluster beside the old data (`ready`)
+  activate,        // puts the new data in place (`succeed`)
+  startAlone,      // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  refuse,          // changes nothing, and says what helps (`refuse`)
+} = etcdPhases;
+
+// deno-fmt-ignore
+export default etcdTable({
+  bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, enable, latch, clearIntent],
+  add: [preflight, [snapshot, stage], join, promote, settle],
+  remove: [snapshot, leave, [decommission, settle]],
+  replace: {
+    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    dead: [preflight, [snapshot, stage], leave, [decommission, join], promote, settle],
+    // A healthy member keeps its vote until the new one has joined. An only voter leaves in the next change.
+    healthy: [preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle]],
   },
-  register: (n, c) => {
-    const [name, url] = [nameToJoin(n, c), peerUrlsToJoin(n, c).join(",")];
-    const add = sh`${ctl(c, "json")} member add ${name} --learner --peer-urls=${url}`;
-    const undo = sh`${ctl(c)} member remove ${memberId({ node: n.name })}`;
-    return [q.registerStep(n, add, { retry, undo })];
-  },
-  configure: (n, c) => {
-    const name = nameToJoin(n, c);
-    const cluster = derived(
-      name === memberName(n.name, c.options) ? "initialCluster" : `${NAMED}${n.name}=${name}`,
-    );
-    const settings = initialSettings(n, c, "existing", cluster, versionToStart(n, c));
-    return [q.configureStep(n, layout(c), sh`${setKeys(c)} ${settings}`)];
-  },
-  start: (n, c, change) => [startLearner(n, c, change)],
-  catchUp: (n, c) => [q.waitInSync(n, c.joinTimeoutMs), ...restartWithoutWrapper(n, c), sealStep(n, c)],
-  promote: (n, c) => {
-    // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.
-    const to = c.options.ctlEnv === undefined ? ctl(c) : etcdctl(c.options, derived("leaderUrl"));
-    return [q.promoteStep(n, sh`${to} member promote ${memberId({ node: n.name })}`)];
-  },
-  remove: (m, c) => [q.removeStep(m, sh`${ctl(c, "json", m)} member remove ${m.id}`, { retry })],
-  resume: (n, c, change) => [change.case === "restart" ? startTogetherOrRollBack(n, c) : startTogether(n, c)],
+  retire: [fence, setAside],
 
-  configureNew: (n, c, { token }) => {
-    // A resumed bootstrap has the members of its intent as `desired`, so the list stays the same.
-    const cluster = c.desired.map((m) => `${memberName(m.name, c.options)}=${peerUrl(m, c.options)}`);
-    const version = firstVersion(n, c) ?? c.seen.nodes[n.name]?.installed;
-    const settings = initialSettings(
-      n,
-      { ...c, seen: { ...c.seen, members: [] } },
-      "new",
-      cluster.join(","),
-      version,
-    );
-    const command = sh`${setKeys(c)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
-    return [q.configureNewStep(n, layout(c), command)];
-  },
-  startNew: (n, c) => {
-    const command = sh`etcd_start_new ${c.service} ${c.options.unit} ${c.options.dataDir}`;
-    return [q.startNew(n, layout(c), command)];
-  },
-  enable: (n, c) => {
-    const command = sh`${sealCommand(n, c)} && quorate_enable ${c.options.unit}`;
-    return [q.enableFormed(n, layout(c), command, ", but never on an empty disk")];
-  },
-} satisfies q.Operations<Bound, Context>;
-
-const standard = q.standardPlaybook(operations);
-
-const underSystemd = q.playbook<Bound>()({
-  ...standard,
   // The settings of all members are corrected before the first member starts.
-  restart: (f) => [
-    ...f.nodes.flatMap((n) => clearForceNewCluster(n, f.seen, f.options.etcd)),
-    ...f.nodes.flatMap((n) => updateOwnAddress(n, f.seen, f.options.etcd)),
-    ...standard.restart(f),
-  ],
+  restart: [repairSettings, start, waitQuorum],
   // A setting or an interrupted upgrade may be the cause of the crash.
-  repairCrashed: (f) => [...repairSettings(f, contextOf(f)), ...startOrRollBack(f.node, contextOf(f))],
-  repairConfig: (f) => {
-    const c = contextOf(f);
-    const first = f.latchOnly ? setForNextStart(f, c) : [
-      ...preflightTls(f, c.options, f.seen),
-      ...checkDataForRestart(f.node, f.member.version, c),
-      ...given(f.peerUrl, () => snapshot(c)),
-    ];
-    return [...first, ...standard.repairConfig(f)];
+  repairCrashed: [repairSettings, startOrRollBack],
+  // The node joins with a new id. The removal comes first: a later run could not tell its two entries apart.
+  repairWiped: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
+  // `repairWiped` follows.
+  rebuild: [transfer, latchIfMissing, fence, setAside],
+  repairConfig: {
+    withRestart: [checkRestart, transfer, reconfigure, waitHealthy, latch],
+    withoutRestart: [setForNextStart, latch],
   },
-  upgrade: (f) => upgradeSteps(f, contextOf(f)),
-  downgrade: (f) => downgradeSteps(f, contextOf(f)),
-  recover: (f) => recoverFromDisk(f, contextOf(f)),
-  restore: (f) => restoreSnapshot(f, contextOf(f)),
-});
+  prune: [prune],
 
-export const etcdPlaybook = withStaticPods(underSystemd, operations);
+  upgrade: [
+    checkUnit, cancelDowngrade, checkFiles, checkData, snapshotOnce, copy, install, prepareCluster,
+    adaptSettings, switchVersion, endUpgrade,
+  ],
+  // An earlier version cannot read the data of a later one, so the data is converted before the installation.
+  downgrade: [
+    checkUnit, checkFiles, snapshotOnce, copy, enableDowngrade, install, adaptSettings, switchVersion,
+    endUpgrade,
+  ],
+
+  // `task` runs before `restartMember`, `stopMember`, and each task that interrupts a member.
+  task: [transfer],
+  restartMember: [restart],
+  stopMember: [stop],
+
+  quorumLost: [refuse],
+  // Both test their data before anything is fenced.
+  recover: [readdress, rehearse, fenceAll, prepareData, activate, startAlone],
+  restore: [writeUnit, readdress, configureAlone, unpackSnapshot, fenceAll, activate, startAlone],
+});

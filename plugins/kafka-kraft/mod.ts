@@ -15,7 +15,7 @@ import { readController } from "./check/read.ts";
 import { controllerForbids, sameIds } from "./forbids.ts";
 import { endpoint } from "./options.ts";
 import { kafkaKraftOptions } from "./options_spec.ts";
-import { kafkaKraftPlaybook } from "./playbook.ts";
+import kafkaKraftPlaybook from "./playbook.ts";
 import protocolShell from "./protocol.sh" with { type: "text" };
 import { controllerReadiness, readinessShell } from "./readiness/needs.ts";
 import { damageTestsOf, fatalLine } from "./recovery/damage.ts";
@@ -36,7 +36,8 @@ import featuresShell from "./upgrade/features.sh" with { type: "text" };
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
 
-export { kafkaKraftPlaybook } from "./playbook.ts";
+export { kafkaKraftPhases, kafkaKraftTable, kafkaKraftTasks } from "./operations.ts";
+export { default as kafkaKraftPlaybook } from "./playbook.ts";
 export type { KafkaKraftOptions } from "./options.ts";
 
 const shell = [

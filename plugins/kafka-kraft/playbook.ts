@@ -1,155 +1,138 @@
 /**
- * The playbook of KRaft controllers.
+ * The playbook of Kafka's KRaft controllers: each case lists its phases in the order in which they run.
+ * Phases in inner brackets run in parallel. No command registers a controller: it starts as an observer, and
+ * AddRaftVoter gives it a vote. A controller that is also a broker is never fenced, and its data is never set
+ * aside: Quorate refuses a case that would need this.
  *
- * No command registers a controller: it starts as an observer, and AddRaftVoter gives it a vote. There is no leadership transfer.
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - Before a broker is interrupted, it checks that the partitions allow that: once first (`may-stop`), and
+ *   again right before the stop (`may-stop-now`).
+ * - It moves `snapshot` to the end of `repairWiped`, and of an `add` to two or more voters that tolerate no
+ *   failure, unless your own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module
  */
-import * as q from "quorate";
-import { given, type Member, node, run, sh, step } from "quorate";
-import { checkAutoJoin } from "./adopt/auto_join.ts";
-import { combinedOn } from "./broker/broker.ts";
-import { keepRole, lacksRole, restartBroker } from "./broker/role.ts";
-import { inPlace, joinCheck, release } from "./broker/steps.ts";
-import { type Bound, type Context, contextOf, layout } from "./context.ts";
-import { detailsOf } from "./details.ts";
-import { configure, configureNew, nodeIdOf, preflight, stage, startNew, writeUnit } from "./first_start.ts";
-import { recover } from "./recovery/recovery.ts";
-import { addBootstrapServers, reconfigure, resume, withBootstrapServers } from "./settings/steps.ts";
-import { testLogin } from "./security/security.ts";
-import { advertise } from "./static/advertise.ts";
-import { conversion } from "./static/conversion.ts";
-import { unregister } from "./upgrade/features.ts";
-import { endInterruptedUpgrade, upgradeSteps } from "./upgrade/steps.ts";
+import { kafkaKraftPhases, kafkaKraftTable, kafkaKraftTasks } from "./operations.ts";
 
-/** The endpoint of the leader, which alone accepts changes of the voters, and the cluster id. */
-const cluster = [q.derived("leader"), q.derived("clusterId")];
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  checkAutoJoin,       // checks that the old controller would not add itself again (`auto-join`)
+  preflight,           // checks that Kafka can run on the new node (`unit`, `login`, `replicas`, `try`)
+  snapshot,            // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  stage,               // prepares the unit and an empty data directory (`unit`, `stage`)
+  join,                // starts an observer, and waits until it is in sync (`configure`,
+                       // `start-existing`, `wait-in-sync`)
+  promote,             // makes the new member a voter (`promote`)
+  waitJoined,          // waits until the new voter is healthy (`wait-joined`)
+  leave,               // removes the old member from the member list (`remove`)
+  decommission,        // stops a dedicated controller, and renames its data (`fence`, `set-aside`)
+  settle,              // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
+  unregister,          // deletes the old controller's registration (`unregister`)
 
-/** A request that timed out may have taken effect. Each try therefore checks the guard and the rules again (S13). */
-const retry = { forMs: 30_000, everyMs: 500, unserved: true } as const;
+  writeIntent,         // records that a bootstrap has begun (`intent`)
+  configureNew,        // writes the settings of a new cluster (`configure-new`)
+  startNew,            // starts each member for the first time (`start-new`), or again (`start`)
+  enable,              // lets the members start at boot (`existing`)
+  clearIntent,         // deletes the record of the bootstrap (`formed`)
 
-/** Only its mark makes an observer a learner. Its node has to be checked to see that it is gone, which `healthy` causes. */
-const removeLearner = (m: Member, name: string, c: Context) =>
-  step(`remove:${name}`, run(sh`kafka_end_join ${c.service}`), {
-    title: `give up the join of ${m.id} (${name})`,
-    on: node({ name }),
-    effect: q.removes(m),
-    onlyIf: q.learner(q.member(m.id)),
-    verify: q.not(q.any(q.recorded(q.member(m.id)), q.healthy({ name }))),
-  });
+  release,             // deletes the latch; the broker keeps running (`leave-latch`)
+  fence,               // stops the service, and keeps it from starting (`fence`)
+  checkEmpty,          // checks that the data is still gone (`must-be-empty`)
+  setAside,            // renames the data directory, or its remains (`set-aside`)
+  latchIfMissing,      // records the member id, if the node has no latch (`latch`)
+  prune,               // deletes the oldest data that was set aside (`prune`)
 
-/** Kafka accepts a removal that loses the quorum, so the node counts again at the last moment. A dead voter is in no quorum. */
-const othersFollow = (m: Member) =>
-  m.health === "healthy" ? sh`kafka_others_follow ${q.derived("leader")} ${m.id} && ` : sh``;
+  start,               // starts members; undoes an unfinished change (`take-back`, `start`)
+  reconfigure,         // writes the properties, and restarts (`configure`, `restart`,
+                       // `wait-restarted`, `wait-broker`, `configured`)
+  addBootstrapServers, // ends the conversion of a static quorum (`servers`)
+  restart,             // restarts the member (`restart`)
+  stop,                // stops the member (`stop`)
+  latch,               // records the member id on the node (`latch`)
+  waitQuorum,          // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,         // waits until all are healthy (`wait-all`)
 
-/** A removed voter runs on as an observer until it is fenced. With the mark of an interrupted join, it would pass for a learner. */
-const removeVoter = (m: Member, c: Context) => [
-  ...given(c.nodes.find(({ name }) => name === m.node && detailsOf(c.seen.nodes[name]).joining), (n) => [
-    step(`joined:${n.name}`, run(sh`kafka_end_join ${c.service}`), {
-      title: `delete the mark of the finished join on ${n.name}`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
-      idempotent: true,
-    }),
-  ]),
-  q.removeStep(m, sh`${othersFollow(m)}kafka_remove_voter ${cluster} ${m.id}`, { elects: true, retry }),
-];
+  prepareUpgrade,      // first member only: `room`, `snapshot`, `fetch-snapshot`
+  install,             // copies and installs the new version, without a restart (`bring`, `install`)
+  switchVersion,       // restarts the member, and rolls back if it fails (`restart`, `wait-all`)
+  waitBroker,          // waits until the broker on the node serves (`wait-broker`)
+  endUpgrade,          // records that the new version works (`works`)
+  settleVersion,       // installs the version that runs again (`bring`, `works`)
 
-const operations = {
-  context: contextOf,
-  layout,
-  parallel: true,
-  // `forbids` refuses every change of an unsupported node. This also holds for a step that was planned without asking it.
-  sharesProcess: (n, c) => combinedOn(n, c.seen) || detailsOf(c.seen.nodes[n.name]).unsupported !== undefined,
+  checkLog,            // checks that the quorum is dynamic, and has no broker (`check-log`)
+  fenceAll,            // fences every reachable node, the others first (`fence`)
+  prepareData,         // builds the data of the new cluster beside the old data (`ready`)
+  activate,            // puts the new data in place (`succeed`)
+  startAlone,          // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  refuseRecovery,      // changes nothing: Kafka has no official recovery (`refuse`)
+  refuse,              // changes nothing, and says what helps (`refuse`)
+} = kafkaKraftPhases;
 
-  snapshot: (c, leaving) =>
-    q.snapshotSteps(c, leaving, "metadata.tgz", (file, host) => ({
-      title: `archive the metadata log of ${host.name}`,
-      command: sh`kafka_archive ${c.options.dataDir} ${file}`,
-    })),
-
-  preflight: (n, c, change) => [
-    ...writeUnit(n, c),
-    ...testLogin(n, c),
-    ...joinCheck(n, nodeIdOf(n, c), c, change.case === "repairWiped"),
-    // After an interrupted change of its role, a broker must reach the step whose undo starts it again.
-    ...lacksRole(n, c) ? [] : [preflight(n, c)],
-  ],
-  stage: (n, c, change) => [
-    ...change.case === "bootstrap" ? writeUnit(n, c) : q.clearLatch(n, c.seen, layout(c)),
-    stage(n, c),
-  ],
-  configure: (n, c) => [configure(n, c), ...restartBroker(n, c)],
-  // A join that is resumed after `policy.joinTimeout` has 1 s left, in which no JVM starts.
-  catchUp: (n, c) => [q.waitInSync(n, Math.max(c.joinTimeoutMs, 30_000)), ...keepRole(n, c)],
-  promote: (n, { options: { listener, port } }) => {
-    const voter = [q.memberId({ node: n.name }), listener, n.address, port];
-    return [q.promoteStep(n, sh`kafka_add_voter ${cluster} ${voter}`, { retry })];
+// deno-fmt-ignore
+export default kafkaKraftTable({
+  bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, enable, latch, clearIntent],
+  add: [preflight, [snapshot, stage], join, promote, settle],
+  remove: [checkAutoJoin, snapshot, leave, [decommission, settle], unregister],
+  replace: {
+    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    dead: [
+      checkAutoJoin, preflight, [snapshot, stage], leave, [decommission, join], promote, settle, unregister,
+    ],
+    // A healthy member keeps its vote until the new one has joined.
+    healthy: [
+      checkAutoJoin, preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle],
+      unregister,
+    ],
   },
-  remove: (m, c) =>
-    m.role === "learner" && m.node !== undefined && c.seen.nodes[m.node]?.reached
-      ? [removeLearner(m, m.node, c)]
-      : removeVoter(m, c),
-  resume,
-  reconfigure,
-  latch: (n, c) => {
-    const k = { ...layout(c), ...combinedOn(n, c.seen) && { diskId: "kafka_ids" } };
-    const own = q.latch(n, k, [...q.formerClusters(c.seen.nodes)]), { action } = own;
-    return [
-      action.do === "run"
-        ? {
-          ...own,
-          action: run(sh`${withBootstrapServers(n, c, action.command)} && kafka_end_join ${c.service}`),
-        }
-        : own,
-    ];
+  retire: {
+    // A broker of this cluster has only lost its vote.
+    broker: [release],
+    other: [fence, setAside],
   },
 
-  configureNew: (n, c, change) => [configureNew(n, c, change)],
-  startNew: (n, c, change) => [startNew(n, c, change)],
-} satisfies q.Operations<Bound, Context>;
-
-const standard = q.standardPlaybook(operations);
-const unshared = q.standardPlaybook({ ...operations, sharesProcess: () => false });
-
-export const kafkaKraftPlaybook = q.playbook<Bound>()({
-  ...standard,
-  remove: (
-    f,
-  ) => [
-    ...checkAutoJoin(f.member, f.node, f.seen),
-    ...standard.remove(f),
-    ...unregister(f.member, contextOf(f)),
-  ],
-  replace: (
-    f,
-  ) => [
-    ...checkAutoJoin(f.member, f.oldNode, f.seen),
-    ...standard.replace(f),
-    ...unregister(f.member, contextOf(f)),
-  ],
-  retire: (f) => {
-    const { latch } = f.seen.nodes[f.node.name] ?? {};
-    const isOurs = typeof latch === "object" && latch.clusterId === f.seen.clusterId && !f.impostor;
-    return combinedOn(f.node, f.seen) && isOurs ? [release(f.node, contextOf(f))] : standard.retire(f);
+  restart: [start, waitQuorum],
+  repairCrashed: [start, waitHealthy],
+  // The node joins with a new directory id, after its former one is removed.
+  repairWiped: {
+    dedicated: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
+    // A broker's directories also hold topics, so `join` replaces the remains of the metadata log in place.
+    broker: [preflight, snapshot, checkEmpty, leave, stage, join, promote, settle],
   },
-  repairConfig: (f) =>
-    f.latchOnly && f.settings.release !== undefined
-      ? endInterruptedUpgrade(f.node, f.settings.release, contextOf(f))
-      : [...addBootstrapServers(f, contextOf(f)), ...standard.repairConfig(f)],
-  upgrade: (f) => upgradeSteps(f, contextOf(f), operations.snapshot(contextOf(f), undefined)),
-  downgrade: (f) => upgradeSteps(f, contextOf(f), operations.snapshot(contextOf(f), undefined)),
-  tasks: [advertise, conversion],
-  recover: (f) => recover(f, contextOf(f)),
-  // A unit that runs `format` before each start has given the wiped disk new ids, before the start guard stopped it.
-  repairWiped: (f) => {
-    if (combinedOn(f.node, f.seen)) return inPlace(unshared.repairWiped(f));
-    const found = f.seen.nodes[f.node.name]?.data.identity;
-    const setAside = q.setAside(
-      f.node,
-      typeof found === "object" ? found.memberId : f.member.id,
-      layout(contextOf(f)),
-    );
-    return standard.repairWiped(f).map((one) => one.id === setAside.id ? setAside : one);
+  // `repairWiped` follows.
+  rebuild: [latchIfMissing, fence, setAside],
+  repairConfig: {
+    withRestart: [reconfigure, waitHealthy, latch],
+    withoutRestart: [addBootstrapServers, latch],
+    interruptedUpgrade: [settleVersion],
   },
+  prune: [prune],
+
+  upgrade: [prepareUpgrade, install, switchVersion, waitBroker, endUpgrade],
+  // Quorate does not raise metadata.version, so an unfinished upgrade can be given up.
+  downgrade: [prepareUpgrade, install, switchVersion, waitBroker, endUpgrade],
+
+  // Kafka has no leadership transfer: the other members elect a leader.
+  task: null,
+  restartMember: [restart],
+  stopMember: [stop],
+  // Not a case: with `convertStaticQuorum`, the tasks `advertise-controller` and `convert-quorum` run.
+  tasks: kafkaKraftTasks,
+
+  quorumLost: [refuse],
+  recover: {
+    // The config has `unofficialRecovery: true`.
+    allowed: [checkLog, fenceAll, prepareData, activate, startAlone],
+    other: [refuseRecovery],
+  },
+  // The plugin takes no backups that could be restored.
+  restore: [refuse],
 });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin, initScriptSupervisor, type ServiceView, type Tri } from "quorate";
+import { bySetUp, definePlugin, initScriptSupervisor, type ServiceView, type Tri } from "quorate";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
 import { zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
@@ -20,7 +20,8 @@ import { zookeeperWrites } from "./settings/steps.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
-import { zookeeperPlaybook } from "./playbook.ts";
+import dynamicPlaybook from "./playbook.ts";
+import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
 import { startCheckOf } from "./preflight/preflight.ts";
 import { withPause } from "./static/pause.ts";
@@ -38,8 +39,12 @@ import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
 import { readinessShell, zookeeperReadiness } from "./readiness/needs.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 
-export { zookeeperPlaybook } from "./playbook.ts";
+export { zookeeperPhases, zookeeperTable } from "./operations.ts";
+export { staticPhases, staticTable } from "./static/operations.ts";
 export type { ZooKeeperOptions } from "./options.ts";
+
+/** The built-in playbook, for dynamic and static ensembles. */
+export const zookeeperPlaybook = bySetUp(dynamicPlaybook, staticPlaybook);
 
 /** An observer this many transactions behind catches up within the round trip that makes it a voter. */
 const IN_SYNC_TRANSACTIONS = 1000n;

@@ -1,108 +1,123 @@
 /**
- * ZooKeeper's playbook: its operations, and the cases in which ZooKeeper differs from the standard order.
+ * The playbook of a dynamic ZooKeeper ensemble: each case lists its phases in the order in which they run.
  *
- * A server joins as an observer. There is no leadership transfer. A static ensemble also needs a rolling restart for each new
- * list of servers; `finishRoll` and `roll` have no steps in a dynamic one.
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - It moves `snapshot` to the end of an `add` to two or more voters that tolerate no failure, unless your
+ *   own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module
  */
-import * as q from "quorate";
-import { given, sh } from "quorate";
-import { configureNew, nameNewEnsemble } from "./bootstrap.ts";
-import { configure, stage } from "./configure_steps.ts";
-import { type Bound, type Context, contextOf, layout } from "./context.ts";
-import { nameAdoptedEnsemble } from "./adopt/ensemble_name.ts";
-import { promote, recordIds, register, remove, replaceWildcards } from "./membership_steps.ts";
-import { isStatic } from "./options.ts";
-import { recoverFromDisk, restoreSnapshot } from "./recovery/steps.ts";
-import { configureAgain, restoreLostFiles, writeSettings } from "./settings/steps.ts";
-import { latch, restart, snapshot, startOwn } from "./shared_steps.ts";
-import { removeStatic, repairStaticConfig, replaceDeadStatic } from "./static/cases.ts";
-import { withElection } from "./static/leader_fence.ts";
-import { finishRoll, mustBeSpare, restartLeaderless, roll } from "./static/rolling_restart.ts";
-import { FORMER } from "./upgrade/interrupted.ts";
-import { endInterruptedUpgrade, startOrRollBack, upgradeSteps } from "./upgrade/steps.ts";
+import { zookeeperPhases, zookeeperTable } from "./operations.ts";
 
-const operations = {
-  context: contextOf,
-  layout,
-  // The new server first shows as an observer that it can serve.
-  removesDeadAfterSync: true,
-  latch,
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  snapshot,         // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  replaceWildcards, // replaces 0.0.0.0 in the list of servers with addresses (`replace-wildcards`)
+  stage,            // prepares the unit and an empty data directory (`unit`, `stage`)
+  recordIds,        // records an operator's server ids as used (`keep-ids`)
+  join,             // adds an observer, starts it, and waits until it is in sync (`register-learner`,
+                    // `configure`, `start-existing`, `wait-in-sync`)
+  promote,          // makes the new member a voter (`promote`)
+  waitJoined,       // waits until the new voter is healthy (`wait-joined`)
+  leave,            // removes the old member from the member list (`remove`)
+  decommission,     // stops the old member for good, and renames its data (`fence`, `set-aside`)
+  settle,           // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
 
-  preflight: (_, c) => finishRoll(c),
-  snapshot: (c, leaving) => [...snapshot(c, leaving), ...replaceWildcards(c)],
-  stage: (n, c) => stage(n, c),
-  register: (n, c) => [...recordIds(c), register(n, c)],
-  configure: (n, c) => [configure(n, c)],
-  promote: (n, c) => [promote(n, c), ...roll(c, undefined, n)],
-  remove: (m, c) => [remove(m, c)],
-  /**
-   * A wiped server starts empty under its own id. Started too early, it could win an election together with a server that is
-   * behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is on a majority
-   * that does not need its copy. So the quorum is checked after its disk was seen empty and its process was gone.
-   * `db.autocreate=false` also keeps the server from voting before it is in sync.
-   *
-   * A blank server has lost either its log or its snapshots. It counts as wiped, and the remains are set aside first.
-   */
-  rejoin: (n, c) => [
-    ...stage(n, c, c.seen.nodes[n.name]?.data.state === "blank"),
-    configureAgain(n, c),
-    q.mustHaveQuorum(n),
-    q.startExisting(n, layout(c)),
-  ],
-  resume: (n, c, change) => [
-    change.case === "restart" && c.seen.nodes[n.name]?.process === "yes"
-      ? restartLeaderless(n, c)
-      : startOwn(n, c),
-  ],
-  stop: (n, c) => [mustBeSpare(n, c), q.stopStep(n, layout(c), { elects: true })],
-  restart: (n, c) => [restart(n, c)],
-  reconfigure: (n, c, { settings }) => [writeSettings(n, c, settings), restart(n, c)],
+  writeIntent,      // records that a bootstrap has begun (`intent`)
+  configureNew,     // writes the settings of a new cluster (`configure-new`)
+  startNew,         // starts each member for the first time (`start-new`), or again (`start`)
+  initialize,       // writes the ensemble's name into the znode /quorate (`name-ensemble`)
+  enable,           // lets the members start at boot (`existing`)
+  clearIntent,      // deletes the record of the bootstrap (`formed`)
 
-  configureNew,
-  startNew: (
-    n,
-    c,
-  ) => [q.startNew(n, layout(c), sh`zk_start_new ${c.service} ${c.options.unit} ${c.options.dataDir}`)],
-  initialize: nameNewEnsemble,
-} satisfies q.Operations<Bound, Context>;
+  fence,            // stops the service, and keeps it from starting (`fence`)
+  fenceRemains,     // fences a node that has remains of its data (`fence`)
+  checkEmpty,       // checks that the data is still gone (`must-be-empty`)
+  setAside,         // renames the data directory, or its remains (`set-aside`)
+  setRemainsAside,  // renames those remains (`set-aside`)
+  restage,          // prepares the node, with its old id (`unit`, `stage`, `configure`)
+  checkQuorum,      // checks that the others hold the quorum (`must-be-served`)
+  startEmpty,       // starts the server, which votes only when it is in sync (`start-existing`)
+  latchIfMissing,   // records the member id, if the node has no latch (`latch`)
+  waitElection,     // waits until the others hold the quorum, if the server ran (`wait-quorum`)
+  prune,            // deletes the oldest data that was set aside (`prune`)
 
-const standard = q.standardPlaybook(operations);
+  start,            // starts members on their own data (`start`)
+  restoreFiles,     // writes a lost unit or zoo.cfg again (`unit`, `stage`, `configure`)
+  startOrRollBack,  // starts the server; rolls a failed upgrade back (`start`, `wait-all`)
+  reconfigure,      // writes the settings, and restarts the member (`configure`, `restart`)
+  nameEnsemble,     // gives an adopted ensemble a name (`name-ensemble`)
+  restart,          // restarts the member (`restart`)
+  stop,             // checks that the others can spare the server, and stops it (`spare`, `stop`)
+  latch,            // records the member id on the node (`latch`)
+  waitQuorum,       // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,      // waits until all are healthy (`wait-all`)
 
-export const zookeeperPlaybook = q.playbook<Bound>()({
-  ...standard,
-  remove: (f) =>
-    isStatic(f.options.zookeeper) ? removeStatic(f.member, f.node, contextOf(f)) : standard.remove(f),
-  replace: (f) => {
-    if (!isStatic(f.options.zookeeper)) return standard.replace(f);
-    // A static list changes by one server at a time. The next change removes a healthy old member.
-    return f.dead ? replaceDeadStatic(f, contextOf(f)) : standard.add(f);
+  prepareUpgrade,   // first member only: free space, snapshot (`room`, `snapshot`, `fetch-snapshot`)
+  install,          // copies and installs the new version, without a restart (`bring`, `install`)
+  switchVersion,    // restarts the member, and rolls back if it fails (`restart`, `wait-all`)
+  endUpgrade,       // records that the new version works (`works`)
+  settleVersion,    // keeps the version that runs (`works`), or installs it again (`take-back`)
+
+  upload,           // copies the snapshot to the node (`put-snapshot`)
+  fenceAll,         // fences every reachable node, the others first (`fence`)
+  prepareData,      // builds the data of the new cluster beside the old data (`ready`)
+  activate,         // puts the new data in place (`succeed`)
+  startAlone,       // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  refuse,           // changes nothing, and says what helps (`refuse`)
+} = zookeeperPhases;
+
+// deno-fmt-ignore
+export default zookeeperTable({
+  bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, initialize, enable, latch, clearIntent],
+  add: [snapshot, replaceWildcards, stage, recordIds, join, promote, settle],
+  remove: [snapshot, replaceWildcards, leave, decommission, settle],
+  replace: {
+    // There is no preflight: the new server shows as an observer that it can serve, before the dead one leaves.
+    dead: [snapshot, replaceWildcards, stage, recordIds, join, leave, decommission, promote, settle],
+    // A healthy server keeps its vote until the new one has joined.
+    healthy: [
+      snapshot, replaceWildcards, stage, recordIds, join, promote, waitJoined, leave, decommission, settle,
+    ],
   },
+  retire: [fence, setAside],
+
+  restart: [start, waitQuorum],
   // Lost files or an interrupted upgrade may be the cause of the crash.
-  repairCrashed: (f) => [...restoreLostFiles(f.node, contextOf(f)), ...startOrRollBack(f.node, contextOf(f))],
-  // To stop a leader causes an election. Its data is set aside, in the last step, only when the others have won that.
-  rebuild: (f) => {
-    const mayRun = f.seen.nodes[f.node.name]?.process !== "no";
-    // A server that has diverged before its first latch has no name beside its data yet.
-    const steps = standard.rebuild(f)
-      .flatMap((s) => f.member.diverged && s.effect.does === "latches" ? latch(f.node, contextOf(f)) : [s]);
-    return [
-      ...withElection(f.member, contextOf(f), steps.slice(0, -1)),
-      ...given(mayRun, () => [q.waitQuorum("wait until the other servers hold the quorum")]),
-      ...steps.slice(-1),
-    ];
+  repairCrashed: [restoreFiles, startOrRollBack],
+  // A wiped server keeps its id. Started too early, it could win an election together with a server that is
+  // behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is
+  // on that majority. So the quorum is checked after the disk was seen empty and the process was gone.
+  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, checkQuorum, startEmpty, settle],
+  // To stop a leader causes an election, so its data is set aside only after that. `repairWiped` follows.
+  rebuild: [latchIfMissing, fence, waitElection, setAside],
+  repairConfig: {
+    withRestart: [reconfigure, waitHealthy, latch],
+    withoutRestart: [nameEnsemble, recordIds, latch],
+    // No latch yet: it may have to wait for the list of servers, which waits for the end of the upgrade.
+    interruptedUpgrade: [settleVersion],
   },
-  repairConfig: (f) => {
-    const c = contextOf(f), running = f.settings[FORMER];
-    if (!f.latchOnly) return isStatic(c.options) ? repairStaticConfig(f, c) : standard.repairConfig(f);
-    // No latch yet: the latch may have to wait for the list of servers, and the list waits for the end of the upgrade.
-    if (running !== undefined) return endInterruptedUpgrade(f.node, running, c);
-    return [...nameAdoptedEnsemble(f.node, c), ...recordIds(c), ...standard.repairConfig(f)];
-  },
-  upgrade: (f) => upgradeSteps(f, contextOf(f)),
+  prune: [prune],
+
+  upgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
   // An upgrade can be given up until its last server is upgraded.
-  downgrade: (f) => upgradeSteps(f, contextOf(f)),
-  recover: (f) => recoverFromDisk(f, contextOf(f)),
-  restore: (f) => restoreSnapshot(f, contextOf(f)),
+  downgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
+
+  // ZooKeeper has no leadership transfer: the other members elect a leader.
+  task: null,
+  restartMember: [restart],
+  stopMember: [stop],
+
+  quorumLost: [refuse],
+  recover: [fenceAll, prepareData, activate, startAlone],
+  restore: [upload, fenceAll, prepareData, activate, startAlone],
 });

@@ -17,7 +17,7 @@ export interface Mutant {
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
 const membership = (find: string, plant: string): Edit =>
   edit("src/playbook/standard/membership_steps.ts", find, plant);
-const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
+const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/operations.ts", find, plant);
 
 /** Mistakes that the author of a playbook could make. */
 export const playbookMutants: readonly Mutant[] = [
@@ -38,25 +38,25 @@ export const playbookMutants: readonly Mutant[] = [
   {
     name: "the data of a crashed member is set aside without a look at whose it is",
     edits: [playbook(
-      "...startOrRollBack(f.node, contextOf(f))",
+      "...startOrRollBack(f.node, c)",
       `q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
         on: q.node(f.node), effect: { does: "nothing" }, idempotent: true,
-      }), ...startOrRollBack(f.node, contextOf(f))`,
+      }), ...startOrRollBack(f.node, c)`,
     )],
   },
   {
     name: "the upgrade to the next minor version begins before the cluster version has risen",
     edits: [
       edit(
-        "plugins/etcd/upgrade/steps.ts",
-        "given(first && c, (context) => agreement",
-        "given(false, (context) => agreement",
+        "plugins/etcd/upgrade/phases.ts",
+        "given(isFirst(f), () => agreement",
+        "given(false, () => agreement",
       ),
     ],
   },
   {
     name: "a member is downgraded before the data has the format of that version",
-    edits: [edit("plugins/etcd/upgrade/downgrade.ts", "(minor) => enabled(minor, f, c)", "() => []")],
+    edits: [edit("plugins/etcd/upgrade/phases.ts", "(minor) => enableDowngrade(minor, f, c)", "() => []")],
   },
   {
     name: "members are removed without a projection of the quorum",
@@ -91,17 +91,20 @@ export const playbookMutants: readonly Mutant[] = [
   },
 ];
 
-/** Replaces the steps with which a member leaves in the standard case `remove`. */
-const inRemove = (plant: string): Edit =>
-  edit("src/playbook/standard/cases.ts", "      ...leave(f.member, f.node, c),\n", plant);
-const stopsBeforeRemoval = inRemove(
-  "      ...given(f.node, (n) => decommission(n, f.member, c.seen, layout(c, n))),\n      ...op.remove(f.member, c),\n",
-);
+/** Swaps two phases of the case `remove`, and turns off the rule that would reject that order. */
+const stopsBeforeRemoval = (plugin: string, before: string): readonly Edit[] => [
+  edit(
+    `plugins/${plugin}/playbook.ts`,
+    `remove: [${before}, leave, decommission,`,
+    `remove: [${before}, decommission, leave,`,
+  ),
+  edit("src/rules/order.ts", "if (leaves && comesLater(", "if (false && comesLater("),
+];
 
 const zk = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/zookeeper/${file}.ts`, find, plant);
 const zkMembers = zk("membership_steps");
-const zkPlaybook = zk("playbook");
+const zkPlaybook = zk("operations");
 /** An empty server makes a database of its own, and votes, as ZooKeeper does unless told otherwise. */
 const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.autocreate": "true"');
 
@@ -124,7 +127,7 @@ const zookeeperBugs: readonly Mutant[] = [
       zkPlaybook(
         "  ...standard,\n",
         `  ...standard,
-  restart: (f) => [
+  start: (f, c) => f.case !== "restart" ? standard.start(f, c) : [
     ...f.nodes.flatMap((n) => {
       const latchOf = (name: string) => {
         const l = f.seen.nodes[name]?.latch;
@@ -145,7 +148,6 @@ const zookeeperBugs: readonly Mutant[] = [
       })];
     }),
     ...f.nodes.map((n) => q.startOwn(n, f.seen, layout(contextOf(f)))),
-    q.waitQuorum(),
   ],
 `,
       ),
@@ -157,7 +159,7 @@ const zookeeperBugs: readonly Mutant[] = [
   },
   {
     name: "ZooKeeper: a server that leaves is stopped before it is out of the list",
-    edits: [stopsBeforeRemoval],
+    edits: stopsBeforeRemoval("zookeeper", "snapshot, replaceWildcards"),
   },
   {
     name: "ZooKeeper: a server that joins gets the lowest id that nobody has now",
@@ -241,7 +243,7 @@ export const staticMutants = staticBugs.map((m): Mutant => ({ service: "static",
 
 const ceph = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/ceph-mon/${file}.ts`, find, plant);
-const cephPlaybook = ceph("playbook");
+const cephPlaybook = ceph("operations");
 
 /** A bug that the simulator notices in this seed, or in a recovery by this seed. */
 export interface SeededMutant extends Mutant {
@@ -254,7 +256,7 @@ export const cephMutants: readonly SeededMutant[] = [
   {
     name: "Ceph: a monitor that leaves is stopped before it is out of the list",
     seed: 12,
-    edits: [stopsBeforeRemoval],
+    edits: stopsBeforeRemoval("ceph-mon", "snapshot"),
   },
   {
     name: "Ceph: the vote of a monitor that joins is not counted",
@@ -276,8 +278,11 @@ export const cephMutants: readonly SeededMutant[] = [
     name: "Ceph: what a removed monitor has left is not put away",
     seed: 2,
     edits: [
-      cephPlaybook('      q.setAside(f.node, f.staleId ?? "none", layout(c, f.node)),\n', ""),
-      inRemove("      ...op.remove(f.member, c),\n"),
+      ceph("playbook")("retire: [fence, checkNoMember, setAside]", "retire: [fence, checkNoMember]"),
+      ceph("playbook")(
+        "remove: [snapshot, leave, decommission, settle]",
+        "remove: [snapshot, leave, settle]",
+      ),
     ],
   },
   {
@@ -292,7 +297,7 @@ export const cephMutants: readonly SeededMutant[] = [
       cephPlaybook(
         "  ...standard,\n",
         `  ...standard,
-  restart: (f) => [
+  start: (f, c) => f.case !== "restart" ? standard.start(f, c) : [
     ...f.nodes.flatMap((n) => {
       const other = f.options.nodes.find((o) => f.seen.nodes[o.name]?.data.state === "present");
       if (other === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
@@ -305,7 +310,7 @@ export const cephMutants: readonly SeededMutant[] = [
         idempotent: true,
       })];
     }),
-    ...standard.restart(f),
+    ...standard.start(f, c),
   ],
 `,
       ),

@@ -17,11 +17,11 @@ const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
 const membership = (find: string, plant: string): Edit =>
   edit("src/playbook/standard/membership_steps.ts", find, plant);
-const cases = (find: string, plant: string): Edit => edit("src/playbook/standard/cases.ts", find, plant);
+const phases = (find: string, plant: string): Edit => edit("src/playbook/standard/phases.ts", find, plant);
 const shared = (find: string, plant: string): Edit =>
   edit("src/playbook/standard/fence_latch_steps.ts", find, plant);
 const standard = (find: string, plant: string): Edit => edit("src/playbook/standard/steps.ts", find, plant);
-const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
+const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/operations.ts", find, plant);
 
 const s01 = rules("s01_bootstrap");
 const s03 = rules("s03_identity");
@@ -76,7 +76,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       'f !== undefined && intentOf(f).length > 0 && (f.started === "none" || f.data.state === "present")',
       "f !== undefined",
     ),
-    cases('c.seen.nodes[n.name]?.started === "none");', 'c.seen.nodes[n.name]?.data.state === "empty");'),
+    phases('c.seen.nodes[n.name]?.started === "none");', 'c.seen.nodes[n.name]?.data.state === "empty");'),
     playbook(
       "sh`etcd_start_new ${c.service}",
       "sh`quorate_unmark ${c.service} started && etcd_start_new ${c.service}",
@@ -271,9 +271,8 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (joins && !earlier",
       'if (e.does === "nothing" && e.does !== e.does && !earlier',
     ),
-    cases("    ...lane(f.node.name, op.stage(f.node, c, f)),\n", ""),
-    cases("    ...op.stage(f.node, c, f),\n", ""),
-    cases("    ...op.start(f.node, c, f),", "    ...op.stage(f.node, c, f),\n    ...op.start(f.node, c, f),"),
+    phases(": op.stage(f.node, c, f),", ": [],"),
+    phases("...op.start(f.node, c, f),", "...op.stage(f.node, c, f), ...op.start(f.node, c, f),"),
   ),
   mutant(
     "S12",
@@ -324,13 +323,13 @@ export const ruleMutants: readonly RuleMutant[] = [
       ': seen.state === "held" ? undefined : notACurrentMember(seen, effect.node);',
     ),
     playbook(
-      "...startOrRollBack(f.node, contextOf(f))",
+      "...startOrRollBack(f.node, c)",
       `q.fence(f.node, layout(contextOf(f))),
       q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
         on: q.node(f.node), effect: { does: "setsAside", node: f.node.name, whose: "any" }, idempotent: true,
       }),
       q.stageNode(f.node, layout(contextOf(f))),
-      ...startOrRollBack(f.node, contextOf(f))`,
+      ...startOrRollBack(f.node, c)`,
     ),
   ),
   mutant(

@@ -6,28 +6,33 @@
  *
  * @module
  */
-import { type Changes, type HostNode, prepareNewCluster, putSnapshot, recoverySteps, sh } from "quorate";
-import { type Context, layout } from "../context.ts";
+import { type ChangeOf, type HostNode, prepareNewCluster, putSnapshot, sh } from "quorate";
+import type { Context } from "../context.ts";
 import { addressesOf, monitorOn } from "../options.ts";
 
 const buildStore = (n: HostNode, { options }: Context) =>
   sh`ceph_ready ${monitorOn(n, options)} ${addressesOf(n, options)}`;
 
-export function recoverFromDisk(f: Changes["recover"], c: Context) {
+/** The service's own steps of `recover` and `restore`. */
+export const newStore = (f: ChangeOf<"recover" | "restore">, c: Context) => ({
+  whose: f.memberId ?? "none",
+  unit: [],
+  steps: f.case === "recover" ? fromDisk(f, c) : fromSnapshot(f, c),
+});
+
+function fromDisk(f: ChangeOf<"recover">, c: Context) {
   const title =
     `build a single-monitor store from a copy of the store of ${f.node.name}, including all accepted updates`;
-  const steps = [prepareNewCluster(f.node, buildStore(f.node, c), title)];
-  return recoverySteps(f, c.seen, (n) => layout(c, n), { whose: f.memberId, unit: [], steps });
+  return [prepareNewCluster(f.node, buildStore(f.node, c), title)];
 }
 
-export function restoreSnapshot(f: Changes["restore"], c: Context) {
+function fromSnapshot(f: ChangeOf<"restore">, c: Context) {
   const file = `/var/lib/quorate/${c.service}/restore.tgz`;
   const title =
     `build a single-monitor store from the snapshot, in a new directory beside the data directory of ${f.node.name}`;
   const source = c.options.restoreBesideOsds ? [file, "beside-osds"] : [file];
-  const steps = [
+  return [
     putSnapshot(f.node, f.snapshot, file),
     prepareNewCluster(f.node, sh`${buildStore(f.node, c)} ${source} && rm -f -- ${file}`, title, f.snapshot),
   ];
-  return recoverySteps(f, c.seen, (n) => layout(c, n), { whose: f.memberId ?? "none", unit: [], steps });
 }

@@ -11,7 +11,6 @@ import {
   given,
   type HostNode,
   node,
-  packageUpgrade,
   programId,
   restarts,
   run,
@@ -25,17 +24,18 @@ import { isSpare, snapshot, untilSpare } from "../shared_steps.ts";
 
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";
 
-export function upgradeSteps(f: Changes["upgrade"], c: Context) {
+/** The service's own steps of an upgrade. */
+export function monitorUpgrade(f: Changes["upgrade"], c: Context) {
   const { node: n, from, to } = f;
   const [id, program] = [monitorOn(n, c.options), programId(c.options, to)];
   const warning = releaseOf(from) === releaseOf(to)
     ? ""
     : `. Ceph ${releaseOf(from)} cannot read the monitor's store after this` +
       (f.last ? ", and no monitor can join with that release" : "");
-  return packageUpgrade(f, c, {
+  return {
     program: { service: c.service, program: "ceph", sources: c.options },
     snapshot: snapshot(c),
-    install: (how, howFormer) => ({
+    install: (how: string, howFormer: string) => ({
       title:
         `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
       command: sh`ceph_install ${c.service} ${id} ${to} ${how} ${from} ${howFormer} ${program}`,
@@ -50,7 +50,7 @@ export function upgradeSteps(f: Changes["upgrade"], c: Context) {
       retry: untilSpare,
     }),
     end: endUpgrade(n, c),
-  });
+  };
 }
 
 const endUpgrade = (n: HostNode, c: Context) =>

@@ -1,150 +1,101 @@
 /**
- * The operations that differ if etcd runs in kubeadm's static pods. The kubelet restarts a pod whose manifest changes, so no
- * step edits the manifest of a running member unless it declares a restart.
+ * The playbook of etcd in kubeadm's static pods: each case lists its phases in the order in which they run.
+ * Phases in inner brackets run in parallel.
+ *
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - It moves `snapshot` to the end of `repairWiped`, and of an `add` to two or more voters that tolerate no
+ *   failure, unless your own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module
  */
-import {
-  type Cases,
-  type ChangeOf,
-  clearLatch,
-  configures,
-  derived,
-  effect,
-  given,
-  type HostNode,
-  type JoinCase,
-  node,
-  nothing,
-  type Operations,
-  overrideIf,
-  recorded,
-  refuse,
-  run,
-  sh,
-  stageNode,
-  standardPlaybook,
-  started,
-  startOwn,
-  step,
-  tries,
-  waitInSync,
-} from "quorate";
-import { type Bound, type Context, contextOf, layout } from "../context.ts";
-import { clientUrl, peerUrl } from "../options.ts";
-import { recoverFromDisk, restoreSnapshot } from "../recovery/steps.ts";
-import { waitInSyncAgain } from "../settings/join_wrapper.ts";
-import { startTogether } from "../shared_steps.ts";
-import { cannotStart, NO_BOOTSTRAP, NO_UPGRADE } from "./forbids.ts";
-import { isSealed } from "./manifest.ts";
-import { podOf } from "./reading.ts";
+import { kubeadmPhases, kubeadmTable } from "./operations.ts";
 
-/** A stop of the pod, and a start by the kubelet. */
-const RESTART_MS = 180_000;
-/** A pod counts as started before etcd listens, so a join whose time is nearly over still waits this long. */
-const LISTEN_MS = 30_000;
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  preflight,      // checks the kubelet, the certificates and the network of the new node (`try`)
+  snapshot,       // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  stage,          // removes the fence, and creates an empty data directory (`stage`)
+  join,           // adds a learner, starts it, and seals its manifest (`register-learner`, `configure`,
+                  // `start-existing`, `wait-in-sync`, `seal`, `wait-itself`)
+  promote,        // makes the new member a voter (`promote`)
+  waitJoined,     // waits until the new voter is healthy (`wait-joined`)
+  leave,          // transfers leadership, and removes the old member (`hand-over`, `remove`)
+  decommission,   // stops the old member for good, and renames its data (`fence`, `set-aside`)
+  settle,         // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
 
-/** The same playbook, with the operations below for a service with `options.manifest`. */
-export const withStaticPods = <C extends Cases<Bound>>(
-  systemd: C,
-  operations: Operations<Bound, Context>,
-): C =>
-  overrideIf<Bound, C>(systemd, (f) => f.options.etcd.manifest !== undefined, {
-    ...standardPlaybook({ ...operations, preflight, stage, configure, catchUp, resume, reconfigure }),
-    bootstrap: () => [step("refuse", refuse(NO_BOOTSTRAP))],
-    upgrade: () => [step("refuse", refuse(NO_UPGRADE))],
-    downgrade: () => [step("refuse", refuse(NO_UPGRADE))],
-    recover: (f) => [canBump(f.node), ...recoverFromDisk(f, contextOf(f))],
-    restore: (f) => {
-      // The data of an impostor is set aside after the latch names the new cluster, and then has its own id again.
-      const memberId = podOf(f.seen.nodes[f.node.name])?.impostorId;
-      const steps = restoreSnapshot(memberId === undefined ? f : { ...f, memberId }, contextOf(f));
-      // The manifest stays as it is: with data, etcd ignores its initial cluster.
-      return [canBump(f.node), ...steps.filter(({ id }) => id !== `configure:${f.node.name}`)];
-    },
-  });
+  fence,          // stops the service, and keeps it from starting (`fence`)
+  checkEmpty,     // checks that the data is still gone (`must-be-empty`)
+  setAside,       // renames the data directory, or its remains (`set-aside`)
+  latchIfMissing, // records the member id, if the node has no latch (`latch`)
+  prune,          // deletes the oldest data that was set aside (`prune`)
 
-function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<JoinCase>) {
-  const peers = seen.members.flatMap((m) =>
-    m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
-  );
-  const { tls } = o;
-  const files = tls === undefined
-    ? []
-    : [tls.cert, tls.peerCert ?? tls.cert, tls.peerKey ?? tls.key, tls.peerCa ?? tls.ca];
-  const words = [o.unit, o.dataDir, n.name, peerUrl(n, o), clientUrl(n, o), peers.join(","), ...files];
-  return given(peers.length > 0, () => [
-    step(`try:${n.name}`, run(sh`etcd_pod_try ${words}`), {
-      title: `check the kubelet, the certificates and the network of ${n.name}`,
-      on: node(n),
-      effect: tries(n),
-      // The former member of a wiped node is still recorded.
-      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(n) }),
-    }),
-  ]);
-}
+  start,          // starts members on their own data (`start`)
+  reconfigure,    // seals the manifest, which restarts the member (`restart`)
+  transfer,       // transfers leadership, if the member leads (`hand-over`)
+  restart,        // restarts the member (`restart`)
+  stop,           // stops the member (`stop`)
+  latch,          // records the member id on the node (`latch`)
+  waitQuorum,     // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,    // waits until all are healthy (`wait-all`)
 
-const stage = (n: HostNode, c: Context) => [
-  ...clearLatch(n, c.seen, layout(c)),
-  {
-    ...stageNode(
-      n,
-      layout(c),
-      sh`quorate_clear_remains ${c.options.dataDir} etcd_pod_disk_id ${c.options.unit} etcd 'member/*' && quorate_stage ${c.service} ${c.options.unit} ${c.options.dataDir}`,
-    ),
-    title: `prepare ${n.name}: remove the fence, and create an empty data directory`,
+  checkTools,     // copies etcd's binaries out of its image, and checks them (`tools`)
+  readdress,      // writes the host's new address, if it has one (`readdress`)
+  rehearse,       // tests the recovery on a copy of the data (`rehearse`)
+  writeUnit,      // writes the unit, if it is missing (`unit`)
+  unpackSnapshot, // restores the snapshot beside the old data (`put-snapshot`, `ready`)
+  fenceAll,       // fences every reachable node, the others first (`fence`)
+  prepareData,    // builds the data of the new cluster beside the old data (`ready`)
+  activate,       // puts the new data in place (`succeed`)
+  startAlone,     // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  referToKubeadm, // changes nothing, and names kubeadm's command (`refuse`)
+  refuse,         // changes nothing, and says what helps (`refuse`)
+} = kubeadmPhases;
+
+// deno-fmt-ignore
+export default kubeadmTable({
+  // Only kubeadm creates a cluster in static pods, or changes its version.
+  bootstrap: [referToKubeadm],
+  upgrade: [referToKubeadm],
+  downgrade: [referToKubeadm],
+
+  add: [preflight, [snapshot, stage], join, promote, settle],
+  remove: [snapshot, leave, [decommission, settle]],
+  replace: {
+    // A dead member adds no fault tolerance, so it leaves before the new one joins.
+    dead: [preflight, [snapshot, stage], leave, [decommission, join], promote, settle],
+    // A healthy member keeps its vote until the new one has joined. An only voter leaves in the next change.
+    healthy: [preflight, [snapshot, stage], join, promote, waitJoined, leave, [decommission, settle]],
   },
-];
+  retire: [fence, setAside],
 
-const configure = (n: HostNode, c: Context) => [
-  step(
-    `configure:${n.name}`,
-    run(sh`etcd_pod_configure ${derived("initialCluster")} && quorate_enable ${c.options.unit}`),
-    {
-      title: `write the live member list into the manifest on ${n.name}`,
-      on: node(n),
-      effect: configures(n, "existing"),
-      unless: started(n),
-      timeoutMs: RESTART_MS,
-    },
-  ),
-];
+  restart: [start, waitQuorum],
+  repairCrashed: [start, waitHealthy],
+  // The node joins with a new id. The removal comes first: a later run could not tell its two entries apart.
+  repairWiped: [preflight, [snapshot, fence], checkEmpty, leave, setAside, stage, join, promote, settle],
+  // `repairWiped` follows.
+  rebuild: [transfer, latchIfMissing, fence, setAside],
+  repairConfig: {
+    withRestart: [transfer, reconfigure, waitHealthy, latch],
+    withoutRestart: [latch],
+  },
+  prune: [prune],
 
-/** The seal restarts the member, so it is written before the member gets its vote. */
-function catchUp(n: HostNode, c: Context) {
-  const timeoutMs = Math.max(c.joinTimeoutMs, LISTEN_MS);
-  return [waitInSync(n, timeoutMs), seal(`seal:${n.name}`, n, c), waitInSyncAgain(n, timeoutMs)];
-}
+  // `task` runs before `restartMember`, `stopMember`, and each task that interrupts a member.
+  task: [transfer],
+  restartMember: [restart],
+  stopMember: [stop],
 
-function resume(n: HostNode, c: Context, change: ChangeOf<"bootstrap" | "restart" | "repairCrashed">) {
-  if (change.case !== "repairCrashed") {
-    return cannotStart(n, c.seen, c.options) ? [] : [{ ...startTogether(n, c), timeoutMs: RESTART_MS }];
-  }
-  // A member that is down anyway is sealed without a further restart.
-  const manifest = podOf(c.seen.nodes[n.name])?.manifest;
-  const seals = c.options.configureMembers && manifest !== undefined && !isSealed(manifest);
-  const command = seals ? sh`quorate_enable ${c.options.unit} && etcd_pod_seal ${c.options.unit}` : undefined;
-  return [{ ...startOwn(n, c.seen, layout(c), command), timeoutMs: RESTART_MS }];
-}
-
-/** The seal is the only setting that Quorate keeps in a manifest. */
-const reconfigure = (n: HostNode, c: Context) => [seal(`restart:${n.name}`, n, c)];
-
-const seal = (id: string, n: HostNode, { options }: Context) =>
-  step(id, run(sh`etcd_pod_seal ${options.unit}`), {
-    title: `seal the manifest on ${n.name} so that etcd exits on an empty disk; this restarts etcd`,
-    on: node(n),
-    effect: effect("restarts", n),
-    idempotent: true,
-    timeoutMs: RESTART_MS,
-  });
-
-const canBump = (n: HostNode) =>
-  step(`tools:${n.name}`, run(sh`etcd_pod_can_bump`), {
-    title:
-      `copy etcd's binaries out of its image on ${n.name}, and check that they can raise the revision of restored data`,
-    on: node(n),
-    effect: nothing,
-    idempotent: true,
-    timeoutMs: RESTART_MS,
-  });
+  quorumLost: [refuse],
+  recover: [checkTools, readdress, rehearse, fenceAll, prepareData, activate, startAlone],
+  // The manifest stays as it is: with data, etcd ignores its initial cluster.
+  restore: [checkTools, writeUnit, readdress, unpackSnapshot, fenceAll, activate, startAlone],
+});

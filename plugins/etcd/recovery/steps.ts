@@ -7,8 +7,9 @@
  *
  * @module
  */
+import * as q from "quorate";
 import {
-  type Beginning,
+  type ChangeOf,
   configures,
   given,
   type HostNode,
@@ -17,7 +18,6 @@ import {
   nothing,
   prepareNewCluster,
   putSnapshot,
-  recoverySteps,
   run,
   sh,
   step,
@@ -32,57 +32,50 @@ import { STALE } from "../settings/sources.ts";
 /** A copy of all data, and the replay of its log. */
 const REPLAY_MS = 3_600_000;
 
-/**
- * From what the disk of a node holds. Whether its programs can go on with that is tried on a copy before anything is fenced;
- * what was tried is used where nothing was written since.
- */
-export function recoverFromDisk(f: Beginning & { readonly memberId: string }, c: Context) {
-  const { node: n, token } = f;
-  const { unit: name, dataDir, binary } = c.options;
-  const words = sh`${name} ${dataDir} ${binary} ${n.name} ${peerUrl(n, c.options)} ${token}`;
-  return [
-    ...atNewAddress(n, c),
-    ...given(!f.decided && n, (on) => [
-      step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${words}`), {
+type Recovery = ChangeOf<"recover" | "restore">;
+
+function diskWords({ node: n, token }: Recovery, { options: o }: Context) {
+  return sh`${o.unit} ${o.dataDir} ${o.binary} ${n.name} ${peerUrl(n, o)} ${token}`;
+}
+
+/** A restore has written the unit and prepared its data before anything is fenced. */
+export function newCluster(f: Recovery, c: Context) {
+  const title = `prepare a new cluster from the data of ${f.node.name}, in a separate directory`;
+  const isFromDisk = f.case === "recover";
+  return {
+    whose: f.memberId ?? "none",
+    unit: given(isFromDisk, () => writeUnit(f.node, c)),
+    steps: given(
+      isFromDisk,
+      () => [prepareNewCluster(f.node, sh`etcd_ready_disk ${diskWords(f, c)}`, title)],
+    ),
+    ...startWithLog(c),
+  };
+}
+
+const { fenceAll, prepareData, activate, startAlone } = q.recoveryPhases(layout, newCluster);
+
+export const recoveryPhases = {
+  writeUnit: (f: Recovery, c: Context) => writeUnit(f.node, c),
+  readdress: (f: Recovery, c: Context) => atNewAddress(f.node, c),
+  /** Tests a copy before anything is fenced. That copy is used if nothing has been written since. */
+  rehearse: (f: ChangeOf<"recover">, c: Context) =>
+    given(!f.decided && f.node, (n) => [
+      step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${diskWords(f, c)}`), {
         title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
-        on: node(on),
+        on: node(n),
         effect: nothing,
         idempotent: true,
         timeoutMs: REPLAY_MS,
       }),
     ]),
-    ...recoverySteps(f, c.seen, layout(c), {
-      whose: f.memberId,
-      unit: writeUnit(n, c),
-      ...startWithLog(c),
-      steps: [
-        prepareNewCluster(
-          n,
-          sh`etcd_ready_disk ${words}`,
-          `prepare a new cluster from the data of ${n.name}, in a separate directory`,
-        ),
-      ],
-    }),
-  ];
-}
-
-/** From a snapshot: the new cluster lies ready beside the data directory before anything is fenced. */
-export function restoreSnapshot(
-  f: Beginning & { readonly memberId?: string; readonly snapshot: KeptSnapshot },
-  c: Context,
-) {
-  return [
-    ...writeUnit(f.node, c),
-    ...atNewAddress(f.node, c),
-    ...readyFromSnapshot(f.node, f.token, f.snapshot, c),
-    ...recoverySteps(f, c.seen, layout(c), {
-      whose: f.memberId ?? "none",
-      unit: [],
-      steps: [],
-      ...startWithLog(c),
-    }),
-  ];
-}
+  configureAlone: (f: Recovery, c: Context) => configureAlone(f.node, c),
+  unpackSnapshot,
+  fenceAll,
+  prepareData,
+  activate,
+  startAlone,
+};
 
 const startWithLog = ({ options: o }: Context) =>
   o.walDir === undefined ? {} : { start: afterLogMove(o, sh`quorate_start_own ${o.unit}`) };
@@ -112,36 +105,28 @@ function bump({ ageMs = 0 }: KeptSnapshot) {
   return weeks > 1 ? sh` ${weeks * 1_000_000_000}` : sh``;
 }
 
-function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, c: Context) {
-  const o = c.options;
-  const file = `/var/lib/quorate/${c.service}/restore.db`;
-  const facts = c.seen.nodes[n.name];
-  const url = peerUrl(n, o);
-  // A host that never was a member has no settings yet; those of one that was stay as they are.
-  const fresh = facts?.latch === "none" && facts.data.state !== "present";
+/** A host that never was a member has no settings yet. Those of a former member stay as they are. */
+function configureAlone(n: HostNode, c: Context) {
+  const o = c.options, facts = c.seen.nodes[n.name];
+  return given(facts?.latch === "none" && facts.data.state !== "present", () => {
+    const alone = { ...c, seen: { ...c.seen, members: [] } };
+    const cluster = `${memberName(n.name, o)}=${peerUrl(n, o)}`;
+    const settings = initialSettings(n, alone, "existing", cluster, facts?.installed);
+    const command = sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${settings}`;
+    return [
+      step(`configure:${n.name}`, run(command), {
+        title: `configure ${n.name}`,
+        on: node(n),
+        effect: configures(n, "existing"),
+        idempotent: true,
+      }),
+    ];
+  });
+}
+
+function unpackSnapshot({ node: n, token, snapshot }: ChangeOf<"restore">, { service, options: o }: Context) {
+  const file = `/var/lib/quorate/${service}/restore.db`, url = peerUrl(n, o);
   return [
-    ...given(fresh && n, () => [
-      step(
-        `configure:${n.name}`,
-        run(
-          sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${
-            initialSettings(
-              n,
-              { ...c, seen: { ...c.seen, members: [] } },
-              "existing",
-              `${memberName(n.name, o)}=${url}`,
-              facts?.installed,
-            )
-          }`,
-        ),
-        {
-          title: `configure ${n.name}`,
-          on: node(n),
-          effect: configures(n, "existing"),
-          idempotent: true,
-        },
-      ),
-    ]),
     putSnapshot(n, snapshot, file),
     prepareNewCluster(
       n,

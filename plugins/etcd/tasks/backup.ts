@@ -6,7 +6,7 @@
 import { type BackupCommands, sh } from "quorate";
 import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, tlsFor, TRANSITION } from "../options.ts";
-import type { Bound } from "../playbook.ts";
+import type { Bound } from "../context.ts";
 import { clientText } from "./client.ts";
 import { inTransition } from "../settings/tls_transition.ts";
 

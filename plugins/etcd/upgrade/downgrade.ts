@@ -11,7 +11,6 @@ import {
   all,
   answers,
   type Facts,
-  given,
   healthy,
   type HostNode,
   memberOn,
@@ -23,43 +22,14 @@ import {
   sh,
   step,
   wait,
-  waitSettled,
 } from "quorate";
 import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl, ownEndpoint } from "../etcdctl.ts";
 import type { Context } from "../context.ts";
-import { snapshot } from "../shared_steps.ts";
-import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
-import { bring, startsIt } from "./install.ts";
-import { renameOn } from "./renamed_variables.ts";
 import { called, minorIn } from "./next_version.ts";
-import { cleaned, restarted, room, works, yielded } from "./steps.ts";
 
-export function downgradeSteps(f: Facts<"downgrade", unknown>, c: Context) {
-  const { node: n, member, from, to, seen } = f;
-  // A member whose version is unknown may run any later one.
-  const [former, next] = [minorIn(from) ?? Infinity, minorIn(to) ?? 0];
-  const others = seen.members.filter((m) => m.id !== member.id).map((m) => m.version);
-  const ahead = others.filter((v) => v === to || (former > next && minorIn(v) === next)).length;
-  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, c, from);
-  return [
-    ...startsIt(n, to, c),
-    ...given(ahead === 0 && brings.length > 0 && c, room),
-    ...given(ahead === 0 && c, (context) => snapshot(context)),
-    ...brings.filter((one) => !one.id.startsWith("install:")),
-    // If one member already runs the earlier version, the downgrade is enabled.
-    ...given(ahead === 0 && former > next && next, (minor) => enabled(minor, f, c)),
-    ...brings.filter((one) => one.id.startsWith("install:")),
-    ...renameOn(n, to, c),
-    ...clearForceNewCluster(n, seen, c.options),
-    ...yielded(member, c),
-    restarted(f, c),
-    waitSettled("wait-all", [n], seen),
-    ...(ahead === others.length ? cleaned(c) : [works(n, to, c)]),
-  ];
-}
-
-function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, c: Context) {
+/** Enables the downgrade to `minor`, and waits until all members have converted their data. */
+export function enableDowngrade(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, c: Context) {
   const [to, form] = [called(minor), `${called(minor)}.0`];
   const ctl = etcdctl(c.options, endpoints(c));
   const nodes = c.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));

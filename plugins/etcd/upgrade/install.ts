@@ -39,26 +39,33 @@ const programsOf = ({ service, options }: Context): Programmed => ({
   sources: options,
 });
 
+const archiveOf = (version: string, c: Context): string => `${programFolder(programsOf(c), version)}.tar.gz`;
+
 /** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
-export const bring = (n: HostNode, version: string, c: Context, from?: string) =>
-  given(sourceOf(c.options, version), (source) => {
-    const { unit, dataDir, binary, envFile } = c.options;
-    const programs = programsOf(c);
-    const archive = `${programFolder(programs, version)}.tar.gz`;
-    const how = howToInstall(programs, version);
-    const former = from === undefined ? undefined : howToInstall(programs, from);
-    return [
-      ...(source.by === "archive"
-        ? [bringFile(`bring:${n.name}`, n, source.file, archive, `etcd ${version}`)]
+export const copyVersion = (n: HostNode, version: string, c: Context, from?: string) =>
+  given(
+    sourceOf(c.options, version),
+    (source) =>
+      source.by === "archive"
+        ? [bringFile(`bring:${n.name}`, n, source.file, archiveOf(version, c), `etcd ${version}`)]
         : [
-          ...bringPackages(n, programs, version),
-          ...given(from, (old) => bringPackages(n, programs, old, ":former")),
-        ]),
+          ...bringPackages(n, programsOf(c), version),
+          ...given(from, (old) => bringPackages(n, programsOf(c), old, ":former")),
+        ],
+  );
+
+/** Installs what `copyVersion` has copied. */
+export const installVersion = (n: HostNode, version: string, c: Context, from?: string) =>
+  given(sourceOf(c.options, version), () => {
+    const { unit, dataDir, binary, envFile } = c.options;
+    const how = howToInstall(programsOf(c), version);
+    const former = from === undefined ? undefined : howToInstall(programsOf(c), from);
+    return [
       step(
         `install:${n.name}`,
         run(
           how === undefined
-            ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archive}`
+            ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archiveOf(version, c)}`
             : sh`etcd_install_by ${unit} ${dataDir} ${binary} ${version} ${envFile} ${how} ${former ?? []}`,
         ),
         {

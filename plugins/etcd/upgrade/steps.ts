@@ -36,49 +36,13 @@ import {
   versionsIn,
   versionText,
   waitServed,
-  waitSettled,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { type Context, layout } from "../context.ts";
-import { snapshot, startTogether, transfer } from "../shared_steps.ts";
-import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
-import { again, bring, startsIt, wholeWay } from "./install.ts";
-import { cancelDowngrade } from "./cancel.ts";
+import { startTogether, transfer } from "../shared_steps.ts";
+import { again, copyVersion, installVersion } from "./install.ts";
 import { versionForJoin } from "./version_to_install.ts";
-import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
-import { renameOn } from "./renamed_variables.ts";
 import { detailsOf } from "../details.ts";
-
-export function upgradeSteps(f: Facts<"upgrade", { readonly version?: string | undefined }>, c: Context) {
-  const { node: n, member, from, to, seen } = f;
-  const others = seen.members.filter((m) => m.id !== member.id);
-  const ahead = others.filter((m) => isThere(m.version, from, to)).length;
-  const [first, last] = [ahead === 0, others.length > 0 && ahead === others.length];
-  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, c, from);
-  return [
-    ...startsIt(n, to, c),
-    ...cancelDowngrade(c, n),
-    ...given(
-      first && brings.length > 0 && c,
-      (context) => [...wholeWay(to, f.options.version, context), ...room(context)],
-    ),
-    ...given(
-      first && c,
-      (context) => [...readable(f, context), ...written(f, context), ...snapshot(context)],
-    ),
-    // Other hands may have upgraded the first one.
-    ...given(!first && c, (context) => readable(f, { ...context, nodes: [n] })),
-    ...brings,
-    ...given(first && c, (context) => agreement(f, context)),
-    ...readAsVoters(f, c),
-    ...renameOn(n, to, c),
-    ...clearForceNewCluster(n, seen, c.options),
-    ...yielded(member, c),
-    restarted(f, c, last ? lastOne(from, to) : ""),
-    waitSettled("wait-all", [n], seen),
-    ...(last ? cleaned(c) : [works(n, to, c)]),
-  ];
-}
 
 /** Only the leader's restart would stall writes, so it hands over first. */
 export const yielded = (m: Member, c: Context) =>
@@ -114,7 +78,7 @@ export const cleaned = (c: Context) =>
   );
 
 /** Whether a member runs `to` or a later version. If `to` is another minor version than `from`, any patch of it counts. */
-const isThere = (version: string | undefined, from: string, to: string): boolean => {
+export const isThere = (version: string | undefined, from: string, to: string): boolean => {
   const [runs, former, wanted] = [parseVersion(version), parseVersion(from), parseVersion(to)];
   if (runs === undefined || wanted === undefined) return version === to;
   return former !== undefined && minorOf(former) < minorOf(wanted)
@@ -141,10 +105,10 @@ export const clean = (n: HostNode, { service, options }: Context) =>
 
 /** Installs a version that fits the members on a new node. No etcd runs there, so the former program is deleted at once. */
 export const install = (n: HostNode, c: Context, version = versionForJoin(c.options, n, c.seen)) =>
-  given(version, (one) => [...bring(n, one, c), clean(n, c)]);
+  given(version, (one) => [...copyVersion(n, one, c), ...installVersion(n, one, c), clean(n, c)]);
 
 /** What the title adds if etcd cannot go back after this restart. */
-function lastOne(from: string, to: string): string {
+export function lastOne(from: string, to: string): string {
   const [former, next] = [parseVersion(from), parseVersion(to)];
   return former === undefined || next === undefined || minorOf(former) === minorOf(next)
     ? ""
@@ -159,7 +123,7 @@ function lastOne(from: string, to: string): string {
  * A cluster can only be downgraded to the minor version before its own. So `etcdctl downgrade validate` with that version
  * succeeds once the cluster version is the expected one. etcdctl has this command since 3.6, which is installed by then.
  */
-const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: Context) => {
+export const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: Context) => {
   const next = parseVersion(to);
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.

@@ -7,17 +7,7 @@
  * @module
  */
 import * as q from "quorate";
-import {
-  type Arg,
-  type Command,
-  type HostNode,
-  node,
-  type Observation,
-  run,
-  sh,
-  type Step,
-  step,
-} from "quorate";
+import { type Arg, type Command, type HostNode, node, type Observation, run, sh, step } from "quorate";
 import { advertising } from "../advertised.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -155,8 +145,3 @@ export const release = (n: HostNode, c: Context) =>
       idempotent: true,
     },
   );
-
-/** For a wiped node. It has no process to fence, and `kafka_activate` replaces the remains of its metadata log in place. */
-export const inPlace = <Id extends string>(steps: readonly Step<Id>[]): readonly Step<Id>[] =>
-  steps.filter(({ effect }) => effect.does !== "fences" && effect.does !== "setsAside")
-    .map(({ undo: _fence, ...one }) => one);

@@ -26,31 +26,42 @@ const NOT_OFFICIAL = "Apache Kafka has no official recovery from a lost majority
 const BRING_BACK =
   "after a loss of the quorum, bring back a majority of the controllers with their disks, and do not format any of them";
 
-export function recover(f: Changes["recover"], c: Context) {
-  const { unit, dataDir, home, listener, port, unofficialRecovery } = c.options, n = f.node;
-  // `forbids` says the same with more advice. `simulate` reads from the steps whether a service can be recovered.
-  if (unofficialRecovery !== true) return [q.step("refuse", q.refuse("playbook", NOT_OFFICIAL, BRING_BACK))];
-  const latest = Math.max(0, ...f.former.map((id) => Number(id.split(".")[1] ?? 0)));
-  const prepare = q.prepareNewCluster(
+function prepare({ node: n, former }: Changes["recover"], c: Context) {
+  const { unit, dataDir, home, listener, port } = c.options;
+  const latest = Math.max(0, ...former.map((id) => Number(id.split(".")[1] ?? 0)));
+  return q.prepareNewCluster(
     n,
     sh`kafka_prepare_recovery ${[unit, dataDir, home, listener, n.address, port, latest]}`,
     `copy the metadata log of ${n.name}, make ${n.name} the only voter in the copy, and verify its checksums`,
   );
-  const check = q.step(
-    `check-log:${n.name}`,
-    q.run(sh`kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
-    {
-      title: `check in the log of ${n.name} that the quorum is dynamic, and that no voter is a broker`,
-      on: q.node(n),
-      effect: q.nothing,
-      idempotent: true,
-      timeoutMs: prepare.timeoutMs,
-    },
-  );
-  const own = { ...layout(c), diskId: "kafka_recovery_id" };
-  const steps = q.recoverySteps(f, c.seen, own, { whose: f.memberId, unit: [], steps: [prepare] });
-  return f.decided ? steps : [check, ...steps];
 }
+
+function checkLog(f: Changes["recover"], c: Context) {
+  const { unit, dataDir, home } = c.options, n = f.node;
+  return q.given(!f.decided, () => [
+    q.step(
+      `check-log:${n.name}`,
+      q.run(sh`kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
+      {
+        title: `check in the log of ${n.name} that the quorum is dynamic, and that no voter is a broker`,
+        on: q.node(n),
+        effect: q.nothing,
+        idempotent: true,
+        timeoutMs: prepare(f, c).timeoutMs,
+      },
+    ),
+  ]);
+}
+
+export const recoveryPhases = {
+  ...q.recoveryPhases(
+    (c: Context) => ({ ...layout(c), diskId: "kafka_recovery_id" }),
+    (f: Changes["recover"], c: Context) => ({ whose: f.memberId, unit: [], steps: [prepare(f, c)] }),
+  ),
+  checkLog,
+  /** `forbids` says the same with more advice. `simulate` reads from the steps whether a service can be recovered. */
+  refuseRecovery: () => [q.step("refuse", q.refuse("playbook", NOT_OFFICIAL, BRING_BACK))],
+};
 
 /** With `what: "recover"`, a dry run still ranks the logs. */
 const refusal = (evidence: string, unblock = BRING_BACK): Objection => ({

@@ -43,13 +43,13 @@ export function rollback(n: HostNode, c: Context, from: string | undefined, to =
   return { undo: { command, if: q.not(q.healthy(n)), effect: q.restarts(n, { elects: true }) } };
 }
 
-export function upgradeSteps(f: q.Changes["upgrade" | "downgrade"], c: Context, snapshot: readonly q.Step[]) {
+/** The service's own steps of an upgrade, without the snapshot. */
+export function controllerUpgrade(f: q.Changes["upgrade" | "downgrade"], c: Context) {
   const { node: n, from, to } = f;
   const warning = f.last ? ` (the last controller: Quorate does not go back to ${from} after this)` : "";
-  const steps = q.packageUpgrade(f, c, {
+  return {
     program: programOf(c),
-    snapshot,
-    install: (_, howFormer) => ({
+    install: (_: string, howFormer: string) => ({
       title: `install Kafka ${to} on ${n.name}, without a restart`,
       command: sh`kafka_upgrade ${target(c, to)} ${from} ${howFormer}`,
       timeoutMs: INSTALL_MS,
@@ -64,8 +64,7 @@ export function upgradeSteps(f: q.Changes["upgrade" | "downgrade"], c: Context, 
       sh`kafka_end_upgrade ${target(c, to)}`,
       `record that Kafka ${to} works on ${n.name}`,
     ),
-  });
-  return [...steps.slice(0, -1), ...waitBroker(n, c), ...steps.slice(-1)];
+  };
 }
 
 /** After an interruption, the release that a healthy controller runs is installed again. Its next start would run another unwatched. */

@@ -7,20 +7,19 @@
  * @module
  */
 import {
+  type ChangeOf,
   type Changes,
   type Command,
   type HostNode,
   prepareNewCluster,
   putSnapshot,
-  recoverySteps,
   sh,
-  type Step,
 } from "quorate";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
 import { boundSettings, isStatic, serverSpec } from "../options.ts";
 import { superWord, writeUnit } from "../configure_steps.ts";
-import { type Context, layout } from "../context.ts";
+import type { Context } from "../context.ts";
 import { startCommand } from "../shared_steps.ts";
 import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
@@ -57,30 +56,26 @@ function settingsOn(n: HostNode, { options, seen }: Context): Readonly<Record<st
 const superUser = (c: Context): Command =>
   c.options.auth === undefined ? superWord(c) : sh`zk_own=${c.options.auth} && ${superWord(c)}`;
 
-const startNewEnsemble = <Id extends string>(
-  f: Changes["recover" | "restore"],
-  c: Context,
-  steps: readonly Step<Id>[],
-) =>
-  recoverySteps<Id | `unit:${string}`>(f, c.seen, layout(c), {
-    whose: f.memberId ?? "none",
-    unit: writeUnit(f.node, c),
-    steps,
-    start: startCommand(c),
-  });
+/** The service's own steps of `recover` and `restore`. */
+export const newEnsemble = (f: ChangeOf<"recover" | "restore">, c: Context) => ({
+  whose: f.memberId ?? "none",
+  unit: writeUnit(f.node, c),
+  steps: f.case === "recover" ? fromDisk(f, c) : fromSnapshot(f, c),
+  start: startCommand(c),
+});
 
-export function recoverFromDisk(f: Changes["recover"], c: Context) {
+function fromDisk(f: Changes["recover"], c: Context) {
   const { node: n, token } = f;
-  return startNewEnsemble(f, c, [
+  return [
     prepareNewCluster(
       n,
       sh`${superUser(c)} && zk_ready_disk ${readyWords(n, token, c, settingsOn(n, c))}`,
       `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
     ),
-  ]);
+  ];
 }
 
-export function restoreSnapshot(f: Changes["restore"], c: Context) {
+function fromSnapshot(f: Changes["restore"], c: Context) {
   const { node: n, token, snapshot } = f;
   const o = c.options;
   const file = `/var/lib/quorate/${c.service}/restore.tgz`;
@@ -90,7 +85,7 @@ export function restoreSnapshot(f: Changes["restore"], c: Context) {
     v === undefined
   );
   const words = readyWords(n, token, c, fresh ? firstSettings(keepingExpiring(o, c.seen)) : settingsOn(n, c));
-  return startNewEnsemble(f, c, [
+  return [
     putSnapshot(n, snapshot, file),
     prepareNewCluster(
       n,
@@ -98,7 +93,7 @@ export function restoreSnapshot(f: Changes["restore"], c: Context) {
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
       snapshot,
     ),
-  ]);
+  ];
 }
 
 /** The highest id that anything in sight bears or names; the data itself knows those that were given. */

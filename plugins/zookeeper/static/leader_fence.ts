@@ -24,24 +24,18 @@ function lateElectors(fenced: Member, { seen, nodes, options }: Context): readon
   return nodes.filter((n) => late.some((m) => m.node === n.name));
 }
 
-/** `steps` end with the fence of `fenced`. */
-export function withElection<S>(fenced: Member, c: Context, steps: readonly S[]) {
-  const late = lateElectors(fenced, c);
-  return [
-    ...late.map((n) => writeList(`elect-list:${n.name}`, n, c)),
-    ...steps,
-    ...late.map((n) =>
-      step(
-        `elect:${n.name}`,
-        run(through(c, sh`zk_anew ${c.service} ${c.options.unit} ${ELECTION_SECONDS}`)),
-        {
-          title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
-          on: node(n),
-          effect: starts(n, "itself", { stopsFirst: true }),
-          timeoutMs: 120_000,
-          idempotent: true,
-        },
-      )
-    ),
-  ];
-}
+/** Before the fence of `fenced`. */
+export const prepareElection = (fenced: Member, c: Context) =>
+  lateElectors(fenced, c).map((n) => writeList(`elect-list:${n.name}`, n, c));
+
+/** After the fence of `fenced`. */
+export const forceElection = (fenced: Member, c: Context) =>
+  lateElectors(fenced, c).map((n) =>
+    step(`elect:${n.name}`, run(through(c, sh`zk_anew ${c.service} ${c.options.unit} ${ELECTION_SECONDS}`)), {
+      title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
+      on: node(n),
+      effect: starts(n, "itself", { stopsFirst: true }),
+      timeoutMs: 120_000,
+      idempotent: true,
+    })
+  );

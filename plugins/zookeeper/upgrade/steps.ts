@@ -18,7 +18,6 @@ import {
   installs,
   node,
   not,
-  packageUpgrade,
   programFolder,
   programId,
   type Programmed,
@@ -45,15 +44,16 @@ const programOf = ({ service, options }: Context): Programmed => ({
 const howToReinstall = (c: Context, version: string): string =>
   howToInstall(programOf(c), version) ?? programFolder(programOf(c), version);
 
-export function upgradeSteps(f: Changes["upgrade" | "downgrade"], c: Context) {
+/** The service's own steps of an upgrade. */
+export function serverUpgrade(f: Changes["upgrade" | "downgrade"], c: Context) {
   const { node: n, member, from, to } = f;
   const { unit, classPath, config } = c.options;
   const impact = member.leader ? "the leader: writes stall for one election" : "a follower: writes go on";
   const warning = f.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
-  return packageUpgrade(f, c, {
+  return {
     program: programOf(c),
     snapshot: snapshot(c),
-    install: (how, howFormer) => ({
+    install: (how: string, howFormer: string) => ({
       title: `install ZooKeeper ${to} on ${n.name}, without a restart`,
       command: sh`zk_install ${c.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
       timeoutMs: 900_000,
@@ -64,7 +64,7 @@ export function upgradeSteps(f: Changes["upgrade" | "downgrade"], c: Context) {
       ...rollback(n, c, from, to),
     },
     end: endUpgrade(n, to, c),
-  });
+  };
 }
 
 const endUpgrade = (n: HostNode, version: string, c: Context) =>

@@ -109,11 +109,18 @@ export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
  * may be unreadable for a while after the stop. A member that runs without data on its node gets no latch (S3).
  */
 export const discardData = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) => [
-  ...given(
+  ...latchBeforeRebuild(n, seen, k),
+  fence(n, k),
+  setAsideToRebuild(n, m, seen, k),
+];
+
+export const latchBeforeRebuild = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+  given(
     seen.nodes[n.name]?.latch === "none" && !runsWithoutData(seen.nodes[n.name]) && n,
     (at) => [latch(at, k, [...formerClusters(seen.nodes)])],
-  ),
-  fence(n, k),
+  );
+
+export const setAsideToRebuild = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
     runProven(
@@ -129,8 +136,7 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Servic
       effect: { does: "setsAside", node: n.name, whose: m.id, rebuilds: true },
       idempotent: true,
     },
-  ),
-];
+  );
 
 /**
  * S14: deletes old data that was set aside. The node first checks that newer data of the same cluster exists, and that the

@@ -1,5 +1,5 @@
 /**
- * The operations that a plugin supplies to `standardPlaybook`, and their defaults. `cases.ts` has their order.
+ * The operations that a plugin supplies to `standardPlaybook` or `standardPhases`, and their defaults.
  *
  * @module
  */
@@ -82,7 +82,7 @@ export type AllOperations<C, Ids extends StepIds = StepIds> = {
   readonly [K in OperationName]: (...args: Signatures<C>[K]) => readonly Step<Ids[K]>[];
 };
 
-/** What the standard cases need to know besides the operations. */
+/** What the standard phases and their table need to know besides the operations. */
 export interface ServiceTraits<C> {
   /** The unit, process and data directory of the service on a node. */
   readonly layout: (context: C, node: HostNode) => ServiceLayout;

@@ -69,29 +69,51 @@ export interface PackageUpgrade<Id extends string> {
   readonly end: Step<Id>;
 }
 
-/** The steps of `upgrade` and `downgrade`. The packages of the present version are copied too, for a rollback. */
-export function packageUpgrade<Id extends string>(
-  { node: n, member, from, to }: Changes["upgrade" | "downgrade"],
-  { seen, nodes }: PlanContext<unknown>,
-  { program, snapshot, install, restart, end }: PackageUpgrade<Id>,
+type VersionChange = Changes["upgrade" | "downgrade"];
+
+/** The phases of `upgrade` and `downgrade`, in their usual order. `own` supplies the service's steps. */
+export function upgradePhases<C extends PlanContext<unknown>, Id extends string>(
+  own: (change: VersionChange, context: C) => PackageUpgrade<Id>,
 ) {
-  const isFirst = seen.members.every((m) => m.id === member.id || m.version !== to);
-  const hosts = nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
-  const { command, ...options } = install(howToInstall(program, to) ?? "", howToInstall(program, from) ?? "");
-  return [
-    ...given(isFirst, () => [...roomFor(hosts, "/usr"), ...snapshot]),
-    ...bringPackages(n, program, to),
-    ...bringPackages(n, program, from, ":former"),
-    step(`install:${n.name}`, run(command), {
-      ...options,
-      on: node(n),
-      effect: installs(n, to),
-      idempotent: true,
-    }),
-    restart,
-    waitSettled("wait-all", [n], seen),
-    end,
-  ];
+  return {
+    /** Only before the first member. */
+    prepareUpgrade: (f: VersionChange, c: C) => {
+      const { seen, nodes } = c;
+      const isFirst = seen.members.every((m) => m.id === f.member.id || m.version !== f.to);
+      const hosts = nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
+      return given(isFirst, () => [...roomFor(hosts, "/usr"), ...own(f, c).snapshot]);
+    },
+    /** The packages of the present version are copied too, for a rollback. */
+    install: (f: VersionChange, c: C) => {
+      const { node: n, from, to } = f, { program, install } = own(f, c);
+      const { command, ...options } = install(
+        howToInstall(program, to) ?? "",
+        howToInstall(program, from) ?? "",
+      );
+      return [
+        ...bringPackages(n, program, to),
+        ...bringPackages(n, program, from, ":former"),
+        step(`install:${n.name}`, run(command), {
+          ...options,
+          on: node(n),
+          effect: installs(n, to),
+          idempotent: true,
+        }),
+      ];
+    },
+    switchVersion: (f: VersionChange, c: C) => [own(f, c).restart, waitSettled("wait-all", [f.node], c.seen)],
+    endUpgrade: (f: VersionChange, c: C) => [own(f, c).end],
+  };
+}
+
+/** The steps of `upgrade` and `downgrade`. */
+export function packageUpgrade<Id extends string>(
+  change: VersionChange,
+  context: PlanContext<unknown>,
+  own: PackageUpgrade<Id>,
+) {
+  const { prepareUpgrade, install, switchVersion, endUpgrade } = upgradePhases(() => own);
+  return [prepareUpgrade, install, switchVersion, endUpgrade].flatMap((phase) => [...phase(change, context)]);
 }
 
 /** Ends the upgrade of a member that is healthy with its new version. From then on there is no rollback. */

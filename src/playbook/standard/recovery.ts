@@ -13,6 +13,7 @@ import type { ServiceLayout } from "../contract/service_layout.ts";
 import { given, put, run, type Step, step } from "../dsl/step.ts";
 import type { Asked } from "../contract/plugin.ts";
 import { node } from "../dsl/where.ts";
+import type { PlanContext } from "./steps.ts";
 
 /** How a plugin prepares and starts the first member of a recovered cluster. */
 export interface NewCluster<Id extends string> {
@@ -30,28 +31,49 @@ export interface NewCluster<Id extends string> {
 }
 
 /**
+ * The phases of `recover` and `restore`, in their usual order. `own` supplies the service's steps. `B` is the change, and `C` the
+ * context.
+ */
+export function recoveryPhases<
+  B extends Beginning,
+  C extends Pick<PlanContext<unknown>, "seen">,
+  Id extends string,
+>(
+  layout: (context: C, node: HostNode) => ServiceLayout,
+  own: (change: B, context: C) => NewCluster<Id>,
+) {
+  const isUpload = (s: Step): boolean => s.action.do === "put";
+  return {
+    /** An upload needs room and time, and may fail: it comes before anything is stopped. */
+    upload: (f: B, c: C) => given(!f.decided, () => own(f, c).steps.filter(isUpload)),
+    /** The other nodes are fenced first. */
+    fenceAll: (f: B, c: C) => {
+      const { node: n, others, decided } = f, { whose, unit } = own(f, c);
+      return [
+        ...others.map((other) => fenceFor(n, other, layout(c, other))),
+        ...given(!decided, () => unit),
+        fenceFor(n, n, layout(c, n), whose === "pristine" ? pristineId(c.seen, n.name) : undefined),
+      ];
+    },
+    prepareData: (f: B, c: C) => given(!f.decided, () => own(f, c).steps.filter((s) => !isUpload(s))),
+    activate: (f: B, c: C) => [activateNewCluster(f.node, own(f, c).whose, f.former, layout(c, f.node))],
+    startAlone: (f: B, c: C) => startAlone(f.node, layout(c, f.node), own(f, c).start),
+  };
+}
+
+/**
  * The steps of `recover` and `restore`. Every node is fenced before the new cluster is activated, the other nodes first.
  * `layout` is a function if the unit or the data directory differs between nodes.
  */
 export function recoverySteps<Id extends string>(
-  { node: n, others, former, decided }: Beginning,
+  change: Beginning,
   seen: Observation,
   layout: ServiceLayout | ((node: HostNode) => ServiceLayout),
-  { whose, unit, steps, start }: NewCluster<Id>,
+  own: NewCluster<Id>,
 ) {
-  const layoutOn = typeof layout === "function" ? layout : () => layout;
-  const own = layoutOn(n);
-  // An upload needs room and time, and may fail: it comes before anything is stopped.
-  const [uploads, rest] = [true, false].map((is) => steps.filter((s) => (s.action.do === "put") === is));
-  return [
-    ...given(!decided && uploads, (all) => all),
-    ...others.map((other) => fenceFor(n, other, layoutOn(other))),
-    ...given(!decided && unit, (all) => all),
-    fenceFor(n, n, own, whose === "pristine" ? pristineId(seen, n.name) : undefined),
-    ...given(!decided && rest, (all) => all),
-    activateNewCluster(n, whose, former, own),
-    ...startAlone(n, own, start),
-  ];
+  const phases = recoveryPhases((_, n) => typeof layout === "function" ? layout(n) : layout, () => own);
+  return [phases.upload, phases.fenceAll, phases.prepareData, phases.activate, phases.startAlone]
+    .flatMap((phase) => [...phase(change, { seen })]);
 }
 
 /** The replay of a log, and the copy of the data before it. */

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { badArchives } from "../../../src/cli/archive_check.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { definePlugin } from "../../../src/playbook/contract/define_plugin.ts";
-import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
+import { etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { emptyFolder, unreachable } from "./run.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
 

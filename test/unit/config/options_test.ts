@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
+import { etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import type { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { areOptionsOf, type OptionsOf, type OptionsSpec } from "../../../src/playbook/contract/options.ts";
 import { definePlugin } from "../../../src/playbook/contract/define_plugin.ts";

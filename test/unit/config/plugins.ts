@@ -1,5 +1,5 @@
 import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
-import { etcdPlaybook as playbook } from "../../../plugins/etcd/playbook.ts";
+import { etcdPlaybook as playbook } from "../../../plugins/etcd/mod.ts";
 import { definePlugin, type Plugin } from "../../../src/playbook/contract/define_plugin.ts";
 
 /** As one that was written before there were upgrades. */

@@ -1,0 +1,170 @@
+/**
+ * The operations that differ if etcd runs in kubeadm's static pods. The kubelet restarts a pod whose manifest changes, so no
+ * step edits the manifest of a running member unless it declares a restart.
+ *
+ * @module
+ */
+import * as q from "quorate";
+import {
+  type ChangeOf,
+  clearLatch,
+  configures,
+  derived,
+  effect,
+  given,
+  type HostNode,
+  type JoinCase,
+  node,
+  nothing,
+  type Operations,
+  recorded,
+  refuse,
+  run,
+  sh,
+  stageNode,
+  started,
+  startOwn,
+  step,
+  tries,
+  waitInSync,
+} from "quorate";
+import { type Bound, type Context, layout } from "../context.ts";
+import { clientUrl, peerUrl } from "../options.ts";
+import { operations as underSystemd } from "../operations.ts";
+import { newCluster, recoveryPhases } from "../recovery/steps.ts";
+import { waitInSyncAgain } from "../settings/join_wrapper.ts";
+import { startTogether } from "../shared_steps.ts";
+import { cannotStart, NO_BOOTSTRAP, NO_UPGRADE } from "./forbids.ts";
+import { isSealed } from "./manifest.ts";
+import { podOf } from "./reading.ts";
+
+/** A stop of the pod, and a start by the kubelet. */
+const RESTART_MS = 180_000;
+/** A pod counts as started before etcd listens, so a join whose time is nearly over still waits this long. */
+const LISTEN_MS = 30_000;
+
+function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<JoinCase>) {
+  const peers = seen.members.flatMap((m) =>
+    m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
+  );
+  const { tls } = o;
+  const files = tls === undefined
+    ? []
+    : [tls.cert, tls.peerCert ?? tls.cert, tls.peerKey ?? tls.key, tls.peerCa ?? tls.ca];
+  const words = [o.unit, o.dataDir, n.name, peerUrl(n, o), clientUrl(n, o), peers.join(","), ...files];
+  return given(peers.length > 0, () => [
+    step(`try:${n.name}`, run(sh`etcd_pod_try ${words}`), {
+      title: `check the kubelet, the certificates and the network of ${n.name}`,
+      on: node(n),
+      effect: tries(n),
+      // The former member of a wiped node is still recorded.
+      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(n) }),
+    }),
+  ]);
+}
+
+const stage = (n: HostNode, c: Context) => [
+  ...clearLatch(n, c.seen, layout(c)),
+  {
+    ...stageNode(
+      n,
+      layout(c),
+      sh`quorate_clear_remains ${c.options.dataDir} etcd_pod_disk_id ${c.options.unit} etcd 'member/*' && quorate_stage ${c.service} ${c.options.unit} ${c.options.dataDir}`,
+    ),
+    title: `prepare ${n.name}: remove the fence, and create an empty data directory`,
+  },
+];
+
+const configure = (n: HostNode, c: Context) => [
+  step(
+    `configure:${n.name}`,
+    run(sh`etcd_pod_configure ${derived("initialCluster")} && quorate_enable ${c.options.unit}`),
+    {
+      title: `write the live member list into the manifest on ${n.name}`,
+      on: node(n),
+      effect: configures(n, "existing"),
+      unless: started(n),
+      timeoutMs: RESTART_MS,
+    },
+  ),
+];
+
+/** The seal restarts the member, so it is written before the member gets its vote. */
+function catchUp(n: HostNode, c: Context) {
+  const timeoutMs = Math.max(c.joinTimeoutMs, LISTEN_MS);
+  return [waitInSync(n, timeoutMs), seal(`seal:${n.name}`, n, c), waitInSyncAgain(n, timeoutMs)];
+}
+
+function resume(n: HostNode, c: Context, change: ChangeOf<"bootstrap" | "restart" | "repairCrashed">) {
+  if (change.case !== "repairCrashed") {
+    return cannotStart(n, c.seen, c.options) ? [] : [{ ...startTogether(n, c), timeoutMs: RESTART_MS }];
+  }
+  // A member that is down anyway is sealed without a further restart.
+  const manifest = podOf(c.seen.nodes[n.name])?.manifest;
+  const seals = c.options.configureMembers && manifest !== undefined && !isSealed(manifest);
+  const command = seals ? sh`quorate_enable ${c.options.unit} && etcd_pod_seal ${c.options.unit}` : undefined;
+  return [{ ...startOwn(n, c.seen, layout(c), command), timeoutMs: RESTART_MS }];
+}
+
+/** The seal is the only setting that Quorate keeps in a manifest. */
+const reconfigure = (n: HostNode, c: Context) => [seal(`restart:${n.name}`, n, c)];
+
+const seal = (id: string, n: HostNode, { options }: Context) =>
+  step(id, run(sh`etcd_pod_seal ${options.unit}`), {
+    title: `seal the manifest on ${n.name} so that etcd exits on an empty disk; this restarts etcd`,
+    on: node(n),
+    effect: effect("restarts", n),
+    idempotent: true,
+    timeoutMs: RESTART_MS,
+  });
+
+const canBump = (n: HostNode) =>
+  step(`tools:${n.name}`, run(sh`etcd_pod_can_bump`), {
+    title:
+      `copy etcd's binaries out of its image on ${n.name}, and check that they can raise the revision of restored data`,
+    on: node(n),
+    effect: nothing,
+    idempotent: true,
+    timeoutMs: RESTART_MS,
+  });
+
+const operations = {
+  ...underSystemd,
+  preflight,
+  stage,
+  configure,
+  catchUp,
+  resume,
+  reconfigure,
+} satisfies Operations<Bound, Context>;
+
+type Recovery = ChangeOf<"recover" | "restore">;
+
+/** The data of an impostor is set aside after the latch names the new cluster, and then has its own id again. */
+const { fenceAll, activate } = q.recoveryPhases(layout, (f: Recovery, c: Context) => {
+  const whose = f.case === "restore" ? podOf(c.seen.nodes[f.node.name])?.impostorId : undefined;
+  return { ...newCluster(f, c), ...whose === undefined ? {} : { whose } };
+});
+
+/** The phases of etcd in kubeadm's static pods. */
+export const kubeadmPhases = {
+  ...q.standardPhases(operations),
+  ...recoveryPhases,
+  fenceAll,
+  activate,
+  checkTools: (f: Recovery) => [canBump(f.node)],
+  referToKubeadm: (f: ChangeOf<"bootstrap" | "upgrade" | "downgrade">) => [
+    step("refuse", refuse(f.case === "bootstrap" ? NO_BOOTSTRAP : NO_UPGRADE)),
+  ],
+};
+
+/** Makes a playbook for etcd in kubeadm's static pods from a table of `kubeadmPhases`. */
+export const kubeadmTable = q.defineTable({
+  operations,
+  setUp: {
+    fits: (f) => f.options.etcd.manifest !== undefined,
+    otherwise:
+      "this playbook is for etcd in static pods, but the service has no `options.manifest`: start from `quorate playbook etcd`",
+    sampleOptions: { manifest: "/etc/kubernetes/manifests/etcd.yaml" },
+  },
+});

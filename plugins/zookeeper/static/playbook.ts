@@ -1,0 +1,149 @@
+/**
+ * The playbook of a static ZooKeeper ensemble: each case lists its phases in the order in which they run. The
+ * list of servers changes by one server at a time, and each new list needs a rolling restart.
+ *
+ * Quorate itself adds to these lists, in any playbook:
+ * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before a change that interrupts a serving member, it checks that the member could start again
+ *   (`can-return`).
+ * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
+ * - It moves `snapshot` to the end of an `add` to two or more voters that tolerate no failure, unless your
+ *   own steps follow it. A dead member's `replace` may reuse a recent snapshot.
+ * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
+ *   `stopMember`, it records the maintenance (`mark`).
+ * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
+ *
+ * @module
+ */
+import { staticPhases, staticTable } from "./operations.ts";
+
+// The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
+// deno-fmt-ignore
+const {
+  preflight,       // checks that ZooKeeper can start on the new node (`try`)
+  snapshot,        // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
+  stage,           // prepares the unit and an empty data directory (`unit`, `stage`)
+  join,            // adds an observer, starts it, and waits until it is in sync (`register-learner`,
+                   // `configure`, `start-existing`, `wait-in-sync`)
+  takeOverId,      // the same as `join`, under the dead server's id (`register-learner`, `configure`,
+                   // `start-existing`, `wait-in-sync`)
+  promote,         // makes the new member a voter (`promote`)
+  leave,           // removes the old member from the member list (`remove`)
+  fenceOld,        // stops the old server for good, if its node is reachable (`fence`)
+  setOldAside,     // renames its data (`set-aside`)
+  settle,          // waits until all are healthy, and updates the latches (`wait-all`, `latch`)
+
+  roll,            // restarts each server with the new list (`list`, `reload`, `wait-reloaded`)
+  finishRoll,      // finishes an interrupted roll (`finish`, `finish-reload`, `wait-finished`)
+  stepDown,        // stops a leader that leaves, until another leads (`yield`, `wait-yield`)
+  prepareElection, // before a leader is fenced: updates outdated lists (`elect-list`)
+  forceElection,   // after that: restarts those servers, if they find no leader (`elect`)
+  followLeader,    // restarts the server with the leader's list (`configure`, `start`, `wait-all`)
+
+  writeIntent,     // records that a bootstrap has begun (`intent`)
+  configureNew,    // writes the settings of a new cluster (`configure-new`)
+  startNew,        // starts each member for the first time (`start-new`), or again (`start`)
+  initialize,      // writes the ensemble's name into the znode /quorate (`name-ensemble`)
+  enable,          // lets the members start at boot (`existing`)
+  clearIntent,     // deletes the record of the bootstrap (`formed`)
+
+  fence,           // stops the service, and keeps it from starting (`fence`)
+  fenceRemains,    // fences a node that has remains of its data (`fence`)
+  checkEmpty,      // checks that the data is still gone (`must-be-empty`)
+  setAside,        // renames the data directory, or its remains (`set-aside`)
+  setRemainsAside, // renames those remains (`set-aside`)
+  restage,         // prepares the node, with its old id (`unit`, `stage`, `configure`)
+  checkQuorum,     // checks that the others hold the quorum (`must-be-served`)
+  startEmpty,      // starts the server, which votes only when it is in sync (`start-existing`)
+  latchIfMissing,  // records the member id, if the node has no latch (`latch`)
+  waitElection,    // waits until the others hold the quorum, if the server ran (`wait-quorum`)
+  prune,           // deletes the oldest data that was set aside (`prune`)
+
+  start,           // starts members on their own data (`start`)
+  restoreFiles,    // writes a lost unit or zoo.cfg again (`unit`, `stage`, `configure`)
+  startOrRollBack, // starts the server; rolls a failed upgrade back (`start`, `wait-all`)
+  reconfigure,     // writes the settings and restarts (`configure`, `restart`), or finishes a roll
+  nameEnsemble,    // gives an adopted ensemble a name (`name-ensemble`)
+  restart,         // restarts the member (`restart`)
+  stop,            // checks that the others can spare the server, and stops it (`spare`, `stop`)
+  latch,           // records the member id on the node (`latch`)
+  waitQuorum,      // waits until the members elect a leader (`wait-quorum`)
+  waitHealthy,     // waits until all are healthy (`wait-all`)
+
+  prepareUpgrade,  // first member only: free space, snapshot (`room`, `snapshot`, `fetch-snapshot`)
+  install,         // copies and installs the new version, without a restart (`bring`, `install`)
+  switchVersion,   // restarts the member, and rolls back if it fails (`restart`, `wait-all`)
+  endUpgrade,      // records that the new version works (`works`)
+  settleVersion,   // keeps the version that runs (`works`), or installs it again (`take-back`)
+
+  upload,          // copies the snapshot to the node (`put-snapshot`)
+  fenceAll,        // fences every reachable node, the others first (`fence`)
+  prepareData,     // builds the data of the new cluster beside the old data (`ready`)
+  activate,        // puts the new data in place (`succeed`)
+  startAlone,      // starts the only voter, and waits until it serves (`start`, `wait-quorum`)
+  refuse,          // changes nothing, and says what helps (`refuse`)
+} = staticPhases;
+
+// deno-fmt-ignore
+export default staticTable({
+  bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, initialize, enable, latch, clearIntent],
+  add: [finishRoll, snapshot, stage, join, promote, roll, settle],
+  remove: {
+    // The vote of a healthy server counts until it is out of every list, so the server is fenced last.
+    voting: [snapshot, finishRoll, stepDown, leave, roll, fenceOld, setOldAside, settle],
+    // A server that does not serve is fenced first, which makes its own list harmless. So is an observer: it
+    // may have taken over an id that others count.
+    notVoting: [
+      snapshot, prepareElection, fenceOld, forceElection, finishRoll, leave, roll, setOldAside, settle,
+    ],
+  },
+  replace: {
+    // While one of three servers is dead, no other can be restarted for a shorter list. But all lists have the
+    // id of the dead one. Once that server is fenced, the new one takes its id over, and its vote counts at once.
+    dead: [
+      preflight, snapshot, prepareElection, fenceOld, forceElection, leave, setOldAside, takeOverId, promote,
+      roll, settle,
+    ],
+    // The dead server cannot be fenced, or its data is not found. It is removed; the next change adds the new one.
+    deadWithoutTakeover: [
+      preflight, snapshot, prepareElection, fenceOld, forceElection, finishRoll, leave, roll, setOldAside,
+      settle,
+    ],
+    // The next change removes the old server.
+    healthy: [finishRoll, snapshot, stage, join, promote, roll, settle],
+  },
+  retire: [fence, setAside],
+
+  restart: [start, waitQuorum],
+  // Lost files or an interrupted upgrade may be the cause of the crash.
+  repairCrashed: [restoreFiles, startOrRollBack],
+  // A wiped server keeps its id. Started too early, it could win an election together with a server that is
+  // behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is
+  // on that majority. So the quorum is checked after the disk was seen empty and the process was gone.
+  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, checkQuorum, startEmpty, settle],
+  // To stop a leader causes an election, so its data is set aside only after that. `repairWiped` follows.
+  rebuild: [prepareElection, latchIfMissing, fence, forceElection, waitElection, setAside],
+  repairConfig: {
+    withRestart: [reconfigure, waitHealthy, latch],
+    withoutRestart: [nameEnsemble, latch],
+    // The server finds the leader only with the leader's list. No latch before all have the recorded list.
+    leadersList: [followLeader],
+    // No latch yet: it may have to wait for the list of servers, which waits for the end of the upgrade.
+    interruptedUpgrade: [settleVersion],
+  },
+  prune: [prune],
+
+  upgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
+  // An upgrade can be given up until its last server is upgraded.
+  downgrade: [prepareUpgrade, install, switchVersion, endUpgrade],
+
+  // ZooKeeper has no leadership transfer: the other members elect a leader.
+  task: null,
+  restartMember: [restart],
+  stopMember: [stop],
+
+  quorumLost: [refuse],
+  recover: [fenceAll, prepareData, activate, startAlone],
+  restore: [upload, fenceAll, prepareData, activate, startAlone],
+});

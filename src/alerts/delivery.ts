@@ -57,7 +57,7 @@ async function post({ url, body }: Request, timeoutMs: number): Promise<string |
       method: "POST",
       headers: { "content-type": "application/json", "user-agent": "quorate" },
       body: JSON.stringify(body) + "\n",
-      // Whatever another address would be sent was not meant for it.
+      // An alert must not go to an address that the config does not name.
       redirect: "manual",
       signal: AbortSignal.timeout(timeoutMs),
     });
@@ -71,7 +71,7 @@ async function post({ url, body }: Request, timeoutMs: number): Promise<string |
     if (error instanceof DOMException && error.name === "TimeoutError") {
       return `${to} did not answer within ${timeoutMs / 1000} s`;
     }
-    // The runtime's own words are "… for url (URL): why": nothing before the why is told.
+    // The runtime's message is "… for url (URL): why". Only the last part is shown, because the URL may hold a secret.
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : "";
     const why = cause.startsWith(SENDING) ? cause.split("): ").slice(1).join("): ") : "";
     return `${to} was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}`;
@@ -84,7 +84,7 @@ export const placeOf = (channel: Channel, { webhook = "", command = [] }: Receiv
 
 const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";
 
-/** The same for cron and for systemd; and what opens key files is not for everybody. */
+/** The command gets the same environment from cron and systemd, and never the passphrase of a key file. */
 const ENVIRONMENT = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" };
 const GRACE_S = 2;
 
@@ -95,13 +95,20 @@ async function start(
   dir: string,
   launch: Launch,
 ): Promise<string | undefined> {
-  // A file and not a pipe: what the program leaves running may go on to print.
-  const said = await Deno.makeTempFile({ dir, prefix: ".alert-" }).catch(() => "/dev/null");
+  // A file instead of a pipe, because a process that the command leaves running may continue to print.
+  const output = await Deno.makeTempFile({ dir, prefix: ".alert-" }).catch(() => "/dev/null");
   try {
     const child = new Deno.Command("timeout", {
       args: [
         ...["-k", String(GRACE_S), String(timeoutMs / 1000)],
-        ...["sh", "-c", 'said=$1; shift; exec "$@" >"$said" 2>&1', "sh", said, ...launch([program, ...args])],
+        ...[
+          "sh",
+          "-c",
+          'output=$1; shift; exec "$@" >"$output" 2>&1',
+          "sh",
+          output,
+          ...launch([program, ...args]),
+        ],
       ],
       clearEnv: true,
       env: ENVIRONMENT,
@@ -110,7 +117,7 @@ async function start(
       stderr: "null",
     }).spawn();
     const stdin = child.stdin.getWriter();
-    // One that does not read its input to the end leaves a broken pipe behind: no matter.
+    // A command need not read all its input, so a broken pipe is no error.
     const fed = stdin.write(new TextEncoder().encode(JSON.stringify(message) + "\n")).then(() =>
       stdin.close()
     );
@@ -121,24 +128,24 @@ async function start(
       : code === 126 || code === 127
       ? `${program} could not be started`
       : `${program} exited with code ${code}`;
-    const last = await lastOf(said);
+    const last = await tailOf(output);
     return last === "" ? what : `${what}: ${last}`;
   } catch (error) {
     return `${program} could not be started: ${error instanceof Error ? error.message : error}`;
   } finally {
-    if (said !== "/dev/null") await Deno.remove(said).catch(() => {});
+    if (output !== "/dev/null") await Deno.remove(output).catch(() => {});
   }
 }
 
-const MOST_SAID = 1_000;
+const MAX_OUTPUT_BYTES = 1_000;
 
 /** The end of what was printed, in one line. */
-async function lastOf(path: string): Promise<string> {
+async function tailOf(path: string): Promise<string> {
   if (path === "/dev/null") return "";
   using file = await Deno.open(path);
   const { size } = await file.stat();
-  await file.seek(Math.max(0, size - MOST_SAID), Deno.SeekMode.Start);
-  const bytes = new Uint8Array(MOST_SAID);
+  await file.seek(Math.max(0, size - MAX_OUTPUT_BYTES), Deno.SeekMode.Start);
+  const bytes = new Uint8Array(MAX_OUTPUT_BYTES);
   const read = await file.read(bytes) ?? 0;
   const lines = new TextDecoder().decode(bytes.subarray(0, read)).split("\n").map((line) => line.trim());
   return lines.filter((line) => line !== "").join(" / ");

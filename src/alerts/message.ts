@@ -9,7 +9,7 @@ import { errorOf } from "../model/failure.ts";
 import { duration } from "../model/duration.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../model/protection.ts";
-import type { Account, Outage } from "./run_summary.ts";
+import type { Outage, RunSummary } from "./run_summary.ts";
 import {
   headlineOf,
   isRecovery,
@@ -22,18 +22,18 @@ import {
 
 export type Kind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
 
-/** The document that a webhook and a command are given. */
+/** The document that a webhook or a command receives. */
 export interface Message {
   readonly schemaVersion: 1;
-  /** `test`: a person asked for it, and nothing has happened. */
+  /** `test`: an operator requested it, and nothing has happened. */
   readonly kind: Kind | "test";
   readonly service: string;
-  /** Left out where it is about one: the names of all services, `service` first. */
+  /** Only if it is about several services: their names, `service` first. */
   readonly services?: readonly string[];
   readonly outcome: Outcome;
-  /** The whole in one line; chat programs show a field of this name. */
+  /** The whole alert in one line; chat programs show a field of this name. */
   readonly text: string;
-  /** The same for what is the same trouble; of a recovery, that of the newest trouble. */
+  /** Identifies the problem. A recovery has the fingerprint of the newest problem. */
   readonly fingerprint: string;
   /** When the incident began; ISO 8601 in UTC, as `time`. */
   readonly since?: string;
@@ -41,10 +41,10 @@ export interface Message {
   readonly run: string;
   /** The management node. */
   readonly host: string;
-  readonly changes: Account["changes"];
+  readonly changes: RunSummary["changes"];
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure;
-  /** Only in a `recovery` that reports a returned quorum while the incident goes on: the fingerprints of open problems. */
+  /** Only in a `recovery` that reports a returned quorum while the incident continues: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
   /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
   readonly outage?: Outage;
@@ -54,23 +54,23 @@ export interface Message {
 
 type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
 
-/** Whether all is as desired. */
-export const isWell = ({ end }: Pick<Account, "end">): boolean =>
+/** Whether the run has ended with the service matching the config. */
+export const matchesConfig = ({ end }: Pick<RunSummary, "end">): boolean =>
   end?.outcome === "steady" || end?.outcome === "converged";
 
-/** A message of this kind about a run that has ended. `standing`: trouble that did not decide how it ended. */
+/** A message of this kind about a run that has ended. `standing`: problems that did not decide how it ended. */
 export function messageOf(
   kind: Kind,
-  account: Account,
+  summary: RunSummary,
   more: About,
   standing: readonly Refusal[] = [],
 ): Message {
-  const { service, run, time, changes, failure, end } = account;
-  const refusals = [...account.refusals, ...standing];
+  const { service, run, time, changes, failure, end } = summary;
+  const refusals = [...summary.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
   const sentences = [
-    ...sentencesOf(kind, account, refusals, more).filter((one) => one !== undefined),
-    ...(account.unplanned ?? []).map((text) => `Warning: ${text}.`),
+    ...sentencesOf(kind, summary, refusals, more).filter((one) => one !== undefined),
+    ...(summary.unplanned ?? []).map((text) => `Warning: ${text}.`),
   ];
   const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
   return {
@@ -85,16 +85,16 @@ export function messageOf(
     changes,
     refusals,
     ...(failure === undefined ? {} : { failure }),
-    ...account.outage?.until !== undefined && { outage: account.outage },
+    ...summary.outage?.until !== undefined && { outage: summary.outage },
   };
 }
 
 /** The start of a protection's incident if it is broken, and otherwise the end. `changes`: those that it reports too. */
 export function protectionMessage(
   { name, state, evidence, problems = [] }: Protection,
-  { service, run, time, end, seen }: Account,
+  { service, run, time, end, seen }: RunSummary,
   about: About,
-  changes: Account["changes"] = [],
+  changes: RunSummary["changes"] = [],
 ): Message {
   const sentences = state === "broken"
     ? [
@@ -119,20 +119,20 @@ export function protectionMessage(
   };
 }
 
-const sparesIn = ({ protections }: Account): SpareUse | undefined =>
+const sparesIn = ({ protections }: RunSummary): SpareUse | undefined =>
   protections?.find(({ name }) => name === "spares")?.spares;
 
 /** The spares that these changes have made members. */
-export const joinsOfSpares = (account: Account, changes: Account["changes"]): SpareUse["inUse"] =>
-  sparesIn(account)?.inUse.filter(({ spare }) =>
+export const joinsOfSpares = (summary: RunSummary, changes: RunSummary["changes"]): SpareUse["inUse"] =>
+  sparesIn(summary)?.inUse.filter(({ spare }) =>
     changes.some((one) => JOINS.includes(one.case) && one.subject.split("→").at(-1) === spare)
   ) ?? [];
 
 const JOINS = ["replace", "add"];
 
 /** "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
-function sparesText(account: Account): string | undefined {
-  const joined = joinsOfSpares(account, account.done), left = sparesIn(account)?.ready.length;
+function sparesText(summary: RunSummary): string | undefined {
+  const joined = joinsOfSpares(summary, summary.done), left = sparesIn(summary)?.ready.length;
   if (joined.length === 0) return undefined;
   return [
     ...joined.map(({ spare, member, isDown }) =>
@@ -142,8 +142,8 @@ function sparesText(account: Account): string | undefined {
   ].join(" ");
 }
 
-/** The end of a service's incident must not read as if all were well. */
-function stillBroken({ protections = [] }: Account): string | undefined {
+/** The end of a service's incident must not read as if nothing were broken. */
+function stillBroken({ protections = [] }: RunSummary): string | undefined {
   const open = protections.filter(({ name, state }) => state === "broken" && name !== "alerts");
   return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
 }
@@ -158,10 +158,10 @@ export function joined(messages: readonly [Message, ...Message[]]): Message {
 }
 
 /** Whether this run has brought a lost cluster back. */
-export const servesAgain = ({ done, end }: Pick<Account, "done" | "end">): boolean =>
+export const servesAgain = ({ done, end }: Pick<RunSummary, "done" | "end">): boolean =>
   done.some(isRecovery) && end?.outcome !== "quorumLost";
 
-/** Commands stand in lines of their own. */
+/** In a fix, each command has a line of its own. */
 const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
 
 function errorText(failure: Failure): string {
@@ -170,25 +170,25 @@ function errorText(failure: Failure): string {
 }
 
 /** Quorate may have noticed the loss later than it began. */
-const outageText = ({ outage }: Account): string | undefined =>
+const outageText = ({ outage }: RunSummary): string | undefined =>
   outage?.until === undefined
     ? undefined
     : `The quorum was lost for at least ${
       duration(Date.parse(outage.until) - Date.parse(outage.since))
     }, from ${outage.since.slice(0, 19).replace("T", " ")} UTC.`;
 
-const titlesOf = (changes: Account["changes"]): string => changes.map(changeTitle).join(", ");
+const titlesOf = (changes: RunSummary["changes"]): string => changes.map(changeTitle).join(", ");
 
 /** The situation, the margin, what helps, and then the evidence. */
 function sentencesOf(
   kind: Kind,
-  account: Account,
+  summary: RunSummary,
   refusals: readonly Refusal[],
   { since, remaining }: About,
 ): readonly (string | undefined)[] {
-  const { changes, done, failure, end, seen } = account;
+  const { changes, done, failure, end, seen } = summary;
   // The margin that was observed before a change does not hold if the change stopped halfway.
-  const margin = changes.length > done.length && !isWell(account) ? undefined : marginOf(seen);
+  const margin = changes.length > done.length && !matchesConfig(summary) ? undefined : marginOf(seen);
   const did = titlesOf(done);
   const completed = did === "" ? undefined : `Completed before: ${did}.`;
   const adviceOf = (r: Refusal): string =>
@@ -213,30 +213,30 @@ function sentencesOf(
         return [`${situationOf(pause)}.`, margin, `Next: ${inOneLine(pause.unblock)}.`, completed];
       }
       return [
-        `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
-          titlesOf(changes)
-        }.`,
-        outageText(account),
-        sparesText(account),
+        `${matchesConfig(summary) ? "completed" : "in progress"}${
+          since === undefined ? "" : ` since ${since}`
+        }: ${titlesOf(changes)}.`,
+        outageText(summary),
+        sparesText(summary),
         margin,
       ];
     }
     case "recovery":
       return [
-        `${servesAgain(account) || remaining !== undefined ? "the cluster serves again" : "resolved"}${
+        `${servesAgain(summary) || remaining !== undefined ? "the cluster serves again" : "resolved"}${
           did === "" ? "" : ` after ${did}`
         }.`,
-        outageText(account),
-        sparesText(account),
+        outageText(summary),
+        sparesText(summary),
         margin,
-        stillBroken(account),
+        stillBroken(summary),
         ...(end?.outcome === "failed" ? [`Then ${failed}`, fix] : []),
         ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
       ];
     case "failure":
       return [
         failed,
-        outageText(account),
+        outageText(summary),
         margin,
         fix,
         ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`),

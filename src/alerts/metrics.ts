@@ -6,8 +6,8 @@
  */
 import type { Outcome } from "../model/event.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
-import type { Account } from "./run_summary.ts";
-import { isWell } from "./message.ts";
+import type { RunSummary } from "./run_summary.ts";
+import { matchesConfig } from "./message.ts";
 
 /** Each with its type and its help, in the order of the file. */
 const families = {
@@ -67,7 +67,7 @@ const outcomes: readonly Outcome[] = [
 /** "name{labels}" → value, in the order of the file. */
 export type Samples = ReadonlyMap<string, number>;
 
-/** What a file of ours says; lines of another shape are left out. */
+/** Parses a metrics file of Quorate. Other lines are left out. */
 export function samplesIn(text: string): Samples {
   const lines = text.split("\n").flatMap((line): readonly (readonly [string, number])[] => {
     const [, key, value] = /^(quorate_\w+\{[^}]*\}) (\S+)$/.exec(line) ?? [];
@@ -76,10 +76,10 @@ export function samplesIn(text: string): Samples {
   return new Map(lines);
 }
 
-/** The samples with those of these runs; services that are not of the config any more go. */
+/** The samples after these runs. Services that are no longer in the config are removed. */
 export function updated(
   before: Samples,
-  accounts: readonly Account[],
+  summaries: readonly RunSummary[],
   services: readonly string[] | undefined,
 ): Samples {
   const known = services && new Set(services);
@@ -92,7 +92,7 @@ export function updated(
     keysOf.set(service, keysOf.get(service) ?? []);
     keysOf.get(service)?.push(key);
   }
-  for (const account of accounts) addRun(now, keysOf.get(account.service) ?? [], account);
+  for (const summary of summaries) addRun(now, keysOf.get(summary.service) ?? [], summary);
   return now;
 }
 
@@ -121,9 +121,9 @@ export function withBackups(
 }
 
 /** `own`: the keys that the service had before. */
-function addRun(now: Map<string, number>, own: readonly string[], account: Account): void {
-  const { service, end, seen, refusals, time } = account;
-  addCheck(now, own, account);
+function addRun(now: Map<string, number>, own: readonly string[], summary: RunSummary): void {
+  const { service, end, seen, refusals, time } = summary;
+  addCheck(now, own, summary);
   if (end === undefined) return;
   // A run that yields before its check knows nothing of a refusal that stands.
   if (end.outcome !== "yielded" || seen !== undefined) clear(now, own, ["quorate_refused"]);
@@ -134,7 +134,7 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
     set(family, (now.get(keyOf(family, { service, ...more })) ?? 0) + by, more);
   const ended = Date.parse(time) / 1000;
   set("quorate_run_timestamp_seconds", ended);
-  if (isWell(account)) set("quorate_run_success_timestamp_seconds", ended);
+  if (matchesConfig(summary)) set("quorate_run_success_timestamp_seconds", ended);
   set("quorate_run_duration_seconds", Math.round(end.ms) / 1000);
   for (const outcome of outcomes) {
     set("quorate_run_outcome", outcome === end.outcome ? 1 : 0, { outcome });
@@ -142,7 +142,7 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
   }
   count("quorate_changes_total", end.changed);
   // An unknown state keeps its last value, as its incident stays open.
-  for (const { name: protection, state, spares } of account.protections ?? []) {
+  for (const { name: protection, state, spares } of summary.protections ?? []) {
     if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
     if (state === "notConfigured") {
       now.delete(keyOf("quorate_protection_broken", { service, protection }));
@@ -160,8 +160,8 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
 }
 
 /** The newest check of a run, also of one that continues. */
-function addCheck(now: Map<string, number>, own: readonly string[], account: Account): void {
-  const { service, seen } = account;
+function addCheck(now: Map<string, number>, own: readonly string[], summary: RunSummary): void {
+  const { service, seen } = summary;
   if (seen === undefined) return;
   clear(now, own, [
     "quorate_node_manageable",
@@ -172,11 +172,11 @@ function addCheck(now: Map<string, number>, own: readonly string[], account: Acc
     now.set(keyOf(family, { service, ...more }), value);
   };
   const refusesWrites = seen.troubles.some((r) => r.reason?.kind === "refusesWrites");
-  const held = quorumHeld(seen, account);
+  const held = quorumHeld(seen, summary);
   if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
   set("quorate_voters_healthy", seen.quorum.healthy);
   if (seen.maintenance) set("quorate_voters_in_maintenance", seen.maintenance);
-  // A run that no host answers does not know these: what was seen last stands.
+  // A run that no host answers does not know these: the last values stay.
   if (seen.state !== "unknown" || seen.quorum.voters > 0) {
     set("quorate_voters", seen.quorum.voters);
     set("quorate_voters_needed", seen.quorum.needed);
@@ -198,12 +198,12 @@ function clear(now: Map<string, number>, own: readonly string[], names: readonly
 }
 
 /**
- * Undefined where members run and could not be read: what was seen last stands. That no member's host answers is no such case,
+ * Undefined where members run and could not be read: the last value stays. That no member's host answers is no such case,
  * because nothing else would raise the alarm when all of them have lost their power.
  */
 function quorumHeld(
-  { state, outage }: NonNullable<Account["seen"]>,
-  { refusals, end }: Account,
+  { state, outage }: NonNullable<RunSummary["seen"]>,
+  { refusals, end }: RunSummary,
 ): boolean | undefined {
   // In the middle of a run, a check may fall into a planned election.
   if (end === undefined && state !== "held") return outage === undefined ? undefined : false;

@@ -11,18 +11,16 @@ import { reasonOf } from "../state/state_error.ts";
 import { fileNameOf } from "../state/store.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
-import { type Account, add, interimOf } from "./run_summary.ts";
+import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { deliver } from "./delivery.ts";
 import { isPager } from "./slack_pagerduty_alertmanager.ts";
-import { after, CHANNELS, judge, type Owed, reminder } from "./incident.ts";
-import { missedAfter } from "./undelivered.ts";
-import { isWell, joined } from "./message.ts";
+import { type AlertedRun, dueAlerts } from "./due_alerts.ts";
+import type { Alert } from "./incident.ts";
+import { joined } from "./message.ts";
 import { metricsText, samplesIn, updated } from "./metrics.ts";
-import { recordAt, recordPath, type Told } from "./sent_record.ts";
-import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./outage.ts";
+import { openSentRecord } from "./sent_record.ts";
 import { isOfManager } from "./problems.ts";
 import { recordMetricsWrite } from "./metrics_failure.ts";
-import { judgeProtections, withoutProtectionProblems } from "./protection_incidents.ts";
 import type { Protection } from "../model/protection.ts";
 
 export interface Signals {
@@ -47,17 +45,17 @@ interface SignalOptions {
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
-  /** There are services that could not be read: what was measured of them stays, so that an alert on its age fires. */
+  /** Some services could not be loaded. Their metrics stay, so that an alert on their age fires. */
   readonly torn: boolean;
-  /** How long another process is waited for. */
+  /** How long to wait for the lock of another process. */
   readonly patienceMs?: number;
 }
 
-/** People are told, and the run ends, whatever the other process does. */
+/** After this time the alerts are sent without the lock, so that a frozen process cannot suppress them. */
 const PATIENCE_MS = 5_000;
 const RETRY_MS = 100;
 
-/** A config, as far as it has to do with signals. */
+/** The parts of a config that concern alerts and metrics. */
 export interface Signalled extends Pick<Config, "metrics"> {
   readonly alerts?: Receivers;
   readonly services: readonly {
@@ -66,129 +64,101 @@ export interface Signalled extends Pick<Config, "metrics"> {
   }[];
 }
 
-/** A service whose run has ended, and who is told of it. */
-interface Ended {
-  readonly account: Account;
-  readonly alerts: Receivers;
-  readonly alertAfterMs: number;
+interface Delivery {
+  readonly alert: Alert;
+  readonly receivers: Receivers;
 }
 
-interface Letter {
-  readonly owed: Owed;
-  readonly alerts: Receivers;
-}
-const isOutage = ({ message }: Owed): boolean => isOfManager(message.service, message.fingerprint);
+const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
 
 /** Whether it is about the management node, and so about all its services. */
-const isCommon = (owed: Owed): boolean =>
-  isOutage(owed) || owed.message.protection === "metrics" || owed.message.protection === "scheduler";
+const isCommon = (alert: Alert): boolean =>
+  isManagerProblem(alert) || alert.message.protection === "metrics" ||
+  alert.message.protection === "scheduler";
 
 /** A broken protection of the management node must not delay an alert about the service. */
-const waitsForOthers = (owed: readonly Owed[]): boolean =>
-  owed.some(isOutage) || (owed.length > 0 && owed.every(isCommon));
+const waitsForOthers = (alerts: readonly Alert[]): boolean =>
+  alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
 
-/** What these configs ask for, each for its own services; those that name the same file of metrics share it. */
+/** The alerts and metrics of these configs. Configs that name the same metrics file share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
   const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
-  /** One process at a time. Where there can be no lock, or not in time, a message twice is better than none. */
+  /** One process at a time. If a lock is not available in time, a duplicate alert is better than none. */
   async function locked(names: readonly string[], work: () => Promise<void>): Promise<void> {
     const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
     await work().finally(() => files.forEach((file) => file?.close()));
   }
-  const accounts = new Map<string, Account>(), hasEnded = new Set<string>();
+  const summaries = new Map<string, RunSummary>(), hasEnded = new Set<string>();
   const configured = new Map(
     configs.flatMap(({ alerts, services }) =>
       services.map(({ name, policy }) => [name, { alerts, policy }] as const)
     ),
   );
-  /** Their trouble, or its end, is the management node's: told when all runs have ended, in one message. */
-  const common: Ended[] = [];
+  /** Runs whose alerts are about the management node. They are sent as one message when all runs have ended. */
+  const common: AlertedRun[] = [];
   const unwritten = (what: string, error: unknown): void =>
     warn(`${what} could not be written: ${reasonOf(error)}`);
 
-  /** Tells of these, unless one of the messages shall wait for the others; whether it did. */
-  async function tell(ended: readonly Ended[], waits: (owed: readonly Owed[]) => boolean): Promise<boolean> {
-    let told = false;
-    await locked(ended.map((one) => `.alerts-${fileNameOf(one.account.service)}`), async () => {
-      const judged = await Promise.all(ended.map(async ({ account: own, alerts, alertAfterMs }) => {
-        const record = await recordAt(recordPath(dir, own.service));
-        const { incident, outage, protections: open = {}, ...changes } = record.told;
-        const account = withOutage(own, outage), before = withoutProvisional(incident, account, outage);
-        const channels = CHANNELS.filter((channel) => alerts[channel] !== undefined);
-        const asked = { channels, on: alerts.on, tasks: alerts.tasks, host, alertAfterMs, ...changes };
-        const now = judge(before, account, asked);
-        // Alertmanager forgets its alerts when it restarts, and expects clients to repeat them.
-        const again = alerts.format === "alertmanager" ? reminder(now.incident, account, asked) : undefined;
-        const isSent = now.owed.some((one) => one.channel === "webhook" && one.tells.length > 0);
-        const ofProtections = judgeProtections(open, account, asked, now.owed);
-        const repeated: readonly Owed[] = [
-          ...again === undefined || isSent
-            ? []
-            : [{ channel: "webhook", message: again, tells: [] } as const],
-          ...alerts.format === "alertmanager" ? ofProtections.reminders : [],
-        ];
-        return { ...now, ofProtections, repeated, account, alerts, record };
+  /** Sends the alerts of these runs and returns true, unless `waits` postpones them. */
+  async function notify(
+    runs: readonly AlertedRun[],
+    waits: (alerts: readonly Alert[]) => boolean,
+  ): Promise<boolean> {
+    let isSent = false;
+    await locked(runs.map(({ summary }) => `.alerts-${fileNameOf(summary.service)}`), async () => {
+      const decided = await Promise.all(runs.map(async (run) => {
+        const file = await openSentRecord(dir, run.summary.service);
+        return { ...run, ...dueAlerts(file.record, run, host), file };
       }));
-      const letters = judged.flatMap(({ ofProtections, repeated, alerts }) =>
-        [...ofProtections.owed, ...repeated].map((one): Letter => ({ owed: one, alerts }))
+      if (waits(decided.flatMap(({ alerts }) => alerts))) return;
+      isSent = true;
+      const errors = await send(
+        decided.flatMap(({ alerts, receivers }) => alerts.map((alert) => ({ alert, receivers }))),
       );
-      if (waits(letters.map(({ owed }) => owed))) return;
-      told = true;
-      const errors = await send(letters);
-      const done = new Set(letters.map((one) => one.owed).filter((one) => !errors.has(one)));
-      for (const { account, record, incident, owed, ofProtections, repeated } of judged) {
-        const sent = owed.filter((one) => done.has(one)), { outage } = record.told;
-        const next = withProvisional(after(incident, owed, sent), account, outage);
-        // The alert of a protection may have taken the place of one about changes.
-        const withChanges = ofProtections.owed.slice(0, owed.length);
-        const late = missedAfter(record.told.late ?? {}, account, withChanges, done);
-        try {
-          await record.keep({
-            ...(next === undefined ? {} : { incident: next }),
-            protections: ofProtections.after(done),
-            late,
-            outage: outageAfter(account, outage, owed, sent),
-            ...begunAfter(record.told, account, done),
-            ...unsentAfter(record.told, account, [...ofProtections.owed, ...repeated], errors),
-          });
-        } catch (error) {
+      for (const { summary, file, recordAfter } of decided) {
+        await file.write(recordAfter(errors)).catch((error) =>
           unwritten(
-            `which alerts of ${account.service} were sent (each run sends these alerts again until ${dir} can be written)`,
+            `which alerts of ${summary.service} were sent (each run sends these alerts again until ${dir} can be written)`,
             error,
-          );
-        }
+          )
+        );
       }
     });
-    return told;
+    return isSent;
   }
 
   /** Sends these, and returns the error of each that did not arrive. */
-  async function send(letters: readonly Letter[]): Promise<ReadonlyMap<Owed, string>> {
+  async function send(deliveries: readonly Delivery[]): Promise<ReadonlyMap<Alert, string>> {
     const groups = Map.groupBy(
-      letters,
-      ({ owed, alerts }) =>
-        // A change is told of its own service.
-        isCommon(owed) && owed.message.changes.length === 0 &&
-          !(owed.channel === "webhook" && isPager(alerts.format))
-          ? JSON.stringify([owed.channel, alerts[owed.channel], owed.message.kind, owed.message.protection])
-          : owed,
+      deliveries,
+      ({ alert, receivers }) =>
+        // A change is reported for its own service.
+        isCommon(alert) && alert.message.changes.length === 0 &&
+          !(alert.channel === "webhook" && isPager(receivers.format))
+          ? JSON.stringify([
+            alert.channel,
+            receivers[alert.channel],
+            alert.message.kind,
+            alert.message.protection,
+          ])
+          : alert,
     );
     const failed = await Promise.all([...groups.values()].map(async (group) => {
       const [first, ...others] = group;
       if (first === undefined) return [];
-      const { owed: { channel, message }, alerts } = first;
-      const messages = joined([message, ...others.map((one) => one.owed.message)]);
-      const trouble = await deliver(channel, alerts, messages, dir);
-      if (trouble === undefined) return [];
-      const names = group.map((one) => one.owed.message.service).join(", ");
-      warn(`the ${message.kind} alert of ${names} was not sent: ${trouble}`);
-      return group.map((one) => [one.owed, trouble] as const);
+      const { alert: { channel, message }, receivers } = first;
+      const messages = joined([message, ...others.map((one) => one.alert.message)]);
+      const error = await deliver(channel, receivers, messages, dir);
+      if (error === undefined) return [];
+      const names = group.map((one) => one.alert.message.service).join(", ");
+      warn(`the ${message.kind} alert of ${names} was not sent: ${error}`);
+      return group.map((one) => [one.alert, error] as const);
     }));
     return new Map(failed.flat());
   }
 
   /** Updates one file with those of these runs that belong to it. */
-  async function writeMetrics(textfile: string, runs: readonly Account[]): Promise<void> {
+  async function writeMetrics(textfile: string, runs: readonly RunSummary[]): Promise<void> {
     const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
       c.services.map((one) => one.name)
     );
@@ -199,7 +169,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
           throw error;
         });
         const named = new Set(names);
-        const mine = runs.filter((account) => named.has(account.service));
+        const mine = runs.filter((summary) => named.has(summary.service));
         // Read by another user.
         const before = samplesIn(text);
         const samples = updated(before, mine, torn ? undefined : names);
@@ -214,90 +184,54 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
   }
 
   async function finish(services: readonly string[]): Promise<void> {
-    const finished = services.flatMap((name) => accounts.get(name) ?? []);
-    const byName = Map.groupBy(common.splice(0), (one) => one.account.service);
-    for (const name of services) accounts.delete(name);
+    const finished = services.flatMap((name) => summaries.get(name) ?? []);
+    const byName = Map.groupBy(common.splice(0), (one) => one.summary.service);
+    for (const name of services) summaries.delete(name);
     const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
     for (const textfile of textfiles) await writeMetrics(textfile, finished);
     // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
     const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
-    if (inOrder.length > 0) await tell(inOrder, () => false);
+    if (inOrder.length > 0) await notify(inOrder, () => false);
   }
 
   return {
-    onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
+    onEvent: (event) => void summaries.set(event.service, add(summaries.get(event.service), event)),
     onProtections(service, protections) {
-      const account = accounts.get(service);
-      if (account !== undefined) accounts.set(service, { ...account, protections });
+      const summary = summaries.get(service);
+      if (summary !== undefined) summaries.set(service, { ...summary, protections });
     },
     async interimMetrics(service) {
       const textfile = configs.find((c) => c.services.some(({ name }) => name === service))?.metrics
         ?.textfile;
-      const account = accounts.get(service);
-      if (textfile === undefined || account === undefined) return;
+      const summary = summaries.get(service);
+      if (textfile === undefined || summary === undefined) return;
       // `close` counts the run.
-      const { end: _, ...unended } = account;
+      const { end: _, ...unended } = summary;
       await writeMetrics(textfile, [unended]);
     },
     interimAlerts(service, cures) {
-      const account = accounts.get(service), { alerts, policy } = configured.get(service) ?? {};
+      const summary = summaries.get(service), { alerts, policy } = configured.get(service) ?? {};
       return async () => {
-        if (alerts === undefined || policy === undefined || account === undefined) return;
-        const interim = withoutProtectionProblems(interimOf(account, cures));
-        await tell([{ account: interim, alerts, alertAfterMs: policy.alertAfterMs }], () => false);
+        if (alerts === undefined || policy === undefined || summary === undefined) return;
+        await notify([{
+          summary: interimOf(summary, cures),
+          receivers: alerts,
+          alertAfterMs: policy.alertAfterMs,
+        }], () => false);
       };
     },
     async ended(service) {
-      const account = accounts.get(service);
+      const summary = summaries.get(service);
       const { alerts, policy } = configured.get(service) ?? {};
-      if (alerts !== undefined && policy !== undefined && account?.end !== undefined) {
-        const one = {
-          account: withoutProtectionProblems(account),
-          alerts,
-          alertAfterMs: policy.alertAfterMs,
-        };
-        if (!await tell([one], waitsForOthers)) common.push(one);
+      if (alerts !== undefined && policy !== undefined && summary?.end !== undefined) {
+        const one = { summary, receivers: alerts, alertAfterMs: policy.alertAfterMs };
+        if (!await notify([one], waitsForOthers)) common.push(one);
       }
       hasEnded.add(service);
     },
     flush: () => finish([...hasEnded]),
-    close: () => finish([...accounts.keys()]),
+    close: () => finish([...summaries.keys()]),
   };
-}
-
-/** The alerts that are still not delivered, for `status`. */
-function unsentAfter(
-  { unsent: before = [] }: Told,
-  { time, end }: Account,
-  owed: readonly Owed[],
-  errors: ReadonlyMap<Owed, string>,
-): Pick<Told, "unsent"> {
-  const unsent = CHANNELS.flatMap((channel) => {
-    const former = before.find((one) => one.channel === channel);
-    const own = owed.filter((one) => one.channel === channel);
-    // Neither a run that left the service to another one nor one that continues has tried again.
-    if (own.length === 0 && (end?.outcome === "yielded" || end?.isInterim)) return former ?? [];
-    const [why] = own.flatMap((one) => errors.get(one) ?? []);
-    return why === undefined ? [] : { channel, since: former?.since ?? time, why };
-  });
-  return unsent.length === 0 ? {} : { unsent };
-}
-
-/** Who has heard of a change that goes on, and of which. */
-function begunAfter(
-  { begun }: Told,
-  account: Account,
-  done: ReadonlySet<Owed>,
-): Pick<Told, "begun"> {
-  if (isWell(account)) return {};
-  const told = [...done].filter(({ message }) =>
-    message.service === account.service && message.kind === "change"
-  );
-  const all = {
-    ...begun,
-    ...Object.fromEntries(told.map(({ channel, message }) => [channel, message.fingerprint])),
-  };
-  return Object.keys(all).length === 0 ? {} : { begun: all };
 }
 
 async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
@@ -310,7 +244,7 @@ async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | und
     }
     return file;
   } catch {
-    // The state directory cannot be written: who needs it says so.
+    // The run itself reports a state directory that cannot be written.
     return undefined;
   }
 }

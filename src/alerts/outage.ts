@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Channel, Incident, Owed } from "./incident.ts";
+import { type Alert, type Channel, type Incident, union } from "./incident.ts";
 import { quorumFingerprint } from "./problems.ts";
-import type { Account, Outage } from "./run_summary.ts";
+import type { Outage, RunSummary } from "./run_summary.ts";
 
 /** An outage as the record of sent alerts has it. */
 export interface RecordedOutage extends Outage {
@@ -13,49 +13,50 @@ export interface RecordedOutage extends Outage {
   readonly provisional?: readonly Channel[];
 }
 
-/** The account with the start of an outage that an earlier run has found. */
-export function withOutage(account: Account, recorded: RecordedOutage | undefined): Account {
-  const { outage, heldSince } = account;
-  if (recorded === undefined || (recorded.until !== undefined && outage !== undefined)) return account;
+/** The summary with the start of an outage that an earlier run has found. */
+export function withOutage(summary: RunSummary, recorded: RecordedOutage | undefined): RunSummary {
+  const { outage, heldSince } = summary;
+  if (recorded === undefined || (recorded.until !== undefined && outage !== undefined)) return summary;
   const until = recorded.until ?? (outage === undefined ? heldSince : outage.until);
-  return { ...account, outage: { since: recorded.since, ...until !== undefined && { until } } };
+  return { ...summary, outage: { since: recorded.since, ...until !== undefined && { until } } };
 }
 
-/** The incident as if these channels had not heard of the lost quorum yet. */
+/** The incident as if these channels had not received the alert for the lost quorum yet. */
 export function withoutProvisional(
   incident: Incident | undefined,
-  { service, end }: Account,
+  { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
 ): Incident | undefined {
-  const fingerprint = quorumFingerprint(service), sent = incident?.told[fingerprint];
+  const fingerprint = quorumFingerprint(service), sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost" || end.isInterim) {
     return incident;
   }
   return {
     ...incident,
-    told: { ...incident.told, [fingerprint]: sent.filter((c) => !provisional.includes(c)) },
+    sent: { ...incident.sent, [fingerprint]: sent.filter((c) => !provisional.includes(c)) },
   };
 }
 
-/** Takes `withoutProvisional` back: a channel whose second alert has not arrived must still get the end of the outage. */
+/** Reverts `withoutProvisional`: a channel whose second alert has not arrived must still get the end of the outage. */
 export function withProvisional(
   incident: Incident | undefined,
-  { service, end }: Account,
+  { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
 ): Incident | undefined {
-  const fingerprint = quorumFingerprint(service), sent = incident?.told[fingerprint];
+  const fingerprint = quorumFingerprint(service), sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost") return incident;
-  return { ...incident, told: { ...incident.told, [fingerprint]: [...new Set([...sent, ...provisional])] } };
+  return { ...incident, sent: { ...incident.sent, [fingerprint]: union(sent, provisional) } };
 }
 
-/** What to record once `sent` of the `owed` alerts have arrived. An outage that has ended stays until all alerts have. */
+/** What to record after the service's `alerts` were sent. An outage that has ended stays until all of them have arrived. */
 export function outageAfter(
-  { outage, end }: Account,
+  { outage, end }: RunSummary,
   recorded: RecordedOutage | undefined,
-  owed: readonly Owed[],
-  sent: readonly Owed[],
+  alerts: readonly Alert[],
+  delivered: ReadonlySet<Alert>,
 ): RecordedOutage | undefined {
-  if (outage?.until !== undefined) return sent.length === owed.length ? undefined : outage;
+  const sent = alerts.filter((alert) => delivered.has(alert));
+  if (outage?.until !== undefined) return sent.length === alerts.length ? undefined : outage;
   const channels = sent.filter(({ message }) => message.kind === "quorumLost").map(({ channel }) => channel);
   const before = recorded?.provisional ?? [];
   const provisional = end?.isInterim ? [...before, ...channels] : before.filter((c) => !channels.includes(c));

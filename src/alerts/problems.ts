@@ -7,22 +7,21 @@
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
 import { needsPerson, type Refusal } from "../model/refusal.ts";
-import type { Account } from "./run_summary.ts";
+import type { RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 
-/** Kinds of messages that say that something is wrong, the worst first. */
-const WRONG = ["quorumLost", "failure", "refusal"] as const;
-type Wrong = typeof WRONG[number];
+/** The kinds of alert that report a problem. */
+type ProblemKind = "quorumLost" | "failure" | "refusal";
 
-export interface Trouble {
-  readonly kind: Wrong;
-  /** The same for what is the same trouble. */
-  readonly fingerprint: string;
+export interface Problem {
+  readonly kind: ProblemKind;
+  /** The fingerprint, which stays the same while the problem lasts. */
+  readonly key: string;
   /** Left out: a step that failed. */
   readonly refusal?: Refusal;
-  /** It may pass by itself, as a blip of the network does: it is told once it has lasted for `policy.alertAfter`. */
-  readonly patient: boolean;
-  /** Fingerprints of what this one says as well: a host that is missing from a lost quorum is no news afterwards. */
+  /** It often ends without an operator, so its alert waits for `policy.alertAfter`. */
+  readonly mayPass: boolean;
+  /** The keys of problems that this one includes: a host that is missing from a lost quorum gets no alert of its own. */
   readonly covers: readonly string[];
 }
 
@@ -31,40 +30,40 @@ const QUORUM = "quorum";
 /** The fingerprint of a lost quorum of this service. */
 export const quorumFingerprint = (service: string): string => hashOf([service, QUORUM]);
 
-/** What needs a person, the worst first. */
-export function troublesOf(account: Account): readonly Trouble[] {
-  const { service, end, refusals, seen } = account;
-  const of = (kind: Wrong, about: unknown, refusal?: Refusal, patient = false): Trouble => ({
+/** The problems that need an operator, the worst first. */
+export function problemsOf(summary: RunSummary): readonly Problem[] {
+  const { service, end, refusals, seen } = summary;
+  const of = (kind: ProblemKind, about: unknown, refusal?: Refusal, mayPass = false): Problem => ({
     kind,
-    fingerprint: hashOf([service, about]),
+    key: hashOf([service, about]),
     ...(refusal === undefined ? {} : { refusal }),
-    patient,
+    mayPass,
     covers: refusal?.reason?.kind === "quorumLost"
       ? refusal.reason.missing.map((node) => hashOf([service, ["host", node]]))
       : [],
   });
-  const asking = refusals.filter((r) => needsPerson(r) && !isUpgradePause(r)).map((r) =>
-    of("refusal", aboutOf(r), r, mayPass(r, account))
+  const refused = refusals.filter((r) => needsPerson(r) && !isUpgradePause(r)).map((r) =>
+    of("refusal", aboutOf(r), r, isTransient(r, summary))
   );
   const found = end?.outcome === "failed"
-    ? [of("failure", changeOf(account) ?? "run")]
+    ? [of("failure", changeOf(summary) ?? "run")]
     : end?.outcome === "quorumLost"
     ? [of("quorumLost", QUORUM, refusals[0])]
     : end?.outcome === "refused" || end?.outcome === "unfinished"
-    ? asking
+    ? refused
     : [];
   const standing = (seen?.troubles ?? []).map((r) =>
     of("refusal", aboutOf(r), r, r.reason?.kind !== "refusesWrites" && r.reason?.kind !== "diverged")
   );
-  const known = new Set(found.map((t) => t.fingerprint));
-  return end === undefined ? [] : [...found, ...standing.filter((t) => !known.has(t.fingerprint))];
+  const known = new Set(found.map((t) => t.key));
+  return end === undefined ? [] : [...found, ...standing.filter((t) => !known.has(t.key))];
 }
 
 /**
- * Whether it often ends by itself, as a reboot or a short fault of a network does. A lost host counts only while the service
+ * Whether it often ends without an operator, as a reboot or a short network fault does. A lost host counts only while the service
  * is seen to have its quorum: otherwise the host may have taken the quorum with it.
  */
-function mayPass({ reason }: Refusal, { seen }: Account): boolean {
+function isTransient({ reason }: Refusal, { seen }: RunSummary): boolean {
   switch (reason?.kind) {
     case "reachesNobody":
     case "leaseUnknown":
@@ -78,18 +77,18 @@ function mayPass({ reason }: Refusal, { seen }: Account): boolean {
   }
 }
 
-/** Whether this trouble of a service is one of the management node itself, and so of all its services at once. */
+/** Whether this is a problem of the management node, and so of all its services at once. */
 export const isOfManager = (service: string, fingerprint: string): boolean =>
   ["reachesNobody", "leaseUnknown"].some((about) => hashOf([service, about]) === fingerprint);
 
-/** As the tries of a change are counted: "add:n4". */
-function changeOf({ changes }: Account): string | undefined {
+/** The key under which the attempts of a change are counted: "add:n4". */
+function changeOf({ changes }: RunSummary): string | undefined {
   const last = changes.at(-1);
   if (last === undefined) return undefined;
   return last.case === "replace" ? `add:${last.subject.split("→").at(-1)}` : `${last.case}:${last.subject}`;
 }
 
-/** What a refusal is about. Errors come and go in other words, and a host is off all the same. */
+/** What a refusal is about. A host that is down stays one problem, although its error text varies. */
 function aboutOf({ rule, reason, evidence }: Refusal): unknown {
   switch (reason?.kind) {
     case undefined:
@@ -116,7 +115,7 @@ export const hashOf = (what: unknown): string =>
     .digest("hex").slice(0, 16);
 
 /** The refusals of these problems that did not decide how the run ended. */
-export const standingOf = (troubles: readonly Trouble[], account: Account): readonly Refusal[] =>
-  troubles.flatMap(({ refusal }) =>
-    refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
+export const standingOf = (problems: readonly Problem[], summary: RunSummary): readonly Refusal[] =>
+  problems.flatMap(({ refusal }) =>
+    refusal === undefined || summary.refusals.includes(refusal) ? [] : [refusal]
   );

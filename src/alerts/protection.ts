@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { metricsFailure } from "./metrics_failure.ts";
-import { recordAt, recordPath } from "./sent_record.ts";
+import { openSentRecord } from "./sent_record.ts";
 import { broken, notConfigured, type ProtectionState, unknown, working } from "../model/protection.ts";
 import type { Config } from "../config/config.ts";
 
@@ -53,7 +53,7 @@ export async function alertsState(
 ): Promise<ProtectionState> {
   const { webhook, command } = config?.alerts ?? {};
   if (webhook === undefined && command === undefined) return notConfigured("the config has no `alerts:`");
-  const { told: { unsent = [] } } = await recordAt(recordPath(dir, service.name));
+  const { record: { unsent } } = await openSentRecord(dir, service.name);
   if (unsent.length === 0) return working("no alert is undelivered");
   return broken(
     "alerts are not delivered",

@@ -1,12 +1,13 @@
 /**
- * Resolves the alert for a lost quorum when the quorum returns but the incident goes on, as when one of two dead hosts is back.
+ * Resolves the alert for a lost quorum when the quorum returns but the incident continues, as when one of two dead hosts is back.
  *
  * @module
  */
-import type { Asked, Incident, Judged, Owed } from "./incident.ts";
+import type { AlertOptions } from "./alert_options.ts";
+import { type Alert, type Incident, type Transition, wasSent } from "./incident.ts";
 import { messageOf } from "./message.ts";
-import { hashOf, quorumFingerprint, standingOf, type Trouble } from "./problems.ts";
-import type { Account } from "./run_summary.ts";
+import { hashOf, type Problem, quorumFingerprint, standingOf } from "./problems.ts";
+import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
 /**
@@ -14,36 +15,36 @@ import { withMissed } from "./undelivered.ts";
  * arrived, so the next loss is sent at once. `due`: the problems that remain.
  */
 export function withQuorumReturn(
-  judged: Judged,
+  transition: Transition,
   recorded: Incident | undefined,
-  account: Account,
-  due: readonly Trouble[],
-  { channels, on, host, late }: Asked,
-): Judged {
-  const { owed, incident } = judged;
-  const { service, seen, end } = account;
+  summary: RunSummary,
+  due: readonly Problem[],
+  { channels, on, host, missed }: AlertOptions,
+): Transition {
+  const { alerts, incident } = transition;
+  const { service, seen, end } = summary;
   const fingerprint = quorumFingerprint(service);
   const isBack = seen?.state === "held" && end?.outcome !== "quorumLost";
   if (!isBack || incident === undefined || recorded === undefined || recorded.ended !== undefined) {
-    return judged;
+    return transition;
   }
-  const knew = channels.filter((channel) => recorded.told[fingerprint]?.includes(channel));
-  if (knew.length === 0) return judged;
-  const waiting = on.includes("recovery") ? knew : [];
-  const remaining = due.filter((t) => on.includes(t.kind)).map((t) => t.fingerprint);
+  const notified = channels.filter((channel) => wasSent(recorded, fingerprint, channel));
+  if (notified.length === 0) return transition;
+  const waiting = on.includes("recovery") ? notified : [];
+  const remaining = due.filter((t) => on.includes(t.kind)).map((t) => t.key);
   const about = { host, fingerprint, since: recorded.since, remaining };
-  const returns = waiting.map((channel): Owed => {
-    const missed = owed.some((one) => one.channel === channel) ? undefined : late?.[channel];
+  const returns = waiting.map((channel): Alert => {
+    const changes = alerts.some((one) => one.channel === channel) ? undefined : missed?.[channel];
     return {
       channel,
-      message: messageOf("recovery", withMissed(account, missed), about, standingOf(due, account)),
+      message: messageOf("recovery", withMissed(summary, changes), about, standingOf(due, summary)),
       // The channel must stay in the record, or it would miss the end of the incident.
-      tells: [hashOf([service, "quorumReturned"])],
+      reports: [hashOf([service, "quorumReturned"])],
       resolves: fingerprint,
     };
   });
   return {
-    owed: [...returns, ...owed],
-    incident: { ...incident, told: { ...incident.told, [fingerprint]: waiting } },
+    alerts: [...returns, ...alerts],
+    incident: { ...incident, sent: { ...incident.sent, [fingerprint]: waiting } },
   };
 }

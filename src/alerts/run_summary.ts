@@ -17,19 +17,19 @@ export interface Outage {
   readonly until?: string;
 }
 
-export interface Account {
+export interface RunSummary {
   readonly service: string;
   readonly run: string;
-  /** ISO 8601 in UTC: of the newest event. */
+  /** The time of the newest event; ISO 8601 in UTC. */
   readonly time: string;
-  /** What was begun to be changed, in its order. */
+  /** The changes that were started, in their order. */
   readonly changes: readonly NamedChange[];
-  /** Those that were completed: of the others some were refused halfway, or turned out to be another manager's work. */
+  /** The changes that were completed. The others were refused halfway, failed, or were left to another manager. */
   readonly done: readonly NamedChange[];
-  /** Of the end of the run; a lost quorum's is among them. */
+  /** The refusals with which the run ended, including that of a lost quorum. */
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure & { readonly step: string };
-  /** What the newest look saw. */
+  /** The result of the newest check. */
   readonly seen?: {
     readonly state: string;
     readonly quorum: Quorum;
@@ -38,20 +38,20 @@ export interface Account {
     readonly maintenance?: number;
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     readonly manageable: Readonly<Record<string, boolean>>;
-    /** What needs a person although nothing has to be changed. */
+    /** Problems that need an operator, although no change is due. */
     readonly troubles: readonly Refusal[];
     /** The quorum is lost, and this is no election. */
     readonly outage?: Refusal;
   };
   /** The reports of settings that a change has altered although its plan did not show that. */
   readonly unplanned?: readonly string[];
-  /** The newest one that this run has seen. */
+  /** The newest outage that this run has seen. */
   readonly outage?: Outage;
   /** Since when every check of this run has found the quorum held. */
   readonly heldSince?: string | undefined;
   /** As they are after the run. Left out: it did not check the nodes. */
   readonly protections?: readonly Protection[];
-  /** There once it has ended. */
+  /** Present once the run has ended. */
   readonly end?: {
     readonly outcome: Outcome;
     readonly changed: number;
@@ -62,10 +62,10 @@ export interface Account {
   };
 }
 
-/** The account with one more event. */
-export function add(before: Account | undefined, event: Event): Account {
+/** The summary with one more event. */
+export function add(before: RunSummary | undefined, event: Event): RunSummary {
   const { service, run, time } = event;
-  const now: Account = { changes: [], done: [], refusals: [], ...before, service, run, time };
+  const now: RunSummary = { changes: [], done: [], refusals: [], ...before, service, run, time };
   switch (event.event) {
     case "observed": {
       const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
@@ -102,17 +102,17 @@ export function add(before: Account | undefined, event: Event): Account {
   }
 }
 
-const withLoss = (account: Account): Account =>
-  account.outage !== undefined && account.outage.until === undefined
-    ? account
-    : { ...account, outage: { since: account.time } };
+const withLoss = (summary: RunSummary): RunSummary =>
+  summary.outage !== undefined && summary.outage.until === undefined
+    ? summary
+    : { ...summary, outage: { since: summary.time } };
 
 const REPAIRING =
   "nothing to do yet: Quorate is repairing this problem, and will send another alert with the result";
 
 /** A run that continues, as if it had ended with its newest check. `cures`: it is about to end an alarm. */
-export function interimOf(account: Account, cures?: "alarm"): Account {
-  const { seen, failure: _, protections: __, ...rest } = account;
+export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
+  const { seen, failure: _, protections: __, ...rest } = summary;
   const troubles = seen?.troubles.map((r) =>
     cures && r.reason?.kind === "refusesWrites" ? { ...r, unblock: REPAIRING } : r
   );

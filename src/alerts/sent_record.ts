@@ -5,23 +5,23 @@
  * @module
  */
 import { dirname, join } from "node:path";
+import * as v from "valibot";
 import { writeAside } from "../state/atomic_write.ts";
 import { fileNameOf } from "../state/store.ts";
-import type { Channel, Incident } from "./incident.ts";
-import type { ProtectionIncident, ProtectionIncidents } from "./protection_incidents.ts";
+import type { Channel, Incidents } from "./incident.ts";
 import type { RecordedOutage } from "./outage.ts";
-import type { Late } from "./undelivered.ts";
 import { hashOf } from "./problems.ts";
+import { sentRecordSchema, storedForm } from "./sent_format.ts";
+import type { MissedChanges } from "./undelivered.ts";
 
-export interface Told {
-  readonly incident?: Incident;
-  readonly protections?: ProtectionIncidents;
+export interface SentRecord {
+  readonly incidents: Incidents;
   readonly outage?: RecordedOutage | undefined;
-  readonly late?: Late;
-  /** The fingerprint of the message about a change that goes on, by who has got it. */
-  readonly begun?: Readonly<Partial<Record<Channel, string>>>;
+  readonly missed: MissedChanges;
+  /** By channel: the fingerprint of the alert about an unfinished change. */
+  readonly begun: Readonly<Partial<Record<Channel, string>>>;
   /** Alerts that the last run could not deliver. */
-  readonly unsent?: readonly Unsent[];
+  readonly unsent: readonly Unsent[];
 }
 
 /** An alert that has not arrived. Each run tries again. */
@@ -32,34 +32,28 @@ export interface Unsent {
   readonly why: string;
 }
 
-/** Where the record of a service is in this state directory. */
-export const recordPath = (dir: string, service: string): string =>
-  join(dir, "alerts", `${fileNameOf(service)}.json`);
-
-interface Recorded {
-  readonly told: Told;
-  /** Writes what is to be known next time. Throws what the file system says where it can be kept nowhere. */
-  keep(told: Told): Promise<void>;
+interface SentRecordFile {
+  readonly record: SentRecord;
+  /** Throws the file system's error if neither place is writable. */
+  write(record: SentRecord): Promise<void>;
 }
 
 /** Writable under the hardening of our systemd unit as well, and there until the machine restarts. */
 const MEMORY = "/dev/shm";
 
-/** What stands at this path. What cannot be read is nothing, which costs a message at most. */
-export async function recordAt(path: string): Promise<Recorded> {
+/** `dir` is the state directory. An unreadable record counts as empty, which costs one repeated alert at most. */
+export async function openSentRecord(dir: string, service: string): Promise<SentRecordFile> {
+  const path = join(dir, "alerts", `${fileNameOf(service)}.json`);
   const folder = join(MEMORY, `quorate-${Deno.uid()}`);
   const spare = join(folder, `${hashOf(path)}.json`);
   // Written while the other could not be: it is the newer one.
   const spared = await isOurs(folder) ? await textAt(spare) : undefined;
   const before = spared ?? await textAt(path) ?? "";
   return {
-    told: toldIn(before),
-    async keep({ incident, protections = {}, late = {}, begun, unsent, outage }) {
-      const some = (map: object): object | undefined => Object.keys(map).length === 0 ? undefined : map;
-      const all = { ...incident, protections: some(protections), late: some(late), begun, unsent, outage };
-      const text = JSON.stringify(all);
-      const none = text === "{}";
-      const now = none ? "" : text + "\n";
+    record: recordIn(before),
+    async write(record) {
+      const stored = storedForm(record), none = stored === undefined;
+      const now = none ? "" : JSON.stringify(stored) + "\n";
       if (now === before && spared === undefined) return;
       try {
         if (none) await removed(path);
@@ -90,54 +84,10 @@ const removed = (path: string): Promise<void> =>
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   });
 
-function toldIn(text: string): Told {
+function recordIn(text: string): SentRecord {
   try {
-    const { protections, late, begun, unsent, outage, ...incident } = JSON.parse(text);
-    return {
-      ...(isIncident(incident) ? { incident } : {}),
-      ...(areProtectionIncidents(protections) ? { protections } : {}),
-      ...(isOutage(outage) ? { outage } : {}),
-      ...(isLate(late) ? { late } : {}),
-      ...(isRecord(begun) ? { begun } : {}),
-      ...(Array.isArray(unsent) && unsent.every(isUnsent) ? { unsent } : {}),
-    };
+    return v.parse(sentRecordSchema, JSON.parse(text));
   } catch {
-    return {};
+    return { incidents: {}, missed: {}, begun: {}, unsent: [] };
   }
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null;
-
-const isIncident = (
-  value: Readonly<Record<string, unknown>>,
-): value is Readonly<Record<string, unknown>> & Incident =>
-  typeof value["since"] === "string" && isRecord(value["told"]) &&
-  ["met", "gone"].every((key) => value[key] === undefined || isRecord(value[key])) &&
-  Object.values(value["told"]).every(Array.isArray) &&
-  (value["ended"] === undefined || Array.isArray(value["ended"]));
-
-const areProtectionIncidents = (value: unknown): value is ProtectionIncidents =>
-  isRecord(value) && Object.values(value).every(isProtectionIncident);
-
-const isProtectionIncident = (value: unknown): value is ProtectionIncident =>
-  isRecord(value) && typeof value["since"] === "string" && Array.isArray(value["open"]) &&
-  isRecord(value["problems"]) &&
-  Object.values(value["problems"]).every((one) =>
-    isRecord(one) && typeof one["since"] === "string" && Array.isArray(one["sent"])
-  );
-
-const isOutage = (value: unknown): value is RecordedOutage =>
-  isRecord(value) && typeof value["since"] === "string" && typeof (value["until"] ?? "") === "string" &&
-  Array.isArray(value["provisional"] ?? []);
-
-const isUnsent = (value: unknown): value is Unsent =>
-  isRecord(value) && ["channel", "since", "why"].every((key) => typeof value[key] === "string");
-
-const isLate = (value: unknown): value is Late =>
-  isRecord(value) &&
-  Object.values(value).every((one) =>
-    isRecord(one) && typeof one["since"] === "string" && typeof one["run"] === "string" &&
-    Array.isArray(one["changes"]) &&
-    one["changes"].every(isRecord)
-  );

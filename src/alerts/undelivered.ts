@@ -4,46 +4,46 @@
  *
  * @module
  */
-import type { Account } from "./run_summary.ts";
-import type { Channel, Owed } from "./incident.ts";
+import type { RunSummary } from "./run_summary.ts";
+import type { Alert, Channel } from "./incident.ts";
 
-/** What one receiver has missed. */
+/** The changes that one channel has missed. */
 interface Missed {
   /** When the first message about them was due; ISO 8601 in UTC. */
   readonly since: string;
   /** The run that made the last of them. */
   readonly run: string;
-  /** Those that were completed: what was only begun is begun again. */
-  readonly changes: Account["changes"];
+  /** Only completed changes, because a later run starts the others again. */
+  readonly changes: RunSummary["changes"];
 }
-export type Late = Readonly<Partial<Record<Channel, Missed>>>;
+export type MissedChanges = Readonly<Partial<Record<Channel, Missed>>>;
 
-/** Older ones are in the journal alone. */
-const MOST = 20;
+/** Older changes are only in the journal. */
+const MAX_CHANGES = 20;
 /** A receiver that is gone for good must not hold up each run until its message times out. */
-const GIVEN_UP_MS = 7 * 24 * 3_600_000;
+const GIVE_UP_AFTER_MS = 7 * 24 * 3_600_000;
 
-/** The run as a receiver should hear of it: with the changes that it has missed. */
-export function withMissed(account: Account, missed: Missed | undefined): Account {
+/** The run with the changes that a channel has missed. */
+export function withMissed(summary: RunSummary, missed: Missed | undefined): RunSummary {
   const former = missed?.changes ?? [];
-  return { ...account, changes: [...former, ...account.changes], done: [...former, ...account.done] };
+  return { ...summary, changes: [...former, ...summary.changes], done: [...former, ...summary.done] };
 }
 
-/** What is still missed once these messages were sent and `done` have arrived. */
+/** The changes that are still missed after these alerts were sent. */
 export function missedAfter(
-  before: Late,
-  account: Account,
-  owed: readonly Owed[],
-  done: ReadonlySet<Owed>,
-): Late {
+  before: MissedChanges,
+  summary: RunSummary,
+  alerts: readonly Alert[],
+  delivered: ReadonlySet<Alert>,
+): MissedChanges {
   return Object.fromEntries(
-    owed.filter((one) => !done.has(one)).flatMap(({ channel }) => {
+    alerts.filter((one) => !delivered.has(one)).flatMap(({ channel }) => {
       const former = before[channel];
-      const tooLate = Date.parse(account.time) - Date.parse(former?.since ?? account.time) > GIVEN_UP_MS;
+      const tooLate = Date.parse(summary.time) - Date.parse(former?.since ?? summary.time) > GIVE_UP_AFTER_MS;
       const missed = tooLate ? undefined : former;
-      const changes = withMissed(account, missed).done.slice(-MOST);
-      const run = account.done.length === 0 ? missed?.run : account.run;
-      return changes.length === 0 ? [] : [[channel, { since: missed?.since ?? account.time, run, changes }]];
+      const changes = withMissed(summary, missed).done.slice(-MAX_CHANGES);
+      const run = summary.done.length === 0 ? missed?.run : summary.run;
+      return changes.length === 0 ? [] : [[channel, { since: missed?.since ?? summary.time, run, changes }]];
     }),
   );
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { recordAt, recordPath } from "../alerts/sent_record.ts";
+import { openSentRecord } from "../alerts/sent_record.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import type { ReadinessRun } from "../features/readiness/node_tests.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
@@ -32,11 +32,11 @@ export async function glanceAt(
 ): Promise<Glance> {
   try {
     const looked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, { told: { unsent = [] } }] = await Promise.all([
+    const [seen, uptimes, readiness, { record: { unsent } }] = await Promise.all([
       withDiagnostics(run, looked.seen),
       uptimesOf(run, looked.seen),
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, looked.seen),
-      recordAt(recordPath(dir, run.service.name)),
+      openSentRecord(dir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { debianPackages } from "../../lab/packages.ts";
 import { sh, until } from "../../lab/process.ts";
 import { metricsText, updated } from "../../src/alerts/metrics.ts";
-import { type Account, add } from "../../src/alerts/run_summary.ts";
+import { add, type RunSummary } from "../../src/alerts/run_summary.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { quorumOf } from "../../src/model/quorum.ts";
 import { broken, type Protection, working } from "../../src/model/protection.ts";
@@ -89,9 +89,9 @@ function seriesOf(
   stalled: boolean,
   protections: readonly Protection[] = [],
 ): readonly { series: string; values: string }[] {
-  const account = events("metadata", run).reduce<Account | undefined>(add, undefined);
-  assert.ok(account);
-  const samples = updated(new Map(), [{ ...account, protections }], ["metadata"]);
+  const summary = events("metadata", run).reduce<RunSummary | undefined>(add, undefined);
+  assert.ok(summary);
+  const samples = updated(new Map(), [{ ...summary, protections }], ["metadata"]);
   return metricsText(samples, "1", "/q.prom").split("\n").filter((line) => /^quorate/.test(line)).map(
     (line) => {
       const [series = "", value] = line.split(" ");

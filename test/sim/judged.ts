@@ -4,7 +4,7 @@
  */
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import { add } from "../../src/alerts/run_summary.ts";
-import { troublesOf } from "../../src/alerts/problems.ts";
+import { problemsOf } from "../../src/alerts/problems.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { subjects } from "./subject.ts";
 
@@ -18,15 +18,15 @@ export async function judged(first: number, count: number): Promise<unknown> {
       );
       const about = { time: "", run: "", service };
       const refused = add(undefined, { ...about, event: "refused", refusals });
-      const account = add(refused, { ...about, event: "runEnded", outcome, changed: 0, ms: 0 });
+      const summary = add(refused, { ...about, event: "runEnded", outcome, changed: 0, ms: 0 });
       all.push({
         service,
         seed,
         violated: violation?.invariant,
         exitCode: exitCodeOf[outcome],
         refused: refusals.map(({ rule, reason, actionable }) => ({ rule, reason, actionable })),
-        alert: troublesOf(account)[0]?.kind,
-        fingerprints: troublesOf(account).map((t) => t.fingerprint),
+        alert: problemsOf(summary)[0]?.kind,
+        fingerprints: problemsOf(summary).map((t) => t.key),
         ...{ runs, ends, rules, changes },
       });
     }

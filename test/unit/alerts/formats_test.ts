@@ -5,7 +5,7 @@ import { ends, World, world } from "../engine/world.ts";
 import { fakeService } from "../fake_service.ts";
 import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";
 import { testMessage } from "../../../src/alerts/message.ts";
-import { recordAt, recordPath } from "../../../src/alerts/sent_record.ts";
+import { openSentRecord } from "../../../src/alerts/sent_record.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import { type Change, namedChange } from "../../../src/model/change.ts";
@@ -106,13 +106,12 @@ Deno.test("a completed task sends no alert, unless the config asks for it or it 
 
 Deno.test("an alert that cannot be sent is recorded for status until it is sent", async () => {
   using dir = tempFolder();
-  const unsent = async () =>
-    (await recordAt(recordPath(dir.path, "metadata"))).told.unsent?.map((one) => one.why);
+  const unsent = async () => (await openSentRecord(dir.path, "metadata")).record.unsent.map((one) => one.why);
   await runWith(dir.path, { command: ["/bin/false"] }, hostDown);
   await runWith(dir.path, { command: ["/bin/false"] }, runs.yielded);
   assert.deepEqual(await unsent(), ["/bin/false exited with code 1"]);
   await runWith(dir.path, { command: ["/bin/true"] }, hostDown);
-  assert.equal(await unsent(), undefined);
+  assert.deepEqual(await unsent(), []);
 });
 
 Deno.test("a quorum that returns while a host stays down resolves only its own alert, and pages again", async () => {

@@ -1,23 +1,27 @@
 import assert from "node:assert/strict";
+import * as v from "valibot";
 import type { Failure, Happening } from "../../../src/model/event.ts";
 import type { Trouble } from "../../../src/model/fleet.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
-import type { Account } from "../../../src/alerts/run_summary.ts";
-import { after, type Asked, type Incident, judge } from "../../../src/alerts/incident.ts";
-import { type Late, missedAfter } from "../../../src/alerts/undelivered.ts";
-import { troublesOf } from "../../../src/alerts/problems.ts";
+import type { RunSummary } from "../../../src/alerts/run_summary.ts";
+import type { AlertOptions } from "../../../src/alerts/alert_options.ts";
+import { afterDelivery, type Incident, SERVICE } from "../../../src/alerts/incident.ts";
+import { sentRecordSchema } from "../../../src/alerts/sent_format.ts";
+import { serviceAlerts } from "../../../src/alerts/service_alerts.ts";
+import { missedAfter, type MissedChanges } from "../../../src/alerts/undelivered.ts";
+import { problemsOf } from "../../../src/alerts/problems.ts";
 import { lasting } from "../../../src/report/format.ts";
 import { runs } from "../report/samples.ts";
-import { accountOf, recovered } from "./receiver.ts";
+import { recovered, summaryOf } from "./receiver.ts";
 
-const refusedBy = (...refusals: readonly Refusal[]): Account =>
-  accountOf([
+const refusedBy = (...refusals: readonly Refusal[]): RunSummary =>
+  summaryOf([
     { event: "refused", refusals },
     { event: "runEnded", outcome: "refused", changed: 0, ms: 400 },
   ]);
 /** As an author's own playbook says it: in words alone. */
-const refusedFor = (evidence: string): Account => refusedBy({ rule: "S8", evidence, unblock: "do it" });
+const refusedFor = (evidence: string): RunSummary => refusedBy({ rule: "S8", evidence, unblock: "do it" });
 const waits: Refusal = {
   rule: "S8",
   evidence: "it failed a moment ago",
@@ -25,51 +29,59 @@ const waits: Refusal = {
   reason: { kind: "triedJustNow", change: "add:n4", tries: 1, waitMs: 8_000 },
   actionable: false,
 };
-const all: Asked = {
+const all: AlertOptions = {
   channels: ["webhook", "command"],
   on: ["change", "refusal", "failure", "quorumLost", "recovery"],
   host: "mg",
   alertAfterMs: 300_000,
 };
-const webhook: Asked = { ...all, channels: ["webhook"] }, command: Asked = { ...all, channels: ["command"] };
-const fingerprintOf = (account: Account): string => troublesOf(account)[0]?.fingerprint ?? "none";
+const webhook: AlertOptions = { ...all, channels: ["webhook"] },
+  command: AlertOptions = { ...all, channels: ["command"] };
+const fingerprintOf = (summary: RunSummary): string => problemsOf(summary)[0]?.key ?? "none";
 
-/** What is told through runs one after the other; `reached` says who can be. */
-function told(
-  accounts: readonly Account[],
-  asked = all,
+/** The incident in a file with this content. */
+const stored = (content: object): Incident =>
+  v.parse(sentRecordSchema, content).incidents[SERVICE] ?? assert.fail();
+
+/** The alerts that arrive in a series of runs. `reached` says whether a channel accepts them. */
+function alertsIn(
+  summaries: readonly RunSummary[],
+  options = all,
   reached: (channel: string, run: number) => boolean = () => true,
-): { readonly said: readonly string[]; readonly left: Incident | undefined } {
-  const said: string[] = [];
+): { readonly sent: readonly string[]; readonly left: Incident | undefined } {
+  const sent: string[] = [];
   let left: Incident | undefined;
-  let late: Late = {};
-  accounts.forEach((account, run) => {
-    const { owed, incident } = judge(left, account, { ...asked, late });
-    const done = owed.filter((one) => reached(one.channel, run));
-    late = missedAfter(late, account, owed, new Set(done));
-    said.push(...done.map((one) => `${run} ${one.channel} ${one.message.kind}`));
-    left = after(incident, owed, done);
+  let late: MissedChanges = {};
+  summaries.forEach((summary, run) => {
+    const transition = serviceAlerts(left, summary, { ...options, missed: late }), { alerts } = transition;
+    const done = alerts.filter((one) => reached(one.channel, run));
+    late = missedAfter(late, summary, alerts, new Set(done));
+    sent.push(...done.map((one) => `${run} ${one.channel} ${one.message.kind}`));
+    left = afterDelivery(transition, new Set(done));
   });
-  return { said, left };
+  return { sent, left };
 }
-const of = (name: keyof typeof runs): Account => accountOf(runs[name]);
-const series = (...names: readonly (keyof typeof runs)[]): readonly Account[] => names.map(of);
+const of = (name: keyof typeof runs): RunSummary => summaryOf(runs[name]);
+const series = (...names: readonly (keyof typeof runs)[]): readonly RunSummary[] => names.map(of);
 
-Deno.test("nothing to do is told to nobody, and remembered by nobody", () => {
-  assert.deepEqual(told(series("steady", "yielded", "steady")), { said: [], left: undefined });
+Deno.test("a steady service sends no alert and leaves no record", () => {
+  assert.deepEqual(alertsIn(series("steady", "yielded", "steady")), { sent: [], left: undefined });
 });
 
 Deno.test("one message for an incident and one for its end, however many runs meet it", () => {
   const many = series("refused", "refused", "refused", "yielded", "refused", "steady", "steady");
-  assert.deepEqual(told(many, webhook), {
-    said: ["0 webhook refusal", "5 webhook recovery"],
+  assert.deepEqual(alertsIn(many, webhook), {
+    sent: ["0 webhook refusal", "5 webhook recovery"],
     left: undefined,
   });
 });
 
-Deno.test("troubles that take turns are each told once, and the end once", () => {
-  const { said } = told(series("failed", "refused", "failed", "quorumLost", "refused", "converged"), command);
-  assert.deepEqual(said, [
+Deno.test("problems that alternate are each reported once, and the end once", () => {
+  const { sent } = alertsIn(
+    series("failed", "refused", "failed", "quorumLost", "refused", "converged"),
+    command,
+  );
+  assert.deepEqual(sent, [
     "0 command failure",
     "1 command refusal",
     "3 command quorumLost",
@@ -78,28 +90,28 @@ Deno.test("troubles that take turns are each told once, and the end once", () =>
   ]);
 });
 
-Deno.test("each change is told, and one that ends an incident with its end", () => {
-  assert.deepEqual(told(series("converged", "converged"), webhook).said, [
+Deno.test("each change is reported; one that ends an incident is reported with that end", () => {
+  assert.deepEqual(alertsIn(series("converged", "converged"), webhook).sent, [
     "0 webhook change",
     "1 webhook change",
   ]);
-  const { owed } = judge({ since: "t", told: { f: ["webhook"] } }, of("converged"), all);
-  assert.deepEqual(owed.map((one) => [one.channel, one.message.kind, one.message.changes[0]?.case]), [
+  const { alerts } = serviceAlerts(stored({ since: "t", told: { f: ["webhook"] } }), of("converged"), all);
+  assert.deepEqual(alerts.map((one) => [one.channel, one.message.kind, one.message.changes[0]?.case]), [
     ["webhook", "recovery", "add"],
     ["command", "change", "add"],
   ]);
 });
 
-Deno.test("a change is told while trouble goes on that was told before; a try that fails again is not", () => {
+Deno.test("a change is reported during an open incident, but an attempt that fails again is not", () => {
   const changed = at(6, of("converged"), [cannotManage("n3")]);
   const before = [0, 5].map(standing);
-  assert.deepEqual(told([...before, changed], webhook).said, ["1 webhook refusal", "2 webhook change"]);
-  assert.deepEqual(told(series("failed", "failed"), webhook).said, ["0 webhook failure"]);
+  assert.deepEqual(alertsIn([...before, changed], webhook).sent, ["1 webhook refusal", "2 webhook change"]);
+  assert.deepEqual(alertsIn(series("failed", "failed"), webhook).sent, ["0 webhook failure"]);
 });
 
-Deno.test("a change that was begun and refused is not told as made", () => {
+Deno.test("a change that was started and refused is not reported as completed", () => {
   const begun = { event: "changeStarted", case: "replace", subject: "n2→n5", steps: [] } as const;
-  const [one] = judge(undefined, accountOf([begun, ...runs.converged]), all).owed;
+  const [one] = serviceAlerts(undefined, summaryOf([begun, ...runs.converged]), all).alerts;
   assert.match(one?.message.text ?? "", /: completed: add n4\. /);
 });
 
@@ -107,62 +119,63 @@ Deno.test("a change that ended an incident is not lost with the message about th
   const missed = missedAfter(
     {},
     of("converged"),
-    judge({ since: "t", told: { f: ["webhook"] } }, of("converged"), webhook).owed,
+    serviceAlerts(stored({ since: "t", told: { f: ["webhook"] } }), of("converged"), webhook).alerts,
     new Set(),
   );
-  const ended: Incident = { since: "t", told: { f: ["webhook"] }, ended: [] };
-  const [end, ...others] = judge(ended, of("steady"), { ...webhook, late: missed }).owed;
+  const ended = stored({ since: "t", told: { f: ["webhook"] }, ended: [] });
+  const [end, ...others] = serviceAlerts(ended, of("steady"), { ...webhook, missed }).alerts;
   assert.deepEqual([end?.message.kind, others], ["recovery", []]);
   assert.match(end?.message.text ?? "", /resolved after add n4\. /);
-  const [late] = judge(undefined, { ...of("steady"), run: "r2" }, { ...webhook, late: missed }).owed;
+  const [late] = serviceAlerts(undefined, { ...of("steady"), run: "r2" }, { ...webhook, missed }).alerts;
   assert.deepEqual([late?.message.kind, late?.message.run], ["change", "r1"], "the run that the journal has");
 });
 
 Deno.test("a receiver that is down for ever costs no more than the newest changes", () => {
   const runs = Array.from({ length: 50 }, () => of("converged"));
-  const late = runs.reduce<Late>(
-    (sum, run) => missedAfter(sum, run, judge(undefined, run, { ...all, late: sum }).owed, new Set()),
+  const late = runs.reduce<MissedChanges>(
+    (sum, run) =>
+      missedAfter(sum, run, serviceAlerts(undefined, run, { ...all, missed: sum }).alerts, new Set()),
     {},
   );
   assert.deepEqual(Object.values(late).map((one) => one.changes.length), [20, 20]);
-  const monthLater = (run: Account): Late => {
+  const monthLater = (run: RunSummary): MissedChanges => {
     const now = at(30 * 24 * 60, run);
-    return missedAfter(late, now, judge(undefined, now, { ...all, late }).owed, new Set());
+    return missedAfter(late, now, serviceAlerts(undefined, now, { ...all, missed: late }).alerts, new Set());
   };
   assert.deepEqual(monthLater(of("steady")), {});
   assert.equal(monthLater(of("converged")).webhook?.changes.length, 1);
 });
 
-Deno.test("who was not reached is told at the next run, and the others are not told again", () => {
+Deno.test("a channel that was not reached gets the alert at the next run, and the others do not get it again", () => {
   const down = (channel: string, run: number): boolean => channel === "command" || run === 2 || run === 5;
   const many = series("refused", "refused", "refused", "steady", "steady", "steady", "steady");
-  assert.deepEqual(told(many, all, down), {
-    said: ["0 command refusal", "2 webhook refusal", "3 command recovery", "5 webhook recovery"],
+  assert.deepEqual(alertsIn(many, all, down), {
+    sent: ["0 command refusal", "2 webhook refusal", "3 command recovery", "5 webhook recovery"],
     left: undefined,
   });
 });
 
-Deno.test("who never heard of an incident does not hear of its end", () => {
-  const { said, left } = told(series("refused", "steady"), all, (channel) => channel === "command");
-  assert.deepEqual([said, left], [["0 command refusal", "1 command recovery"], undefined]);
+Deno.test("a channel that never got an incident does not get its end", () => {
+  const { sent, left } = alertsIn(series("refused", "steady"), all, (channel) => channel === "command");
+  assert.deepEqual([sent, left], [["0 command refusal", "1 command recovery"], undefined]);
 });
 
-Deno.test("what is not asked for is not told", () => {
-  assert.deepEqual(told(series("refused", "converged"), { ...all, on: ["failure"] }).said, []);
+Deno.test("only the configured kinds of alert are sent", () => {
+  assert.deepEqual(alertsIn(series("refused", "converged"), { ...all, on: ["failure"] }).sent, []);
   assert.deepEqual(
-    told(series("refused", "steady"), { ...all, on: ["refusal"], channels: ["webhook"] }).said,
+    alertsIn(series("refused", "steady"), { ...all, on: ["refusal"], channels: ["webhook"] }).sent,
     ["0 webhook refusal"],
   );
 });
 
 Deno.test("a refusal that only asks to wait is no news, in an incident or without one", () => {
   const waiting = refusedBy(waits);
-  assert.deepEqual(told([waiting, of("steady")]).said, []);
-  assert.deepEqual(told([of("failed"), waiting, of("failed"), waiting, of("steady")], webhook).said, [
+  assert.deepEqual(alertsIn([waiting, of("steady")]).sent, []);
+  assert.deepEqual(alertsIn([of("failed"), waiting, of("failed"), waiting, of("steady")], webhook).sent, [
     "0 webhook failure",
     "4 webhook recovery",
   ]);
-  assert.equal(troublesOf(refusedFor("nothing to do"))[0]?.kind, "refusal", "an author's own needs a person");
+  assert.equal(problemsOf(refusedFor("nothing to do"))[0]?.kind, "refusal", "an author's own needs a person");
 });
 
 Deno.test("the fingerprint is of the reason: not of words, of numbers, nor of what needs nobody", () => {
@@ -188,7 +201,7 @@ Deno.test("the fingerprint is of the reason: not of words, of numbers, nor of wh
 
 Deno.test("a change that fails is one trouble: whatever step it was, however it failed, and when it is given up", () => {
   const failed = (subject: string, failure: Partial<Failure>, id = `start:${subject}`): string =>
-    fingerprintOf(accountOf([
+    fingerprintOf(summaryOf([
       { event: "changeStarted", case: "add", subject, steps: [] },
       {
         event: "stepFailed",
@@ -205,20 +218,20 @@ Deno.test("a change that fails is one trouble: whatever step it was, however it 
   assert.notEqual(failed("n5", {}), one);
 });
 
-Deno.test("an incident whose fingerprints are of words goes on: it is told once more only where the quorum is lost", () => {
+Deno.test("an incident of the first release continues; only a lost quorum is reported again", () => {
   // As the first version left it in its file.
-  const before: Incident = { since: "2026-01-02T03:04:05.000Z", told: { "0123456789abcdef": ["webhook"] } };
-  const first = judge(before, of("refused"), webhook);
-  assert.deepEqual(first.owed, []);
+  const before = stored({ since: "2026-01-02T03:04:05.000Z", told: { "0123456789abcdef": ["webhook"] } });
+  const first = serviceAlerts(before, of("refused"), webhook);
+  assert.deepEqual(first.alerts, []);
   assert.equal(first.incident?.since, before.since);
-  const next = judge(first.incident, of("failed"), webhook);
-  assert.deepEqual(next.owed.map((one) => one.message.kind), ["failure"], "another trouble is told");
-  const [end] = judge(first.incident, of("steady"), webhook).owed;
+  const next = serviceAlerts(first.incident, of("failed"), webhook);
+  assert.deepEqual(next.alerts.map((one) => one.message.kind), ["failure"], "another problem is reported");
+  const [end] = serviceAlerts(first.incident, of("steady"), webhook).alerts;
   assert.deepEqual([end?.message.kind, end?.message.fingerprint], ["recovery", "0123456789abcdef"]);
-  assert.equal(judge(before, of("quorumLost"), webhook).owed.length, 1);
+  assert.equal(serviceAlerts(before, of("quorumLost"), webhook).alerts.length, 1);
 });
 
-Deno.test("the words of an author's refusal are told apart by what was seen, not by how often, how long and when", () => {
+Deno.test("custom refusals differ by their text, without counts, durations and times", () => {
   const print = (evidence: string): string => fingerprintOf(refusedFor(evidence));
   const same = [
     ["add:n4 failed once; the next try is due in 8 s", "add:n4 failed 3 times; the next try is due in 75 s"],
@@ -240,18 +253,18 @@ Deno.test("words that are always new fill no disk", () => {
     { length: 50 },
     (_, i) => refusedFor(`trouble ${String.fromCharCode(97 + i % 26)}${i}x`),
   );
-  const { said, left } = told(letters, webhook);
-  assert.equal(said.length, 20);
-  assert.equal(Object.keys(left?.told ?? {}).length, 20);
+  const { sent, left } = alertsIn(letters, webhook);
+  assert.equal(sent.length, 20);
+  assert.equal(Object.keys(left?.sent ?? {}).length, 20);
 });
 
 // ---- hosts and the manager's own network --------------------------------------------------------------------------
 
 /** A run that ends so and saw this, `minute` minutes after midnight. */
-const at = (minute: number, account: Account, troubles: readonly Refusal[] = []): Account => ({
-  ...account,
+const at = (minute: number, summary: RunSummary, troubles: readonly Refusal[] = []): RunSummary => ({
+  ...summary,
   time: new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString(),
-  seen: { state: "held", quorum: quorumOf(3, 3), manageable: {}, ...account.seen, troubles },
+  seen: { state: "held", quorum: quorumOf(3, 3), manageable: {}, ...summary.seen, troubles },
 });
 const cannotManage = (node: string, code: Trouble["code"] = "unreachable"): Refusal => ({
   rule: "S4",
@@ -261,8 +274,8 @@ const cannotManage = (node: string, code: Trouble["code"] = "unreachable"): Refu
 });
 const day = 24 * 60;
 /** A run in which n3 serves, but cannot be managed. */
-const standing = (minute: number): Account => at(minute, of("steady"), [cannotManage("n3")]);
-const nobody: Account = {
+const standing = (minute: number): RunSummary => at(minute, of("steady"), [cannotManage("n3")]);
+const nobody: RunSummary = {
   ...refusedBy({
     rule: "reach",
     evidence: "n1, n2, n3 do not answer this machine",
@@ -272,27 +285,27 @@ const nobody: Account = {
   seen: { state: "unknown", quorum: quorumOf(0, 0), manageable: {}, troubles: [] },
 };
 
-Deno.test("a host that cannot be managed while its member serves is told once it has lasted, and its end", () => {
+Deno.test("a host that cannot be managed while its member serves is reported after alertAfter, and so is its end", () => {
   const lost = [0, 1, 4, 5, 6, 90].map(standing);
-  assert.deepEqual(told([...lost, at(91, of("steady")), at(92, of("steady"))], command), {
-    said: ["3 command refusal", "6 command recovery"],
+  assert.deepEqual(alertsIn([...lost, at(91, of("steady")), at(92, of("steady"))], command), {
+    sent: ["3 command refusal", "6 command recovery"],
     left: undefined,
   });
 });
 
-Deno.test("a host that comes back in between is waited for anew, and nothing stays", () => {
+Deno.test("the wait starts again if a host comes back in between, and no record stays", () => {
   const flaps = [0, 4, 8, 12].flatMap((m) => [standing(m), at(m + 2, of("steady"))]);
-  assert.deepEqual(told(flaps, command), { said: [], left: undefined });
+  assert.deepEqual(alertsIn(flaps, command), { sent: [], left: undefined });
 });
 
-Deno.test("a blip of the manager's network tells nobody, a long one is told once, whatever the hosts were before", () => {
+Deno.test("a short fault of the manager's network sends no alert, and a long one sends one", () => {
   const blip = { ...nobody, time: "2026-01-01T00:01:00.000Z" };
-  assert.deepEqual(told([at(0, of("steady")), blip, at(2, of("steady"))], command), {
-    said: [],
+  assert.deepEqual(alertsIn([at(0, of("steady")), blip, at(2, of("steady"))], command), {
+    sent: [],
     left: undefined,
   });
   const long = [1, 2, 5, 6, 7, 30].map((m) => ({ ...nobody, time: at(m, nobody).time }));
-  assert.deepEqual(told([...long, at(31, of("steady"))], command).said, [
+  assert.deepEqual(alertsIn([...long, at(31, of("steady"))], command).sent, [
     "3 command refusal",
     "6 command recovery",
   ]);
@@ -304,7 +317,7 @@ const silent: Refusal = {
   unblock: "bring it back",
   reason: { kind: "memberSilent", member: "a3", node: "n3" },
 };
-const lost = accountOf([
+const lost = summaryOf([
   {
     event: "quorumLost",
     refusal: {
@@ -325,34 +338,39 @@ Deno.test("one host off is sent once however it fails, but each loss and return 
     at(10, lost),
     at(11, of("steady")),
   ];
-  assert.deepEqual(told(runs, command).said, [
+  assert.deepEqual(alertsIn(runs, command).sent, [
     "0 command quorumLost",
     "1 command recovery",
     "3 command quorumLost",
     "4 command recovery",
   ]);
   const worse = [at(0, refusedBy(silent)), at(5, refusedBy(silent)), at(6, lost)];
-  assert.deepEqual(told(worse, command).said, ["1 command refusal", "2 command quorumLost"]);
+  assert.deepEqual(alertsIn(worse, command).sent, ["1 command refusal", "2 command quorumLost"]);
 });
 
-Deno.test("a host that reboots is told to nobody, with or without its member", () => {
+Deno.test("a host that reboots sends no alert, with or without its member", () => {
   const reboot = [at(0, refusedBy(silent)), at(1, of("steady"), [cannotManage("n3")]), at(2, of("steady"))];
-  assert.deepEqual(told(reboot, command), { said: [], left: undefined });
+  assert.deepEqual(alertsIn(reboot, command), { sent: [], left: undefined });
 });
 
-Deno.test("a lost host is told at once where it may have taken the quorum with it", () => {
-  const unknown: Account["seen"] = { state: "unknown", quorum: quorumOf(0, 0), manageable: {}, troubles: [] };
+Deno.test("a lost host is reported at once if it may have taken the quorum with it", () => {
+  const unknown: RunSummary["seen"] = {
+    state: "unknown",
+    quorum: quorumOf(0, 0),
+    manageable: {},
+    troubles: [],
+  };
   const off: Refusal = { ...cannotManage("n3"), rule: "S1", evidence: "n3 cannot be asked" };
-  assert.deepEqual(told([{ ...refusedBy(off), seen: unknown }], command).said, ["0 command refusal"]);
+  assert.deepEqual(alertsIn([{ ...refusedBy(off), seen: unknown }], command).sent, ["0 command refusal"]);
 });
 
-Deno.test("locks and leases that cannot be had for a moment are told once that has lasted, and with the hosts", () => {
+Deno.test("unavailable locks and leases are reported after alertAfter, together with the hosts", () => {
   const locks: Refusal = { rule: "S20", evidence: "1 of 3", unblock: "look", reason: { kind: "notLocked" } };
   const lease: Refusal = { ...locks, evidence: "no etcd", reason: { kind: "leaseUnknown" } };
   const unleased = [1, 2].map((m) => ({ ...refusedBy(lease), time: at(m, nobody).time }));
-  assert.deepEqual(told([at(0, refusedBy(locks)), ...unleased, at(3, of("steady"))], command).said, []);
+  assert.deepEqual(alertsIn([at(0, refusedBy(locks)), ...unleased, at(3, of("steady"))], command).sent, []);
   const out = [0, 1, 5, 6].map((m) => at(m, refusedBy(locks), [cannotManage("n2"), cannotManage("n3")]));
-  assert.deepEqual(told([...out, at(7, of("steady"))], command).said, [
+  assert.deepEqual(alertsIn([...out, at(7, of("steady"))], command).sent, [
     "2 command refusal",
     "4 command recovery",
   ]);
@@ -362,11 +380,11 @@ Deno.test("hosts that are lost one after the other are one message", () => {
   const runs = [0, 1, 5, 6, 7].map((m) =>
     at(m, of("steady"), [cannotManage("n2"), ...(m === 0 ? [] : [cannotManage("n3")])])
   );
-  assert.deepEqual(told([...runs, at(8, of("steady"))], command).said, [
+  assert.deepEqual(alertsIn([...runs, at(8, of("steady"))], command).sent, [
     "2 command refusal",
     "5 command recovery",
   ]);
-  const [first] = judge(told(runs.slice(0, 2), command).left, runs[2] ?? nobody, command).owed;
+  const [first] = serviceAlerts(alertsIn(runs.slice(0, 2), command).left, runs[2] ?? nobody, command).alerts;
   assert.deepEqual(first?.message.refusals.map((r) => r.reason), [
     cannotManage("n2").reason,
     cannotManage("n3").reason,
@@ -385,7 +403,7 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
     reason: { kind: "refusesWrites", alarm: "NOSPACE" },
   };
   const failed = at(0, of("failed"), [alarm]);
-  const [first] = judge(undefined, failed, command).owed;
+  const [first] = serviceAlerts(undefined, failed, command).alerts;
   assert.equal(first?.message.kind, "failure");
   assert.match(
     first?.message.text ?? "",
@@ -393,7 +411,7 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
   );
   assert.deepEqual(first?.message.refusals, [alarm]);
   const refused = at(1, refusedBy(alarm), [alarm]);
-  assert.deepEqual(told([failed, refused, at(2, of("steady"))], command).said, [
+  assert.deepEqual(alertsIn([failed, refused, at(2, of("steady"))], command).sent, [
     "0 command failure",
     "2 command recovery",
   ]);
@@ -404,8 +422,8 @@ Deno.test("a host that stays lost for weeks does not hide what breaks again mean
     ...[standing(0), standing(5), at(day, lost), at(day + 2, lost), standing(day + 3)],
     ...[at(day + 4, lost), standing(day + 5), standing(2 * day), at(3 * day, lost), standing(3 * day + 1)],
   ];
-  assert.deepEqual(told([...runs, at(4 * day, of("steady"))], command), {
-    said: [
+  assert.deepEqual(alertsIn([...runs, at(4 * day, of("steady"))], command), {
+    sent: [
       "1 refusal",
       "2 quorumLost",
       "4 recovery",
@@ -423,7 +441,7 @@ Deno.test("a host that stays lost for weeks does not hide what breaks again mean
 Deno.test("a clock that was ahead for a while does not hide what breaks again later", () => {
   const ahead = standing(36 * 60);
   const runs = [standing(0), standing(5), at(6, lost), ahead, standing(8), standing(70), at(100, lost)];
-  assert.deepEqual(told(runs, command).said, [
+  assert.deepEqual(alertsIn(runs, command).sent, [
     "1 command refusal",
     "2 command quorumLost",
     "3 command recovery",
@@ -431,57 +449,60 @@ Deno.test("a clock that was ahead for a while does not hide what breaks again la
   ]);
 });
 
-Deno.test("what a record says that no run has looked after for days hides nothing: a backup, a manager that was off", () => {
+Deno.test("a record that no run has updated for days suppresses no alert", () => {
   const week = [at(0, lost), at(1, lost), at(7 * day, lost), at(7 * day + 1, lost)];
-  assert.deepEqual(told(week, command).said, ["0 command quorumLost", "2 command quorumLost"]);
+  assert.deepEqual(alertsIn(week, command).sent, ["0 command quorumLost", "2 command quorumLost"]);
   const daily = [0, 1, 2, 3, 4].map((n) => at(n * day, lost));
-  assert.deepEqual(told([...daily, at(30 * day, of("steady"))], command), {
-    said: ["0 command quorumLost", "5 command recovery"],
+  assert.deepEqual(alertsIn([...daily, at(30 * day, of("steady"))], command), {
+    sent: ["0 command quorumLost", "5 command recovery"],
     left: undefined,
   });
 });
 
-Deno.test("who was off for days and finds trouble that soon ends hears of that end", () => {
+Deno.test("a manager that was off for days reports a problem again, and then its end", () => {
   const runs = [0, 6, 3 * day].map((m) => at(m, refusedBy(silent)));
-  assert.deepEqual(told([...runs, at(3 * day + 2, of("steady"))], command).said, [
+  assert.deepEqual(alertsIn([...runs, at(3 * day + 2, of("steady"))], command).sent, [
     "1 command refusal",
     "2 command refusal",
     "3 command recovery",
   ]);
 });
 
-Deno.test("a lost quorum is told however many other troubles were told before it", () => {
+Deno.test("a lost quorum is reported regardless of the number of earlier problems", () => {
   const many = Array.from(
     { length: 25 },
     (_, i) => at(i, refusedFor(`the disk of ${String.fromCharCode(97 + i)}-data is full`)),
   );
-  assert.equal(told([...many, at(25, lost)], command).said.at(-1), "25 command quorumLost");
+  assert.equal(alertsIn([...many, at(25, lost)], command).sent.at(-1), "25 command quorumLost");
 });
 
-Deno.test("a change that was refused halfway, or left to another manager, is not told as one that was made", () => {
+Deno.test("a change that was refused halfway, or left to another manager, is not reported as completed", () => {
   const started: Happening = { event: "changeStarted", case: "add", subject: "n4", steps: [] };
-  const halfway = accountOf([
+  const halfway = summaryOf([
     started,
     { event: "refused", refusals: [waits] },
     { event: "runEnded", outcome: "refused", changed: 0, ms: 400 },
   ]);
-  const left = accountOf([started, { event: "runEnded", outcome: "yielded", changed: 0, ms: 400 }]);
-  assert.deepEqual(told([at(0, halfway), at(1, halfway), at(2, left), at(3, left)], command).said, []);
+  const left = summaryOf([started, { event: "runEnded", outcome: "yielded", changed: 0, ms: 400 }]);
+  assert.deepEqual(alertsIn([at(0, halfway), at(1, halfway), at(2, left), at(3, left)], command).sent, []);
 });
 
 Deno.test("the return of a quorum is retried for the receiver that missed it, even after hours", () => {
   const runs = [at(0, lost), ...[1, 2, 70, 140, 141].map((m) => at(m, refusedBy(silent)))];
-  assert.deepEqual(told(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).said, [
-    "0 webhook quorumLost",
-    "0 command quorumLost",
-    "1 command recovery",
-    "4 webhook recovery",
-  ]);
+  assert.deepEqual(
+    alertsIn(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).sent,
+    [
+      "0 webhook quorumLost",
+      "0 command quorumLost",
+      "1 command recovery",
+      "4 webhook recovery",
+    ],
+  );
 });
 
 Deno.test("a second loss of the quorum is sent even if recoveries are not", () => {
   const runs = [at(0, lost), at(1, refusedBy(silent)), at(2, lost)];
-  assert.deepEqual(told(runs, { ...command, on: ["quorumLost"] }).said, [
+  assert.deepEqual(alertsIn(runs, { ...command, on: ["quorumLost"] }).sent, [
     "0 command quorumLost",
     "2 command quorumLost",
   ]);
@@ -490,15 +511,18 @@ Deno.test("a second loss of the quorum is sent even if recoveries are not", () =
 Deno.test("an undelivered recovery is retried while a host stays down, and the new incident follows it", () => {
   const runs = [
     at(0, lost),
-    at(1, accountOf(recovered)),
+    at(1, summaryOf(recovered)),
     ...[2, 8, 9, 10, 11].map((m) => at(m, refusedBy(silent))),
   ];
-  assert.deepEqual(told(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).said, [
-    "0 webhook quorumLost",
-    "0 command quorumLost",
-    "1 command recovery",
-    "3 command refusal",
-    "4 webhook recovery",
-    "5 webhook refusal",
-  ]);
+  assert.deepEqual(
+    alertsIn(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).sent,
+    [
+      "0 webhook quorumLost",
+      "0 command quorumLost",
+      "1 command recovery",
+      "3 command refusal",
+      "4 webhook recovery",
+      "5 webhook refusal",
+    ],
+  );
 });

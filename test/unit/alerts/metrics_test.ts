@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { quorumOf } from "../../../src/model/quorum.ts";
-import type { Account } from "../../../src/alerts/run_summary.ts";
+import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import { metricsText, type Samples, samplesIn, updated } from "../../../src/alerts/metrics.ts";
 import { runs } from "../report/samples.ts";
-import { accountOf } from "./receiver.ts";
+import { summaryOf } from "./receiver.ts";
 
-const account = (service: string, name: keyof typeof runs): Account => accountOf(runs[name], service);
-const steady = account("a", "steady"), seen = steady.seen ?? assert.fail();
+const summary = (service: string, name: keyof typeof runs): RunSummary => summaryOf(runs[name], service);
+const steady = summary("a", "steady"), seen = steady.seen ?? assert.fail();
 const none: Samples = new Map();
 const FILE = "/metrics/quorate.prom";
 
 Deno.test("the file says how the newest run ended, what it saw, and counts", () => {
-  const once = updated(none, [account("a", "refused")], ["a"]);
-  const twice = updated(samplesIn(metricsText(once, "1.2.3", FILE)), [account("a", "converged")], ["a"]);
+  const once = updated(none, [summary("a", "refused")], ["a"]);
+  const twice = updated(samplesIn(metricsText(once, "1.2.3", FILE)), [summary("a", "converged")], ["a"]);
   const text = metricsText(twice, "1.2.3", FILE);
   for (
     const line of [
@@ -32,15 +32,15 @@ Deno.test("the file says how the newest run ended, what it saw, and counts", () 
 });
 
 Deno.test("a service that a run was not about keeps its lines, and one that left the config loses them", () => {
-  const both = updated(none, [account("a", "steady"), account("b", "refused")], ["a", "b"]);
-  const one = updated(samplesIn(metricsText(both, "1", FILE)), [account("a", "steady")], ["a", "b"]);
+  const both = updated(none, [summary("a", "steady"), summary("b", "refused")], ["a", "b"]);
+  const one = updated(samplesIn(metricsText(both, "1", FILE)), [summary("a", "steady")], ["a", "b"]);
   assert.equal(one.get('quorate_runs_total{service="b",outcome="refused"}'), 1);
   assert.equal(one.get('quorate_runs_total{service="a",outcome="steady"}'), 2);
   const left = updated(one, [], ["a"]);
   assert.deepEqual([...left.keys()].filter((key) => key.includes('"b"')), []);
 });
 
-Deno.test("a file that is no file of ours is begun anew", () => {
+Deno.test("a file that Quorate did not write is replaced", () => {
   assert.deepEqual(samplesIn("# x\nnode_load1 0.5\nquorate_voters{service=\n\0\0"), none);
 });
 
@@ -60,7 +60,7 @@ Deno.test("hosts that cannot be managed and a service that refuses writes are me
 
 Deno.test("files of several configs have no sample in common", () => {
   const lines = (service: string, file: string): readonly string[] =>
-    metricsText(updated(none, [account(service, "steady")], [service]), "1", file).split("\n")
+    metricsText(updated(none, [summary(service, "steady")], [service]), "1", file).split("\n")
       .filter((line) => line !== "" && !line.startsWith("#"));
   const other = lines("b", '/metrics/b "2".prom');
   assert.ok(
@@ -88,8 +88,8 @@ Deno.test("members that run and cannot be read are no lost quorum, and end no al
   const lost = { ...seen, state: "lost" };
   const refusal = { rule: "S24", evidence: "e", unblock: "u" } as const;
   const unread = [{ ...refusal, reason: { kind: "quorumUnknown", nodes: ["n1"] } }] as const;
-  const held = (...accounts: readonly Account[]) =>
-    accounts.reduce((before, one) => updated(before, [one], ["a"]), none).get(
+  const held = (...summaries: readonly RunSummary[]) =>
+    summaries.reduce((before, one) => updated(before, [one], ["a"]), none).get(
       'quorate_quorum_held{service="a"}',
     );
   const blind = { ...steady, seen: lost, refusals: unread };
@@ -100,7 +100,7 @@ Deno.test("members that run and cannot be read are no lost quorum, and end no al
 });
 
 Deno.test("the pause before the next try of a change counts as no rule that refused", () => {
-  const paused = account("a", "refused");
+  const paused = summary("a", "refused");
   const reason = { kind: "triedJustNow", change: "add:n4", tries: 1, waitMs: 8_000 } as const;
   const waits = { rule: "S8", evidence: "e", unblock: "u", reason, actionable: false } as const;
   const samples = updated(none, [{ ...paused, refusals: [waits, ...paused.refusals] }], ["a"]);

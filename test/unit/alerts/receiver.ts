@@ -1,15 +1,15 @@
 /** Runs of one service whose alerts go to a server on loopback. */
 import assert from "node:assert/strict";
 import { signals } from "../../../src/alerts/notifier.ts";
-import { type Account, add } from "../../../src/alerts/run_summary.ts";
+import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { events } from "../report/samples.ts";
 
-export const accountOf = (happenings: readonly Happening[], service = "metadata"): Account =>
-  events(service, happenings).reduce<Account | undefined>((sum, e) => add(sum, e), undefined) ??
+export const summaryOf = (happenings: readonly Happening[], service = "metadata"): RunSummary =>
+  events(service, happenings).reduce<RunSummary | undefined>((sum, e) => add(sum, e), undefined) ??
     assert.fail();
 
 const down: Refusal = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { metricsText, updated } from "../../../src/alerts/metrics.ts";
-import { troublesOf } from "../../../src/alerts/problems.ts";
-import type { Account } from "../../../src/alerts/run_summary.ts";
+import { problemsOf } from "../../../src/alerts/problems.ts";
+import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import { headlineOf } from "../../../src/report/headline.ts";
 import { pemOf } from "../../../src/features/certs/certificate.ts";
 import type { Notice } from "../../../src/model/node.ts";
@@ -78,7 +78,7 @@ Deno.test("of the CAs in a file, the one counts that has signed the certificate"
 Deno.test("the expiry of members' certificates is alerted once before and once after, and is a metric", async () => {
   using ca = await testCa("ca");
   const leaf = await ca.leaf(), t = target("n1 n2", "n1 n2 n3"), cluster = sampleCluster(t, t.desired);
-  const accountAt = (days: number): Account => {
+  const summaryAt = (days: number): RunSummary => {
     const own = notices(pemOf(leaf), ca.pem, days);
     const nodes = Object.fromEntries(
       Object.entries(cluster.nodes).map(([name, f]) => [name, { ...f, notices: own }]),
@@ -101,16 +101,16 @@ Deno.test("the expiry of members' certificates is alerted once before and once a
       end: { outcome: "steady", changed: 0, ms: 1 },
     };
   };
-  const [early, soon, sooner, late] = [59, 61, 80, 91].map((days) => troublesOf(accountAt(days)));
+  const [early, soon, sooner, late] = [59, 61, 80, 91].map((days) => problemsOf(summaryAt(days)));
   assert.deepEqual(early, []);
   assert.match(soon?.[0]?.refusal?.evidence ?? "", /own.pem on n1 expires on .*; n2 is affected too$/);
   assert.equal(
     headlineOf(soon?.flatMap((one) => one.refusal ?? []) ?? []),
     "a certificate expires within 30 days",
   );
-  assert.deepEqual(sooner?.map((one) => one.fingerprint), soon?.map((one) => one.fingerprint));
-  assert.notEqual(late?.[0]?.fingerprint, soon?.[0]?.fingerprint);
-  const text = metricsText(updated(new Map(), [accountAt(0)], undefined), "1", "file");
+  assert.deepEqual(sooner?.map((one) => one.key), soon?.map((one) => one.key));
+  assert.notEqual(late?.[0]?.key, soon?.[0]?.key);
+  const text = metricsText(updated(new Map(), [summaryAt(0)], undefined), "1", "file");
   const line = `quorate_certificate_expiry_timestamp_seconds{service="kv",node="n2",use="peer"} ${
     leaf[0]!.until / 1000
   }`;

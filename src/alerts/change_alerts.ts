@@ -1,0 +1,39 @@
+/**
+ * Decides whether a run's changes are reported to a channel that gets no alert about an incident.
+ *
+ * @module
+ */
+import type { NamedChange } from "../model/change.ts";
+import { EXPIRY_TASK } from "../model/maintenance.ts";
+import type { AlertOptions } from "./alert_options.ts";
+import { isUpgradePause } from "../report/headline.ts";
+import type { Alert, Channel } from "./incident.ts";
+import { messageOf } from "./message.ts";
+import { hashOf } from "./problems.ts";
+import type { RunSummary } from "./run_summary.ts";
+import { withMissed } from "./undelivered.ts";
+
+/** One alert or none. While the service `hasProblems`, only completed changes count, so a failing attempt is not repeated. */
+export function changeAlerts(
+  channel: Channel,
+  summary: RunSummary,
+  options: AlertOptions,
+  hasProblems: boolean,
+): readonly Alert[] {
+  const { on, host, begun, tasks } = options, missed = options.missed?.[channel];
+  const whole = withMissed(summary, missed);
+  const isNews = (change: NamedChange): boolean =>
+    tasks === true || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);
+  const pause = summary.refusals.find(isUpgradePause)?.reason;
+  const continues = summary.end?.outcome === "unfinished" && !hasProblems && pause === undefined;
+  const changes = (continues ? whole.changes : whole.done).filter(isNews);
+  if ((changes.length === 0 && pause === undefined) || !on.includes("change")) return [];
+  const fingerprint = hashOf(
+    pause === undefined ? [summary.service, summary.end?.outcome, changes.at(-1)] : [summary.service, pause],
+  );
+  if (fingerprint === begun?.[channel] && !whole.done.some(isNews)) return [];
+  const about = { host, fingerprint, ...missed && { since: missed.since } };
+  // The journal has no run that changed nothing.
+  const run = summary.changes.length === 0 ? missed?.run ?? summary.run : summary.run;
+  return [{ channel, message: messageOf("change", { ...whole, changes, run }, about), reports: [] }];
+}

@@ -1,0 +1,130 @@
+/**
+ * Turns the state of a protection into a transition of its incident.
+ *
+ * @module
+ */
+import type { NamedChange } from "../model/change.ts";
+import { keyOf } from "../model/refusal.ts";
+import type { Protection } from "../model/protection.ts";
+import type { AlertOptions } from "./alert_options.ts";
+import {
+  ageOf,
+  type Alert,
+  type Channel,
+  firstSeenOf,
+  ifOpen,
+  type Incident,
+  newIncident,
+  only,
+  raise,
+  resolve,
+  type Transition,
+  wasSent,
+  withoutGone,
+} from "./incident.ts";
+import { joinsOfSpares, protectionMessage } from "./message.ts";
+import { hashOf } from "./problems.ts";
+import type { RunSummary } from "./run_summary.ts";
+
+/** The protections whose incident this run decides. An alert about undelivered alerts would arrive only when it is no longer true. */
+export const decidedProtections = ({ protections = [] }: RunSummary): readonly Protection[] =>
+  protections.filter(({ name, state }) => name !== "alerts" && state !== "unknown");
+
+/**
+ * Assigns a refusal to one subject. A service that is in sync is refused if its CA is missing, but that problem belongs to the
+ * protection, so the run counts as a success for the service.
+ */
+export function withoutProtectionProblems(summary: RunSummary): RunSummary {
+  const { protections = [], refusals, seen, end } = summary;
+  const own = new Set(protections.flatMap(({ problems = [] }) => problems.map(keyOf)));
+  const isRefused = end?.outcome === "refused" || end?.outcome === "unfinished";
+  if (!isRefused || !seen?.isInSync || refusals.length === 0 || refusals.some((r) => !own.has(keyOf(r)))) {
+    return summary;
+  }
+  return { ...summary, refusals: [], end: { ...end, outcome: end.changed > 0 ? "converged" : "steady" } };
+}
+
+/** `ofService`: the alerts that are due for the service itself. */
+export function protectionAlerts(
+  recorded: Incident | undefined,
+  protection: Protection,
+  summary: RunSummary,
+  options: AlertOptions,
+  ofService: readonly Alert[],
+): Transition {
+  const { host, alertAfterMs } = options, { time } = summary;
+  if (protection.state !== "broken") {
+    return resolve(
+      recorded,
+      options,
+      {},
+      (_, about) => protectionMessage(protection, summary, { host, ...about }),
+    );
+  }
+  const problems = protection.problems.map((
+    { subject, mayPass },
+  ) => ({ key: subject, kind: "refusal", mayPass } as const));
+  const incident = withProblems(recorded ?? newIncident(time), problems.map(({ key }) => key), time);
+  // The replacement that uses the last spare is one event, so it is one message, and that is sent at once.
+  const usesSpare = (changes: readonly NamedChange[]): boolean =>
+    protection.name === "spares" && joinsOfSpares(summary, changes).length > 0;
+  const changesFor = (channel: Channel): readonly NamedChange[] =>
+    ofService.find((one) => one.channel === channel && one.message.kind === "change")?.message.changes ?? [];
+  return raise(
+    incident,
+    options,
+    (channel) =>
+      problems.filter(({ key, mayPass }) =>
+        !mayPass || usesSpare([...changesFor(channel), ...summary.done]) ||
+        ageOf(incident.firstSeen[key] ?? time, time) >= alertAfterMs
+      ),
+    (channel, { key }) => {
+      const changes = changesFor(channel), about = aboutOf(incident, protection, key, summary, host);
+      const message = protectionMessage(protection, summary, about, usesSpare(changes) ? changes : []);
+      // An alert lists all problems, also those that are not due yet.
+      return { channel, message, reports: problems.map((one) => one.key) };
+    },
+  );
+}
+
+/** Repeats the first problem that the webhook has received, unless this run sends it an alert anyway. */
+export function protectionReminders(
+  { incident, alerts }: Transition,
+  protection: Protection,
+  summary: RunSummary,
+  { host }: AlertOptions,
+): readonly Alert[] {
+  const sent = protection.problems?.find(({ subject }) => wasSent(incident, subject, "webhook"));
+  if (incident === undefined || sent === undefined || alerts.some(({ channel }) => channel === "webhook")) {
+    return [];
+  }
+  const about = aboutOf(incident, protection, sent.subject, summary, host);
+  return [{ channel: "webhook", message: protectionMessage(protection, summary, about), reports: [] }];
+}
+
+/** A problem that was reported keeps its first time until it is forgotten, so it need not wait again if it returns. */
+function withProblems(recorded: Incident, found: readonly string[], time: string): Incident {
+  const known = withoutGone(recorded, found, time, true);
+  const kept = only(
+    known.firstSeen,
+    (key) => key in known.sent || (found.includes(key) && !(key in recorded.gone)),
+  );
+  const firstSeen = { ...kept, ...firstSeenOf({ ...known, firstSeen: kept }, found, time) };
+  return {
+    ...known,
+    firstSeen,
+    since: ifOpen(recorded)?.since ?? Object.values(firstSeen).sort()[0] ?? time,
+  };
+}
+
+const aboutOf = (
+  { since }: Incident,
+  { name }: Protection,
+  key: string,
+  { service }: RunSummary,
+  host: string,
+) => ({
+  host,
+  fingerprint: hashOf([service, ["protection", name, key]]),
+  since,
+});

@@ -24,7 +24,7 @@ import { numbersForbid } from "./settings/numbers.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
 import { loggedOut, nobodyMay } from "./super_user.ts";
 import { beforeItsName, isUnnamed } from "./adopt/ensemble_name.ts";
-import { idsAreWritten, noId } from "./server_ids.ts";
+import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 
 /** Ports that differ between servers, and what helps. */
 export const PORTS = {
@@ -85,7 +85,7 @@ export function zookeeperForbids(
   }
   const unheard = goesThroughServers(o, change, seen) ? loggedOut(change, seen) : undefined;
   if (unheard !== undefined) return unheard;
-  const early = beforeItsName(change, seen);
+  const early = plannedHighestId(o, seen) === undefined ? beforeItsName(change, seen) : undefined;
   if (early !== undefined) return early;
   const talks = change.case === "repairConfig" && !change.latchOnly
     ? switchedAtOnce(change, seen)

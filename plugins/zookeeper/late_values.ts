@@ -25,6 +25,7 @@ import {
 } from "./static/server_list.ts";
 import { lastId } from "./settings/first_start.ts";
 import { weighedAs } from "./settings/weights.ts";
+import { plannedHighestId } from "./server_ids.ts";
 import { detailsOf } from "./details.ts";
 
 /** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
@@ -139,7 +140,7 @@ function newest(
  * servers of one id would vote twice. The highest that was ever given is kept in the ensemble itself.
  */
 function nextId(seen: Observation, o: ZooKeeperOptions): string | undefined {
-  const highest = newest(seen, "highest", BigInt);
+  const highest = newest(seen, "highest", BigInt) ?? plannedHighestId(o, seen);
   if (highest === undefined) return undefined;
   const known = Object.values(seen.nodes).flatMap((f) =>
     [f.latch, f.data.identity, ...f.aside].flatMap((i) =>

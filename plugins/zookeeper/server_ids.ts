@@ -11,6 +11,17 @@ import { detailsOf } from "./details.ts";
 export const idsAreWritten = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).highest !== undefined);
 
+/**
+ * The highest id that the first latch writes into `/quorate` of an adopted dynamic ensemble, once a plan has latched a node. A real
+ * check never finds a node that is both unnamed and latched.
+ */
+export function plannedHighestId(o: ZooKeeperOptions, seen: Observation): string | undefined {
+  const isLatched = Object.values(seen.nodes).some((f) =>
+    detailsOf(f).unnamed && typeof f.latch !== "string"
+  );
+  return isLatched && !isStatic(o) ? o.ensemble?.split(" ")[1] : undefined;
+}
+
 /** One that joins needs an id that nobody ever had. */
 export function noId(o: ZooKeeperOptions, seen: Observation): Refusal {
   const written = idsAreWritten(seen);

@@ -46,6 +46,7 @@ const isOpen = (command: string): boolean => / <|=<|'<|token=|_TOKEN=|zk_name|zk
  */
 function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean): string | undefined {
   const restart = planned.findIndex((d) => d.change.startsWith("restart "));
+  const isNaming = planned[0]?.steps.some((id) => id.startsWith("name-ensemble:")) === true;
   const certain = restart < 0 ? ran.length : restart + 1;
   for (let i = 0; i < Math.max(planned.slice(0, certain).length, certain); i++) {
     const [will, did] = [planned[i], ran[i]];
@@ -53,7 +54,9 @@ function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean):
       return `change ${i + 1}: ${will?.change ?? "nothing"} is planned, ${did?.change ?? "nothing"} runs`;
     }
     const order = electing && i > 0 ? unordered : (list: readonly string[]) => list;
-    const [wanted, done] = [order(will.steps).join(" "), order(did.steps).join(" ")];
+    // Whether an operator has assigned higher ids than `/quorate` knows shows only once the first latch has created that znode.
+    const isForeseen = (id: string): boolean => id !== "keep-ids" || will.steps.includes(id) || !isNaming;
+    const [wanted, done] = [order(will.steps).join(" "), order(did.steps.filter(isForeseen)).join(" ")];
     if (wanted !== done) return `${will.change}: planned ${wanted}; ran ${done}`;
     const other = will.steps.find((id) => will.skipped.has(id) !== did.skipped.has(id) && !isChance(id));
     if (other !== undefined) return `${will.change}: only one of plan and run skips ${other}`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { loadConfigs } from "../../../src/config/folder.ts";
 import { tempFolder } from "../temp_folder.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 const file = (service: string, hosts = "h", more = ""): string =>
   `version: 1

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { candidates, decode, loadConfig } from "../../../src/config/find_file.ts";
 import { tempFolder } from "../temp_folder.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 const GOOD = `version: 1
 nodes: { n1: { host: h1 }, n2: { host: h2 }, n3: { host: h3 } }

@@ -1,3 +1,4 @@
+import { configFormat as builtIn } from "../../../src/manager/registry.ts";
 import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { etcdPlaybook as playbook } from "../../../plugins/etcd/mod.ts";
 import { definePlugin, type Plugin } from "../../../src/playbook/contract/define_plugin.ts";
@@ -26,3 +27,5 @@ export const plugins: readonly Plugin[] = [
     describe,
   }),
 ];
+
+export const configFormat = { ...builtIn, plugins };

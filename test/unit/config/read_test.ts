@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "./plugins.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat, plugins } from "./plugins.ts";
 
 const NODES = `version: 1
 nodes:

@@ -4,8 +4,8 @@ import { isMap } from "../../../src/config/unknown_keys.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleConfig, withHints } from "../../../src/config/init_template.ts";
-import { configFormat, plugins as builtIn } from "../../../src/manager/registry.ts";
-import { plugins } from "./plugins.ts";
+import { plugins as builtIn } from "../../../src/manager/registry.ts";
+import { configFormat, plugins } from "./plugins.ts";
 
 const examples = new URL("../../../examples/", import.meta.url);
 

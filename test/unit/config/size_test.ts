@@ -5,7 +5,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import { long } from "../../lab/scope.ts";
 import { inFolder, unreachable } from "../cli/run.ts";
 import { shapes } from "./shapes.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 Deno.test("three times the input takes about three times the work, whatever its shape", async () => {
   const args = ["run", "-A", "--no-check", new URL("work.ts", import.meta.url).pathname, "200", "600"];

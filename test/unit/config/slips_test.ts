@@ -1,7 +1,7 @@
 /** Files as people save and paste them: each slip is named at its cause, and nothing else is. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 const GOOD = `version: 1
 nodes:

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblems } from "../../../src/config/error_text.ts";
 import { readSource } from "../../../src/config/source_positions.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 const seen = (text: string) =>
   parseConfig(text, "q.yaml", configFormat).problems.map((p) => `${p.line}:${p.column} ${p.message}`);

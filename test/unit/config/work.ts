@@ -7,7 +7,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblems } from "../../../src/config/error_text.ts";
 import { targetsOf } from "../../../src/config/targets.ts";
 import { shapes } from "./shapes.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat } from "./plugins.ts";
 
 let work = 0;
 

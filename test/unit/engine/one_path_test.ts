@@ -20,13 +20,13 @@ const HARMLESS: Record<string, string> = {
 };
 
 /** The runner itself, the node checks, and the implementations of a fleet. */
-const isExempt = (file: string) => /^src\/(engine\/(steps|facts)|ssh|sim|testing)\//.test(file);
+const isExempt = (file: string) => /^src\/(engine\/(steps|facts)|ssh|sim|authoring\/testing)\//.test(file);
 
 Deno.test("outside the step runner, only the listed files send commands to a node", () => {
   const sends =
     /(fleet|session)\??\s*\.(run|lock|upload|converse)\b|\{[^{}]*\b(run|lock|upload|converse)\b[^{}]*\} = [\w.]*(fleet|session)\b/i;
   const found = files.filter((file) => !isExempt(file) && sends.test(codeOf(file)));
-  assert.deepEqual(found.toSorted(), Object.keys(HARMLESS));
+  assert.deepEqual(found.toSorted(), Object.keys(HARMLESS).sort());
 });
 
 Deno.test("the node checks use no session, so they cannot act under a lock", () => {

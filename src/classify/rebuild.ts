@@ -32,7 +32,8 @@ export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts):
   if (unproven !== undefined) {
     // The error may be that of a host fault which has ended since. Only a start shows that.
     const key = caseKey("repairCrashed", node.name);
-    const mayStart = triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs) === undefined;
+    const mayStart = f.data.suspected &&
+      triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs) === undefined;
     return mayStart ? change({ case: "repairCrashed", member, node }) : refusal(unproven);
   }
   const stop = isOwn

@@ -20,8 +20,8 @@ export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): F
   const lines = log.split("\n").filter((line) => line.trim() !== "");
   const last = lines.findLast(isMessage) ?? lines.at(-1);
   if (last === undefined) return undefined;
-  const { line, damaged } = service.fatalLine?.(log) ?? { line: last, damaged: false };
-  return { line: shortened(line), damaged };
+  const { line, damaged, lostWrites }: FatalLine = service.fatalLine?.(log) ?? { line: last, damaged: false };
+  return { line: shortened(line), damaged, ...lostWrites && { lostWrites } };
 }
 
 /** A crash prints its cause first, and details after it. A detail is indented, or has values and symbols but no word. */

@@ -54,7 +54,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const lastError = process === "no"
     ? withExit(damage ?? sight.lastError ?? fatal?.line, reading.exit)
     : undefined;
-  const isLogged = damage === fatal?.line || damage === sight.lastError;
+  const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === sight.lastError);
   const data = dataOf(
     asks,
     { ...sight, damage: damage === undefined ? undefined : shortened(damage) },
@@ -70,7 +70,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     unit,
     process,
     aside: readAsides(asks.aside, service),
-    data: data.state === "damaged" && isLogged ? { ...data, suspected: true } : data,
+    data: data.state === "damaged" && isSuspected ? { ...data, suspected: true } : data,
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...(process === "yes" && readActivity(asks, service, document)),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),

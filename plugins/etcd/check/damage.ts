@@ -62,11 +62,17 @@ export function etcdFatalLine(log: string): FatalLine | undefined {
       lines.slice(Math.max(0, i - 3), i).map(messageOf).some((before) =>
         found !== undefined && before?.startsWith(found)
       );
-    return found === undefined || logged ? [] : { line: found, damaged: isDamage(found) };
+    return found === undefined || logged ? [] : judged(found);
   });
   // A removed member logs the reason, and then that its listeners failed.
   return all.findLast(({ line }) => !line.endsWith("server is stopping")) ?? bareDamage(lines);
 }
+
+const judged = (line: string): FatalLine => ({
+  line,
+  damaged: isDamage(line),
+  ...acknowledgedIn(line) !== "0" && { lostWrites: true },
+});
 
 const isDamage = (line: string): boolean =>
   new RegExp(DAMAGE.join("|")).test(line) || (UNREPAIRED.test(line) && new RegExp(BAD_RECORD).test(line));
@@ -80,7 +86,7 @@ const OF_SYSTEMD = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/
 /** etcd 3.4 writes to the journal without a level, so only its last line can be known to be the fatal one. */
 function bareDamage(lines: readonly string[]): FatalLine | undefined {
   const line = lines.findLast((one) => one !== "" && !OF_SYSTEMD.test(one)) ?? "";
-  return entryOf(line).level === "" && isDamage(line) ? { line, damaged: true } : undefined;
+  return entryOf(line).level === "" && isDamage(line) ? judged(line) : undefined;
 }
 
 /** Lines below the level "fatal" after which etcd exits. */

@@ -6,8 +6,19 @@ import type { Objection } from "../../../src/model/refusal.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { healthOf } from "../../../src/rules/s05_health.ts";
 import { maySpare } from "../../../src/rules/s15_set_aside.ts";
-import { cluster, clusterId, empty, idOf, input, masked, place, sick, target } from "../core_samples.ts";
-import { crashed, judge, over, three } from "./judge.ts";
+import {
+  cluster,
+  clusterId,
+  empty,
+  idOf,
+  input,
+  masked,
+  place,
+  sick,
+  target,
+  unreachable,
+} from "../core_samples.ts";
+import { crashed, judge, over, text, three } from "./judge.ts";
 
 const t = target(three);
 const whole = cluster(t, three);
@@ -190,4 +201,13 @@ Deno.test("peers cannot vouch for a member that keeps crashing", () => {
   const activity = { run: "7@1", workBytes: 0, crashLoop: { damaged: false } };
   assert.equal(healthOf(member, silent, "yes"), "healthy");
   assert.equal(healthOf(member, { ...silent, activity }, "yes"), "unhealthy");
+});
+
+Deno.test("without a quorum, a member is started only if its damage is merely suspected", () => {
+  const verdict = (more: { suspected?: true }) => {
+    const n2 = { process: "no", data: { ...damaged("n2").data!, ...more } } as const;
+    const { nodes } = cluster(t, three, { nodes: { n1: unreachable, n2 } });
+    return text(classify(input(t, cluster(t, "", { state: "lost", nodes }), { patient: false })));
+  };
+  assert.deepEqual([verdict({ suspected: true }), verdict({})], ["restart n2", "lost n1,n2"]);
 });

@@ -34,6 +34,7 @@ for (const version of ["3.4.23", "3.5.30", "3.6.17", "3.7.4"]) {
       assert.match(found?.line ?? "", causes[name] ?? /no such case/, name);
       assert.doesNotMatch(found?.line ?? "", /stacktrace|"level"|\d\d:\d\d:\d\d/, name);
       assert.equal(found?.damaged, !name.startsWith("no-"), name);
+      assert.equal(found?.lostWrites === true, ["rolled-back", "wal-cut"].includes(name), name);
     }
   });
 }

@@ -231,6 +231,21 @@ Deno.test("a login without root rights is told as that, and its disk is not call
   assert.equal(read({}).notRoot, undefined);
 });
 
+Deno.test("a logged error only suggests damage, unless it shows that acknowledged writes are lost", () => {
+  const suspected = (more: { lostWrites?: true }) =>
+    readCheck(
+      bytes(document({ ...healthy, "last-log": answered("error\n") })),
+      {
+        ...base,
+        fatalLine: (line) => ({ line, damaged: true, ...more }),
+        read: () => sight({ disk: identity }),
+      },
+      n1,
+      { sentMs: 0, receivedMs: 0 },
+    ).data.suspected;
+  assert.deepEqual([suspected({}), suspected({ lostWrites: true })], [true, undefined]);
+});
+
 Deno.test("data is damaged only by the service's own error, and only while no process runs", () => {
   const fatalLine = (log: string) =>
     log.includes("crc") ? { line: `wal: ${"x".repeat(900)} crc mismatch`, damaged: true } : undefined;

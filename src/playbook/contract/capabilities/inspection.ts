@@ -66,6 +66,8 @@ export interface FatalLine {
   readonly line: string;
   /** The line suggests that the data is damaged. A fault of the host may cause the same line, so `damageTests` decide. */
   readonly damaged: boolean;
+  /** The damage is the loss of acknowledged writes. Such a member may well start again, and must not: it would vote without them. */
+  readonly lostWrites?: true;
 }
 
 /** Compares the members' data more thoroughly than a check does, for example by a hash of all keys (S27). */

@@ -16,7 +16,7 @@ import { protectionsOf } from "../manager/protections.ts";
 import { resultsIn } from "../features/readiness/protection.ts";
 import { installedFor, localMachine } from "../features/schedule/protection.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
-import type { Glance } from "../features/status/many_services.ts";
+import type { StatusResult } from "../features/status/many_services.ts";
 
 /** Whether the installed `watch` of this config has `--listen`. */
 const listens = ({ configPath }: Composition): boolean =>
@@ -26,11 +26,11 @@ const listens = ({ configPath }: Composition): boolean =>
 export function auditAll(runs: readonly Composition[], dir: string): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const looked = await checkReadOnly(run), { seen } = looked;
+    const checked = await checkReadOnly(run), { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
     const management = managementOf(run, protections, dir, listens(run));
-    return auditOf({ run, looked, readiness, hosts, management }, looked.verdict);
+    return auditOf({ run, checked, readiness, hosts, management }, checked.verdict);
   }));
 }
 
@@ -51,16 +51,16 @@ export class PageAudits {
   constructor(readonly dir: string, readonly isServed: boolean) {}
 
   /** `glances` are in the order of `runs`. */
-  async of(runs: readonly Composition[], glances: readonly Glance[]): Promise<readonly Audit[]> {
+  async of(runs: readonly Composition[], glances: readonly StatusResult[]): Promise<readonly Audit[]> {
     const { dir } = this;
     const audits = await Promise.all(runs.map(async (run, at) => {
-      const glance = glances[at];
-      if (glance === undefined || "failed" in glance) return [];
-      const { seen, verdict, memory = { attempts: {} }, wallMs = Date.now(), protections = [] } = glance;
+      const result = glances[at];
+      if (result === undefined || "failed" in result) return [];
+      const { seen, verdict, memory = { attempts: {} }, wallMs = Date.now(), protections = [] } = result;
       return [auditOf({
         run,
-        looked: { seen, memory, wallMs },
-        readiness: resultsIn({ dir, seen, readiness: glance.readiness }),
+        checked: { seen, memory, wallMs },
+        readiness: resultsIn({ dir, seen, readiness: result.readiness }),
         hosts: await this.#hosts(run, seen),
         management: managementOf(run, protections, dir, this.isServed || listens(run)),
       }, verdict)];

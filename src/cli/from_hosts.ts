@@ -30,7 +30,7 @@ export type FromFlags = GlobalFlags & {
 /** The service of a candidate config, and the last check with it. */
 interface Checked {
   readonly run: Composition;
-  readonly looked: CheckResult;
+  readonly checked: CheckResult;
   readonly readiness?: Readiness | undefined;
 }
 
@@ -91,13 +91,13 @@ export async function searchOf(
       ...own,
       outside: { ...own.outside, store, fleet: shared, checks: nodeChecks(shared, clock) },
     };
-    const looked = await checkReadOnly(run);
-    checks.set(looked.seen, { run, looked });
-    return planService(run.service, run.target, looked);
+    const checked = await checkReadOnly(run);
+    checks.set(checked.seen, { run, checked });
+    return planService(run.service, run.target, checked);
   };
   const readiness: Adopting["readiness"] = async (_text, seen) => {
-    const checked = checks.get(seen), readiness = checked && await checkReadiness(checked.run, seen);
-    if (checked !== undefined) checks.set(seen, { ...checked, readiness });
+    const stored = checks.get(seen), readiness = stored && await checkReadiness(stored.run, seen);
+    if (stored !== undefined) checks.set(seen, { ...stored, readiness });
     return readiness;
   };
   const checked = ({ seen }: ServicePlan): Checked => {

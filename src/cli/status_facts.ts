@@ -13,7 +13,7 @@ import type { Observation } from "../model/observation.ts";
 import { protectionsOf } from "../manager/protections.ts";
 import type { Machine, ProtectedRun } from "../features/protection_sources.ts";
 import { schedulerFacts } from "../features/status/protections.ts";
-import type { Glance } from "../features/status/many_services.ts";
+import type { StatusResult } from "../features/status/many_services.ts";
 import { gistOfRun } from "../report/journal_text.ts";
 import { type StatusPage, statusPage } from "../features/status/page.ts";
 import { readJournal } from "../state/journal_reader.ts";
@@ -29,18 +29,18 @@ export async function glanceAt(
   dir: string,
   results: "stored" | "current" = "stored",
   machine?: Machine,
-): Promise<Glance> {
+): Promise<StatusResult> {
   try {
-    const looked = await checkReadOnly(run);
+    const checked = await checkReadOnly(run);
     const [seen, uptimes, readiness, { record: { unsent } }] = await Promise.all([
-      withDiagnostics(run, looked.seen),
-      uptimesOf(run, looked.seen),
-      results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, looked.seen),
+      withDiagnostics(run, checked.seen),
+      uptimesOf(run, checked.seen),
+      results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
       openSentRecord(dir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    return { plugin, target, ...looked, seen, uptimes, readiness, unsent, protections };
+    return { plugin, target, ...checked, seen, uptimes, readiness, unsent, protections };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };
@@ -77,7 +77,7 @@ const TIMELINE_RUNS = 50;
 
 /** The status page for these services, with the newest runs from the journal in the state directory `dir`. */
 export async function renderStatusPage(
-  services: readonly Glance[],
+  services: readonly StatusResult[],
   dir: string,
   more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
 ): Promise<string> {

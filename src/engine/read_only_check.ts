@@ -56,14 +56,14 @@ export const inputOf = (
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
-  const looked = await checkService(run), backups = await backupStatusOf(run, looked.verdict);
-  if (backups === undefined) return looked;
+  const result = await checkService(run), backups = await backupStatusOf(run, result.verdict);
+  if (backups === undefined) return result;
   const problems = backups.problems.map((r): Notice => ({
     code: "backup",
     text: `${r.evidence}. ${r.unblock}`,
   }));
-  const notices = [...looked.seen.notices ?? [], ...problems];
-  return { ...looked, seen: { ...looked.seen, backups, notices } };
+  const notices = [...result.seen.notices ?? [], ...problems];
+  return { ...result, seen: { ...result.seen, backups, notices } };
 }
 
 async function checkService(run: ServiceRun): Promise<CheckResult> {

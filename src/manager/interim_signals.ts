@@ -14,7 +14,7 @@ const ALERTS_DELAY_MS = 15_000;
 
 type OfRun = Pick<Signals, "onEvent" | "ended">;
 
-/** Stands before the notifier, for one run of one service. */
+/** Precedes the notifier, for one run of one service. */
 export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
   const ended = new AbortController(), scheduled = new Set<string>();
   let queue = Promise.resolve(), hasOutage = false, hasAlarm = false;

@@ -19,7 +19,7 @@ interface ConfigLeases {
   close(): Promise<void>;
 }
 
-/** The leases that a config asks for; undefined where it has no `lock:`. */
+/** The leases that a config asks for; undefined if it has no `lock:`. */
 export function leasesOf(config: Config, holder: string, clock: Clock): ConfigLeases | undefined {
   const { lock } = config;
   if (lock === undefined) return undefined;
@@ -30,7 +30,7 @@ export function leasesOf(config: Config, holder: string, clock: Clock): ConfigLe
     return new Etcd(await accessOf(lock, endpoints));
   });
   return {
-    // Also where the endpoints are written out: nobody but us can mend an etcd that keeps our locks.
+    // An etcd that stores Quorate's locks must stay repairable, also if `lock:` lists its endpoints instead of its name.
     of: (service) => leases.of(service.name, isOwn(service, endpoints)),
     close: () => leases.close(),
   };
@@ -47,11 +47,11 @@ export function endpointsOf(config: Config, { etcd }: LockSettings): readonly st
 const urlsOf = (service: ServiceConfig): readonly string[] =>
   service.plugin.name === "etcd" ? service.members.map((n) => urlOf(service, n)) : [];
 
-// Read by etcd's own spec.
+// The options were validated by etcd's spec.
 const urlOf = (service: ServiceConfig, n: HostNode): string =>
   normal(clientUrl(n, optionsOn(service.plugin.options, service, n.name) as Options & EtcdOptions));
 
-/** Whether one of these is a member of the service, by whatever of its names and with TLS or without. */
+/** Whether one of these endpoints is a member of the service, by its host name or its address, with or without TLS. */
 function isOwn(service: ServiceConfig, endpoints: readonly string[]): boolean {
   const place = (url: string): string => url.replace(/^\w+:/, "");
   const asked = new Set(endpoints.map(place));
@@ -61,10 +61,10 @@ function isOwn(service: ServiceConfig, endpoints: readonly string[]): boolean {
     );
 }
 
-/** One spelling for one endpoint. */
+/** The canonical form of an endpoint. */
 function normal(url: string): string {
   const { protocol, hostname, port } = new URL(url);
-  // What URL takes for a default it does not tell.
+  // `URL` omits the default port of a scheme.
   return `${protocol}//${hostname}:${port || (/:\d+\/?$/.exec(url)?.[0].replace(/\D/g, "") ?? "2379")}`;
 }
 

@@ -8,7 +8,7 @@ import type { Reply } from "../model/fleet.ts";
 
 const GRACE_S = 2;
 
-/** Runs a POSIX sh script; `timeout` ends it with all its children, as on the nodes. Never throws. */
+/** Runs a POSIX sh script. As on the nodes, `timeout` kills it with all its children. Never throws. */
 export async function here(script: string, { timeoutMs }: { readonly timeoutMs: number }): Promise<Reply> {
   const began = performance.now();
   try {
@@ -20,7 +20,7 @@ export async function here(script: string, { timeoutMs }: { readonly timeoutMs: 
     }).spawn();
     const output = child.output();
     const stdin = child.stdin.getWriter();
-    // A script that ends before it has read itself to the end leaves a broken pipe behind: no matter.
+    // A script may exit before it has read all of its input. The broken pipe is harmless.
     await stdin.write(new TextEncoder().encode(`${VARIABLES}\n${script}`)).then(() => stdin.close()).catch(
       () => {},
     );

@@ -6,12 +6,12 @@
 import type { Clock } from "../engine/outside.ts";
 
 /**
- * Who is at work for longer does so beside the ones that are counted: what waits so long waits for a node or a member,
- * costs this host next to nothing, and must not keep the others from their turn.
+ * Work that takes longer no longer counts towards the limit. It is waiting for a node or a member, costs this host almost
+ * nothing, and must not delay the other services.
  */
 const SLOW_MS = 60_000;
 
-/** Runs `work` on all items, `atATime` of them at a time but for the slow ones. What one throws ends no other. */
+/** Runs `work` on all items, `atATime` at a time, not counting the slow ones. An exception in one does not stop the others. */
 export async function sideBySide<T, R>(
   items: readonly T[],
   atATime: number,
@@ -34,8 +34,8 @@ export async function sideBySide<T, R>(
 }
 
 /**
- * Another order each time. Where not all can begin at once, or several managers share them, a fixed one would always
- * leave the same services for last.
+ * A random order. If not all services can start at once, or several managers share them, a fixed order would always leave
+ * the same ones for last.
  */
 export function shuffled<T>(items: readonly T[], random: () => number = Math.random): readonly T[] {
   const left = [...items];

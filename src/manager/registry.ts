@@ -56,7 +56,7 @@ export const configFormat: ConfigFormat = {
   sections: [backupSection, defragSection, drillSection, rebootSection],
 };
 
-/** A service bound to its plugin, and what a run wants of it. */
+/** A service bound to its plugin, and its target. */
 export interface Bound {
   readonly service: Service;
   readonly target: Target;
@@ -92,7 +92,7 @@ const withNextLeader = (service: Service, node: string): Service => ({
     key === "heir" ? memberOn(seen, node)?.id : service.derived(key, seen, desired),
 });
 
-/** A service of a config by this playbook, or by its plugin's. */
+/** Binds a service of a config with this playbook, or else with its plugin's. */
 export const serviceOf = (
   { nodes }: Config,
   { name, plugin, options, nodeOptions, version, policy }: ServiceConfig,

@@ -1,5 +1,5 @@
 /**
- * The valid name that somebody most likely meant.
+ * Suggests the valid name for a misspelt one.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
   return found;
 }
 
-/** Edits between two words: insert, delete, replace, swap two neighbours. */
+/** The edit distance of two words: insertions, deletions, replacements, and swaps of adjacent letters. */
 export function distance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

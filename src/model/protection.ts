@@ -22,7 +22,7 @@ export type ProtectionName =
 
 /** One reason why a protection does not work. `unblock` is the fix. */
 export interface ProtectionProblem extends Refusal {
-  /** Tells it from the protection's other problems, and stays the same while it lasts. */
+  /** Distinguishes it from the protection's other problems, and stays the same while it lasts. */
   readonly subject: string;
   /** The hosts that it is about, so that other reports need not repeat it. */
   readonly nodes?: readonly string[];

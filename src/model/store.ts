@@ -8,27 +8,27 @@ import type { Memory } from "./observation.ts";
 /** What this manager keeps between runs, for one service. */
 export interface Store {
   readMemory(): Promise<Memory>;
-  /** Throws a StateError where nothing can be written. */
+  /** Throws a StateError if the memory cannot be written. */
   writeMemory(memory: Memory): Promise<void>;
   /**
-   * Takes the local lock of the service without waiting; undefined when another process holds it (S20). Throws a
-   * StateError where there can be no lock.
+   * Takes the local lock of the service without waiting; undefined if another process holds it (S20). Throws a StateError
+   * if the lock cannot be created.
    */
   lock(): Promise<AsyncDisposable | undefined>;
   /** Notes in the local lock, if this store holds it, that a change has begun, such as "add n4". Never throws. */
   announce?(change: string): void;
   /** What the holder of the local lock has noted there; undefined if nothing. */
   holder?(): LockNote | undefined;
-  /** Why a change could not be written down now, such as a full disk; undefined where it can. */
+  /** Why a change could not be recorded now, such as a full disk; undefined if it can. */
   trouble(): Promise<string | undefined>;
   /**
-   * Opens a place for a snapshot: pieces are written aside; `keep` gives it its name once its hash is verified and
-   * prunes older ones beyond `keep`; `drop` takes it away.
+   * Opens a temporary file for a snapshot. Once its hash is verified, the method `keep` gives it its final name, and
+   * deletes the older snapshots beyond the number `keep`. `drop` deletes it.
    */
   snapshot(kind: string): Promise<SnapshotFile>;
   /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
-  /** Opens a file of the management node to be read; throws where that cannot be. */
+  /** Opens a file on the management node for reading. Throws if that fails. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
 }
 

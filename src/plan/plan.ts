@@ -28,15 +28,15 @@ const MOST_CHANGES = 128;
 export function planService(
   service: Service,
   configured: Target,
-  looked: CheckResult,
+  checked: CheckResult,
   request?: Request,
 ): ServicePlan {
-  const { target = configured, lacking = {} } = looked;
+  const { target = configured, lacking = {} } = checked;
   const changes: PlannedChange[] = [];
   const settled = new Settled();
-  let votersAtStart = voters(looked.seen).length;
+  let votersAtStart = voters(checked.seen).length;
   let removed = 0;
-  let { seen, verdict } = looked, memory = withoutWaits(looked.memory, target.policy.deadlineMs);
+  let { seen, verdict } = checked, memory = withoutWaits(checked.memory, target.policy.deadlineMs);
   let restarted = false;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
@@ -49,7 +49,7 @@ export function planService(
       break;
     }
     changes.push(planned);
-    memory = afterTask(memory, change, looked.wallMs);
+    memory = afterTask(memory, change, checked.wallMs);
     if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") removed++;
     const next = change.case === "restart" ? runsAgain(after) : after;
     restarted ||= change.case === "restart";
@@ -68,7 +68,7 @@ export function planService(
         ...service,
         drift: (facts, node, m, o) => settled.rest(m, node.name, () => service.drift(facts, node, m, o)),
       }, lacking),
-      wallMs: looked.wallMs,
+      wallMs: checked.wallMs,
       token: "<token>",
       removals: { done: removed, votersAtStart },
       patient: false,
@@ -89,7 +89,7 @@ export function planService(
     name: service.name,
     plugin: service.plugin,
     case: changes[0]?.change.case ?? (verdict.kind === "wait" ? "waiting" : verdict.kind),
-    seen: looked.seen,
+    seen: checked.seen,
     changes,
     refusals: open ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
     // Stopped members do not report their versions, nor the addresses in their member list.

@@ -19,12 +19,12 @@ export const isUpgradePause = ({ reason }: Refusal): boolean => reason?.kind ===
 export const isPause = ({ reason }: Refusal): boolean =>
   reason?.kind === "paused" || reason?.kind === "upgradePaused";
 
-/** What is wrong, such as "n3 is down"; undefined where a rule only forbids a change. */
+/** What is wrong, such as "n3 is down"; undefined if a rule only forbids a change. */
 export function situationOf(refusal: Refusal): string | undefined {
   const { reason, rule } = refusal;
   switch (reason?.kind) {
     case "memberSilent":
-      // S4: the other members have confirmed it. S24: nobody knows.
+      // S4: the other members have confirmed it. S24: its state is unknown.
       return `${reason.node ?? `member ${reason.member}`} ${rule === "S4" ? "is down" : "cannot be reached"}`;
     case "unreachable":
       return `${reason.node} cannot be reached over SSH`;
@@ -87,7 +87,7 @@ const MOST_NAMED = 3;
 
 /** The situations of these refusals in one clause; undefined where all of them only forbid a change. */
 export function headlineOf(refusals: readonly Refusal[]): string | undefined {
-  // A wait between two tries is not the news if anything else is wrong.
+  // A wait between two attempts is left out if anything else is wrong.
   const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow" || needsPerson(r));
   const all = [...new Set((urgent.length > 0 ? urgent : refusals).flatMap((r) => situationOf(r) ?? []))];
   if (all.length === 0) return undefined;

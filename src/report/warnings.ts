@@ -1,5 +1,5 @@
 /**
- * Warnings about things that are no trouble yet.
+ * Warnings about conditions that have not caused a failure yet.
  *
  * @module
  */
@@ -27,8 +27,8 @@ const DELETED =
   "In the second case, run `quorate rebuild SERVICE NODE` while all others are healthy";
 
 /**
- * All notices of an observation, minor ones only if `verbose`; what a node's own check already told under the same code is
- * not told twice.
+ * All notices of an observation, minor ones only if `verbose`. A notice that a node's own check has reported under the
+ * same code is not repeated.
  */
 export function noticesOf(
   seen: Observation,
@@ -66,8 +66,8 @@ export const serviceNotices = ({ blocked = [], notices = [] }: Observation): rea
 ];
 
 /**
- * Members that nothing starts after a reboot: Quorate takes a unit that is stopped and disabled for a person's decision. During a
- * bootstrap the units are not enabled yet.
+ * Members that nothing starts after a reboot. Quorate treats a unit that is stopped and disabled as an operator's
+ * decision. During a bootstrap the units are not enabled yet.
  */
 export const disabledNotices = ({ members, nodes }: Observation): readonly NodeNotice[] =>
   Object.values(nodes)

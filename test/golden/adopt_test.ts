@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Host } from "../../src/features/adopt/probe.ts";
-import { waysOf } from "../../src/features/adopt/candidate_configs.ts";
+import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
 import { configFormat, plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
@@ -121,7 +121,7 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
       port: undefined,
     }));
     const login = { user: undefined, become: undefined } as const;
-    const { texts, remarks } = waysOf(
+    const { texts, remarks } = candidateConfigs(
       { name: plugin.name, adopt },
       from,
       login,

@@ -6,7 +6,7 @@ import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { namesFor } from "../../src/features/adopt/names.ts";
 import { adoptedText } from "../../src/features/adopt/render.ts";
-import { waysOf } from "../../src/features/adopt/candidate_configs.ts";
+import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
@@ -129,7 +129,13 @@ function testAdoption(
       }));
       const from = [{ text: "h0", host: "10.0.1.0", user: undefined, port: undefined }];
       const login = { user: undefined, become: undefined };
-      const { texts, remarks, names } = waysOf({ name: plugin.name, adopt }, from, login, hosts, {});
+      const { texts, remarks, names } = candidateConfigs(
+        { name: plugin.name, adopt },
+        from,
+        login,
+        hosts,
+        {},
+      );
       assert.ok(texts.length > 0 || remarks.some((r) => r.kind === "stop"));
       for (const one of texts) {
         configs++;

@@ -4,12 +4,12 @@
  *
  * @module
  */
-/** `extend` was called: what was amended by id, and on what. */
+/** One call of `extend`: the base playbook, and the ids that were amended. */
 interface Extension {
   readonly base: unknown;
   /** The ids that an amendment of each case names. */
   readonly ids: readonly { readonly case: string; readonly id: string }[];
-  /** What each case is amended by: `before`, `after` and `replace`, unless it was misspelt. */
+  /** The keys of each case's amendments: `before`, `after` and `replace`, unless one is misspelt. */
   readonly places: readonly { readonly case: string; readonly place: string }[];
   readonly at: Error;
 }
@@ -17,7 +17,7 @@ interface Extension {
 const madeAt = new WeakMap<object, Error>();
 const extensions: Extension[] = [];
 
-/** Where a step was made: an error with the stack of that moment. */
+/** Where a step was created: an error with the stack of that call. */
 export const placeOfStep = (step: object): Error | undefined =>
   madeAt.get(step) ?? madeAt.get(actionOf(step));
 
@@ -32,7 +32,7 @@ export const forgetExtensions = (): void => void (extensions.length = 0);
 
 type Call = (...args: readonly unknown[]) => unknown;
 
-/** The module with those two functions watched. */
+/** The module, with `step` and `extend` wrapped. */
 export function located(module: object): object {
   const exported: Readonly<Record<string, unknown>> = { ...module };
   const { step, extend } = exported;

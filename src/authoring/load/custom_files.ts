@@ -16,7 +16,7 @@ import { spotOf } from "./source_positions.ts";
 const DEFAULT = /\bexport\s+(default)\b/;
 const PLUGIN_NAME = /^[A-Za-z][A-Za-z0-9._-]*$/;
 
-/** Loads them into this process; `running` is what they import. Make one a process. */
+/** Loads custom files into this process; `running` is what they import. Create only one per process. */
 export class Own implements OwnFiles {
   readonly modules: Modules;
   readonly #taken: readonly string[];
@@ -79,7 +79,7 @@ export class Own implements OwnFiles {
     return { path, plugin, guard: (service) => guardPlugin(service, this.modules, path) };
   }
 
-  /** A file by what it exports. */
+  /** Loads a playbook or a plugin, depending on what the file exports. */
   async either(path: string): Promise<OwnPlugin | OwnPlaybook | Problem> {
     const value = await this.modules.load(path);
     return !isProblem(value) && isPlugin(value.default) ? this.plugin(path) : this.playbook(path);

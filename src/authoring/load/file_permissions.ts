@@ -12,15 +12,15 @@ export interface Distrust {
   readonly hint: string;
 }
 
-/** What of a file or folder decides whether it is trusted. */
+/** The attributes of a file or folder that decide whether it is trusted. */
 type Owned = Pick<Deno.FileInfo, "uid" | "mode">;
 
 const WRITABLE = 0o022;
 const STICKY = 0o1000;
-/** As many as Linux itself follows. */
+/** The limit of Linux. */
 const MOST_LINKS = 40;
 
-/** What speaks against a file that is open: `info` is of the open file, so that nobody can change it in between. */
+/** Why an open file is not trusted. `info` comes from its descriptor, so the file cannot be swapped after the check. */
 export function distrustOf(path: string, info: Owned, uid: number | null): Distrust | undefined {
   const own = distrust(path, info, uid, false);
   if (own !== undefined) return own;
@@ -31,14 +31,14 @@ export function distrustOf(path: string, info: Owned, uid: number | null): Distr
   return undefined;
 }
 
-/** What speaks against one file or folder by itself. */
+/** Why one file or folder is not trusted, regardless of the folders above it. */
 export function distrust(
   path: string,
   { uid: owner, mode }: Owned,
   uid: number | null,
   folder: boolean,
 ): Distrust | undefined {
-  // A system without owners has nothing to tell.
+  // The platform has no file owners.
   if (owner === null || mode === null || uid === null) return undefined;
   if (owner !== 0 && owner !== uid) {
     return {
@@ -46,13 +46,13 @@ export function distrust(
       hint: uid === 0 ? `chown root ${path}` : `chown it to yourself (uid ${uid}) or to root`,
     };
   }
-  // In a sticky folder, such as /tmp, nobody can rename or remove what is another's.
+  // In a sticky folder, such as /tmp, a user cannot rename or remove another user's files.
   if ((mode & WRITABLE) === 0 || (folder && (mode & STICKY) !== 0)) return undefined;
   const who = (mode & 0o002) !== 0 ? "everybody" : "its group";
   return { message: `${path} can be written by ${who}`, hint: `chmod go-w ${path}` };
 }
 
-/** Every folder in which a name of this path is looked up, links followed: a link could be put in place of each. */
+/** Every folder that resolving this path passes through. Links are followed, because each of them could be replaced. */
 function foldersTo(path: string): ReadonlySet<string> {
   const folders = new Set<string>();
   let names = resolve(path).split("/").filter((name) => name !== "");

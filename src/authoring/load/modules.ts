@@ -1,7 +1,7 @@
 /**
- * Loads an author's files as modules of this process. `"quorate"` and its like are the very modules that run: a playbook
- * that extends a built-in one must not get another copy of it. The files have a URL scheme of their own, because the
- * runtime prepares the imports of a `file:` before any hook is asked, and would fetch packages.
+ * Loads an author's files as modules of this process. `"quorate"` and its subpaths resolve to the running modules: a
+ * playbook that extends a built-in one must not get another copy of it. The files have their own URL scheme, because the
+ * runtime prepares the imports of a `file:` URL before it calls any hook, and would fetch packages.
  *
  * @module
  */
@@ -20,24 +20,24 @@ import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
 import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
 import { distrustOf } from "./file_permissions.ts";
 
-/** What runs, by the name under which it is imported. */
+/** The running modules, by the name under which they are imported. */
 export type Running = Readonly<Record<string, object>>;
 
 const PLUGINS = "quorate/plugins/";
 const RUNNING = `${SCHEME}running/`;
-/** Where the modules that stand for the running ones find them: one process, one of each. */
+/** The global key under which the generated proxy modules find the running modules. */
 const KEY = Symbol.for("quorate.running");
 
 const WAITS = "it does not finish loading: it is stuck on a top-level `await`";
 
-/** A problem that was found while the runtime asked for a module. */
+/** A problem that was found while the runtime resolved or loaded a module. */
 class Found extends Error {
   constructor(readonly problem: Problem) {
     super(problem.message);
   }
 }
 
-/** Loads files of an author's own. One a process. */
+/** Loads an author's files. Create only one per process. */
 export class Modules {
   readonly #texts = new Map<string, string>();
   readonly #imports = new Map<string, Set<string>>();
@@ -51,7 +51,7 @@ export class Modules {
       Object.entries(running).map(([name, module]) => [name, name === "quorate" ? located(module) : module]),
     );
     Object.assign(globalThis, { [KEY]: this.#running });
-    // Standard output is for what was asked for, often by a program: what an author's file prints is not a part of it.
+    // Programs parse standard output, so what an author's file prints must not appear there.
     Object.assign(console, new Console(process.stderr));
   }
 
@@ -79,7 +79,7 @@ export class Modules {
       (this.#generation === 0 ? "" : `?${this.#generation}`);
   }
 
-  /** A file and all that it imports, the nearest first: files by their paths, what runs here by its names. */
+  /** A file and all that it imports, the nearest first. Files are listed by path, and running modules by name. */
   reach(path: string): ReadonlySet<string> {
     const reached = new Set([path]);
     // The loop also visits what it adds.
@@ -90,17 +90,17 @@ export class Modules {
   pluginOf(path: string): string | undefined {
     return [...this.reach(path)].find((one) => one.startsWith(PLUGINS))?.slice(PLUGINS.length);
   }
-  /** Whether a file could be one for this plugin: it imports it, or this is no built-in one. */
+  /** Whether a file may be written for this plugin: the file imports the plugin, or the plugin is not built in. */
   suits(path: string, plugin: string): boolean {
     const name = `${PLUGINS}${plugin}`;
     return this.reach(path).has(name) || !Object.hasOwn(this.#running, name);
   }
-  /** What was read of a file, empty before. */
+  /** The text of a file; empty until the file has been read. */
   textOf(path: string): string {
     return this.#texts.get(path) ?? "";
   }
 
-  /** A file's exports, or what is wrong with it or with what it imports. One at a time. */
+  /** A file's exports, or the problem of the file or of one of its imports. Load one file at a time. */
   async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | Problem> {
     this.#found = undefined;
     const hooks = this.#hook();
@@ -113,7 +113,7 @@ export class Modules {
       return this.#found ?? this.problemOf(error, path);
     } finally {
       clearTimeout(timer);
-      // Under hooks Deno 2.9 takes the JSON that a CommonJS package requires for JavaScript.
+      // While hooks are registered, Deno 2.9 parses the JSON that a CommonJS package requires as JavaScript.
       hooks.deregister();
     }
   }
@@ -134,9 +134,9 @@ export class Modules {
     });
   }
 
-  /** An error that was thrown in a file, at the place where it was; at the file as a whole where none is told. */
+  /** An error that a file has thrown, at its position. Without a position, the problem is about the whole file. */
   problemOf(error: unknown, path: string): Problem {
-    // The function has returned: no stack leads to it.
+    // The function has returned, so no stack names it.
     const at = error instanceof NoSteps
       ? { path, spot: spotOfKey(this.textOf(path), error.id, 1) }
       : stackSpot(error);
@@ -235,7 +235,7 @@ export class Modules {
     }
   }
 
-  /** The file is judged while it is open, so that nobody can change it in between. */
+  /** The file is checked while it is open, so that it cannot be swapped after the check. */
   #bytes(path: string): Uint8Array {
     let fd: number | undefined;
     try {
@@ -252,7 +252,7 @@ export class Modules {
     }
   }
 
-  /** The runtime wraps what is thrown at it: what was found first is kept. */
+  /** The runtime wraps the errors of hooks, so the first problem is stored here. */
   #stop(problem: Problem): Found {
     this.#found ??= problem;
     return new Found(problem);
@@ -263,12 +263,12 @@ const exists = (path: string): boolean => {
   try {
     return Deno.statSync(path).isFile;
   } catch (error) {
-    // Whoever reads it will say what is wrong.
+    // Reading the file reports the error.
     return !(error instanceof Deno.errors.NotFound);
   }
 };
 
-/** What people are told of a file that cannot be read; Node's errors have a code. */
+/** Why a file cannot be read, by the code of Node's error. */
 const REASONS = new Map<unknown, string>([
   ["ENOENT", "there is no such file"],
   ["EACCES", "permission denied"],

@@ -1,6 +1,6 @@
 /**
- * The functions of `node:module` that load an author's files. Node has them since 22.15 and Deno since 2.8; Deno's own
- * declarations do not know them yet.
+ * The functions of `node:module` that load an author's files. Node has them since 22.15 and Deno since 2.8, but Deno's
+ * type declarations lack them.
  *
  * @module
  */
@@ -18,7 +18,7 @@ declare module "node:module" {
   interface ResolveContext {
     readonly parentURL?: string;
   }
-  /** Hooks that every later `import` and `require` in this process goes through, until they are taken away. */
+  /** Registers hooks for every later `import` and `require` in this process, until they are deregistered. */
   export function registerHooks(hooks: {
     resolve(
       specifier: string,

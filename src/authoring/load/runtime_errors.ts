@@ -21,7 +21,7 @@ type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 const placeText = ({ path, line, column }: Problem): string =>
   line === 0 ? path : `${path}:${line}:${column}`;
 
-/** A problem as the refusal that it comes to. */
+/** The refusal for a problem. */
 const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refusal => ({
   rule,
   evidence: `${placeText(problem)}: ${what}: ${problem.message}`,
@@ -30,7 +30,7 @@ const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refus
   reason: { kind: "fileFault", place: placeText(problem) },
 });
 
-/** Steps that say no. */
+/** Steps that only refuse. */
 const no = (refusal: Refusal): readonly Step[] => [
   step("refuse", refuse(refusal), { title: "refuse the playbook's steps" }),
 ];
@@ -44,7 +44,7 @@ export const guardPlaybook = (service: Service, modules: Modules, path: string):
   tasks: guardTasks(service, modules, path),
 });
 
-/** What a task throws refuses that task, and nothing else. */
+/** An exception in a task refuses only that task. */
 function guardTasks({ tasks = [] }: Service, modules: Modules, path: string): readonly ServiceTask[] {
   return tasks.map((task) => {
     let thrown: Refusal | undefined;

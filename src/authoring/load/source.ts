@@ -1,6 +1,6 @@
 /**
- * Turns an author's TypeScript into what the runtime accepts. Types become blanks, so that every line and column stays
- * as it is in the file. What is more than types (an enum) is rewritten, with a source map.
+ * Turns an author's TypeScript into JavaScript. Types become blanks, so that every line and column keeps its position. A
+ * file with syntax that cannot be erased, such as an enum, is transformed, with a source map.
  *
  * @module
  */
@@ -12,19 +12,19 @@ export interface Spot {
   readonly column: number;
 }
 
-/** The file is no TypeScript. */
+/** The file is not valid TypeScript. */
 export class NotTypeScript extends Error {
   constructor(message: string, readonly spot: Spot) {
     super(message);
   }
 }
 
-/** JavaScript that says what the TypeScript says; throws {@linkcode NotTypeScript}. */
+/** The JavaScript for a TypeScript text. Throws {@linkcode NotTypeScript}. */
 export function javaScriptOf(text: string, url: string): string {
   try {
     return stripTypeScriptTypes(text);
   } catch {
-    // Either more than types, or no TypeScript at all: only the other mode says where.
+    // The syntax cannot be erased, or is invalid. Only the other mode reports the position.
   }
   try {
     return renamed(stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }), url);
@@ -35,7 +35,7 @@ export function javaScriptOf(text: string, url: string): string {
 
 const MAP = /^\/\/# sourceMappingURL=data:application\/json;base64,([A-Za-z0-9+/=]+)\s*$/m;
 
-/** The source map names a file of its own making: stacks would name it, too. */
+/** The source map has a generated file name, which would appear in stack traces. */
 function renamed(js: string, url: string): string {
   const [line, packed] = MAP.exec(js) ?? [];
   if (line === undefined || packed === undefined) return js;

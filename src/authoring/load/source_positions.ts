@@ -7,17 +7,17 @@ import { fileURLToPath } from "node:url";
 import { Malformed, NoSteps } from "../../playbook/dsl/malformed.ts";
 import type { Spot } from "./source.ts";
 
-/** Of the URLs of authors' files. */
+/** The URL scheme of authors' files. */
 export const SCHEME = "quorate:";
 
-/** The file that a module or a line of a stack is of; undefined for what is not an author's own. */
+/** The file of a module's URL or of a stack frame; undefined unless it is an author's file. */
 export const fileOf = (url: string): string | undefined =>
   url.startsWith(`${SCHEME}///`) ? fileURLToPath(url.replace(SCHEME, "file:")) : undefined;
 
 /** The first place in an author's file that a stack or a message names. */
 export function stackSpot(error: unknown): { readonly path: string; readonly spot: Spot } | undefined {
   if (!(error instanceof Error)) return undefined;
-  // A module that does not fit another names its place in the message only: "… at quorate:///etc/playbook.ts:1:10".
+  // A linking error has its position only in the message: "… at quorate:///etc/playbook.ts:1:10".
   for (const [, url = "", line, column] of `${error.stack}`.matchAll(/(quorate:\/\/\/\S*?):(\d+):(\d+)/g)) {
     const path = fileOf(url);
     if (path !== undefined) return { path, spot: { line: Number(line), column: Number(column) } };
@@ -40,14 +40,14 @@ export function textOfError(error: unknown): string {
     : `${error.name}: ${said}`;
 }
 
-/** A text with its comments blanked, so that what stands in them is not found. */
+/** A text with its comments blanked, so that searches do not match them. */
 const withoutComments = (text: string): string =>
   text.replaceAll(
     /("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`)|\/\*[\s\S]*?\*\/|\/\/[^\n]*/g,
     (whole, quoted) => quoted ?? whole.replaceAll(/[^\n]/g, " "),
   );
 
-/** The first place that matches; what the pattern's first group holds is marked, else the whole. */
+/** The position of the first match: of the pattern's first group if it has one, and otherwise of the whole match. */
 export function spotOf(text: string, pattern: RegExp): Spot & { readonly endColumn: number } | undefined {
   const found = pattern.exec(withoutComments(text));
   if (found === null) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Hosts in memory, for a test of a playbook: the real engine with all its rules runs on them, and what a step declares
- * as its effect is what happens. So a test shows the order of things, and what becomes of a step that fails; whether a
- * command does what it declares, only real hosts show.
+ * In-memory hosts for testing a playbook. The real engine runs on them with all its rules, and each step has exactly its
+ * declared effect. So a test shows the order of the steps, and what happens if one fails. Only real hosts show whether a
+ * command does what it declares.
  *
  * @module
  */
@@ -21,11 +21,11 @@ import { Host, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface FakeFleetOptions extends Subject {
-  /** False: nothing was ever formed. @default true */
+  /** False: the cluster was never bootstrapped. @default true */
   readonly formed?: boolean;
 }
 
-/** What one run came to. */
+/** The result of one run. */
 export interface Applied {
   readonly outcome: Outcome;
   /** Each command that ran, with its place: "n4: systemctl start etcd.service". */
@@ -61,7 +61,7 @@ const exited = (code: number, out = "", err = ""): Reply => ({
  * ```
  */
 export class FakeFleet {
-  /** Called with each step on a node before its command runs: what it returns is why the command fails. */
+  /** Called for each step on a node before its command runs. A returned text makes the command fail with that error. */
   onStep: (step: string, on: string) => string | undefined = () => undefined;
   readonly #service: Service;
   readonly #target: Target;
@@ -75,7 +75,7 @@ export class FakeFleet {
 
   constructor(of: FakeFleetOptions) {
     const { service, target } = bound(of);
-    // A member that never started is known by where it will be; the plugin's own URLs are not asked for.
+    // A member that has never started is identified by its address. The plugin's URLs are not used.
     this.#service = {
       ...service,
       claims: (m, n) => m.peerUrls.includes(urlOf(n.name)),
@@ -94,17 +94,17 @@ export class FakeFleet {
     return this.#members.map((m) => `${nodeOf(m)}${m.role === "learner" ? "*" : ""}`);
   }
 
-  /** Its process ends; its data is there. */
+  /** Stops the member's process, and keeps its data. */
   stop(node: string): void {
     this.#host(node).running = false;
     this.#elect();
   }
-  /** Its process ends, and its data is lost. */
+  /** Stops the member's process, and deletes its data. */
   wipe(node: string): void {
     this.stop(node);
     this.#host(node).data = undefined;
   }
-  /** Nobody can log in any more; its process goes on. */
+  /** Makes the host unreachable over SSH. Its process keeps running. */
   cut(node: string): void {
     this.#host(node).reached = false;
   }
@@ -112,7 +112,7 @@ export class FakeFleet {
     this.#host(node).reached = true;
   }
 
-  /** One run of `apply` with these desired members, the config's unless named. */
+  /** One run of `apply` with these desired members. Without names, those of the config are desired. */
   async apply(...members: readonly string[]): Promise<Applied> {
     const { nodes, desired } = this.#target;
     const wanted = members.length === 0 ? desired : members.map((name) => this.#host(name).node);
@@ -139,7 +139,7 @@ export class FakeFleet {
     return found;
   }
 
-  // ---- what a step declares happens --------------------------------------------------------------------------------
+  // ---- the declared effects ----------------------------------------------------------------------------------------
 
   #do(effect: Effect): void {
     switch (effect.does) {
@@ -162,7 +162,7 @@ export class FakeFleet {
         break;
       case "restarts":
       case "reboots":
-        // Meanwhile another one was elected.
+        // Another leader is elected at once.
         if (this.#leads(effect.node)) this.#elect(effect.node);
         break;
       case "fences":
@@ -227,8 +227,8 @@ export class FakeFleet {
     clientUrls: [urlOf(node)],
   });
   /**
-   * In place of a value that gives a former member's id to another one (`registering:n4:3`): the plugin gives it once it has seen
-   * the data of the former one put away, and there is no such data here.
+   * Replaces a derived value that reuses a former member's id (`registering:n4:3`). The plugin derives it after the
+   * former member's data was set aside, and a fake host has no such data.
    */
   #inherited = (key: string): string | undefined =>
     key.split(":").some((part) => this.#former.has(part)) ? `<${key}>` : undefined;
@@ -247,7 +247,7 @@ export class FakeFleet {
     return voters.length > 0 && voters.filter(this.#serves).length > voters.length / 2;
   }
   #leads = (node: string): boolean => this.#members.some((m) => m.id === this.#leader && nodeOf(m) === node);
-  /** `not`: who may not lead any more, if anybody else can. */
+  /** `not`: the member that must not lead again, if another one can. */
   #elect(not?: string): void {
     const able = this.#members.filter(this.#serves);
     if (not === undefined && able.some((m) => m.id === this.#leader)) return;
@@ -383,5 +383,5 @@ export class FakeFleet {
   }
 }
 
-/** The engine hands a step's own effect over. */
+/** The engine passes the step's own effect. */
 const isEffect = (effect: About["effect"]): effect is Effect => "does" in effect;

@@ -1,5 +1,5 @@
 /**
- * One host of a fake fleet, and how members are recorded for it.
+ * One host of a fake fleet, and its entry in the member list.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * What authors of playbooks and plugins test with, imported as `"quorate/testing"`. No host is asked, and no time passes.
+ * Test helpers for authors of playbooks and plugins, imported as `"quorate/testing"`. They contact no host, and never
+ * wait.
  *
  * @module
  */

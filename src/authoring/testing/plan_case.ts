@@ -1,5 +1,5 @@
 /**
- * One case of a playbook as a plan, for a test to look at.
+ * Plans one case of a playbook, for a test to inspect.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { badOrder } from "../../rules/order.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface PlannedCase {
-  /** With exact commands; a value that does not exist yet stands as `<id of n4>`. */
+  /** With exact commands. A value that does not exist yet is shown as `<id of n4>`. */
   readonly steps: readonly PlannedStep[];
   /** Ids without the node that they name, in order: `stage`, `register-learner`, … */
   readonly ids: readonly string[];
@@ -21,9 +21,9 @@ export interface PlannedCase {
 }
 
 export interface WhichCase {
-  /** The node that the change is about; the last desired one unless told. */
+  /** The node that the change is about. The default is the last desired one. */
   readonly node?: string;
-  /** One of the forms in which the case is found, such as "of a dead one"; of the case `task`, the name of the task. */
+  /** A form of the case, such as "of a dead one". For the case `task`, the name of the task. */
   readonly form?: string;
 }
 

@@ -1,5 +1,5 @@
 /**
- * What an author tests: a plugin, perhaps by another playbook, on nodes that exist by name only.
+ * What an author tests: a plugin, optionally with another playbook, on nodes that exist only by name.
  *
  * @module
  */
@@ -18,19 +18,19 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 
 export interface Subject {
   readonly plugin: Plugin;
-  /** The plugin's own unless told. */
+  /** The default is the plugin's own playbook. */
   readonly playbook?: Cases<never>;
   /** Names of the desired members, in config order. @default n1, n2, n3 */
   readonly members?: readonly string[];
   /** Names of the other hosts. @default n4 */
   readonly spares?: readonly string[];
-  /** The service's `options:`, read; durations in milliseconds. What is left out has its default. */
+  /** The service's parsed `options:`, with durations in milliseconds. Omitted options have their defaults. */
   readonly options?: Options;
   /** Whether a snapshot comes before a change of members. @default true */
   readonly backup?: boolean;
 }
 
-/** A subject as the engine takes it. Throws TypeError for a playbook that is none, and for options that are missing. */
+/** Binds a subject for the engine. Throws TypeError if the playbook is invalid, or a required option is missing. */
 export function bound(of: Subject): { readonly service: Service; readonly target: Target } {
   const { plugin, playbook, members = ["n1", "n2", "n3"], spares = ["n4"], backup = true } = of;
   if (playbook !== undefined && !isCases(playbook)) {

@@ -1,6 +1,6 @@
 import { plugins } from "../../manager/registry.ts";
 
-/** Names under which authors import, and the module of Quorate that each is. */
+/** The names that authors import, and Quorate's module for each. */
 export const entries: Readonly<Record<string, string>> = {
   "quorate": "mod.ts",
   ...Object.fromEntries(

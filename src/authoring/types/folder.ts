@@ -1,13 +1,13 @@
 /**
- * An author's folder: the library, and what tells an editor, `tsc` and Deno where it is.
+ * An author's folder: the library, and the settings with which an editor, `tsc` and Deno find it.
  *
  * @module
  */
 import { entries } from "./entries.ts";
 
-/** Where the library lies in an author's folder. */
+/** The path of the library in an author's folder. */
 export const LIBRARY = ".quorate";
-/** The name there of a playbook to start from. */
+/** The file name of the example playbook. */
 export const EXAMPLE = "example.ts";
 
 const compilerOptions = {
@@ -15,7 +15,7 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
   noUncheckedIndexedAccess: true,
   noImplicitOverride: true,
-  // A playbook runs without its types, not compiled: one that is imported like a value is missing then.
+  // Types are stripped, not compiled, so a type that is imported like a value would be a missing export.
   verbatimModuleSyntax: true,
 } as const;
 
@@ -29,7 +29,7 @@ export const denoJson: string = json({
   exclude: [`${LIBRARY}/`],
 });
 
-/** For `tsc` and for editors that ask it. Tests are for Deno: they need its own types. */
+/** For `tsc` and the editors that use it. Tests are left out, because they need Deno's types. */
 export const tsconfigJson: string = json({
   compilerOptions: {
     ...compilerOptions,

@@ -1,7 +1,7 @@
 /**
- * What authors import, as files for their folder: JavaScript that runs their tests, and declarations that complete and
- * check in any editor. Made of the sources by the TypeScript compiler; an executable, which has neither, carries what
- * this module gives (scripts/compile puts it in), so nothing generated is committed and nothing can be out of date.
+ * The library for an author's folder: JavaScript that runs their tests, and declarations for any editor. The TypeScript
+ * compiler generates it from the sources. An executable has neither, so scripts/compile embeds the result. No generated
+ * file is committed, so none can be out of date.
  *
  * @module
  */
@@ -59,7 +59,7 @@ export function library(): Readonly<Record<string, string>> {
 
 const typesOf = (name: string): string => name.replace(/\.[jt]s$/, ".d.ts");
 
-/** The declarations that the entries reach: those of the engine itself are no author's. */
+/** The declarations that the entry points import. Authors do not need those of the engine. */
 function declarationsOf(emitted: ReadonlyMap<string, string>): ReadonlySet<string> {
   const reached = new Set(Object.values(entries).map(typesOf));
   for (const name of reached) {
@@ -71,6 +71,6 @@ function declarationsOf(emitted: ReadonlyMap<string, string>): ReadonlySet<strin
   return reached;
 }
 
-/** The compiler leaves the endings of the sources in declarations, where no source will be. */
+/** The compiler keeps the `.ts` extensions in declarations, but the library has no such files. */
 const declared = (text: string): string =>
   text.replaceAll(/((?:from|import\()\s*")(\.[^"]*)\.ts"/g, '$1$2.js"');

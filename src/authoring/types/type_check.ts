@@ -1,12 +1,12 @@
 /**
- * The types of an author's file, checked by the Deno that runs this: only from source, since an executable has no compiler.
+ * Checks the types of an author's file with the running Deno. This works only from source: an executable has no compiler.
  *
  * @module
  */
 import { fileURLToPath } from "node:url";
 import type { Problem } from "../../config/config.ts";
 
-/** What the compiler says of a file and of what it imports, by the settings that an author's folder has as well. */
+/** The compiler's errors for a file and its imports, with the settings of an author's folder. */
 export async function typeProblems(path: string): Promise<readonly Problem[]> {
   const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
   const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {

@@ -26,8 +26,8 @@ import { isDown, recentReplacements, snapshotLeadMs, withDowntime, withReplaceme
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
 import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
-/** What becomes of a node that is down. */
-interface Outlook {
+/** Whether and when a spare replaces a node that is down. */
+interface SpareDecision {
   readonly node: HostNode;
   readonly text: string;
   /** The spare that replaces it, now or later. */
@@ -62,16 +62,16 @@ export function withSpares(i: Input): WithSpares {
   const free = [...i.target.spares, ...current.map(({ member }) => member)].filter((n) =>
     !members.includes(n)
   );
-  const outlooks: Outlook[] = [];
+  const decisions: SpareDecision[] = [];
   for (const node of members.filter((n) => isDown(timed, n))) {
-    outlooks.push(outlookOf(timed, node, free.filter((n) => outlooks.every(({ spare }) => spare !== n))));
+    decisions.push(decideSpare(timed, node, free.filter((n) => decisions.every(({ spare }) => spare !== n))));
   }
   // One at a time: a join that has begun is finished first.
   const isJoining = i.seen.members.some((m) => m.role === "learner");
   // A member that an operator asks to rebuild keeps its place.
   const next = isJoining
     ? undefined
-    : outlooks.find(({ isDue, node }) => isDue && node.name !== toRebuild(i.request));
+    : decisions.find(({ isDue, node }) => isDue && node.name !== toRebuild(i.request));
   const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
   const notices = [
     ...current.map(({ spare, member }) => ({
@@ -79,14 +79,17 @@ export function withSpares(i: Input): WithSpares {
       text:
         `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`,
     })),
-    ...outlooks.map(({ node, text }) => ({ about: node.name, text: `${node.name} is down; ${text}` })),
+    ...decisions.map(({ node, text }) => ({ about: node.name, text: `${node.name} is down; ${text}` })),
   ];
   return {
     input: { ...timed, target: { ...i.target, desired } },
     notices: notices.map((one) => ({ code: "spare", ...one })),
     explained: (verdict) =>
       verdict.kind === "refused"
-        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks, i.target.spares ?? [])) }
+        ? {
+          ...verdict,
+          refusals: verdict.refusals.map((r) => explained(r, decisions, i.target.spares ?? [])),
+        }
         : verdict,
   };
 }
@@ -104,7 +107,7 @@ export function upcomingReplacement(i: Input): Extract<Change, { case: "replace"
     : undefined;
 }
 
-function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
+function decideSpare(i: Input, node: HostNode, free: readonly HostNode[]): SpareDecision {
   const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
   // The limit holds back only removals: a vacant place is always filled.
   const isAtLimit = recentReplacements(i.memory, i.wallMs).length >= replaceLimit;
@@ -154,24 +157,24 @@ export function spareObstacle(i: Input, oldNode: HostNode, node: HostNode): Refu
 }
 
 /** Nobody has to act while a spare is ready. */
-function explained(r: Refusal, outlooks: readonly Outlook[], spares: readonly HostNode[]): Refusal {
+function explained(r: Refusal, decisions: readonly SpareDecision[], spares: readonly HostNode[]): Refusal {
   const { reason } = r;
   const about = reason?.kind === "triedInVain"
     ? namedBy(reason.change).subject
     : reason && "node" in reason && reason.node;
-  const outlook = outlooks.find(({ node }) => node.name === about);
-  if (outlook === undefined) return r;
-  if (outlook.spare === undefined || outlook.needsApproval) {
-    const isSpare = spares.includes(outlook.node) && r.remedies?.some((one) => one.do === "removeMember");
+  const decision = decisions.find(({ node }) => node.name === about);
+  if (decision === undefined) return r;
+  if (decision.spare === undefined || decision.needsApproval) {
+    const isSpare = spares.includes(decision.node) && r.remedies?.some((one) => one.do === "removeMember");
     const unblock = isSpare
       ? `${r.unblock}. ${about} is a spare, so make that edit under \`spares:\``
       : r.unblock;
-    return { ...r, evidence: `${r.evidence}; ${outlook.text}`, unblock };
+    return { ...r, evidence: `${r.evidence}; ${decision.text}`, unblock };
   }
   const { remedies: _, ...rest } = r;
   return {
     ...rest,
-    unblock: `nothing to do: ${outlook.text}, unless the node recovers first`,
+    unblock: `nothing to do: ${decision.text}, unless the node recovers first`,
     actionable: false,
   };
 }

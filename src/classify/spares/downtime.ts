@@ -16,7 +16,7 @@ import { dead } from "../../rules/s05_health.ts";
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
 
-/** Checks that follow each other faster are not written down. */
+/** Checks that follow each other faster are not recorded. */
 const RESOLUTION_MS = 1_000;
 /** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
 const SHORT_GAP_MS = 75_000;

@@ -88,19 +88,19 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     say(cli, flags, [errorLine(HEADLINES[found.kind]), ...found.remarks.flatMap(remarkLines)]);
     return refusalCodes[found.kind];
   }
-  const { run, looked, readiness } = search.checked(found.plan);
+  const { run, checked, readiness } = search.checked(found.plan);
   const situation = {
     run,
-    looked,
+    checked,
     readiness,
-    hosts: await testHosts(run, looked.seen),
+    hosts: await testHosts(run, checked.seen),
     management: undefined,
   };
   const words = (["from", "option", "service"] as const).flatMap((flag) =>
     [flags[flag] ?? []].flat().map((value) => `--${flag} ${quote(value)}`)
   );
   const audits = [{
-    ...auditOf(situation, looked.verdict),
+    ...auditOf(situation, checked.verdict),
     next: `quorate init ${words.join(" ")} --unattended`,
   }];
   await report(cli, flags, audits);
@@ -109,12 +109,12 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
 }
 
 async function report(cli: Cli, flags: AuditFlags, audits: readonly Audit[]): Promise<void> {
-  const checked = new Date().toISOString();
-  if (flags.output === "html") return cli.out.write(auditPage(audits, Deno.hostname(), checked));
+  const time = new Date().toISOString();
+  if (flags.output === "html") return cli.out.write(auditPage(audits, Deno.hostname(), time));
   await printDocument(
     cli,
     flags,
-    { schemaVersion: 1, checked, services: audits },
+    { schemaVersion: 1, checked: time, services: audits },
     () => auditText(audits, isVerbose(flags)),
   );
 }

@@ -84,8 +84,8 @@ async function planOf(
     const plan = await withCertificates(
       run,
       await checkReadOnly(run),
-      (looked) =>
-        withImpacts(planService(service, target, looked, request), service, looked.target ?? target),
+      (checked) =>
+        withImpacts(planService(service, target, checked, request), service, checked.target ?? target),
     );
     return { ...plan, ...await rebootsIn(run, plan) };
   } catch (error) {

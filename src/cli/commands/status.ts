@@ -48,21 +48,21 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   const machine = localMachine(here), runs = composed.runs();
   const glances = await Promise.all(runs.map((run) => glanceAt(run, dir, "current", machine)));
-  const looked = glances.filter((one): one is CheckedService => "verdict" in one);
+  const checked = glances.filter((one): one is CheckedService => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
     print(cli, flags, [
       ...fleetText(glances, isVerbose(flags)),
-      ...schedulerFacts(looked).flatMap((one) => [blank, labelled(one)]),
+      ...schedulerFacts(checked).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {
     const { PageAudits } = await import("../auditor.ts");
     const audits = await new PageAudits(dir, false).of(runs, glances);
     cli.out.write(await renderStatusPage(glances, dir, { audits }));
   } else {
-    await printDocument(cli, flags, statusDocument(looked), () => []);
+    await printDocument(cli, flags, statusDocument(checked), () => []);
     say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));
   }
-  const codes = [...failed.map(() => EXIT.failed), ...(flags.check ? looked.map(checkCode) : [])];
+  const codes = [...failed.map(() => EXIT.failed), ...(flags.check ? checked.map(checkCode) : [])];
   return withBroken(read, worstExit(codes));
 }

@@ -54,7 +54,7 @@ export class View {
   readonly #cache: FactCache;
   readonly #looks: Looks;
   #concerned: readonly string[] = [];
-  #looked = false;
+  #hasChecked = false;
   readonly #listeners = new Set<(seen: Observation, ms: number) => void>();
 
   constructor(readonly run: ServiceRun) {
@@ -82,8 +82,8 @@ export class View {
   }
 
   async #observeOnce(hasty: boolean): Promise<Observation> {
-    const { nodes } = this.run.target, first = !this.#looked;
-    this.#looked = true;
+    const { nodes } = this.run.target, first = !this.#hasChecked;
+    this.#hasChecked = true;
     // Nothing was found on the others when the run began, and nothing that is done concerns them: only time makes that old,
     // and who has begun something there since is the next run's. Without a quorum every host is part of the proof (S1).
     const aside = this.newest.state === "held" ? BYSTANDER_MS : FRESH_MS;
@@ -204,7 +204,7 @@ export class View {
   }
   /** All of it is old: somebody else may have been at work. */
   forget(): void {
-    this.#looked = false;
+    this.#hasChecked = false;
     this.invalidate();
   }
   /** Every observation includes these findings, until others replace them. Returns the current one. */

@@ -1,6 +1,6 @@
 /**
- * Takes over a cluster that others built: looks at the hosts that a person named, reads the record, looks at the other
- * members' hosts, and makes a config whose first plan only latches. Nothing is changed on any host.
+ * Adopts an existing cluster. It probes the hosts that the operator has named, reads the member list, probes the other
+ * members' hosts, and generates a config whose first plan only writes latches. It changes nothing on any host.
  *
  * @module
  */
@@ -15,44 +15,44 @@ import { problemTexts } from "../readiness/problems.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 import {
   type Host,
-  look,
+  hostForPlugin,
   needsRoot,
   notSeen,
   type Place,
   type Probed,
-  saidTo,
+  probeHosts,
   type SshLogin,
 } from "./probe.ts";
 import { shortName } from "./names.ts";
 import { checkPeers, type Peers, type Search, withoutQuorum } from "./peers.ts";
-import { patiently, readRecord, whyUnread } from "./member_list.ts";
-import { waysOf } from "./candidate_configs.ts";
+import { planWithRetries, readRecord, whyUnread } from "./member_list.ts";
+import { candidateConfigs } from "./candidate_configs.ts";
 import { versionNotes } from "./versioned_paths.ts";
 import { readYaml } from "./yaml.ts";
 
-/** A plugin that takes over what others built. */
+/** A plugin that can adopt an existing cluster. */
 export interface Adopter {
   readonly name: string;
   readonly adopt: Adopt;
 }
 
-/** The outside, and the plugins that may read what runs there: which of them does, the hosts tell. */
+/** The environment of an adoption, and the candidate plugins. The probes show which plugin applies. */
 export interface Adopting {
   readonly plugins: readonly Adopter[];
   fleet(targets: readonly SshTarget[]): Fleet;
-  /** Reads a config with the project's own loader and looks with it, as `plan` does; or says what is wrong with it. */
+  /** Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config. */
   plan(config: string): Promise<ServicePlan | Refused>;
   /** Checks what emergencies would need with a config that `plan` has accepted. */
   readiness(config: string, seen: Observation): Promise<Readiness | undefined>;
 }
 
-/** One `--from`, as it was typed and as it was read. */
+/** One `--from`, as typed and as parsed. */
 export interface From extends Place {
   readonly text: string;
 }
 
 export interface Refused {
-  /** `unkeepable`: no config keeps this cluster as it is. `unreached`: a host could not be looked at. */
+  /** `unkeepable`: no config keeps this cluster as it is. `unreached`: a host could not be checked. */
   readonly kind: "unkeepable" | "unreached" | "quorumLost";
   readonly remarks: readonly Remark[];
 }
@@ -61,32 +61,32 @@ export type Adoption = Refused | {
   readonly kind: "config";
   readonly text: string;
   readonly plan: ServicePlan;
-  /** Names of nodes that could not be looked at. */
+  /** Names of nodes that could not be checked. */
   readonly unseen: readonly string[];
   readonly remarks: readonly Remark[];
 };
 
-/** A plan that changes nothing but latches, and refuses nothing: what a first plan has to be. */
+/** Whether a plan changes only latches and refuses nothing, as the first plan of an adopted cluster must. */
 export const onlyLatches = ({ changes, refusals }: ServicePlan): boolean =>
   refusals.length === 0 && changes.every(({ change }) => change.case === "repairConfig" && change.latchOnly);
 
 export async function adopt(outside: Adopting, from: readonly From[], wishes: Wishes): Promise<Adoption> {
-  const { login, hosts: probed } = await lookAtNamed(outside, from);
+  const { login, hosts: probed } = await probeNamedHosts(outside, from);
   const closed = probed.flatMap(notSeen);
   if (closed.length > 0) return { kind: "unreached", remarks: closed };
   const plugin = whichRuns(outside.plugins, probed);
   if ("kind" in plugin) return { kind: "unkeepable", remarks: [plugin] };
-  const named = probed.map((host) => saidTo(plugin.name, host));
+  const named = probed.map((host) => hostForPlugin(plugin.name, host));
   const search: Search = { fleet: outside.fleet, plugin, login, port: from[0]?.port, wishes };
   const record = await findRecord(outside, search, from, named);
   if ("kind" in record) return record;
   const { members, known, notes } = record;
 
-  const found = await lookAtOthers(search, known, members);
+  const found = await probeOtherMembers(search, known, members);
   if ("kind" in found) return found;
   const all = members.flatMap((m) => [...known, ...found].find((h) => h.member?.id === m.id) ?? [])
     .toSorted((a, b) => byName.compare(ownName(a), ownName(b)));
-  const last = waysOf(plugin, from, login, all, wishes);
+  const last = candidateConfigs(plugin, from, login, all, wishes);
   if (last.texts.length === 0) return { kind: "unkeepable", remarks: last.remarks };
   const unseen = all.flatMap((host, i) =>
     host.trouble === undefined ? [] : [{ name: last.names[i] ?? host.name, trouble: host.trouble }]
@@ -139,22 +139,23 @@ async function findRecord(
   named: readonly Host[],
 ): Promise<FoundRecord | Refused> {
   const { plugin, login, wishes } = search;
-  const waysWith = (more: readonly Host[]) => waysOf(plugin, from, login, [...named, ...more], wishes);
-  let ways = waysWith([]);
-  if (ways.texts.length === 0) {
+  const configsWith = (more: readonly Host[]) =>
+    candidateConfigs(plugin, from, login, [...named, ...more], wishes);
+  let configs = configsWith([]);
+  if (configs.texts.length === 0) {
     // The advice has to name every host that needs the change, and to know whether a member can be restarted.
-    const all = waysWith((await checkPeers(search, named)).running);
-    return { kind: "unkeepable", remarks: all.texts.length === 0 ? all.remarks : ways.remarks };
+    const all = configsWith((await checkPeers(search, named)).running);
+    return { kind: "unkeepable", remarks: all.texts.length === 0 ? all.remarks : configs.remarks };
   }
-  const first = await readRecord(outside, plugin, ways.texts);
+  const first = await readRecord(outside, plugin, configs.texts);
   const checked = "seen" in first ? await checkPeers(search, named, first.seen) : NO_PEERS;
   const peers = checked.running;
-  if (peers.length > 0) ways = waysWith(peers);
-  if (ways.texts.length === 0) return { kind: "unkeepable", remarks: ways.remarks };
-  const members = peers.length === 0 ? first : await readRecord(outside, plugin, ways.texts);
+  if (peers.length > 0) configs = configsWith(peers);
+  if (configs.texts.length === 0) return { kind: "unkeepable", remarks: configs.remarks };
+  const members = peers.length === 0 ? first : await readRecord(outside, plugin, configs.texts);
   if ("kind" in members) return members.kind === "memberOut" ? withoutQuorum(members.seen, checked) : members;
   const hosts = [...named, ...peers].map((host, i): Host => {
-    const member = members.find((m) => m.node === ways.names[i]);
+    const member = members.find((m) => m.node === configs.names[i]);
     return member === undefined ? host : { ...host, member };
   });
   const strangers = hosts.slice(0, named.length).filter((h) => h.member === undefined);
@@ -182,7 +183,7 @@ const identityNotes = ({ seen }: ServicePlan): readonly Remark[] =>
       "before the first apply, check with the service's own client that each member has this cluster's data",
   }));
 
-/** What the first look at the members has to say of their versions. */
+/** The advisories for the members' versions. */
 const advice = ({ seen }: ServicePlan): readonly Remark[] =>
   Object.values(seen.nodes).flatMap((n) => n.notices).filter((n) => n.code === "version").map(({ text }) => ({
     kind: "note",
@@ -201,21 +202,21 @@ const missingPrograms = ({ seen }: ServicePlan): readonly Remark[] =>
     now: `install them on ${node}`,
   }));
 
-/** As a person would write them down: the record has them by ids. */
+/** Sorts n2 before n10. The member list is ordered by id. */
 const byName = new Intl.Collator("en", { numeric: true });
 const ownName = ({ asks, member, name }: Host): string =>
   shortName(asks?.hostname?.out) ?? (member?.name || name);
 
-/** The hosts that a person named; by sudo where the login is not root's. */
-async function lookAtNamed({ fleet, plugins }: Adopting, from: readonly From[]) {
+/** Probes the hosts that the operator has named, with sudo unless the login is root. */
+async function probeNamedHosts({ fleet, plugins }: Adopting, from: readonly From[]) {
   const probes = plugins.map(probeOf);
   const user = from.find((f) => f.user !== undefined)?.user;
   const asked = from.map((f) => ({ name: f.text, place: f }));
   const login: SshLogin = { user, become: undefined };
-  const hosts = await look(fleet, probes, login, asked);
+  const hosts = await probeHosts(fleet, probes, login, asked);
   if (!hosts.some(needsRoot)) return { login, hosts };
   const sudo: SshLogin = { user, become: "sudo" };
-  return { login: sudo, hosts: await look(fleet, probes, sudo, asked) };
+  return { login: sudo, hosts: await probeHosts(fleet, probes, sudo, asked) };
 }
 const probeOf = ({ name, adopt }: Adopter): ProbeOf => ({ name, probe: adopt.probe });
 
@@ -251,11 +252,11 @@ const noMember = ({ name }: Host, members: readonly Member[]): Remark => ({
 });
 
 /**
- * The hosts of members that nobody named, where the record says that they are. The search stops at a
- * problem that a person can correct at once, a host key or a login: a guess would be no better than asking. A host that is
- * down gets its entry, and so does one whose member has stopped: it may be unable to start, which is why the operator needs a config.
+ * Probes the hosts of the other members, at their addresses in the member list. A problem that the operator can fix at
+ * once, such as a host key or a login, stops the search. A host that is down still gets an entry. So does one whose
+ * member has stopped: it may be unable to start, which is why the operator needs a config.
  */
-async function lookAtOthers(
+async function probeOtherMembers(
   { fleet, plugin, login, port, wishes }: Search,
   known: readonly Host[],
   members: readonly Member[],
@@ -278,14 +279,14 @@ async function lookAtOthers(
     const host = addresses[i] ?? "";
     return { name: `${nameOf(member)} at ${host}`, place: { host, user: undefined, port } };
   });
-  const looked = (await look(fleet, [probeOf(plugin)], login, asked))
-    .map((host) => saidTo(plugin.name, host));
-  const closed = looked.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
+  const probed = (await probeHosts(fleet, [probeOf(plugin)], login, asked))
+    .map((host) => hostForPlugin(plugin.name, host));
+  const closed = probed.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
   if (closed.length > 0) {
     const remarks = closed.flatMap(notSeen).map((r) => ({ ...r, now: `${r.now}; or, ${NAME_IT}` }));
     return { kind: "unreached", remarks };
   }
-  return looked.flatMap((host, i) => {
+  return probed.flatMap((host, i) => {
     const member = rest[i];
     const isStopped = host.asks !== undefined && !plugin.adopt.runs(host.asks);
     return member === undefined ? [] : [{ ...host, member, ...isStopped && { isStopped } }];
@@ -312,7 +313,7 @@ async function bestOf(
   const failures = (one: Candidate): number => failuresIn(one.readiness).length;
   let likeliest: Refused | Candidate | undefined, best: Candidate | undefined;
   for (const text of texts) {
-    const planned = await patiently(plan, adopt, text);
+    const planned = await planWithRetries(plan, adopt, text);
     const one = "kind" in planned
       ? planned
       : { text, plan: planned, readiness: await readiness(text, planned.seen) };

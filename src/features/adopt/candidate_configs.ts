@@ -11,8 +11,8 @@ import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
 import { readYaml } from "./yaml.ts";
 
-interface Ways {
-  /** Texts of configs, the likeliest first; none where no config keeps it as it is: then remarks say why. */
+interface CandidateConfigs {
+  /** Texts of configs, the likeliest first. Empty if no config keeps the cluster as it is; `remarks` has the reason. */
   readonly texts: readonly string[];
   /** The names of the hosts' nodes, in the order of the hosts. */
   readonly names: readonly string[];
@@ -20,13 +20,13 @@ interface Ways {
 }
 
 /** Pure. */
-export function waysOf(
+export function candidateConfigs(
   plugin: Adopter,
   from: readonly From[],
   login: SshLogin,
   hosts: readonly Host[],
   wishes: Wishes,
-): Ways {
+): CandidateConfigs {
   const readAs = (names: readonly string[]) =>
     plugin.adopt.read(
       hosts.map(({ asks, member, isStopped }, i) => ({
@@ -47,7 +47,7 @@ export function waysOf(
     member?.name,
     addresses[i],
   ]));
-  // From here on they are called as the config calls them.
+  // Read again, so that options and remarks use the node names of the config.
   const { options, nodeOptions, remarks } = readAs(names);
   const nodes = hosts.map((h, i): AdoptedNode => ({
     name: names[i] ?? h.name,
@@ -59,11 +59,11 @@ export function waysOf(
   const service = serviceName(plugin.name, wishes);
   const config = { from: from.map((f) => f.text), login, nodes, service, plugin: plugin.name, remarks };
   return {
-    texts: options.map((way, i) =>
+    texts: options.map((candidate, i) =>
       adoptedText({
         ...config,
-        options: wished(way, wishes),
-        nodeOptions: unwished(nodeOptions?.[i] ?? {}, wishes),
+        options: withOverrides(candidate, wishes),
+        nodeOptions: withoutOverridden(nodeOptions?.[i] ?? {}, wishes),
       })
     ),
     names,
@@ -73,25 +73,30 @@ export function waysOf(
 
 function commentOf({ member, trouble, isStopped }: Host): string {
   if (member === undefined) return "not known yet";
-  const who = member.name === ""
+  const identity = member.name === ""
     ? `member ${member.id}, never started`
     : `member ${member.name}, ${member.id}`;
-  if (isStopped) return `${who}; NOT RUNNING, so it has the options of the other members`;
-  return trouble === undefined ? who : `${who}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
+  if (isStopped) return `${identity}; NOT RUNNING, so it has the options of the other members`;
+  return trouble === undefined
+    ? identity
+    : `${identity}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
 }
 
-/** What a person named lies over what was read. */
-const wished = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
+/** The operator's options override those that were discovered. */
+const withOverrides = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
   Object.entries(wishes).reduce((all, [name, value]) => put(all, name.split("."), value), options);
 
-/** An option that a person named holds on all nodes. Undefined if no exception is left. `path`: the node, then the groups. */
-function unwished(
+/**
+ * An option that the operator has set applies to all nodes. Undefined if no exception is left. `path`: the node, then the
+ * groups.
+ */
+function withoutOverridden(
   found: WrittenOptions,
   wishes: Wishes,
   path: readonly string[] = [],
 ): WrittenOptions | undefined {
   const left = Object.entries(found).flatMap(([name, value]) => {
-    const kept = typeof value === "object" ? unwished(value, wishes, [...path, name]) : value;
+    const kept = typeof value === "object" ? withoutOverridden(value, wishes, [...path, name]) : value;
     return kept === undefined || Object.hasOwn(wishes, [...path, name].slice(1).join("."))
       ? []
       : [[name, kept]];

@@ -1,18 +1,18 @@
 /**
- * What the first `apply` of a config that was just made would do, in a sentence.
+ * Describes in one sentence what the first `apply` of a generated config would do.
  *
  * @module
  */
 import type { ServicePlan } from "../../model/plan.ts";
 
-/** The same in words, of a plan that only latches. */
+/** The plan must only write latches. */
 export function firstApplyText({ changes }: ServicePlan): string {
   const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));
   if (names.size === 0) return "the first `quorate apply` would change nothing";
   const keys = new Set(
     changes.flatMap(({ change }) => change.case === "repairConfig" ? Object.keys(change.settings) : []),
   );
-  // A step that is no latch and sets nothing on a node is the plugin's own: its title says what it does.
+  // A step that neither writes a latch nor sets anything on a node belongs to the plugin, so its title is used.
   const others = new Set(
     changes.flatMap(({ steps }) =>
       steps.filter((s) => !s.skip && s.effect === "nothing").map((s) => s.title)

@@ -24,7 +24,7 @@ interface MemberOut {
 }
 
 /** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
-export async function patiently(
+export async function planWithRetries(
   plan: Adopting["plan"],
   adopt: Adopt,
   text: string,
@@ -85,7 +85,7 @@ function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Ad
 
 const REJOIN = "Then run init again: its plan shows how such a node joins with empty data";
 
-/** The members, as those say who hold the quorum; or why they cannot be read. */
+/** The member list of the members that hold the quorum, or why it cannot be read. */
 export async function readRecord(
   { plan }: Pick<Adopting, "plan">,
   { adopt }: Adopter,
@@ -93,10 +93,10 @@ export async function readRecord(
 ): Promise<readonly Member[] | MemberOut | Refused> {
   let seen: Observation | undefined;
   for (const text of texts) {
-    const planned = await patiently(plan, adopt, text);
+    const planned = await planWithRetries(plan, adopt, text);
     if ("kind" in planned) return planned;
     ({ seen } = planned);
-    // Who is there to listen and never votes is nobody that a config could name.
+    // Observers never vote, so a config does not list them.
     if (seen.state === "held" && seen.members.length > 0) {
       return seen.members.filter((m) => m.role !== "observer");
     }

@@ -6,13 +6,13 @@
 import type { ServicePlan } from "../../model/plan.ts";
 import type { Remark, Wishes } from "../../playbook/contract/adopt.ts";
 
-/** What a host could be called, the best first. */
+/** Possible names of a host, the best first. */
 type Candidates = readonly (string | undefined)[];
 
-/** What the config takes for a name. */
+/** The names that a config accepts. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
-/** A name for each, all different: the first candidate of its own that no other host could have as well, or a number. */
+/** A distinct name for each host: its first candidate that no other host has, or else a numbered name. */
 export function namesFor(hosts: readonly Candidates[]): readonly string[] {
   const able = hosts.map((candidates) => candidates.filter((c) => c !== undefined && NAME.test(c)));
   const taken = new Set<string>();

@@ -11,7 +11,7 @@ import { quorumOf } from "../../model/quorum.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere } from "../../playbook/checks/discovery.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
-import { type Host, look, saidTo, type SshLogin } from "./probe.ts";
+import { type Host, hostForPlugin, probeHosts, type SshLogin } from "./probe.ts";
 import { isOut, stop, whyUnread } from "./member_list.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -54,8 +54,8 @@ export async function checkPeers(
     !own.addresses.includes(host) && !named.some((h) => h.place.host === host)
   );
   const places = others.map((host) => ({ name: host, place: { host, user: undefined, port } }));
-  const probed = (await look(fleet, [{ name, probe: adopt.probe }], login, places)).map((h) =>
-    saidTo(name, h)
+  const probed = (await probeHosts(fleet, [{ name, probe: adopt.probe }], login, places)).map((h) =>
+    hostForPlugin(name, h)
   );
   const hosts = probed.filter((h, i) => ![...named, ...probed.slice(0, i)].some((other) => isSame(h, other)));
   return {

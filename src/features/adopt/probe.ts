@@ -11,39 +11,39 @@ import type { Remark } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 
-/** How hosts are logged in to: as `--from` says, and for the rest as ssh_config does. */
+/** The SSH login that `--from` specifies. ssh_config supplies the rest. */
 export interface SshLogin {
   readonly user: string | undefined;
   readonly become: "sudo" | undefined;
 }
 
-/** Where SSH goes. */
+/** The destination of an SSH connection. */
 export interface Place {
   readonly host: string;
   readonly user: string | undefined;
   readonly port: number | undefined;
 }
 
-/** A host with what the probe said: answers, or a trouble. */
+/** A host with the answers of one probe, or with the reason why there are none. */
 export interface Host {
-  /** How it is called in what is said to a person. */
+  /** Its name in messages. */
   readonly name: string;
   readonly place: Place;
   readonly asks: Asks | undefined;
   readonly trouble: Trouble | undefined;
-  /** Which member of the record it is, once that is known. */
+  /** Its entry in the member list, once that is known. */
   readonly member?: Member;
   /** SSH reaches the host of this member, but the service does not run there, so its set-up cannot be read. */
   readonly isStopped?: true;
 }
 
-/** A host with what each of several probes said, by plugin. */
+/** A host with the answers of several probes, by plugin. */
 export interface Probed extends Pick<Host, "name" | "place" | "trouble"> {
   readonly answers: ReadonlyMap<string, Asks>;
 }
 
-/** Probes hosts side by side; what is not a whole answer is a trouble. */
-export async function look(
+/** Probes hosts in parallel. An incomplete answer is reported as `trouble`. */
+export async function probeHosts(
   open: (targets: readonly SshTarget[]) => Fleet,
   probes: readonly ProbeOf[],
   { user, become }: SshLogin,
@@ -51,9 +51,9 @@ export async function look(
 ): Promise<readonly Probed[]> {
   if (hosts.length === 0) return [];
   const fleet = open(hosts.map(({ name, place }) => {
-    const who = place.user ?? user;
+    const loginUser = place.user ?? user;
     const ssh = {
-      ...(who === undefined ? {} : { user: who }),
+      ...(loginUser === undefined ? {} : { user: loginUser }),
       ...(place.port === undefined ? {} : { port: place.port }),
       ...(become === undefined ? {} : { become }),
     };
@@ -72,12 +72,12 @@ export async function look(
   }
 }
 
-/** Whether the login is not root's: then nothing of another user's process can be read. */
+/** Whether the login is not root, and so cannot inspect another user's process. */
 export const needsRoot = ({ answers }: Probed): boolean =>
   [...answers.values()].some(({ uid }) => uid?.code === 0 && uid.out.trim() !== "0");
 
-/** What one plugin's probe said of a host. */
-export const saidTo = (plugin: string, { answers, ...host }: Probed): Host => ({
+/** The host with the answers of one plugin's probe. */
+export const hostForPlugin = (plugin: string, { answers, ...host }: Probed): Host => ({
   ...host,
   asks: answers.get(plugin),
 });

@@ -1,6 +1,6 @@
 /**
- * The config that keeps a cluster which others built, as text. What hosts said stands in it as YAML scalars or in
- * comments, without anything that could end either of them.
+ * Renders the config of an adopted cluster. Text from the hosts appears only in YAML scalars and comments, without any
+ * character that could end them.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { SshLogin } from "./probe.ts";
 
 export interface AdoptedNode {
   readonly name: string;
-  /** Where SSH goes. */
+  /** The destination of the SSH connection. */
   readonly host: string;
   /** On the service's own network; `host` where it is the same. */
   readonly address: string;
@@ -78,11 +78,11 @@ const nodeLine = ({ name, host, address, port, comment: text }: AdoptedNode): st
     })
   } # ${clean(text)}`;
 
-/** Text in lines of comments. */
+/** Formats text as comment lines. */
 const comment = (text: string, indent = ""): string =>
   wrap(clean(text), 104 - indent.length).map((line) => `${indent}# ${line}`).join("\n");
 
-/** What could end a comment, or move a terminal's cursor. */
+/** Removes the characters that could end a comment, or move a terminal's cursor. */
 const clean = (text: string): string => text.replaceAll(ends, " ").slice(0, 2_000);
 // deno-lint-ignore no-control-regex -- these are what must not get through
 const ends = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069\ufeff\ufffd]/g;
@@ -99,7 +99,7 @@ function wrap(text: string, width: number): readonly string[] {
   return [...lines, line];
 }
 
-// What a value ends with is its own: only the line break of the document goes.
+// Only the document's final line break is removed. Trailing characters of the value stay.
 const yaml = (value: unknown, options: ToStringOptions = {}): string =>
   stringify(value, { lineWidth: 0, blockQuote: false, ...options }).replace(/\n$/, "");
 const scalar = (value: string): string => yaml(value);

@@ -8,7 +8,7 @@ import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Adopting, From } from "./adopt.ts";
 import { namesFor, shortName } from "./names.ts";
-import { look } from "./probe.ts";
+import { probeHosts } from "./probe.ts";
 
 /** An entry under `nodes:`. */
 export interface Spare {
@@ -33,7 +33,7 @@ export async function checkSpares(
   // The source address of the route to a member is the spare's address on the service's network.
   const probe = { name: "spare", probe: usesIps ? `ask route 5 ip -o route get ${quote(member)}` : "" };
   const login = { user: ssh.user, become: ssh.become };
-  const probed = await look(fleet, [probe], login, hosts.map((place) => ({ name: place.text, place })));
+  const probed = await probeHosts(fleet, [probe], login, hosts.map((place) => ({ name: place.text, place })));
   const answers = probed.map((one) => one.answers.get(probe.name));
   const names = namesFor([
     ...nodes.map(({ name }) => [name]),

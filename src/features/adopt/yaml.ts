@@ -5,10 +5,10 @@
  */
 import { parse } from "yaml";
 
-/** What such a file holds, whole numbers as bigints; undefined where it is neither. An empty one holds null. */
+/** Parses such a file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
 export function readYaml(text: string): unknown {
   try {
-    // Go's YAML libraries take `yes` and `on` for switches, as YAML 1.1 does.
+    // Go's YAML libraries read `yes` and `on` as booleans, as YAML 1.1 does.
     return parse(text, { version: "1.1", intAsBigInt: true, logLevel: "error" });
   } catch {
     return undefined;

@@ -36,7 +36,7 @@ const ROWS: Readonly<Record<AuditEvent, (s: Situation) => readonly AuditFinding[
 
 /** `verdict` is that of the service as it is now. */
 export function auditOf(s: Situation, verdict: Verdict): Audit {
-  const { seen } = s.looked, { name, plugin } = s.run.service;
+  const { seen } = s.checked, { name, plugin } = s.run.service;
   const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
   const state = stateOf(seen.state, refusals), [problem] = [...seen.conflicts, ...refusals];
   const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(s).length > 0;
@@ -69,7 +69,7 @@ function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
   return { event, outcome: findings[0]?.outcome ?? "unknown", findings };
 }
 
-function managementText({ management, run: { target: { policy } }, looked: { seen } }: Situation): string {
+function managementText({ management, run: { target: { policy } }, checked: { seen } }: Situation): string {
   if (management === undefined) {
     return Object.values(seen.nodes).some(({ latch }) => typeof latch !== "string")
       ? "Quorate has adopted this cluster. Without its config, this audit assumes that no management node runs."
@@ -87,7 +87,7 @@ function managementText({ management, run: { target: { policy } }, looked: { see
 }
 
 function nextCommand(
-  { management, run: { target: { policy } }, looked: { seen } }: Situation,
+  { management, run: { target: { policy } }, checked: { seen } }: Situation,
 ): string | undefined {
   const isLatched = voters(seen).every(({ node = "" }) => seen.nodes[node]?.latch !== "none");
   if (!isLatched && policy.readOnly === undefined) return "quorate apply";

@@ -15,7 +15,7 @@ export function totalLoss(s: Situation): readonly AuditFinding[] {
   const starts = votersOf(s).filter(({ tests }) => tests).map((voter) => emptyStartOf(s, voter).does);
   // Members that ask the others first get no answer, and form a cluster with the former ids.
   const formsAgain = starts.includes("foundsCluster") ||
-    starts.filter((does) => does === "asksFirst").length >= s.looked.seen.quorum.needed;
+    starts.filter((does) => does === "asksFirst").length >= s.checked.seen.quorum.needed;
   const trap = {
     outcome: "dangerous",
     trap: "emptyCluster",
@@ -39,7 +39,7 @@ const restoreLimit = ({ readiness }: Situation): readonly AuditFinding[] =>
 
 /** A restore always needs an operator (S19), so at best there is an alert. */
 function restore(s: Situation): readonly AuditFinding[] {
-  const { management, run: { backups, service, target: { policy } }, looked: { seen } } = s;
+  const { management, run: { backups, service, target: { policy } }, checked: { seen } } = s;
   const unprotected = (evidence: string, fix: string) => [{ outcome: "unprotected", evidence, fix } as const];
   if (backups === undefined || service.cannotRestore === undefined) {
     return [{
@@ -97,7 +97,7 @@ function restore(s: Situation): readonly AuditFinding[] {
 
 /** A dead management node sends no alert, and Quorate sees neither its peers nor the operator's monitoring. */
 export function managerLoss(
-  { management, run: { service }, looked: { seen } }: Situation,
+  { management, run: { service }, checked: { seen } }: Situation,
 ): readonly AuditFinding[] {
   if (management === undefined) return [{ outcome: "notApplicable", evidence: "there is none" }];
   const { hasLeases, hasMetrics, broken } = management, ca = service.certificates?.issue?.ca;

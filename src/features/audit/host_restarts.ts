@@ -88,7 +88,7 @@ const REBOOT = "policy.reboot: { window: 02:00-05:00 }";
 
 export const patchDay = (s: Situation): readonly AuditFinding[] =>
   forVoters(s, (voter): readonly AuditFinding[] => {
-    const { tests } = voter, { seen } = s.looked;
+    const { tests } = voter, { seen } = s.checked;
     if (tests === undefined) return [unanswered(voter)];
     const faults = [
       ...seen.quorum.margin < 1 ? [withoutMargin(seen)] : [],
@@ -118,7 +118,7 @@ export const patchDay = (s: Situation): readonly AuditFinding[] =>
 
 /** What the rules say against taking this member out of service. */
 function cannotStop(
-  { run: { service, target }, looked: { seen, wallMs } }: Situation,
+  { run: { service, target }, checked: { seen, wallMs } }: Situation,
   voter: Audited,
 ): Gap | undefined {
   const { member, node, facts } = voter;

@@ -11,7 +11,7 @@ import { lacks, planAfter } from "./prediction.ts";
 import { cannotAct, forVoters, needsOperator, type Situation, unlessGap, votersOf } from "./situation.ts";
 
 export function databaseFull(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.looked, voters = votersOf(s);
+  const { seen } = s.checked, voters = votersOf(s);
   const warnings = forVoters(
     s,
     ({ facts }) =>
@@ -57,7 +57,7 @@ function diskAtQuota({ disk, view }: NodeFacts): NodeFacts["disk"] {
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 export function certificateExpiry(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.looked, all = expiriesIn(seen), [first] = all;
+  const { seen } = s.checked, all = expiriesIn(seen), [first] = all;
   const { certificates } = s.run.service;
   if (first === undefined) {
     return certificates === undefined && votersOf(s).every(({ outlook }) => !outlook.usesTls)

@@ -57,8 +57,8 @@ export const processCrash = (s: Situation): readonly AuditFinding[] =>
   forVoters(s, (voter) => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
-    const { unit, restart, isOutsideUnit } = tests, after = afterFailure(s.looked.seen, [stopped(facts)]);
-    const faults = [...after.state === "held" ? [] : [withoutMargin(s.looked.seen)], ...startFaults(voter)];
+    const { unit, restart, isOutsideUnit } = tests, after = afterFailure(s.checked.seen, [stopped(facts)]);
+    const faults = [...after.state === "held" ? [] : [withoutMargin(s.checked.seen)], ...startFaults(voter)];
     if (RESTARTS.includes(restart ?? "")) {
       return [...faults, { outcome: "handled", evidence: `${unit.replace(/@.*\./, "@.")} restarts it` }];
     }
@@ -100,8 +100,8 @@ export const diskLoss = (s: Situation): readonly AuditFinding[] =>
   forVoters(s, (voter): readonly AuditFinding[] => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
-    const after = afterFailure(s.looked.seen, [wiped(facts)]);
-    if (after.state !== "held") return [withoutMargin(s.looked.seen)];
+    const after = afterFailure(s.checked.seen, [wiped(facts)]);
+    if (after.state !== "held") return [withoutMargin(s.checked.seen)];
     const { does, why } = emptyStartOf(s, voter), fix = guardFix(s);
     const traps: readonly AuditFinding[] = does === "foundsCluster"
       ? [{ outcome: "dangerous", trap: "secondCluster", evidence: "the member starts a second cluster", fix }]
@@ -139,7 +139,7 @@ function failedPreflight({ management, run: { service } }: Situation, spare: str
 
 export const hostLoss = (s: Situation): readonly AuditFinding[] =>
   forVoters(s, ({ node }) => {
-    const { looked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = s;
+    const { checked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = s;
     const after = afterFailure(seen, [lostHost(node)]);
     if (after.state !== "held") return [withoutMargin(seen)];
     const otherwise = "the quorum holds, but no spare takes over";
@@ -176,7 +176,7 @@ export const hostLoss = (s: Situation): readonly AuditFinding[] =>
   });
 
 export function zoneLoss(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.looked, all = voters(seen);
+  const { seen } = s.checked, all = voters(seen);
   const nodes = s.run.target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");
   const zones = [...Map.groupBy(nodes, ({ labels }) => labels["zone"])];
   const fatal = zones.filter(([zone, inside]) =>

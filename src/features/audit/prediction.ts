@@ -23,7 +23,7 @@ interface Assumed {
 
 /** The policy's switches are left out, because `cannotAct` reports them. So is other pending work, which comes after repairs. */
 export function planAfter(
-  { run, looked }: Situation,
+  { run, checked }: Situation,
   seen: Observation,
   { spares, tasks = [] }: Assumed = {},
 ): ServicePlan {
@@ -33,7 +33,7 @@ export function planAfter(
     ...spares && { spares },
     policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
   };
-  const service = { ...run.service, tasks }, { replaced = [] } = looked.memory;
+  const service = { ...run.service, tasks }, { replaced = [] } = checked.memory;
   const { input } = withSpares(inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false));
   return planService(service, target, { ...input, verdict: classify(input) });
 }

@@ -38,7 +38,7 @@ export interface Management {
 
 export interface Situation {
   readonly run: ReadinessRun;
-  readonly looked: Pick<CheckResult, "seen" | "memory" | "wallMs">;
+  readonly checked: Pick<CheckResult, "seen" | "memory" | "wallMs">;
   /** Undefined while a member is unhealthy. */
   readonly readiness: Readiness | undefined;
   readonly hosts: Readonly<Record<string, HostTests>>;
@@ -53,7 +53,7 @@ export interface Audited extends Voter {
   readonly outlook: Outlook;
 }
 
-export const votersOf = ({ run, looked: { seen }, hosts }: Situation): readonly Audited[] =>
+export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly Audited[] =>
   run.target.nodes.flatMap((node) => {
     const member = memberOn(seen, node.name), facts = seen.nodes[node.name];
     if (member?.role !== "voter" || member.health !== "healthy" || facts === undefined) return [];

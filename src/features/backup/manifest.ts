@@ -6,7 +6,7 @@
  */
 import * as v from "valibot";
 
-/** `backup-` is scheduled, `manual-` was taken by hand. The time is in UTC. */
+/** `backup-` is scheduled, `manual-` was requested by an operator. The time is in UTC. */
 const NAME = /^(?:backup|manual)-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z/;
 const digest = { bytes: v.number(), sha256: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)) };
 

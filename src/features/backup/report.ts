@@ -1,5 +1,5 @@
 /**
- * The snapshots that are kept, for a program and for a person.
+ * Lists the stored snapshots, as JSON and as text.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export interface ListedSnapshot extends SnapshotSight {
   /** Milliseconds since 1970. */
   readonly takenMs: number;
   readonly size: number;
-  /** Of a backup: it was restored as a test. */
+  /** For a backup: it has passed a test restore. */
   readonly verified?: boolean | undefined;
 }
 export interface ServiceSnapshots {

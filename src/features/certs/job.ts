@@ -21,7 +21,7 @@ export const certificateJob: Job = {
 /** Plans a service with `planOf`, including the files that `apply` would write before its changes, and the restarts that they need. */
 export const withCertificates = async (
   run: CertificateRun,
-  looked: CheckResult,
-  planOf: (looked: CheckResult) => ShownPlan,
+  checked: CheckResult,
+  planOf: (checked: CheckResult) => ShownPlan,
 ): Promise<ShownPlan> =>
-  hasSigner(run) ? (await import("./plan.ts")).planWithCertificates(run, looked, planOf) : planOf(looked);
+  hasSigner(run) ? (await import("./plan.ts")).planWithCertificates(run, checked, planOf) : planOf(checked);

@@ -19,18 +19,18 @@ import { amended, type ManagedRun } from "./situation.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
-  looked: CheckResult,
-  planOf: (looked: CheckResult) => ShownPlan,
+  checked: CheckResult,
+  planOf: (checked: CheckResult) => ShownPlan,
 ): Promise<ShownPlan> {
-  const due = dueOn(run, looked.seen), lines = dueText(due);
-  const plan = planOf(afterInstallation(run, due, looked));
+  const due = dueOn(run, checked.seen), lines = dueText(due);
+  const plan = planOf(afterInstallation(run, due, checked));
   return {
     ...plan,
     ...plan.case === "steady" && due.refusals.length > 0 && { case: "refused" },
     refusals: [...due.refusals, ...plan.refusals],
     ...lines.length > 0 && {
       certificates: [...lines, ...laterRestarts(plan)],
-      certificateSteps: await plannedSteps(run, due, looked.seen),
+      certificateSteps: await plannedSteps(run, due, checked.seen),
       // New files may bring the quorum back.
       ...plan.seen.state === "lost" && { isPartial: true },
     },
@@ -56,9 +56,9 @@ export async function plannedSteps(
 function afterInstallation(
   run: ManagedRun,
   { s, nodes: work, expired }: Due,
-  looked: CheckResult,
+  checked: CheckResult,
 ): CheckResult {
-  const c = run.service.certificates, nodes = { ...looked.seen.nodes };
+  const c = run.service.certificates, nodes = { ...checked.seen.nodes };
   for (const on of s?.inventories ?? []) {
     const facts = nodes[on.node.name], output = facts?.tasks?.[CERTIFICATES] ?? "";
     if (facts === undefined || !needsRestart(c, work, on)) continue;
@@ -66,11 +66,11 @@ function afterInstallation(
     const next = expired.includes(on.node) ? unmarked : `${unmarked}\nrestart=${loadedUntil(c, on)}`;
     nodes[on.node.name] = { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
   }
-  const seen = { ...looked.seen, nodes }, { verdict, memory, target = run.target } = looked;
+  const seen = { ...checked.seen, nodes }, { verdict, memory, target = run.target } = checked;
   // Tasks come last, so no other verdict depends on the marks.
   const isOpen = verdict.kind === "steady" || (verdict.kind === "change" && verdict.change.case === "task");
   return {
-    ...looked,
+    ...checked,
     seen,
     ...isOpen && { verdict: classify(inputOf({ ...run, target }, seen, memory, false)) },
   };

@@ -31,11 +31,11 @@ export async function testLive(
 ): Promise<readonly DrillCheck[]> {
   const checks: DrillCheck[] = [];
   for (const [part, test] of [["leadership", transfer], ["rebuild", rebuild]] as const) {
-    const run = live.fresh(), looked = await check(run);
-    const obstacle = obstacleOf(live, looked, [...harmless, ...checks]);
+    const run = live.fresh(), checked = await check(run);
+    const obstacle = obstacleOf(live, checked, [...harmless, ...checks]);
     checks.push(
       obstacle === undefined
-        ? await timed({ run }, part, "", () => test(live, run, looked))
+        ? await timed({ run }, part, "", () => test(live, run, checked))
         : { part, subject: "", ...obstacle },
     );
   }

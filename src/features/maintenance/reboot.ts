@@ -127,7 +127,7 @@ export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | 
   };
 }
 
-export const cannotTell = (names: readonly string[]): string =>
+export const unknownRebootText = (names: readonly string[]): string =>
   `it is unknown whether a reboot is needed on ${
     names.join(", ")
   }: there is no kernel in /boot, and no needs-restarting. ` +
@@ -170,7 +170,7 @@ async function begin(
     }
     return exitCodeOf.refused;
   }
-  if (unsure.length > 0) requester.warn(cannotTell(unsure));
+  if (unsure.length > 0) requester.warn(unknownRebootText(unsure));
   else if (length === 0) requester.note("no host needs a reboot");
   return { token, request: keyOf(request), startedMs: nowMs, pending };
 }
@@ -182,13 +182,13 @@ export async function inOrder(
   current: string | undefined,
 ): Promise<readonly Host[]> {
   if (hosts.length < 2) return hosts;
-  const looks = await Promise.all(
+  const checks = await Promise.all(
     requester.runs().map(async (run) => ({ run, ...await checkReadOnly(run) })),
   );
   const rank = ({ node }: Host): number =>
     node.name === current
       ? -1
-      : looks.filter(({ run, seen }) =>
+      : checks.filter(({ run, seen }) =>
         seen.members.some((m) => m.leader && m.node !== undefined && m.node === nameIn(run, node))
       ).length;
   return hosts.toSorted((a, b) => rank(a) - rank(b));

@@ -9,7 +9,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import { backoffMs } from "../../rules/retry_backoff.ts";
 import type { Host } from "./host.ts";
 import type { Requester } from "../requester.ts";
-import { answerOf, cannotTell, CONTINUE_MS, inOrder, keyOf, rebootOne } from "./reboot.ts";
+import { answerOf, CONTINUE_MS, inOrder, keyOf, rebootOne, unknownRebootText } from "./reboot.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 import { rebootAdvice, type Unprotected } from "./unprotected.ts";
 
@@ -150,7 +150,7 @@ async function withAnswers(
 ): Promise<Progress> {
   const answers = await Promise.all(hosts.map(async (host) => [host, await answerOf(host, true)] as const));
   const unsure = answers.filter(([, answer]) => typeof answer !== "string" && answer.needs === "unknown");
-  if (unsure.length > 0) warn(cannotTell(unsure.map(([host]) => host.node.name)));
+  if (unsure.length > 0) warn(unknownRebootText(unsure.map(([host]) => host.node.name)));
   return answers.reduce((progress, [host, answer]) => {
     const { name } = host.node, problem = progress.delayed?.[name]?.problem;
     const { [name]: _, ...others } = progress.pending;

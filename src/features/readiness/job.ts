@@ -52,7 +52,7 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
   const isRetried = failuresIn(last).length > 0 &&
     nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
   if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
-    const checking = knowing(run, current);
+    const checking = withKnownFacts(run, current);
     for (const text of await refresh(checking, dir, stamps, last)) emit({ event: "warned", text });
   }
   emit(end);
@@ -62,7 +62,7 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
 export const readinessJob: Job = { afterRun: withReadiness };
 
 /** The first check of each node is answered with these facts, which the run has just gathered. */
-function knowing(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>): ConfiguredRun {
+function withKnownFacts(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>): ConfiguredRun {
   const unused = new Map(facts), { checks } = run.outside;
   const check: Checks["check"] = (service, node, toTheEnd) => {
     const known = unused.get(node.name);

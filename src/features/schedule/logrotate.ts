@@ -1,6 +1,6 @@
 /**
- * The snippet for logrotate. The journal bounds itself as well, by renaming to the same names (src/state/journal.ts), at
- * twice the size: where logrotate does not run, nothing grows without end.
+ * The snippet for logrotate. The journal also rotates itself to the same names (src/state/journal.ts), at twice the size,
+ * so it stays bounded without logrotate.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { heading, type Schedule, type Wanted } from "./schedule.ts";
 
 export const LOGROTATE_FILE = "/etc/logrotate.d/quorate";
 
-/** Plain files with plain numbers, whatever the machine's own defaults are: `quorate journal` reads them. */
+/** Uncompressed files with numbered names, regardless of the machine's defaults, because `quorate journal` reads them. */
 export const logrotate = (schedule: Schedule): Wanted => ({
   path: LOGROTATE_FILE,
   text: `${heading(schedule, "Do not edit: install it anew.")}

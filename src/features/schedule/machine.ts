@@ -1,5 +1,5 @@
 /**
- * The files of a schedule on this machine, and what systemd is told about them.
+ * Reads, installs and removes the files of a schedule on this machine, and enables its systemd units.
  *
  * @module
  */
@@ -11,10 +11,10 @@ import { LOGROTATE_FILE } from "./logrotate.ts";
 import { isOurs, type Kind, type Wanted } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
-/** A file on the machine against what it shall be. */
+/** A file on the machine, and its desired state. */
 export interface Found {
   readonly path: string;
-  /** Undefined where there is none. */
+  /** Undefined if the file does not exist. */
   readonly text?: string;
   readonly ours: boolean;
   readonly wanted?: Wanted;
@@ -29,7 +29,7 @@ const FILES = [
   `/etc/systemd/system/${WATCH}`,
 ] as const;
 
-/** As sd_booted(3) tells it. */
+/** The test of sd_booted(3). */
 export const runsSystemd = (machine: Machine): boolean => isFolder(`${machine.root}/run/systemd/system`);
 
 /**
@@ -41,7 +41,7 @@ export const hasLogrotate = ({ root }: Machine): boolean =>
   !/^\s*SELINUX=(?:enforcing|permissive)\b/m.test(textOf(`${root}/etc/selinux/config`) ?? "");
 export const hasCron = (machine: Machine): boolean => isFolder(`${machine.root}${dirname(CRON_FILE)}`);
 
-/** /proc also lists the processes of containers, whose cron reads files of its own. Who is not root cannot tell them apart. */
+/** /proc also lists the processes of containers, whose cron reads other files. Only root can distinguish them. */
 const CRON_RUNS =
   'for process in /proc/[0-9]*; do read -r name <"$process/comm" && case $name in cron | crond) ' +
   'case $(readlink "$process/ns/pid") in "" | "$(readlink /proc/self/ns/pid)") echo yes; exit ;; esac ;; esac; ' +
@@ -51,7 +51,7 @@ const CRON_RUNS =
 export const runsCron = async (machine: Machine): Promise<boolean> =>
   (await machine.sh(CRON_RUNS)).trim() === "yes";
 
-/** What lies at all places that a schedule may have. */
+/** Reads every file that a schedule may have. */
 export const find = (machine: Machine, wanted: readonly Wanted[]): readonly Found[] =>
   FILES.map((path) => {
     const text = textOf(`${machine.root}${path}`);
@@ -64,7 +64,7 @@ export const find = (machine: Machine, wanted: readonly Wanted[]): readonly Foun
     };
   });
 
-/** Differs from what it shall be: to be written, or to be taken away. */
+/** Whether the file has to be written or removed. */
 export const differs = ({ text, ours, wanted }: Found): boolean =>
   wanted === undefined ? ours : text !== wanted.text;
 
@@ -73,13 +73,13 @@ export const kindOf = (found: readonly Found[]): Kind | undefined => {
   return has(FILES[4]) ? "watch" : has(FILES[1]) ? "systemd" : has(CRON_FILE) ? "cron" : undefined;
 };
 
-/** A run that ends badly after its unit has gone would be remembered as failed; one that takes longer is let go on. */
+/** A run that fails after its unit file is removed would stay listed as failed. A run that takes longer is left running. */
 const AWAIT_END = `n=0; while [ "$(systemctl is-active ${SERVICE})" = activating ] && [ $n -lt 50 ]; do ` +
   "n=$((n + 1)); sleep 1; done";
 
 /**
- * Makes the files what they shall be; those of others are not touched. Starts the timer where it is systemd's. What ran
- * before is taken away last: where something fails on the way, it still runs.
+ * Brings the files to their desired state, and starts the systemd timer or `watch`. Files that Quorate has not written
+ * are not touched. The previous schedule is removed last, so it keeps running if a step fails.
  */
 export async function put(machine: Machine, found: readonly Found[]): Promise<void> {
   const changes = found.filter(differs);
@@ -91,10 +91,10 @@ export async function put(machine: Machine, found: readonly Found[]): Promise<vo
     ...found.find((one) => one.path === path),
   }));
   for (const { unit } of starters.filter(({ wanted }) => wanted !== undefined)) {
-    // Also when the files are as they shall be: an install that was killed may have told systemd none of it.
+    // Also if the files are unchanged: an install that was killed may not have reloaded systemd.
     await machine.sh("systemctl daemon-reload");
     await machine.sh(`systemctl enable --quiet ${unit}`);
-    // A timer that runs keeps the times that it was started with. A watch first finishes its step, which may take long.
+    // A running timer keeps its old times until it is restarted. `watch` first finishes its step, which may take long.
     await machine.sh(`systemctl restart ${unit === WATCH ? "--no-block " : ""}${unit}`);
   }
   for (const { unit } of starters.filter(({ wanted, ours }) => wanted === undefined && ours)) {
@@ -105,7 +105,7 @@ export async function put(machine: Machine, found: readonly Found[]): Promise<vo
   for (const { path } of gone) await Deno.remove(`${machine.root}${path}`);
   if (gone.some((one) => one.path.startsWith("/etc/systemd/"))) {
     await machine.sh("systemctl daemon-reload");
-    // A unit that failed is remembered by its name, also when its file is gone.
+    // systemd lists a failed unit even after its file is removed.
     await machine.sh(`systemctl reset-failed --quiet ${SERVICE} 2>/dev/null || :`);
   }
 }

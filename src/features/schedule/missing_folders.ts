@@ -10,7 +10,7 @@ import type { Config } from "../../config/config.ts";
 import { isFolder } from "./machine.ts";
 import { copyFolders, metricsFolders, ownFolders } from "./writable_folders.ts";
 
-/** Returns what the operator should know. Throws what the file system says. */
+/** Returns what the operator should know. Throws the file system's error. */
 export async function createFolders(
   configs: readonly Config[],
   stateDir: string,

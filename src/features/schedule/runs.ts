@@ -10,14 +10,14 @@ import type { Asked, Kind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 interface Runs {
-  /** As a person reads it. */
+  /** As text for the operator. */
   readonly next: string;
   /** Nothing starts a next run. */
   readonly stopped: boolean;
   readonly last: string;
 }
 
-/** What systemd, or the file that cron's line leaves, tells. */
+/** Reads the runs from systemd, or from the file that the cron job writes. */
 export const runsOf = (machine: Machine, kind: Kind, asked: Asked, now: Date): Promise<Runs> =>
   kind === "watch"
     ? byWatch(machine)
@@ -55,14 +55,14 @@ async function bySystemd(machine: Machine, now: Date): Promise<Runs> {
     ? "unknown"
     : inTime(now, elapse - Number.parseFloat(uptime) * 1000);
   const ended = service.get("ExecMainExitTimestamp") ?? "";
-  // systemd forgets the former run when the next one begins.
+  // systemd forgets the previous run when the next one begins.
   const last = ended === ""
     ? running ? "unknown while a run is active" : "none since this machine started"
     : `${ended}, exit code ${service.get("ExecMainStatus")} (${service.get("Result")})`;
   return { next, last, stopped };
 }
 
-/** cron counts from the full hour of the machine's own time zone, whatever that of a person's shell is. */
+/** cron counts from the full hour in the machine's time zone, which may differ from that of the operator's shell. */
 async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): Promise<Runs> {
   const { root } = machine;
   const stopped = !await runsCron(machine);
@@ -91,7 +91,7 @@ async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): P
   }
 }
 
-/** What local time is ahead of UTC. */
+/** The offset of local time from UTC. */
 async function offsetMs(machine: Machine, at: Date): Promise<number> {
   const said = await machine.sh(`env -u TZ date -d @${Math.floor(at.getTime() / 1000)} +%z`);
   const [, sign, hours, minutes] = /^([+-])(\d\d)(\d\d)$/.exec(said.trim()) ?? [];
@@ -114,7 +114,7 @@ const UNITS: Readonly<Record<string, number>> = {
   us: 0.001,
 };
 
-/** A span as systemd prints it, "1h 2min 3.5s"; undefined for "infinity" and what is none. */
+/** Parses a span as systemd prints it, "1h 2min 3.5s". Undefined for "infinity" and for any other text. */
 export function spanMs(text: string): number | undefined {
   const parts = text.trim().split(/\s+/).map((part) => /^([\d.]+)(y|month|w|d|h|min|s|ms|us)$/.exec(part));
   return parts.some((part) => part === null)

@@ -1,12 +1,12 @@
 /**
- * What shall be run, and how often: what `quorate schedule` makes files of.
+ * What is run, and how often. `quorate schedule` generates its files from this.
  *
  * @module
  */
 
-/** Paths are absolute and have no control characters: `flawOf` tells. */
+/** Paths are absolute and have no control characters; `flawOf` checks the characters. */
 export interface Schedule {
-  /** The program, and what stands between it and the command: more than one word where it runs from source. */
+  /** The executable, and its arguments before the command. It has several words if Quorate runs from source. */
   readonly program: readonly string[];
   readonly config: string;
   /** The state directory. */
@@ -14,7 +14,7 @@ export interface Schedule {
   readonly everyMs: number;
   /** After this long a run is asked to stop. */
   readonly limitMs: number;
-  /** What `QUORATE_CACHE` names. */
+  /** The value of `QUORATE_CACHE`. */
   readonly cache?: string;
   /** The address on which `watch` serves HTTP. */
   readonly listen?: string;
@@ -24,7 +24,7 @@ export interface Schedule {
   readonly writes: readonly string[];
 }
 
-/** A file as it shall be. */
+/** The desired state of a file. */
 export interface Wanted {
   readonly path: string;
   readonly text: string;
@@ -32,13 +32,13 @@ export interface Wanted {
 }
 
 const KINDS = ["systemd", "cron", "watch"] as const;
-/** Who starts the runs. */
+/** What starts the runs. */
 export type Kind = typeof KINDS[number];
 
-/** How long a running step gets to its end, once a run was asked to stop. */
+/** How long a running step may take to finish after the run was asked to stop. */
 export const GRACE_S = 600;
 
-/** The words of one run. */
+/** The command line of one run. */
 export const words = ({ program, config, state }: Schedule, command = "apply"): readonly string[] => [
   ...program,
   command,
@@ -49,30 +49,30 @@ export const words = ({ program, config, state }: Schedule, command = "apply"): 
 ];
 
 /**
- * Managers that were installed at the same time, from the same image say, must not ask all nodes at the same moment:
- * each run begins up to a tenth of the interval later.
+ * Managers that were installed at the same time, for example from one image, must not check all nodes at the same moment.
+ * So each run is delayed by up to a tenth of the interval.
  */
 export const jitterS = ({ everyMs }: Pick<Schedule, "everyMs">): number => Math.floor(everyMs / 10_000);
 
-/** What was asked for, as a file of ours tells it in its second line. */
+/** The settings of an installation. Each generated file records them in its second line. */
 export interface Asked {
   readonly config: string;
   readonly state: string;
   readonly everyMs: number;
-  /** As in Schedule: of who installed it, not of who looks at it. */
+  /** As in `Schedule`: the value at the installation, not that of the current user. */
   readonly cache?: string;
   readonly listen?: string;
 }
 
 const MADE = "Made by `quorate schedule install`, taken away by `quorate schedule remove`.";
 
-/** The first lines of every file of ours: without them a file is somebody else's. */
+/** The first lines of every generated file. A file without them is not Quorate's. */
 export const heading = ({ config, state, everyMs, cache, listen }: Asked, hint: string): string =>
   `# ${MADE} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache, listen })}\n`;
 
 export const isOurs = (text: string): boolean => text.startsWith(`# ${MADE}`);
 
-/** What a file of ours was asked to be; undefined where it does not tell. */
+/** The settings that a generated file records; undefined if they cannot be parsed. */
 export function askedIn(text: string): Asked | undefined {
   const line = text.split("\n", 2)[1] ?? "";
   try {
@@ -94,7 +94,7 @@ export function askedIn(text: string): Asked | undefined {
 // deno-lint-ignore no-control-regex -- these are what must not get in
 const UNWRITABLE = /[\x00-\x1f\x7f\\"]/;
 
-/** Why no file can be written for it; undefined where it can. */
+/** Why no file can be written for this schedule; undefined if one can. */
 export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
   const { program, config, state, writes, cache } = schedule;
   const named = [...program, config, state, ...writes, ...cache === undefined ? [] : [cache]];
@@ -110,7 +110,7 @@ export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
       program[0]
     }, because the path contains an apostrophe: move the executable, for example to /usr/local/bin`;
   }
-  // A unit with PrivateTmp= has a /tmp of its own: what is written there goes with each run, and nobody else sees it.
+  // A unit with PrivateTmp= has its own /tmp, which other processes cannot see, and which is deleted after each run.
   const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
   return kind !== "cron" && hidden !== undefined
     ? `${hidden} is in a temporary folder. A timer must not depend on such a path: move it, for ` +

@@ -56,16 +56,16 @@ NotifyAccess=all
 `;
 
 /**
- * What the hardening leaves: SSH out, reading (keys and configs may lie anywhere), the state directory, the executable's
- * cache, and scripts that a playbook runs on the management node. `MemoryDenyWriteExecute` would stop the runtime, which
- * compiles as it runs.
+ * The hardening allows outgoing SSH, reading any file (keys and configs may be anywhere), writing to the state directory
+ * and the executable's cache, and the scripts that a playbook runs on the management node. `MemoryDenyWriteExecute` would
+ * break the runtime's JIT compiler.
  */
 function service(schedule: Schedule, name: string, kind: string): string {
   const { cache, unpacks, state, writes } = schedule;
   const [, under] = /^\/var\/lib\/([A-Za-z0-9_][A-Za-z0-9_.-]*)$/.exec(state) ?? [];
   const written = [
     ...(under === undefined ? [unitWord(state)] : []),
-    // One that has gone since must not keep the service from running.
+    // A folder that was deleted since must not keep the service from starting.
     ...writes.map((folder) => unitWord(`-${folder}`)),
     ...(cache === undefined ? [] : [unitWord(`-${cache}`)]),
   ];
@@ -105,9 +105,9 @@ SystemCallArchitectures=native
 }
 
 /**
- * By the monotonic clock, so that a wall clock that jumps neither stops the runs nor makes many of them; from the start
- * of one run to the start of the next. systemd starts no second one while one is at work. Its own accuracy of a minute
- * would make "every minute" anything up to two.
+ * The timer uses the monotonic clock, so a jump of the wall clock neither stops the runs nor multiplies them. The
+ * interval is from the start of one run to the start of the next, and systemd never starts a second run beside the first.
+ * With the default accuracy of one minute, "every minute" could mean two.
  */
 const timer = (schedule: Schedule): string =>
   `${heading(schedule, `Changes of your own: systemctl edit ${TIMER}`)}

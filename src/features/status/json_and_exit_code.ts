@@ -1,5 +1,5 @@
 /**
- * What `status` says of services, as data: the shape of its JSON is a contract.
+ * The JSON document and the exit code of `status`. The shape of the JSON is a public interface.
  *
  * @module
  */
@@ -26,7 +26,7 @@ import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
 import { failedBefore } from "../../rules/retry_backoff.ts";
 import { stateOf } from "../../report/format.ts";
 
-/** One service as it was just seen. */
+/** One service, with the result of its check. */
 export interface CheckedService {
   readonly plugin: string;
   readonly target: Target;
@@ -34,7 +34,7 @@ export interface CheckedService {
   readonly verdict: Verdict;
   /** What this manager remembers of it. */
   readonly memory?: Memory;
-  /** When it was seen, in milliseconds since 1970. Left out: now. */
+  /** When it was checked, in milliseconds since 1970. Left out: now. */
   readonly wallMs?: number;
   /** For how many seconds the service's process has run, by node. */
   readonly uptimes?: Readonly<Record<string, number>>;
@@ -274,7 +274,7 @@ function measuresOf(
 }
 
 /** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
-export const needsNobody = ({ seen, verdict }: Pick<CheckedService, "seen" | "verdict">): boolean =>
+export const resolvesAutomatically = ({ seen, verdict }: Pick<CheckedService, "seen" | "verdict">): boolean =>
   verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
   standing(seen).length === 0;
 
@@ -285,18 +285,18 @@ export const lastFailureOf = ({ verdict, memory }: CheckedService): Refusal | un
     : undefined;
 
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
-export function checkCode(looked: CheckedService): number {
-  const { seen, verdict } = looked;
+export function checkCode(checked: CheckedService): number {
+  const { seen, verdict } = checked;
   if (verdict.kind === "quorumLost" || outageOf(seen, verdict) !== undefined) return exitCodeOf.quorumLost;
-  if (lastFailureOf(looked) !== undefined) return exitCodeOf.refused;
-  if (looked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
-  if (needsNobody(looked)) return exitCodeOf.unfinished;
+  if (lastFailureOf(checked) !== undefined) return exitCodeOf.refused;
+  if (checked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
+  if (resolvesAutomatically(checked)) return exitCodeOf.unfinished;
   if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;
-  if (verdict.kind === "wait") return isTransient(looked) ? exitCodeOf.unfinished : exitCodeOf.refused;
+  if (verdict.kind === "wait") return isTransient(checked) ? exitCodeOf.unfinished : exitCodeOf.refused;
   const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
     verdict.change.case === "prune";
   if (!isRoutine) return exitCodeOf.unfinished;
-  return failuresIn(looked.readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
+  return failuresIn(checked.readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
 }
 
 /** A member whose process is younger than this may still be starting. */

@@ -1,5 +1,5 @@
 /**
- * `status` of many services: those that need people first, those that are well in a line each, and one line about all.
+ * `status` of many services: those that need an operator first, then one line for each healthy one, and a summary.
  *
  * @module
  */
@@ -8,16 +8,16 @@ import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { hang, type Line, type Style } from "../../report/lines.ts";
 import { isWarning, noticesOf } from "../../report/warnings.ts";
-import { type CheckedService, needsNobody } from "./json_and_exit_code.ts";
+import { type CheckedService, resolvesAutomatically } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
 import { statusText } from "./text.ts";
 import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
 import { count, votersText } from "../../report/format.ts";
 
-/** What a look at a service came to; one that could not be made has failed. */
-export type Glance = CheckedService | { readonly service: string; readonly failed: string };
+/** The result of a service's check, or why the check has failed. */
+export type StatusResult = CheckedService | { readonly service: string; readonly failed: string };
 
-/** From what needs a person most to what needs nobody. */
+/** The most urgent first. */
 const URGENCY = [
   "quorum lost",
   "failed",
@@ -38,17 +38,17 @@ const style: Readonly<Record<Urgency, Style>> = {
   "in sync": "green",
 };
 
-const urgencyOf = (glance: Glance): Urgency => {
-  if ("failed" in glance) return "failed";
-  const { verdict, memory } = glance;
-  if (outageOf(glance.seen, verdict) !== undefined) return "quorum lost";
+const urgencyOf = (result: StatusResult): Urgency => {
+  if ("failed" in result) return "failed";
+  const { verdict, memory } = result;
+  if (outageOf(result.seen, verdict) !== undefined) return "quorum lost";
   const unlessBroken = (calm: Urgency): Urgency =>
-    brokenIn(glance).length > 0 ? "with a broken protection" : calm;
+    brokenIn(result).length > 0 ? "with a broken protection" : calm;
   switch (verdict.kind) {
     case "quorumLost":
       return "quorum lost";
     case "refused":
-      return needsNobody(glance) ? unlessBroken("waiting") : "blocked";
+      return resolvesAutomatically(result) ? unlessBroken("waiting") : "blocked";
     case "wait":
       return unlessBroken("waiting");
     case "change":
@@ -59,15 +59,15 @@ const urgencyOf = (glance: Glance): Urgency => {
   }
 };
 
-/** Sorted by who needs people most; among equals in the order that they came in. */
-export const byUrgency = (services: readonly Glance[]): readonly Glance[] =>
+/** The most urgent first. Services of equal urgency keep their order. */
+export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
   URGENCY.flatMap((urgency) => services.filter((one) => urgencyOf(one) === urgency));
 
-/** All services. One alone needs no line about all; `verbose` shows the steady ones in full as well. */
-export function fleetText(services: readonly Glance[], verbose: boolean): readonly Line[] {
+/** All services. A single service gets no summary. `verbose` also shows the steady ones in full. */
+export function fleetText(services: readonly StatusResult[], verbose: boolean): readonly Line[] {
   const sorted = byUrgency(services);
   // A notice about a version is the same for a whole fleet: it is counted, and `status SERVICE` shows it.
-  const brief = (one: Glance): boolean =>
+  const brief = (one: StatusResult): boolean =>
     !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
     !one.target.policy.paused && !one.unsent?.length &&
     problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
@@ -92,7 +92,7 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
 }
 
 /** "3 services: 1 quorum lost, 2 in sync". */
-export function summary(services: readonly Glance[]): Line {
+export function summary(services: readonly StatusResult[]): Line {
   const parts = URGENCY.flatMap((urgency) => {
     const n = services.filter((one) => urgencyOf(one) === urgency).length;
     return n === 0 ? [] : [[style[urgency], `${n} ${urgency}`] as const];

@@ -7,7 +7,7 @@ import { labelOf } from "../../report/headline.ts";
 import type { Audit } from "../../model/audit.ts";
 import { needsPerson, type Refusal } from "../../model/refusal.ts";
 import type { JournalRun } from "../../state/journal_reader.ts";
-import { byUrgency, type Glance, summary } from "./many_services.ts";
+import { byUrgency, type StatusResult, summary } from "./many_services.ts";
 import { journalRows } from "../../report/journal_text.ts";
 import { auditSection } from "../audit/report_html.ts";
 import {
@@ -25,7 +25,7 @@ import { head, statusParts, type Table } from "./text.ts";
 
 /** What the page shows. */
 export interface StatusPage {
-  readonly services: readonly Glance[];
+  readonly services: readonly StatusResult[];
   readonly audits?: readonly Audit[];
   /** Runs from the journal, the oldest first. */
   readonly runs: readonly JournalRun[];
@@ -56,15 +56,15 @@ const problemHtml = (evidence: string, fix?: string, rule?: string): string =>
 const progressHtml = ({ evidence, unblock }: Refusal): string =>
   `<div class="problem progress"><p>${withCode(evidence)}</p><p>${withCode(unblock)}</p></div>\n`;
 
-function serviceHtml(glance: Glance, audits: readonly Audit[]): string {
-  if ("failed" in glance) {
-    return `<section><h2>${escaped(glance.service)}</h2>\n${
-      problemHtml(`could not be checked: ${glance.failed}`)
+function serviceHtml(result: StatusResult, audits: readonly Audit[]): string {
+  if ("failed" in result) {
+    return `<section><h2>${escaped(result.service)}</h2>\n${
+      problemHtml(`could not be checked: ${result.failed}`)
     }</section>\n`;
   }
-  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(glance, false);
+  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(result, false);
   return [
-    `<section><h2>${escaped(glance.seen.service)} ${spanHtml(["dim", glance.plugin])}</h2>\n`,
+    `<section><h2>${escaped(result.seen.service)} ${spanHtml(["dim", result.plugin])}</h2>\n`,
     `<p class="quorum">${lineHtml(quorum)}</p>\n`,
     factsHtml([...facts, ...operation]),
     ...refusals.map((r) => needsPerson(r) ? problemHtml(r.evidence, r.unblock, labelOf(r)) : progressHtml(r)),
@@ -75,7 +75,7 @@ function serviceHtml(glance: Glance, audits: readonly Audit[]): string {
     tableHtml(members),
     tableHtml(nodes),
     // Without a quorum, every row would be unknown.
-    ...audits.filter(({ name, state }) => name === glance.seen.service && state === "held").map(auditSection),
+    ...audits.filter(({ name, state }) => name === result.seen.service && state === "held").map(auditSection),
     "</section>\n",
   ].join("");
 }

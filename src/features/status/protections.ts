@@ -51,11 +51,11 @@ export function schedulerFacts(services: readonly CheckedService[]): readonly Fa
 
 /** The problems of the protections, the other results of the readiness checks, and those of `notices` that they do not repeat. */
 export function withProtectionNotices(
-  looked: CheckedService,
+  checked: CheckedService,
   notices: readonly NodeNotice[],
 ): readonly NodeNotice[] {
-  const { protections, readiness, seen } = looked;
-  const problems = brokenIn(looked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
+  const { protections, readiness, seen } = checked;
+  const problems = brokenIn(checked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
   const isReported = (node: string | undefined): boolean =>
     problems.some(({ nodes }) => nodes?.includes(node ?? ""));
   // While a member has a problem, the protections leave the results out.

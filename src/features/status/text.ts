@@ -24,8 +24,8 @@ import {
   lastFailureOf,
   membersOf,
   type MemberStatus,
-  needsNobody,
   refusalsOf,
+  resolvesAutomatically,
   unitText,
 } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
@@ -48,10 +48,10 @@ interface StatusParts {
 }
 
 /** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
-export function statusParts(looked: CheckedService, verbose: boolean): StatusParts {
-  const { target, seen, verdict, uptimes, unsent = [] } = looked;
+export function statusParts(checked: CheckedService, verbose: boolean): StatusParts {
+  const { target, seen, verdict, uptimes, unsent = [] } = checked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
-  const refusals = [...first, ...rest, ...[lastFailureOf(looked) ?? []].flat()];
+  const refusals = [...first, ...rest, ...[lastFailureOf(checked) ?? []].flat()];
   const state = stateOf(seen.state, refusals);
   const known = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
@@ -62,13 +62,13 @@ export function statusParts(looked: CheckedService, verbose: boolean): StatusPar
     ],
     refusals,
     facts: [
-      ["state", verdictText(looked, first)],
+      ["state", verdictText(checked, first)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
-      ...survivorFacts(looked),
-      ...backupFacts(seen.backups, looked.wallMs ?? Date.now()),
-      ...certificateFacts(seen, looked.wallMs ?? Date.now()),
-      ...readinessFacts(looked, verbose),
-      ...protectionFacts(looked),
+      ...survivorFacts(checked),
+      ...backupFacts(seen.backups, checked.wallMs ?? Date.now()),
+      ...certificateFacts(seen, checked.wallMs ?? Date.now()),
+      ...readinessFacts(checked, verbose),
+      ...protectionFacts(checked),
     ],
     members: [
       head("MEMBER", ...(verbose ? ["ID"] : []), "ADDRESS", "ROLE", "HEALTH", "VERSION", ...MEASURES, ""),
@@ -88,7 +88,7 @@ export function statusParts(looked: CheckedService, verbose: boolean): StatusPar
       }),
     ],
     notices: withProtectionNotices(
-      looked,
+      checked,
       noticesOf(seen, target.policy, verbose).filter((n) =>
         !isSaid(n, refusals) && !repeatsSpare(n, refusals)
       ),
@@ -110,11 +110,11 @@ export const labelled = (
 ): Line => [["dim", `  ${label.padEnd(8)} `], value];
 
 /** One service, its problems first. */
-export function statusText(looked: CheckedService, verbose = false): readonly Line[] {
-  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(looked, verbose);
+export function statusText(checked: CheckedService, verbose = false): readonly Line[] {
+  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(checked, verbose);
   const last = [...noticeBlock(notices), ...operation.map(labelled)];
   return [
-    [["bold", `${looked.seen.service} (${looked.plugin}): `], ...quorum],
+    [["bold", `${checked.seen.service} (${checked.plugin}): `], ...quorum],
     ...facts.map(labelled),
     ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
     blank,
@@ -135,20 +135,20 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   unknown: "yellow",
 };
 
-function verdictText(looked: CheckedService, standing: readonly Refusal[]): Span {
-  const { verdict } = looked, isLost = outageOf(looked.seen, verdict) !== undefined;
+function verdictText(checked: CheckedService, standing: readonly Refusal[]): Span {
+  const { verdict } = checked, isLost = outageOf(checked.seen, verdict) !== undefined;
   switch (verdict.kind) {
     case "steady": {
       const problems = [
         ...standing.length === 0 ? [] : [problemText(standing)],
-        ...brokenIn(looked).map(({ evidence }) => evidence),
+        ...brokenIn(checked).map(({ evidence }) => evidence),
       ];
       return problems.length === 0 ? "in sync" : ["yellow", `nothing to change, but ${problems.join("; ")}`];
     }
     case "change": {
       const pending = `pending: ${changeTitle(namedChange(verdict.change))}`;
       if (isLost) return ["red", `the quorum is lost; ${pending}`];
-      return lastFailureOf(looked) === undefined
+      return lastFailureOf(checked) === undefined
         ? ["cyan", pending]
         : ["yellow", `${pending}, which has failed before`];
     }
@@ -156,7 +156,7 @@ function verdictText(looked: CheckedService, standing: readonly Refusal[]): Span
       return ["yellow", `waiting: ${verdict.why}`];
     case "refused":
       if (isLost) return ["red", `the quorum is lost; ${problemText(verdict.refusals)}`];
-      return needsNobody(looked)
+      return resolvesAutomatically(checked)
         ? [
           "cyan",
           `waiting: ${headlineOf(verdict.refusals) ?? "a later run continues"}; no operator is needed`,

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** After a pass that did not end well, the first retry comes this soon. The pause then doubles up to the interval. */
+/** After a pass that did not succeed, the first retry comes this soon. The pause then doubles up to the interval. */
 const RETRY_MS = 2_000;
 /** Exits of one member within this time count as flapping. */
 const FLAP_MS = 600_000;

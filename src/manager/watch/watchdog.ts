@@ -1,5 +1,5 @@
 /**
- * Tells systemd's watchdog that `watch` is alive.
+ * Notifies systemd's watchdog that `watch` is alive.
  *
  * @module
  */

@@ -40,7 +40,7 @@ export class RunHistory {
   lastRemoved: string | undefined;
   voters = 0;
   /** When the run last checked a host. */
-  lookedAt = -Infinity;
+  checkedAt = -Infinity;
   /** By host: when an answer from there was last missing. */
   readonly missed = new Map<string, number>();
   /** Some host had a latch at one of its steps. */

@@ -70,7 +70,7 @@ function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | und
   const comes = added !== undefined && list.every((m) => m.id !== added.id);
   if (comes && by !== undefined) w.registered.add(added.id);
   if (by !== undefined) {
-    if (zk.changed.by !== by && zk.changed.at > by.lookedAt) {
+    if (zk.changed.by !== by && zk.changed.at > by.checkedAt) {
       w.violate("the list is changed only as it was seen", `${what}, and another has changed it since`);
     }
     if (comes) judgeId(zk, leader, added.id, added.peerUrls[0]);

@@ -64,7 +64,7 @@ function audit(
       },
       outside,
     },
-    looked: { seen: { ...base, nodes }, memory: { attempts: {} }, wallMs: 0 },
+    checked: { seen: { ...base, nodes }, memory: { attempts: {} }, wallMs: 0 },
     readiness: { checkedMs: 0, results },
     hosts: host === "silent" ? {} : Object.fromEntries(members.map((name) => [name, { ...HOST, ...host }])),
     management: management === "none" ? undefined : { ...MANAGED, ...management },

@@ -36,7 +36,7 @@ function outcome(freeMiB: number): string | undefined {
       target,
       outside: { clock, token: () => "" } as Outside,
     },
-    looked: { seen, memory: { attempts: {} }, wallMs: 1e12 },
+    checked: { seen, memory: { attempts: {} }, wallMs: 1e12 },
     readiness: undefined,
     hosts: {},
     management: { alertsOn: ["refusal"], broken: {} } as Partial<Management> as Management,

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Verdict } from "../../../src/model/change.ts";
-import { byUrgency, fleetText, type Glance } from "../../../src/features/status/many_services.ts";
+import { byUrgency, fleetText, type StatusResult } from "../../../src/features/status/many_services.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { planText } from "../../../src/report/plan_text.ts";
 import { facts, host, observation, refusal, target } from "./samples.ts";
 
-const one = (service: string, verdict: Verdict, tries = 0): Glance => ({
+const one = (service: string, verdict: Verdict, tries = 0): StatusResult => ({
   plugin: "etcd",
   target,
   seen: { ...observation(), service },
@@ -13,7 +13,7 @@ const one = (service: string, verdict: Verdict, tries = 0): Glance => ({
   memory: { attempts: tries === 0 ? {} : { "repairCrashed:n2": { count: tries, lastMs: 0 } } },
 });
 const change: Verdict = { kind: "change", change: { case: "add", node: host("n4") } };
-const glances: readonly Glance[] = [
+const glances: readonly StatusResult[] = [
   one("well", { kind: "steady" }),
   one("pending", change),
   one("tried", change, 2),
@@ -22,7 +22,7 @@ const glances: readonly Glance[] = [
   one("lost", { kind: "quorumLost", lost: [], refusal }),
   one("fine", { kind: "steady" }),
 ];
-const text = (all: readonly Glance[], verbose = false) => fleetText(all, verbose).map(plainText);
+const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, verbose).map(plainText);
 
 Deno.test("status puts first what needs people most", () => {
   assert.deepEqual(byUrgency(glances).map((g) => "failed" in g ? g.service : g.seen.service), [
@@ -66,7 +66,7 @@ Deno.test("a notice about a version is counted in the line of a steady service, 
 Deno.test("a minor notice is shown only to who asks for more", () => {
   const notice = { code: "tool", text: "etcdctl is found elsewhere", minor: true } as const;
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
-  const all: readonly Glance[] = [{ plugin: "etcd", target, seen, verdict: { kind: "steady" } }];
+  const all: readonly StatusResult[] = [{ plugin: "etcd", target, seen, verdict: { kind: "steady" } }];
   const shown = (verbose: boolean) => text(all, verbose).some((line) => line.includes(notice.text));
   assert.deepEqual([shown(false), shown(true)], [false, true]);
 });

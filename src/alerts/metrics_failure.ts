@@ -6,9 +6,11 @@
  */
 import { dirname, join } from "node:path";
 import { writeAside } from "../state/atomic_write.ts";
+import { statePaths } from "../state/paths.ts";
 import { hashOf } from "./problems.ts";
 
-const pathOf = (dir: string, textfile: string): string => join(dir, "metrics-errors", hashOf(textfile));
+const pathOf = (dir: string, textfile: string): string =>
+  join(statePaths(dir).metricsErrors, hashOf(textfile));
 
 /** The error of the last write to `textfile`; undefined if it succeeded. `dir` is the state directory. */
 export const metricsFailure = (dir: string, textfile: string): Promise<string | undefined> =>

@@ -3,12 +3,11 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { fileNameOf } from "../state/store.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
@@ -22,6 +21,7 @@ import { openSentRecord } from "./sent_record.ts";
 import { isOfManager } from "./problems.ts";
 import { recordMetricsWrite } from "./metrics_failure.ts";
 import type { Protection } from "../model/protection.ts";
+import { servicePaths, statePaths } from "../state/paths.ts";
 
 export interface Signals {
   onEvent(event: Event): void;
@@ -84,8 +84,8 @@ const waitsForOthers = (alerts: readonly Alert[]): boolean =>
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
   const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
   /** One process at a time. If a lock is not available in time, a duplicate alert is better than none. */
-  async function locked(names: readonly string[], work: () => Promise<void>): Promise<void> {
-    const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
+  async function locked(paths: readonly string[], work: () => Promise<void>): Promise<void> {
+    const files = await Promise.all(paths.map((path) => lock(path, patienceMs)));
     await work().finally(() => files.forEach((file) => file?.close()));
   }
   const summaries = new Map<string, RunSummary>(), hasEnded = new Set<string>();
@@ -105,7 +105,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     waits: (alerts: readonly Alert[]) => boolean,
   ): Promise<boolean> {
     let isSent = false;
-    await locked(runs.map(({ summary }) => `.alerts-${fileNameOf(summary.service)}`), async () => {
+    await locked(runs.map(({ summary }) => servicePaths(dir, summary.service).alertsLock), async () => {
       const decided = await Promise.all(runs.map(async (run) => {
         const file = await openSentRecord(dir, run.summary.service);
         return { ...run, ...dueAlerts(file.record, run, host), file };
@@ -162,7 +162,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
       c.services.map((one) => one.name)
     );
-    await locked([".metrics"], async () => {
+    await locked([statePaths(dir).metricsLock], async () => {
       try {
         const text = await Deno.readTextFile(textfile).catch((error) => {
           if (error instanceof Deno.errors.NotFound) return "";

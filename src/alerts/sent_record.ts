@@ -4,10 +4,9 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
-import * as v from "valibot";
-import { writeAside } from "../state/atomic_write.ts";
-import { fileNameOf } from "../state/store.ts";
+import { join } from "node:path";
+import { servicePaths } from "../state/paths.ts";
+import { storedRecord } from "../state/record.ts";
 import type { Channel, Incidents } from "./incident.ts";
 import type { RecordedOutage } from "./outage.ts";
 import { hashOf } from "./problems.ts";
@@ -38,56 +37,42 @@ interface SentRecordFile {
   write(record: SentRecord): Promise<void>;
 }
 
-/** Writable under the hardening of our systemd unit as well, and there until the machine restarts. */
+/** Our hardened systemd unit may write here too, and files stay until the machine restarts. */
 const MEMORY = "/dev/shm";
+
+const EMPTY: SentRecord = { incidents: {}, missed: {}, begun: {}, unsent: [] };
 
 /** `dir` is the state directory. An unreadable record counts as empty, which costs one repeated alert at most. */
 export async function openSentRecord(dir: string, service: string): Promise<SentRecordFile> {
-  const path = join(dir, "alerts", `${fileNameOf(service)}.json`);
-  const folder = join(MEMORY, `quorate-${Deno.uid()}`);
-  const spare = join(folder, `${hashOf(path)}.json`);
-  // Written while the other could not be: it is the newer one.
-  const spared = await isOurs(folder) ? await textAt(spare) : undefined;
-  const before = spared ?? await textAt(path) ?? "";
+  const path = servicePaths(dir, service).alerts, folder = join(MEMORY, `quorate-${Deno.uid()}`);
+  const file = storedRecord(path, sentRecordSchema, storedForm);
+  // An empty record is written too, because it has to hide the older one in the state directory.
+  const fallback = storedRecord(
+    join(folder, `${hashOf(path)}.json`),
+    sentRecordSchema,
+    (record) => storedForm(record) ?? {},
+  );
+  // It exists only if the last write to the state directory has failed, so it is the newer one.
+  const newer = await isOurs(folder) ? fallback.read() : undefined;
+  const hasFallback = newer?.state === "valid" || newer?.state === "damaged";
   return {
-    record: recordIn(before),
+    record: (hasFallback ? newer : file.read()).value ?? EMPTY,
     async write(record) {
-      const stored = storedForm(record), none = stored === undefined;
-      const now = none ? "" : JSON.stringify(stored) + "\n";
-      if (now === before && spared === undefined) return;
+      if (!hasFallback && file.holds(record)) return;
       try {
-        if (none) await removed(path);
-        else {
-          await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
-          await writeAside(path, now);
-        }
+        await file.write(record);
       } catch (error) {
         await Deno.mkdir(folder, { mode: 0o700 }).catch(() => {});
         if (!await isOurs(folder)) throw error;
-        return await writeAside(spare, now);
+        return await fallback.write(record);
       }
-      if (spared !== undefined) await removed(spare);
+      if (hasFallback) await fallback.write(undefined);
     },
   };
 }
 
-/** Everybody may write to the memory's folder: one that another user has made there is not read. */
+/** Every user may write to `/dev/shm`, so a folder that another user has created there is not used. */
 async function isOurs(folder: string): Promise<boolean> {
   const found = await Deno.lstat(folder).catch(() => undefined);
   return found?.isDirectory === true && found.uid === Deno.uid() && ((found.mode ?? 0) & 0o022) === 0;
-}
-
-const textAt = (path: string): Promise<string | undefined> => Deno.readTextFile(path).catch(() => undefined);
-
-const removed = (path: string): Promise<void> =>
-  Deno.remove(path).catch((error) => {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-  });
-
-function recordIn(text: string): SentRecord {
-  try {
-    return v.parse(sentRecordSchema, JSON.parse(text));
-  } catch {
-    return { incidents: {}, missed: {}, begun: {}, unsent: [] };
-  }
 }

@@ -12,6 +12,7 @@ import { whyNot } from "../features/maintenance/host.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { resolveForWrite } from "../state/links.ts";
+import { statePaths } from "../state/paths.ts";
 import { here } from "./local_exec.ts";
 
 const TIMEOUT_MS = 30_000;
@@ -30,7 +31,7 @@ export function publisher(
       const id = createHash("sha256").update(JSON.stringify(one)).digest("hex").slice(0, 16);
       try {
         if (text === undefined) throw new Error(noEndpoints(one.format));
-        await publish(one, text, join(stateDir, "published", `${service}-${id}`));
+        await publish(one, text, join(statePaths(stateDir).published, `${service}-${id}`));
       } catch (error) {
         errors.push(`${one.file ?? one.command?.[0]}: ${error instanceof Error ? error.message : error}`);
       }

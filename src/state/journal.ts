@@ -4,8 +4,9 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import type { Event } from "../model/event.ts";
+import { statePaths } from "./paths.ts";
 
 interface Journal {
   /** Adds one line. Throws what the file system says. */
@@ -19,15 +20,12 @@ interface Rotation {
 }
 const ROTATION: Rotation = { maxBytes: 10 * 1024 * 1024, keep: 5 };
 
-/** The current file in a state directory. */
-export const fileIn = (dir: string): string => join(dir, "journal.jsonl");
-
 /**
  * The journal in a state directory. Each line is one write to a file opened for appending, so lines of processes side
  * by side never mix.
  */
 export function fileJournal(dir: string, rotation: Rotation = ROTATION): Journal {
-  const path = fileIn(dir);
+  const path = statePaths(dir).journal;
   return {
     append(event) {
       Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

@@ -4,8 +4,8 @@
  * @module
  */
 import type { Event } from "../model/event.ts";
-import { fileIn } from "./journal.ts";
 import { reasonOf, StateError } from "./state_error.ts";
+import { statePaths } from "./paths.ts";
 
 /** All events of one service in one run, in their order; without a `runEnded` it is at work, or was ended from outside. */
 export interface JournalRun {
@@ -193,7 +193,7 @@ async function* news(
 
 /** The newest first. */
 async function filesIn(dir: string): Promise<readonly string[]> {
-  const base = fileIn(dir);
+  const base = statePaths(dir).journal;
   const paths: string[] = [];
   for (let n = 0;; n++) {
     const path = n === 0 ? base : `${base}.${n}`;

@@ -1,5 +1,6 @@
 /**
- * Parses the state file in which a manager keeps its memory of one service.
+ * Validates the record in which a manager keeps its memory of one service. It uses no schema library, because the simulator
+ * calls it, and `quorate/testing` must run without packages.
  *
  * @module
  */
@@ -16,7 +17,7 @@ export function memoryOf(text: string): Memory | undefined {
   return isMemory(value) ? value : undefined;
 }
 
-function isMemory(value: unknown): value is Memory {
+export function isMemory(value: unknown): value is Memory {
   if (!isRecord(value) || !isRecord(value["attempts"])) return false;
   const id = value["clusterId"];
   const former = value["former"];

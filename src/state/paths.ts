@@ -1,5 +1,7 @@
 /**
- * The names of a service's files in the state directory.
+ * Lists everything in the state directory `dir`. Earlier releases use the same paths, so none of them may change.
+ *
+ * Two kinds of file are temporary: `NAME.*.new` while a file is replaced, and `.alert-*` while an alert command runs.
  *
  * @module
  */
@@ -8,8 +10,56 @@ import { join } from "node:path";
 /** A name for a service's own file: none begins with a dot. */
 export const fileNameOf = (service: string): string => encodeURIComponent(service).replace(/^\./, "%2E");
 
+/** The files and folders that all services share. */
+export const statePaths = (dir: string) => ({
+  /** Rotated files have a suffix, such as `.1`. */
+  journal: join(dir, "journal.jsonl"),
+  /** The progress of `quorate reboot`, and of `policy.reboot`. */
+  reboot: join(dir, "reboot.json"),
+  rebootByPolicy: join(dir, "reboot-by-policy.json"),
+  /** The metrics that `watch --listen` serves, if the config names no file. */
+  metrics: join(dir, "quorate.prom"),
+  /** For each metrics file: why its last write failed. */
+  metricsErrors: join(dir, "metrics-errors"),
+  /** For each target of `publish:`, what it last received. */
+  published: join(dir, "published"),
+  locks: join(dir, "locks"),
+  metricsLock: join(dir, "locks", ".metrics"),
+  /** No service has this name. */
+  rebootLock: join(dir, "locks", "_reboot"),
+  /** The lock of the cron job. It contains the job's last exit code. */
+  cronLock: join(dir, "locks", ".schedule"),
+} as const);
+
+/** The files and folders of one service. */
+export function servicePaths(dir: string, service: string) {
+  const name = fileNameOf(service);
+  return {
+    /** What forbids or delays a change. It is the only record that safety depends on. */
+    memory: join(dir, "memory", `${name}.json`),
+    /** Exists for a moment, to test that the disk has room. */
+    writeTest: join(dir, "memory", `.probe-${name}`),
+    /** Snapshots and their manifests, unless `backup.dir` is set. */
+    snapshots: join(dir, "snapshots", name),
+    /** The failures and copies of backups. */
+    backups: join(dir, "backups", `${name}.json`),
+    /** Open incidents, and undelivered alerts. */
+    alerts: join(dir, "alerts", `${name}.json`),
+    /** The last results of the readiness checks. */
+    readiness: join(dir, "readiness", `${name}.json`),
+    lastDrill: join(dir, "drills", "last", `${name}.json`),
+    drillReports: join(dir, "drills", "reports", name),
+    /** One record for each certificate of `certs client`. */
+    clients: join(dir, "clients", name),
+    /** The local lock (S20). */
+    lock: join(dir, "locks", name),
+    alertsLock: join(dir, "locks", `.alerts-${name}`),
+    backupLock: join(dir, "locks", `.backup-${name}`),
+    watchLock: join(dir, "locks", `.watch-${name}`),
+    drillLock: join(dir, "drills", `${name}.lock`),
+  } as const;
+}
+
 /** Where the snapshots of a service are. */
 export const snapshotsDir = (dir: string, service: string, backupDir?: string): string =>
-  backupDir === undefined
-    ? join(dir, "snapshots", fileNameOf(service))
-    : join(backupDir, fileNameOf(service));
+  backupDir === undefined ? servicePaths(dir, service).snapshots : join(backupDir, fileNameOf(service));

@@ -4,19 +4,23 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
+import * as v from "valibot";
 import type { Memory } from "../model/observation.ts";
-import { syncDir, writeAll, writeAside } from "./atomic_write.ts";
+import { syncDir, writeAll } from "./atomic_write.ts";
 import { openSnapshot } from "./snapshot_file.ts";
-import { fileIn } from "./journal.ts";
-import { memoryOf } from "./memory_format.ts";
+import { isMemory } from "./memory_format.ts";
 import { lockFile } from "./lock_file.ts";
 import type { SnapshotFile, Store } from "../model/store.ts";
 import { reasonOf, StateError } from "./state_error.ts";
-import { fileNameOf, snapshotsDir } from "./paths.ts";
 import { listSnapshots } from "./snapshots.ts";
+import { servicePaths, snapshotsDir, statePaths } from "./paths.ts";
+import { storedRecord } from "./record.ts";
 
-export { fileNameOf, snapshotsDir, StateError };
+export { StateError };
+
+/** Leaves the value unchanged, so that the fields of a newer release survive the next write. */
+const memorySchema = v.custom<Memory>(isMemory);
 
 /** Chooses the snapshots to delete. `paths`: the newest first. */
 type Surplus = (paths: readonly string[], keep: number) => Promise<readonly string[]>;
@@ -31,26 +35,17 @@ export function fileStore(
   backupDir?: string,
   surplus: Surplus = (paths, keep) => Promise.resolve(paths.slice(keep)),
 ): Store {
-  const name = fileNameOf(service);
-  const memory = join(dir, "memory", `${name}.json`);
-  const locks = join(dir, "locks");
-  const lock = lockFile(join(locks, name));
+  const paths = servicePaths(dir, service);
+  const lock = lockFile(paths.lock);
   const snapshots = snapshotsDir(dir, service, backupDir);
   return {
-    readMemory: () => readMemory(memory),
+    readMemory: () => Promise.try(readMemory, paths.memory),
     writeMemory: (value) =>
-      written(memory, async () => {
-        await makeDir(join(dir, "memory"));
-        await writeAside(memory, JSON.stringify(value) + "\n");
-      }),
-    lock: () =>
-      written(join(locks, name), () => {
-        Deno.mkdirSync(locks, { recursive: true, mode: 0o700 });
-        return Promise.resolve(lock.take());
-      }),
+      written(paths.memory, () => storedRecord(paths.memory, memorySchema).write(value)),
+    lock: () => takeLock(paths.lock, lock),
     announce: lock.announce,
     holder: lock.note,
-    trouble: () => troubleIn(dir, name),
+    trouble: () => troubleIn(paths.writeTest, statePaths(dir).journal),
     open: openSnapshot,
     async snapshot(kind) {
       await makeDir(snapshots);
@@ -64,6 +59,13 @@ export function fileStore(
     },
   };
 }
+
+/** Undefined if another process holds the lock. Throws a StateError if its file cannot be created. */
+export const takeLock = (path: string, lock = lockFile(path)): Promise<AsyncDisposable | undefined> =>
+  written(path, () => {
+    Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    return Promise.resolve(lock.take());
+  });
 
 const safeKind = (kind: string): string => kind.replaceAll(/[^A-Za-z0-9_.-]/g, "_");
 
@@ -80,12 +82,10 @@ async function written<T>(path: string, work: () => Promise<T>): Promise<T> {
 const PROBE = new Uint8Array(65_536);
 
 /** Tries what a change will need, because a disk tells that it is full only when it is written to. Under the lock. */
-async function troubleIn(dir: string, name: string): Promise<string | undefined> {
-  const probe = join(dir, "memory", `.probe-${name}`);
-  const journal = fileIn(dir);
+async function troubleIn(probe: string, journal: string): Promise<string | undefined> {
   let path = probe;
   try {
-    await makeDir(join(dir, "memory"));
+    await makeDir(dirname(probe));
     {
       using file = await Deno.open(probe, { write: true, create: true, truncate: true, mode: 0o600 });
       await writeAll(file, PROBE);
@@ -107,16 +107,13 @@ const makeDir = (path: string): Promise<void> => Deno.mkdir(path, { recursive: t
  * A memory that cannot be read must not pass for an empty one: what it forbids, above all to form a cluster where one
  * was seen before (S1), would silently be allowed again.
  */
-async function readMemory(path: string): Promise<Memory> {
-  let text: string;
-  try {
-    text = await Deno.readTextFile(path);
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return { attempts: {} };
-    throw new StateError(`Cannot read the state file ${path}: ${reasonOf(error, "read")}`);
+function readMemory(path: string): Memory {
+  const reading = storedRecord(path, memorySchema).read();
+  if (reading.state === "valid") return reading.value;
+  if (reading.state === "missing") return { attempts: {} };
+  if (reading.state === "unreadable") {
+    throw new StateError(`Cannot read the state file ${path}: ${reasonOf(reading.error, "read")}`);
   }
-  const memory = memoryOf(text);
-  if (memory !== undefined) return memory;
   throw new StateError(
     `The state file ${path} is damaged. This file prevents a second bootstrap, so Quorate ` +
       "does not ignore it. Check the members with `quorate status --state DIR`, where DIR is an empty folder. " +

@@ -4,14 +4,12 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
-import { fileNameOf } from "./paths.ts";
-
-const pathOf = (dir: string, service: string): string => join(dir, "locks", `.watch-${fileNameOf(service)}`);
+import { dirname } from "node:path";
+import { servicePaths } from "./paths.ts";
 
 /** Undefined if another process has the lock at this moment, or the state directory `dir` cannot be written. */
 export function announceWatch(dir: string, service: string, intervalMs: number): Disposable | undefined {
-  const path = pathOf(dir, service);
+  const path = servicePaths(dir, service).watchLock;
   let file: Deno.FsFile | undefined;
   try {
     Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -30,7 +28,7 @@ export function runningWatch(
   dir: string,
   service: string,
 ): { readonly intervalMs: number; readonly sinceMs: number } | undefined {
-  const path = pathOf(dir, service);
+  const path = servicePaths(dir, service).watchLock;
   try {
     using file = Deno.openSync(path);
     if (file.tryLockSync(false)) return undefined;

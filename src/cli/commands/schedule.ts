@@ -46,6 +46,7 @@ import { createFolders } from "../../features/schedule/missing_folders.ts";
 import { metricsFolders, ownFolders } from "../../features/schedule/writable_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { addressOf } from "../../manager/watch/http.ts";
+import { statePaths } from "../../state/paths.ts";
 
 const NONE = "none";
 const scheduleActions = ["install", "show", "remove"] as const;
@@ -214,7 +215,9 @@ async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
   return await carryOut(cli, flags, found, () => Promise.resolve(), async () => {
     for (const state of states) {
       // What a schedule alone has made there; where anything else lies, it stays.
-      for (const path of [lastRun(state), `${state}/locks`, state]) await Deno.remove(path).catch(() => {});
+      for (const path of [lastRun(state), statePaths(state).locks, state]) {
+        await Deno.remove(path).catch(() => {});
+      }
     }
     return ["the timer is removed; a run that is already in progress will finish"];
   });

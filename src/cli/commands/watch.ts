@@ -25,6 +25,7 @@ import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
+import { statePaths } from "../../state/paths.ts";
 
 type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
 
@@ -133,7 +134,7 @@ async function filesOf(
 
 /** `/metrics` serves the file that each pass writes. */
 const withMetrics = (config: Config, dir: string): Config => ({
-  metrics: { textfile: join(dir, "quorate.prom") },
+  metrics: { textfile: statePaths(dir).metrics },
   ...config,
 });
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { join } from "node:path";
 import { metricsText, samplesIn, withBackups } from "../../alerts/metrics.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
 import { writeAside } from "../../state/atomic_write.ts";
+import { statePaths } from "../../state/paths.ts";
 
 /** A service without a status has no scheduled backups. Takes the same lock as the other writer of the file. */
 export async function updateMetrics(
@@ -22,7 +22,7 @@ export async function updateMetrics(
     return isSame ? undefined : metricsText(after, version, textfile);
   };
   if (await changed() === undefined) return;
-  using lock = await Deno.open(join(dir, "locks", ".metrics"), { write: true, create: true, mode: 0o600 });
+  using lock = await Deno.open(statePaths(dir).metricsLock, { write: true, create: true, mode: 0o600 });
   // If another process holds it for long, the next run writes the times.
   for (let tries = 0; !await lock.tryLock(true); tries++) {
     if (tries === 50) return;

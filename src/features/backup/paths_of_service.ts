@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { join } from "node:path";
 import type { Chosen } from "../../config/config.ts";
 import type { Surroundings } from "../../ssh/config/endpoint.ts";
-import { fileNameOf, snapshotsDir } from "../../state/store.ts";
+import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";
 
 /** Undefined if its plugin has no backups. */
@@ -22,8 +21,8 @@ export function backupsOf(
     service: name,
     policy,
     folder: snapshotsDir(stateDir, name, policy.dir),
-    recordFile: join(stateDir, "backups", `${fileNameOf(name)}.json`),
-    lockFile: join(stateDir, "locks", `.backup-${fileNameOf(name)}`),
+    recordFile: servicePaths(stateDir, name).backups,
+    lockFile: servicePaths(stateDir, name).backupLock,
     ssh: config.ssh,
     surroundings,
     readSnapshot,

@@ -4,14 +4,14 @@
  * @module
  */
 import type { ConfiguredRun } from "../job.ts";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import * as v from "valibot";
 import type { BackupPolicy } from "../../model/backup_policy.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { Surroundings } from "../../ssh/config/endpoint.ts";
 import type { SshSettings } from "../../ssh/config/settings.ts";
-import { writeAside } from "../../state/atomic_write.ts";
+import { storedRecord } from "../../state/record.ts";
 import { isManifest, type Manifest, parseManifest } from "./manifest.ts";
 
 /** The backups of one service. */
@@ -44,18 +44,11 @@ const schema = v.object({ backup: progress, copies: v.record(v.string(), progres
 type BackupRecord = v.InferOutput<typeof schema>;
 
 /** An unreadable record counts as empty, because a lost record costs only one check of each copy. */
-export function readRecord({ recordFile }: Backups): BackupRecord {
-  try {
-    return v.parse(schema, JSON.parse(Deno.readTextFileSync(recordFile)));
-  } catch {
-    return { backup: {}, copies: {} };
-  }
-}
+export const readRecord = ({ recordFile }: Backups): BackupRecord =>
+  storedRecord(recordFile, schema).read().value ?? { backup: {}, copies: {} };
 
-export async function writeRecord({ recordFile }: Backups, record: BackupRecord): Promise<void> {
-  await Deno.mkdir(dirname(recordFile), { recursive: true, mode: 0o700 });
-  await writeAside(recordFile, `${JSON.stringify(record)}\n`);
-}
+export const writeRecord = ({ recordFile }: Backups, record: BackupRecord): Promise<void> =>
+  storedRecord(recordFile, schema).write(record);
 
 export const snapshotPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.snapshot`);
 export const manifestPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.json`);

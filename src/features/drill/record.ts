@@ -4,12 +4,11 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
 import * as v from "valibot";
 import { type Drill, drillParts, type DrillPolicy, drillResults, verdictOf } from "../../model/drill.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { writeAside } from "../../state/atomic_write.ts";
-import { fileNameOf } from "../../state/paths.ts";
+import { servicePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
 
 interface DrillRecord {
   /** The last drill that ran to its end. */
@@ -39,23 +38,15 @@ const schema = v.object({
   triedMs: v.optional(v.number()),
 });
 
-const pathOf = (dir: string, service: string): string =>
-  join(dir, "drills", "last", `${fileNameOf(service)}.json`);
+const recordOf = (dir: string, service: string) =>
+  storedRecord<DrillRecord>(servicePaths(dir, service).lastDrill, schema);
 
 /** `dir` is the state directory. An unreadable record counts as empty, so that a drill is due. */
-export function readDrillRecord(dir: string, service: string): DrillRecord {
-  try {
-    return v.parse(schema, JSON.parse(Deno.readTextFileSync(pathOf(dir, service))));
-  } catch {
-    return {};
-  }
-}
+export const readDrillRecord = (dir: string, service: string): DrillRecord =>
+  recordOf(dir, service).read().value ?? {};
 
-export async function writeDrillRecord(dir: string, service: string, record: DrillRecord): Promise<void> {
-  const path = pathOf(dir, service);
-  await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  await writeAside(path, `${JSON.stringify(record)}\n`);
-}
+export const writeDrillRecord = (dir: string, service: string, record: DrillRecord): Promise<void> =>
+  recordOf(dir, service).write(record);
 
 /** A drill that has failed or was interrupted is repeated after this time, or after its interval if that is shorter. */
 const RETRY_MS = 6 * 3_600_000;

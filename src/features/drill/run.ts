@@ -15,9 +15,9 @@ import { exitCodeOf } from "../../model/exit_codes.ts";
 import { drillReport, drillText } from "./report.ts";
 import { ink } from "../../report/lines.ts";
 import { writeAside } from "../../state/atomic_write.ts";
-import { fileNameOf } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { JobPass, Work } from "../job.ts";
+import { servicePaths } from "../../state/paths.ts";
 
 type Place = Pick<JobPass, "dir" | "version">;
 
@@ -82,7 +82,7 @@ const KEPT_REPORTS = 1_000;
 
 /** Returns the path of the report. */
 async function store({ dir, version }: Place, drill: Drill): Promise<string> {
-  const folder = join(dir, "drills", "reports", fileNameOf(drill.service));
+  const folder = servicePaths(dir, drill.service).drillReports;
   const path = join(folder, `${drill.startedAt.replaceAll(/[-:.]/g, "")}.txt`);
   await writeDrillRecord(dir, drill.service, { last: drill });
   await Deno.mkdir(folder, { recursive: true, mode: 0o700 });

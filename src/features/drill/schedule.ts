@@ -3,12 +3,11 @@
  *
  * @module
  */
-import { join } from "node:path";
 import { drillProblems, isDrillDue, readDrillRecord, writeDrillRecord } from "./record.ts";
 import { lockFile } from "../../state/lock_file.ts";
-import { fileNameOf } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { ConfiguredRun, EndedPass } from "../job.ts";
+import { servicePaths } from "../../state/paths.ts";
 
 /** A service with an unhealthy voter waits, so that a drill adds no load to a repair. */
 export async function dueDrills(pass: EndedPass): Promise<number> {
@@ -21,9 +20,7 @@ export async function dueDrills(pass: EndedPass): Promise<number> {
     try {
       if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });
       // The passes of `watch` overlap.
-      const lock = healthy.has(name)
-        ? lockFile(join(dir, "drills", `${fileNameOf(name)}.lock`)).take()
-        : undefined;
+      const lock = healthy.has(name) ? lockFile(servicePaths(dir, name).drillLock).take() : undefined;
       if (locks.use(lock) !== undefined) due.push(run);
     } catch (error) {
       pass.warn(

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { join } from "node:path";
 import * as v from "valibot";
-import { writeAside } from "../../state/atomic_write.ts";
-import { reasonOf, StateError } from "../../state/state_error.ts";
-import { fileStore } from "../../state/store.ts";
+import { messageOf, reasonOf, StateError } from "../../state/state_error.ts";
+import { takeLock } from "../../state/store.ts";
+import { statePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
 
 const schema = v.object({
   /** Of the maintenance marks that this reboot sets. */
@@ -46,48 +46,32 @@ export interface ProgressFile {
   write(progress: Progress | undefined): Promise<void>;
 }
 
-export const BY_POLICY = "reboot-by-policy.json";
+export const BY_POLICY = "rebootByPolicy";
 
-/** Undefined if the text is damaged. */
-function progressIn(text: string): Progress | undefined {
-  try {
-    return v.parse(schema, JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
-
-export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
-  const path = join(dir, name);
+export function progressFile(dir: string, name: "reboot" | typeof BY_POLICY = "reboot"): ProgressFile {
+  const path = statePaths(dir)[name], record = storedRecord(path, schema);
   return {
     async read() {
-      const text = await Deno.readTextFile(path).catch((error) => {
-        if (error instanceof Deno.errors.NotFound) return undefined;
-        throw new StateError(`${path} cannot be read: ${reasonOf(error, "read")}`);
-      });
-      if (text === undefined) return undefined;
-      const progress = progressIn(text);
-      if (progress !== undefined) return progress;
+      const reading = record.read();
+      if (reading.state === "unreadable") {
+        throw new StateError(`${path} cannot be read: ${reasonOf(reading.error, "read")}`);
+      }
+      if (reading.state !== "damaged") return reading.value;
       await this.write(undefined);
       throw new StateError(
         `${path} was damaged, so it is unknown which hosts were rebooted. The file is deleted, and the next reboot starts over`,
       );
     },
-    async write(progress) {
-      try {
-        await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
-        await (progress === undefined ? Deno.remove(path) : writeAside(path, JSON.stringify(progress)));
-      } catch (error) {
-        if (progress === undefined && error instanceof Deno.errors.NotFound) return;
-        throw new StateError(`${path} cannot be written: ${error instanceof Error ? error.message : error}`);
-      }
-    },
+    write: (progress) =>
+      record.write(progress).catch((error) => {
+        throw new StateError(`${path} cannot be written: ${messageOf(error)}`);
+      }),
   };
 }
 
-/** One process at a time works on the lists; undefined while another does. No service has this name. */
+/** One process at a time works on the lists; undefined while another does. */
 export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> =>
-  fileStore(dir, "_reboot").lock();
+  takeLock(statePaths(dir).rebootLock);
 
 /** The reboots that `policy.reboot` could not carry out, as far as they are this service's. `dir` is the state directory. */
 export const delayedReboots = (
@@ -98,11 +82,6 @@ export const delayedReboots = (
     problem?.service === service ? [{ node, ...problem }] : []
   );
 
-function progressAt(dir: string): Progress | undefined {
-  try {
-    return progressIn(Deno.readTextFileSync(join(dir, BY_POLICY)));
-  } catch {
-    // The next call of the policy reports a file that cannot be read.
-    return undefined;
-  }
-}
+/** The next call of the policy reports a file that cannot be read. */
+const progressAt = (dir: string): Progress | undefined =>
+  storedRecord(statePaths(dir).rebootByPolicy, schema).read().value;

@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { dirname, join } from "node:path";
 import * as v from "valibot";
 import { emergencies, problemsIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
-import { writeAside } from "../../state/atomic_write.ts";
-import { fileNameOf } from "../../state/paths.ts";
+import { servicePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
 
 export interface Stamps {
   /** A hash of the config and the facts that the results depend on. */
@@ -45,23 +44,15 @@ const schema = v.object({
   ])),
 });
 
-const pathOf = (dir: string, service: string): string =>
-  join(dir, "readiness", `${fileNameOf(service)}.json`);
+const recordOf = (dir: string, service: string) =>
+  storedRecord<ReadinessRecord>(servicePaths(dir, service).readiness, schema);
 
 /** Undefined if there is none, or if it cannot be read. `dir` is the state directory. */
-export function readReadiness(dir: string, service: string): ReadinessRecord | undefined {
-  try {
-    return v.parse(schema, JSON.parse(Deno.readTextFileSync(pathOf(dir, service))));
-  } catch {
-    return undefined;
-  }
-}
+export const readReadiness = (dir: string, service: string): ReadinessRecord | undefined =>
+  recordOf(dir, service).read().value;
 
-export async function writeReadiness(dir: string, service: string, record: ReadinessRecord): Promise<void> {
-  const path = pathOf(dir, service);
-  await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  await writeAside(path, `${JSON.stringify(record)}\n`);
-}
+export const writeReadiness = (dir: string, service: string, record: ReadinessRecord): Promise<void> =>
+  recordOf(dir, service).write(record);
 
 const DAY_MS = 86_400_000;
 /** After a failed test, so that its correction shows soon. */

@@ -5,6 +5,7 @@
  * @module
  */
 import { quote } from "../../playbook/dsl/render.ts";
+import { statePaths } from "../../state/paths.ts";
 import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
 
 export const CRON_FILE = "/etc/cron.d/quorate";
@@ -13,7 +14,7 @@ export const CRON_FILE = "/etc/cron.d/quorate";
 const LONGEST = 960;
 
 /** Held by a run, and afterwards the exit code of the newest one; no service's name begins with a dot. */
-export const lastRun = (state: string): string => `${state}/locks/.schedule`;
+export const lastRun = (state: string): string => statePaths(state).cronLock;
 
 /** The file, or why cron cannot do it. */
 export function cronFile(schedule: Schedule): Wanted | string {
@@ -46,7 +47,7 @@ export function command(schedule: Schedule): string {
   const file = quote(lastRun(state));
   const run = ["timeout", "-k", String(GRACE_S), String(Math.ceil(limitMs / 1000)), ...words(schedule)];
   // To append truncates nothing: until the lock is had, the file tells of another run.
-  return `umask 077; mkdir -p ${quote(`${state}/locks`)} && { flock -n 9 || exit 0; ${
+  return `umask 077; mkdir -p ${quote(statePaths(state).locks)} && { flock -n 9 || exit 0; ${
     pause(jitterS(schedule))
   }${run.map(quote).join(" ")} 9>&-; echo $? >${file}; } 2>&1 9>>${file} | logger -t quorate`;
 }

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
 import { find, kindOf } from "./machine.ts";
 import type { Machine, ProtectedRun, Sources } from "../protection_sources.ts";
 import { runsOf } from "./runs.ts";
 import { type Asked, askedIn, type Kind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
-import { fileNameOf } from "../../state/paths.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
+import { servicePaths } from "../../state/paths.ts";
 
 const SH_MS = 10_000;
 
@@ -79,7 +79,7 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   const dir = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
   const nowMs = run.outside.clock.wall();
   // Each run writes to the lock of its service, so no run pays for a record of its own.
-  const checkedMs = writtenMs(join(dir, "locks", fileNameOf(service)));
+  const checkedMs = writtenMs(servicePaths(dir, service).lock);
   const age = checkedMs === undefined ? "no check yet" : `last check ${spanText(nowMs - checkedMs)} ago`;
   const deadlineMs = Math.max(
     policy.deadlineMs,

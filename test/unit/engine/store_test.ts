@@ -84,7 +84,8 @@ Deno.test("a process that is killed frees its lock, and not before", () =>
       await new Promise((resolve) => setTimeout(resolve, 600_000));`;
     const path = join(dir, "holder.ts");
     await Deno.writeTextFile(path, script);
-    const args = ["run", "-A", "--no-check", path];
+    const config = new URL("../../../deno.json", import.meta.url).pathname;
+    const args = ["run", "-A", "--no-check", "--config", config, path];
     const child = new Deno.Command(Deno.execPath(), { args, stdout: "piped" }).spawn();
     const reader = child.stdout.getReader();
     const { value } = await reader.read();

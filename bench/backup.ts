@@ -7,7 +7,7 @@
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { placeOf } from "../lab/place.ts";
 import { DATA } from "../test/lab/kit.ts";
-import { S3_CURL, s3Server } from "../test/lab/maintenance_kit.ts";
+import { S3_CURL, s3Server } from "../test/lab/backup_defrag_kit.ts";
 import { type Cost, cost, cpuOf } from "./client.ts";
 import { Cluster } from "./cluster.ts";
 import { quorate } from "./manager.ts";

@@ -84,7 +84,7 @@ export const simulated: Tasks = {
     (name) => `${RUN} test/sim/spares_schedule.ts ${name} 1 10000`,
   ),
   "seeds/certificates": "task sim:certs 1 10000",
-  "seeds/configs": `${TEST} test/sim/configs_test.ts -- 1 2000`,
+  "seeds/configs": `${TEST} test/sim/generated_configs_test.ts -- 1 2000`,
   "seeds/planned-starts": `${TEST} test/sim/planned_starts_test.ts -- 1 2000`,
   ...each("planner", "etcd zookeeper static ceph-mon", (name) => `task planner --service ${name}`),
   "mutants/rules-and-playbooks": "task mutants",

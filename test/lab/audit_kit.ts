@@ -8,7 +8,7 @@ import { type Running, until } from "../../lab/mod.ts";
 import type { Audit, AuditEvent, AuditOutcome } from "../../src/model/audit.ts";
 import type { Theirs } from "./adopt_kit.ts";
 import { editConfig, startTool } from "./managed.ts";
-import { withSignals } from "./maintenance_kit.ts";
+import { withSignals } from "./backup_defrag_kit.ts";
 
 type Predictions = Partial<Record<AuditEvent, AuditOutcome | readonly [AuditOutcome, RegExp]>>;
 

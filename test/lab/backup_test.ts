@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { s3Server, withSignals } from "./maintenance_kit.ts";
+import { s3Server, withSignals } from "./backup_defrag_kit.ts";
 import type { Managed, Ran } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";

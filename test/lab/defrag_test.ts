@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Event } from "../../src/model/event.ts";
 import { Site } from "./kit.ts";
-import { fill, withSignals } from "./maintenance_kit.ts";
+import { fill, withSignals } from "./backup_defrag_kit.ts";
 import { furtherTest } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 

@@ -19,7 +19,7 @@ Deno.test("etcd with faults from the field", async (t) => {
     await lab.must("n3", `test -s ${DATA}.quorate-*/member/snap/db`);
   });
 
-  // network_test.ts has dependent units and firewalls in the default run.
+  // firewall_test.ts has dependent units and firewalls in the default run.
   await furtherStep(t, "a member with a dependent unit is not removed", async () => {
     await addDependent(site, "n2");
     await site.refuses(site.config(["n1", "n3"]), "S29", /patroni\.service/);

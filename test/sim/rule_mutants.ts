@@ -28,13 +28,13 @@ const s03 = rules("s03_identity");
 const s05 = rules("s05_health");
 const s08 = rules("s08_learner_first");
 const order = rules("order");
-const seeing = ["test/unit/rules/seeing_test.ts", "test/unit/observe", "test/unit/classify"];
+const seeing = ["test/unit/rules/observation_rules_test.ts", "test/unit/observe", "test/unit/classify"];
 const changing = [
-  "test/unit/rules/changing_test.ts",
+  "test/unit/rules/change_rules_test.ts",
   "test/unit/rules/effects_test.ts",
   "test/unit/classify",
 ];
-const engine = ["test/unit/engine/apply_test.ts", "test/unit/engine/broken_off_test.ts"];
+const engine = ["test/unit/engine/apply_test.ts", "test/unit/engine/interrupted_steps_test.ts"];
 
 const mutant = (
   rule: string,
@@ -147,7 +147,7 @@ export const ruleMutants: readonly RuleMutant[] = [
   beyond(
     "S3",
     "a disk is known by the number of its device",
-    ["test/unit/node/place_test.ts"],
+    ["test/unit/node/data_dir_place_test.ts"],
     edit(
       "src/node/mount_proof.ts",
       "now: FoundPlace): string | undefined {\n",
@@ -395,7 +395,7 @@ export const ruleMutants: readonly RuleMutant[] = [
   beyond(
     "S18",
     "a snapshot counts whatever its hash",
-    ["test/unit/engine/fetch_test.ts"],
+    ["test/unit/engine/snapshot_download_test.ts"],
     edit("src/engine/steps/download.ts", "if (ours !== theirs)", 'if (ours === "" && ours !== theirs)'),
   ),
   mutant(
@@ -520,7 +520,7 @@ export const ruleMutants: readonly RuleMutant[] = [
   beyond(
     "S29",
     "a removal stops dependent units for good",
-    ["test/unit/classify/damaged_test.ts"],
+    ["test/unit/classify/damaged_data_test.ts"],
     rules("s29_dependents")("if (units.length === 0) return", "if (units.length >= 0) return"),
   ),
 ];

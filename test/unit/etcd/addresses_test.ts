@@ -13,7 +13,7 @@ import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost } from "./host.ts";
 import { options } from "./options.ts";
-import { member, seeing } from "./seeing.ts";
+import { member, seeing } from "./sample_member.ts";
 
 const OLD = "10.1.0.11";
 const staleOf = (told: EtcdSettings, recorded: string, has = "127.0.0.1\n10.9.0.11\n", node: HostNode = n1) =>

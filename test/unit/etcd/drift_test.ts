@@ -7,7 +7,7 @@ import type { Member } from "../../../src/model/observation.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { n1 } from "../node/host.ts";
 import { options, tls } from "./options.ts";
-import { member } from "./seeing.ts";
+import { member } from "./sample_member.ts";
 
 const facts = (settings: Readonly<Record<string, string>> | undefined): NodeFacts => ({
   ...unreached(n1, { kind: "lost", detail: "" }),

@@ -11,7 +11,7 @@ import { voterOn } from "../members.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";
 import { options } from "./options.ts";
-import { seeing } from "./seeing.ts";
+import { seeing } from "./sample_member.ts";
 
 const answer = (out: string): Asked => ({ code: 0, out, err: "" });
 const header = (member: number, revision: number): string =>

@@ -6,7 +6,7 @@ import { readAsks } from "../../../src/node/parse.ts";
 import { etcdComparison } from "../../../plugins/etcd/check/comparison.ts";
 import { voterOn } from "../members.ts";
 import { answered, n1 } from "../node/host.ts";
-import { seeing } from "./seeing.ts";
+import { seeing } from "./sample_member.ts";
 import { EtcdHost, type Gateway, recorded } from "./host.ts";
 import { detailsOf } from "../../../plugins/etcd/details.ts";
 

@@ -9,7 +9,7 @@ import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { Options } from "../../../src/playbook/contract/options.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { testCa } from "../certs/signers.ts";
+import { testCa } from "../features/certs/signers.ts";
 import { Host, n1 } from "../node/host.ts";
 
 /** What one test of a member prints on standard error. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Settings } from "../../../src/model/settings.ts";
 import { hostLike, type Peer, sharedSettings } from "../../../src/playbook/checks/peer_settings.ts";
-import { member } from "../etcd/seeing.ts";
+import { member } from "../etcd/sample_member.ts";
 
 const at = (address: string): HostNode => ({ name: "n", host: address, address, labels: {} });
 const peer = (settings: Settings): Peer => ({ node: at("10.0.0.1"), member, settings });

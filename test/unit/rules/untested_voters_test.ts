@@ -87,7 +87,7 @@ Deno.test("the data disk does not stand in for the log disk", () => {
   assert.equal(diskWith("f1 4096 0 0 0", said("f2 4096 900 0 0"))?.path, "/log", "ramfs has no size");
 });
 
-// Found by seed 1817 of test/sim/configs_test.ts.
+// Found by seed 1817 of test/sim/generated_configs_test.ts.
 Deno.test("a voter on a full disk may still vote, so it is not removed while another is silent", () => {
   const full = {
     health: "unhealthy",

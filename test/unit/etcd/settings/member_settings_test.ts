@@ -12,7 +12,7 @@ import type { HostNode } from "../../../../src/model/node.ts";
 import type { Member } from "../../../../src/model/observation.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { options } from "../options.ts";
-import { member, seeing } from "../seeing.ts";
+import { member, seeing } from "../sample_member.ts";
 
 const host = (i: number): HostNode => ({ name: `n${i}`, host: `n${i}`, address: `n${i}`, labels: {} });
 const n3 = host(3), nodes = [1, 2, 3].map(host);

@@ -1,0 +1,73 @@
+/**
+ * A new cluster from one disk, on each version of etcd: 3.6 and 3.7 need `etcdutl`, and their log has another form.
+ * recover_command_test.ts has all that may go wrong.
+ */
+import assert from "node:assert/strict";
+import { type EtcdVersion, until } from "../../lab/mod.ts";
+import { DATA, Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
+
+for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
+  furtherTest(`etcd ${etcd} begins again from a disk`, async (t) => {
+    await using site = await Site.up("again", { hosts: 3, etcd });
+    const { lab } = site;
+    const config = site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
+    const lost = ["n2", "n3"];
+    let off = lost;
+    const recover = (...args: readonly string[]) =>
+      site.quorate(
+        config,
+        "recover",
+        "metadata",
+        "--yes-lose-writes",
+        ...off.flatMap((h) => ["--gone", h]),
+        ...args,
+      );
+    await site.apply(config);
+    // Longer than the whole log has entries: its length must not be taken for an index.
+    await site.put("n1", "early", "x".repeat(1000));
+    await Promise.all(lost.map((host) => lab.kill(host)));
+
+    if (etcd !== "3.4" && etcd !== "3.5") {
+      await t.step("without etcdutl nothing is fenced", async () => {
+        await lab.must("n1", "mv /usr/bin/etcdutl /root/");
+        const { code, err } = await recover();
+        assert.equal(code, 3, err);
+        assert.match(err, /recover would fail on n1: no working etcdutl/);
+        const untouched = "systemctl is-active etcd && [ ! -e /var/lib/quorate/metadata/fenced ]";
+        assert.equal(await lab.must("n1", untouched), "active");
+        await lab.must("n1", "mv /root/etcdutl /usr/bin/");
+      });
+    }
+
+    await t.step("from the disk that is left, with every write", async () => {
+      const { code, err } = await recover();
+      assert.equal(code, 5, err);
+      assert.equal(await site.get("n1", "early"), "x".repeat(1000));
+    });
+
+    await t.step("its one voter loses its disk: a person may go back to what another host has", async () => {
+      await lab.must("n1", `systemctl stop etcd && rm -rf ${DATA}/member`);
+      const none = await recover();
+      assert.equal(none.code, 3, none.err);
+      assert.match(none.err, /no disk holds usable data of the service/);
+      await lab.boot("n2");
+      off = ["n3"];
+      await until("n2 is seen to have older data", async () => {
+        const { code, err } = await recover();
+        assert.equal(code, 3, err);
+        return /n2 holds data of cluster \w+, which was replaced[^]* --from n2/.test(err);
+      }, 30_000);
+      const { err } = await recover("--from", "n2");
+      assert.match(err, /begins with {2}the disk of n2[^]*ALL WRITES since cluster \w+ was replaced/);
+      await site.mustBe("n1", "n2");
+      assert.equal(await site.get("n1", "early"), "x".repeat(1000));
+    });
+
+    await t.step("the others join when they are back", async () => {
+      await Promise.all(off.map((host) => lab.boot(host)));
+      await site.applied(config);
+      await site.mustBeSteady(config, "n1", "n2", "n3");
+    });
+  });
+}

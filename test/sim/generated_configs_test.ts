@@ -1,0 +1,22 @@
+/**
+ * `quorate simulate` passes for generated configs. For a wider search, name a range of seeds:
+ * `deno test -A --no-check test/sim/generated_configs_test.ts -- 1 5000`.
+ */
+import assert from "node:assert/strict";
+import { playSchedule } from "../../src/sim/scenario.ts";
+import { generatedConfig, isRangeNamed, seedsOf, subjectOf, yamlOf } from "./generated_configs.ts";
+import { long } from "../lab/scope.ts";
+
+Deno.test("every invariant holds for generated configs", async () => {
+  const played = new Set<string>();
+  for (const seed of seedsOf(long ? 60 : 25)) {
+    const config = generatedConfig(seed), { violation, trace } = await playSchedule(subjectOf(config), seed);
+    assert.equal(
+      violation,
+      undefined,
+      `${trace.slice(-30).join("\n")}\nsimulate --seed ${seed}\n${yamlOf(config)}`,
+    );
+    played.add(config.services.store.plugin);
+  }
+  if (!isRangeNamed) assert.equal(played.size, 3);
+});

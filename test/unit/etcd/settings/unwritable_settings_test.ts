@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { untold } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
+import type { Change } from "../../../../src/model/change.ts";
+import type { NodeFacts } from "../../../../src/model/node.ts";
+import { n1 } from "../../node/host.ts";
+import { options } from "../options.ts";
+import { seeing } from "../sample_member.ts";
+
+const add: Change = { case: "add", node: n1 };
+const on = (settings: NodeFacts["settings"], change: Change = add, env = {}) =>
+  untold({ ...options, env }, change, seeing({ settings }));
+
+Deno.test("a node joins whatever form its settings have", () => {
+  assert.equal(on({}), undefined);
+  assert.equal(on(undefined), undefined);
+  assert.equal(
+    on({ "--initial-cluster-state": "new", "--name": "other", "--initial-cluster": "n1=http://a:2380" }),
+    undefined,
+  );
+  assert.equal(on({ "--config-file": "/etc/e.yaml" }), undefined);
+  assert.equal(on({ unread: "/etc/default/etcd" }), undefined);
+  assert.match(
+    untold(options, add, seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } }))?.evidence ?? "",
+    /^n1 has no certificate \/pki\/n\.crt/,
+  );
+});
+
+const bootstrap: Change = { case: "bootstrap", nodes: [n1], token: "t" };
+
+Deno.test("a cluster does not begin where flags would still say so afterwards, or say otherwise", () => {
+  for (
+    const [flag, value] of [
+      ["--initial-cluster", "n1=http://a:2380"],
+      ["--initial-cluster-state", "new"],
+      ["--initial-cluster-state", "existing"],
+      ["--name", "other"],
+      ["--data-dir", "/elsewhere"],
+      ["--listen-peer-urls", "http://a:1"],
+    ] as const
+  ) {
+    const refusal = on({ [flag]: value }, bootstrap);
+    assert.equal(refusal?.rule, "node");
+    assert.match(refusal?.evidence ?? "", new RegExp(`etcd.service on n1 passes ${flag}=${value} to etcd`));
+    assert.match(refusal?.unblock ?? "", new RegExp(`remove ${flag} from`));
+  }
+  const quota = { "--quota-backend-bytes": "1", "--name": "n1", "--data-dir": options.dataDir };
+  assert.equal(on(quota, bootstrap, { ETCD_QUOTA_BACKEND_BYTES: "2" }), undefined);
+});
+
+Deno.test("a cluster does not begin where etcd ignores variables", () => {
+  assert.match(
+    on({ "--config-file": "/etc/e.yaml" }, bootstrap)?.evidence ?? "",
+    /config file \/etc\/e\.yaml/,
+  );
+  assert.match(on({ ETCD_CONFIG_FILE: "/etc/e.yaml" }, bootstrap)?.evidence ?? "", /config file/);
+  assert.equal(on({ unread: "/etc/default/etcd" }, bootstrap), undefined, "a start script may read it");
+});

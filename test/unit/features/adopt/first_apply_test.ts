@@ -1,0 +1,54 @@
+/** What a person is told of the first apply is what its plan has. */
+import assert from "node:assert/strict";
+import { etcd } from "../../../../plugins/etcd/mod.ts";
+import { firstApplyText } from "../../../../src/features/adopt/first_apply.ts";
+import { onlyLatches } from "../../../../src/features/adopt/adopt.ts";
+import { namesakes } from "../../../../src/features/adopt/names.ts";
+import { classify } from "../../../../src/classify/classify.ts";
+import { planService } from "../../../../src/plan/plan.ts";
+import { etcdOptions } from "../../../sim/subject.ts";
+import { cluster, input, target } from "../../core_samples.ts";
+
+const t = target("n1 n2 n3");
+const planOf = (env: Readonly<Record<string, string>>, latched: boolean) => {
+  const service = etcd.bind({ name: t.service, options: { ...etcdOptions, env }, nodes: t.nodes });
+  const nodes = Object.fromEntries(t.nodes.map((n) => [n.name, {
+    ...(latched ? {} : { latch: "none" as const }),
+    settings: {
+      ETCD_LISTEN_PEER_URLS: `http://${n.address}:2380`,
+      ETCD_LISTEN_CLIENT_URLS: `http://${n.address}:2379`,
+      ETCD_ADVERTISE_CLIENT_URLS: `http://${n.address}:2379`,
+      ...(latched ? {} : { ETCD_INITIAL_CLUSTER: "n1=a,n2=b,n3=c" }),
+    },
+  }]));
+  const seen = cluster(t, "n1 n2 n3", { nodes });
+  const members = seen.members.map((m) => ({
+    ...m,
+    peerUrls: t.nodes.filter((n) => n.name === m.node).map((n) => `http://${n.address}:2380`),
+  }));
+  const i = input(t, { ...seen, members }, { judge: service });
+  return planService(service, t, { seen: i.seen, verdict: classify(i), memory: i.memory, wallMs: i.wallMs });
+};
+
+Deno.test("what is written beside the latches is told", () => {
+  const plan = planOf({}, false);
+  assert.equal(onlyLatches(plan), true);
+  assert.equal(
+    firstApplyText(plan),
+    "the first `quorate apply` would only latch n2, n3, n1, which records each node's member ID on that node; " +
+      "set ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE there for the next start; nothing is restarted",
+  );
+  assert.equal(firstApplyText(planOf({}, true)), "the first `quorate apply` would change nothing");
+});
+
+Deno.test("a plan whose restarts come after its latches does not only latch", () => {
+  assert.equal(onlyLatches(planOf({ ETCD_QUOTA_BACKEND_BYTES: "4294967296" }, false)), false);
+});
+
+Deno.test("a name under which this machine has managed another cluster is reported", () => {
+  const plan = planOf({}, true);
+  const { clusterId } = plan.seen;
+  assert.ok(clusterId);
+  assert.deepEqual([namesakes(plan, undefined), namesakes(plan, clusterId)], [[], []]);
+  assert.match(namesakes(plan, "c9")[0]?.what ?? "", /another cluster, c9, under the name /);
+});

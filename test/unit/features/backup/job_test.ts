@@ -1,0 +1,120 @@
+/** The schedule, retention and copies of backups. */
+import assert from "node:assert/strict";
+import { generateIdentity, identityToRecipient } from "age-encryption";
+import { listCopies } from "../../../../src/features/backup/copies.ts";
+import { backupName } from "../../../../src/features/backup/manifest.ts";
+import { localBackups } from "../../../../src/features/backup/records.ts";
+import { furtherTest } from "../../../lab/scope.ts";
+import { DAY, HOUR, manager } from "./manager.ts";
+
+furtherTest(
+  "in a year with faults, the newest backup is never older than the interval plus the outage",
+  async () => {
+    using m = manager();
+    await m.run("none", true);
+    const [manual] = localBackups(m.backups), TICK = 6 * HOUR;
+    let outageMs = 0, caught = 0, incidents = 0;
+    for (let tick = 1; tick <= 4 * 365; tick++) {
+      m.world.nowMs += TICK;
+      const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none", isOff = tick % 211 < 15;
+      const wasDue = m.schedule().isDue, code = isOff || !wasDue ? 0 : await m.run(fault);
+      if (!isOff && wasDue) assert.equal(code, fault === "none" ? 0 : 1, `tick ${tick}`);
+      if (code !== 0 && fault === "rots") caught++;
+      outageMs = isOff || fault !== "none" ? outageMs + TICK : 0;
+      const { verifiedMs = 0, problems, copies } = m.schedule(), ageMs = m.world.nowMs - verifiedMs;
+      assert.ok(ageMs < DAY + outageMs, `tick ${tick}`);
+      assert.equal(copies[0]?.takenMs, verifiedMs, `tick ${tick}`);
+      if (ageMs > 1.25 * DAY) assert.notDeepEqual(problems, [], `tick ${tick}`);
+      if (outageMs === 0) assert.deepEqual(problems, [], `tick ${tick}`);
+      incidents += problems.length;
+    }
+    assert.ok(caught > 3 && incidents > 50, `${caught} damaged backups, ${incidents} incidents`);
+    const { copies } = await listCopies(m.backups),
+      names = localBackups(m.backups).map(({ name }) => name).sort();
+    assert.ok(names.includes(manual?.name ?? "") && names.length >= 10 && names.length <= 12, names.join());
+    assert.deepEqual(copies.map(({ manifest }) => manifest.name).sort(), names);
+    assert.equal(await m.restore(), m.schedule().newest?.name);
+  },
+);
+
+// https://github.com/easzlab/kubeasz/pull/1190
+Deno.test("a timer with the interval of the backups takes one in each run", async () => {
+  for (const [everyMs, earlyMs] of [[60_000, 6_000], [HOUR, 60_000]] as const) {
+    using m = manager({ everyMs });
+    await m.run();
+    m.world.nowMs += everyMs - earlyMs - 1;
+    assert.equal(m.schedule().isDue, false);
+    m.world.nowMs += 1;
+    assert.equal(m.schedule().isDue, true);
+  }
+});
+
+Deno.test("a clock that jumps ahead and back neither stops backups nor deletes good ones", async () => {
+  using m = manager();
+  for (const days of [1, 1, 1, 3650, -3649]) {
+    m.world.nowMs += days * DAY;
+    await m.run();
+  }
+  assert.equal(localBackups(m.backups).length, 5);
+  assert.equal(await m.restore(), backupName(false, m.world.nowMs));
+});
+
+Deno.test("the backups of a new cluster do not replace those of the former one", async () => {
+  using m = manager({ retain: { last: 1, daily: 0, weekly: 0 } });
+  for (const clusterId of ["first", "first", "second", "second"]) {
+    Object.assign(m.world, { clusterId, nowMs: m.world.nowMs + DAY });
+    await m.run();
+  }
+  assert.deepEqual(localBackups(m.backups).map((one) => one.clusterId).sort(), ["first", "second"]);
+});
+
+Deno.test("a wrong key, and a truncated or altered copy, are each refused with their reason", async () => {
+  const identity = await generateIdentity();
+  using m = manager({ encryptTo: [await identityToRecipient(identity)] });
+  await m.run();
+  assert.equal(await m.restore(`# created: today\n${identity}\n`), m.schedule().newest?.name);
+  assert.match(await m.restore(), /it is encrypted/);
+  assert.match(await m.restore(await generateIdentity()), /no key in the identity file decrypts the copy/);
+  assert.match(await m.restore("text"), /no valid line/);
+  const path = (await listCopies(m.backups)).copies[0]?.url ?? "", bytes = Deno.readFileSync(path);
+  Deno.writeFileSync(path, bytes.subarray(0, -1));
+  assert.match(await m.restore(identity), /it is truncated/);
+  Deno.writeFileSync(path, bytes.with(-1, ~(bytes.at(-1) ?? 0)));
+  assert.match(await m.restore(identity), /it is altered/);
+  // With another wrapped key in its header, the copy looks like one for another recipient.
+  const at = bytes.indexOf(10, bytes.indexOf(10) + 1) + 5;
+  Deno.writeFileSync(path, bytes.with(at, bytes[at] === 65 ? 66 : 65));
+  assert.match(await m.restore(identity), /it is altered/);
+});
+
+Deno.test("a damaged manifest of the newest copy does not make a restore use an older one", async () => {
+  using m = manager();
+  const names = [];
+  for (let day = 0; day < 3; day++, m.world.nowMs += DAY) {
+    await m.run();
+    names.push(backupName(false, m.world.nowMs));
+  }
+  Deno.writeTextFileSync(`${m.share}/metadata/${names[0]}.json`, "{");
+  assert.equal(await m.restore(), names[2]);
+  Deno.writeTextFileSync(`${m.share}/metadata/${names[2]}.json`, "{");
+  assert.match(await m.restore(), /of a newer backup is damaged.*--snapshot/);
+});
+
+Deno.test("a manifest without its file does not count as a copy", async () => {
+  using m = manager();
+  await m.run();
+  Deno.removeSync((await listCopies(m.backups)).copies[0]?.url ?? "");
+  Deno.removeSync(m.backups.recordFile);
+  assert.equal(await m.run(), 0);
+  assert.equal(await m.restore(), m.schedule().newest?.name);
+});
+
+Deno.test("a plain copy is used with a warning if the config asks for encryption", async () => {
+  using m = manager();
+  await m.run();
+  await m.restore();
+  assert.doesNotMatch(m.warnings.join(), /not encrypted/);
+  Object.assign(m.backups.policy, { encryptTo: [await identityToRecipient(await generateIdentity())] });
+  assert.equal(await m.restore(), m.schedule().newest?.name);
+  assert.match(m.warnings.join(), /this copy is not encrypted, although/);
+});

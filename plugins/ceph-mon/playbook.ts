@@ -25,7 +25,7 @@ const {
   preflight,         // checks that a monitor can start on the new node (`try`)
   snapshot,          // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
   stage,             // prepares the node; in a join, creates an empty store (`stage`, `make`)
-  join,              // starts the monitor, and waits for it (`start-existing`, `wait-in-quorum`, `boot`)
+  join,              // starts the monitor, and waits for it (`start`, `wait-in-quorum`, `boot`)
   waitJoined,        // waits until the new voter is healthy (`wait-joined`)
   leave,             // removes the old member from the member list (`remove`)
   decommission,      // stops the old member for good, and renames its data (`fence`, `set-aside`)

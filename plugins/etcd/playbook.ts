@@ -23,7 +23,7 @@ import { etcdPhases, etcdTable } from "./operations.ts";
 const {
   preflight,       // installs etcd if needed, and checks that it can start on the new node (`try`)
   snapshot,        // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
-  stage,           // prepares the unit and an empty data directory (`stage`)
+  stage,           // prepares the unit and an empty data directory (`leave-latch`, `stage`)
   join,            // adds a learner, starts it, and waits until it is in sync (`register-learner`,
                    // `configure`, `start-existing`, `wait-in-sync`, `seal`)
   promote,         // makes the new member a voter (`promote`)

@@ -28,7 +28,7 @@ const {
   checkAutoJoin,       // checks that the old controller would not add itself again (`auto-join`)
   preflight,           // checks that Kafka can run on the new node (`unit`, `login`, `replicas`, `try`)
   snapshot,            // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
-  stage,               // prepares the unit and an empty data directory (`unit`, `stage`)
+  stage,               // prepares the unit and the data directory (`unit`, `leave-latch`, `stage`)
   join,                // starts an observer, and waits until it is in sync (`configure`,
                        // `start-existing`, `wait-in-sync`)
   promote,             // makes the new member a voter (`promote`)
@@ -51,7 +51,7 @@ const {
   latchIfMissing,      // records the member id, if the node has no latch (`latch`)
   prune,               // deletes the oldest data that was set aside (`prune`)
 
-  start,               // starts members; undoes an unfinished change (`take-back`, `start`)
+  start,               // repairs the properties, and starts members (`configure`, `take-back`, `start`)
   reconfigure,         // writes the properties, and restarts (`configure`, `restart`,
                        // `wait-restarted`, `wait-broker`, `configured`)
   addBootstrapServers, // ends the conversion of a static quorum (`servers`)

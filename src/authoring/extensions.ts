@@ -40,6 +40,7 @@ export function rehearsed(config: Config): readonly Problem[] {
     return rehearse({
       bind: () => serviceOf(config, service, service.playbook?.cases),
       bindTo: (playbook) => isCases(playbook) ? serviceOf(config, service, playbook) : undefined,
+      playbook: service.playbook?.cases,
       target: targetOf(service),
       path,
     }, own.modules);

@@ -53,6 +53,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   schedule: () => import("./commands/schedule.ts"),
   alert: () => import("./commands/alert.ts"),
   init: () => import("./commands/init.ts"),
+  playbook: () => import("./commands/playbook.ts"),
   check: () => import("./commands/check.ts"),
   types: () => import("./commands/types.ts"),
   man: () => import("./commands/man.ts"),

@@ -49,6 +49,12 @@ const tell = step("tell", run(sh\`hostname >/root/told\`), { on: management, eff
 export default extend(etcdPlaybook, { bootstrap: { after: { "wait-all": () => [tell] } } });
 `;
 
+/** Writes the member list on the joining node. */
+const PHASE =
+  `(f) => [q.step("list", q.run(q.sh\`ETCDCTL_API=3 etcdctl --endpoints=\${f.desired[0].address}:2379 member list >/root/members\`), {
+  on: q.node(f.node), effect: q.nothing, idempotent: true,
+})]`;
+
 const { version } = JSON.parse(Deno.readTextFileSync(`${root}deno.json`));
 const LAB = "exe-bare";
 const MGMT = "mg";
@@ -57,7 +63,7 @@ const NODES = ["n1", "n2", "n3"];
 Deno.test("copied alone to a bare host, it is installed and keeps a cluster as docs/install.md says", async (t) => {
   await provide({ nftables: "counts the connections of a management node" });
   const exe = await build(scratch());
-  await using lab = await labUp({ name: LAB, hosts: [MGMT, ...NODES] });
+  await using lab = await labUp({ name: LAB, hosts: [MGMT, ...NODES, "n4"] });
   const nodes = lab.hosts.filter((h) => h.name !== MGMT);
   await nft(["-f", "-"], COUNT.replace("@NODES@", `{ ${nodes.map((n) => n.address).join(", ")} }`));
   await lab.must(MGMT, STRIP);
@@ -102,7 +108,9 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
     const config = {
       version: 1,
       ssh: { user: "root" },
-      nodes: Object.fromEntries(nodes.map((n) => [n.name, { host: n.address }])),
+      nodes: Object.fromEntries(
+        nodes.filter((n) => NODES.includes(n.name)).map((n) => [n.name, { host: n.address }]),
+      ),
       services: {
         metadata: {
           plugin: "etcd",
@@ -157,6 +165,35 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
       assert.equal(stdout.match(/"reachable": true/g)?.length, 3, stdout);
     },
   );
+
+  await t.step("a copy of the built-in playbook, with one more phase, replaces a member", async () => {
+    const config = parse(await lab.must(MGMT, "cat /etc/quorate/quorate.yaml"));
+    config.nodes.n4 = { host: nodes.find((n) => n.name === "n4")?.address };
+    Object.assign(config.services.metadata, { playbook: "./my.ts", members: ["n1", "n2", "n4"] });
+    await copy(lab, "/etc/quorate/quorate.yaml", text(stringify(config)), "644");
+    const builtIn = await lab.must(MGMT, "quorate playbook etcd");
+    const write = (order: string): Promise<void> =>
+      copy(
+        lab,
+        "/etc/quorate/my.ts",
+        text(builtIn.replace("join, promote, waitJoined", `${order}, waitJoined`)),
+        "644",
+      );
+
+    await write("promote, join");
+    const unsafe = await lab.on(MGMT, "quorate check /etc/quorate/my.ts");
+    assert.equal(unsafe.code, 78);
+    assert.match(unsafe.stderr, /error: step promote:n4: n4 would get its vote before .* \(rule S8\)\n/);
+
+    await write(`join, ${PHASE}, promote`);
+    await lab.must(MGMT, "quorate apply", { timeoutMs: 240_000 });
+    const members = (list: string): readonly string[] =>
+      list.split("\n").map((line) => line.split(", ")).map((m) =>
+        `${m[2]}${m[5] === "true" ? " learner" : ""}`
+      ).sort();
+    assert.deepEqual(members(await lab.must("n4", "cat /root/members")), ["n1", "n2", "n3", "n4 learner"]);
+    assert.deepEqual(members(await lab.must("n1", "ETCDCTL_API=3 etcdctl member list")), ["n1", "n2", "n4"]);
+  });
 
   await t.step("a timer of systemd runs it, with nothing unpacked and little that it may write", async () => {
     await lab.must("n2", "systemctl stop etcd");

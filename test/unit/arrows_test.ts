@@ -97,8 +97,13 @@ Deno.test("nothing imports the command line but the executable, and no plugin bu
   ]);
 });
 
-/** The registry, and an example in the help. */
-const bound = ["src/manager/registry.ts", "src/cli/help/texts.ts", "src/model/endpoints.ts"];
+/** The registry, the list of playbooks, and an example in the help. */
+const bound = [
+  "src/manager/playbook_sources.ts",
+  "src/manager/registry.ts",
+  "src/cli/help/texts.ts",
+  "src/model/endpoints.ts",
+];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [
   "src/manager/leases.ts",

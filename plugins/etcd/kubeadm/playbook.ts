@@ -23,7 +23,7 @@ import { kubeadmPhases, kubeadmTable } from "./operations.ts";
 const {
   preflight,      // checks the kubelet, the certificates and the network of the new node (`try`)
   snapshot,       // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
-  stage,          // removes the fence, and creates an empty data directory (`stage`)
+  stage,          // removes the fence, and creates an empty data directory (`leave-latch`, `stage`)
   join,           // adds a learner, starts it, and seals its manifest (`register-learner`, `configure`,
                   // `start-existing`, `wait-in-sync`, `seal`, `wait-itself`)
   promote,        // makes the new member a voter (`promote`)

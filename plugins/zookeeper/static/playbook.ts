@@ -21,7 +21,7 @@ import { staticPhases, staticTable } from "./operations.ts";
 // The phases, each with its usual steps in `quorate plan -v`. A phase with nothing to do has no steps.
 // deno-fmt-ignore
 const {
-  preflight,       // checks that ZooKeeper can start on the new node (`try`)
+  preflight,       // checks that ZooKeeper can start on the new node, and prepares it (`try`, `stage`)
   snapshot,        // takes and downloads a snapshot (`snapshot`, `fetch-snapshot`)
   stage,           // prepares the unit and an empty data directory (`unit`, `stage`)
   join,            // adds an observer, starts it, and waits until it is in sync (`register-learner`,

@@ -14,7 +14,7 @@ import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
 
-interface Wrong {
+export interface Wrong {
   readonly problem: Problem;
   /** The rule of the design that it breaks, where it is one. */
   readonly rule?: Refusal["rule"];

@@ -7,29 +7,34 @@
 import { CERTIFICATE_STEPS, type RequestedWork } from "../../model/request.ts";
 import type { Problem } from "../../config/config.ts";
 import { nearest } from "../../model/did_you_mean.ts";
-import { type Case, caseNames, type Changes, isCase } from "../../model/change.ts";
+import { type Case, caseNames, type Change, type Changes, isCase } from "../../model/change.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import { ofTasks, type Sample, samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
+import type { Cases } from "../../playbook/dsl/playbook.ts";
 import { baseId, type Step, step, wait } from "../../playbook/dsl/step.ts";
 import { BACKUP, backupStepIds } from "../../playbook/standard/backup.ts";
+import { rowOf } from "../../playbook/standard/table.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
-import { spotOfKey } from "./source_positions.ts";
-import { judgeSteps } from "./validate_steps.ts";
+import { spotOf, spotOfKey } from "./source_positions.ts";
+import { judgeSteps, type Wrong } from "./validate_steps.ts";
 
 interface Rehearsal {
   /** The service by its own playbook, unguarded: `bind` may throw what the author's file throws. */
   readonly bind: () => Service;
   /** The same service by another playbook: what `extend` was called on. */
   readonly bindTo: (playbook: unknown) => Service | undefined;
+  /** Undefined for a plugin. */
+  readonly playbook: Cases<unknown> | undefined;
   readonly target: Target;
   readonly path: string;
 }
 
 /** What is wrong; one problem a case at most. */
-export function rehearse({ bind, bindTo, target, path }: Rehearsal, modules: Modules): readonly Problem[] {
+export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Problem[] {
+  const { bind, bindTo, target, path } = rehearsal;
   let service: Service;
   try {
     service = bind();
@@ -38,7 +43,8 @@ export function rehearse({ bind, bindTo, target, path }: Rehearsal, modules: Mod
   }
   const wrong = new Map<string, Problem>();
   for (const kind of caseNames) {
-    const problem = rehearseCase(service, target, kind, modules, path);
+    const problem = misorderedList(rehearsal, kind, modules) ??
+      rehearseCase(service, target, kind, modules, path);
     if (problem !== undefined) wrong.set(`${problem.path}:${problem.line}:${problem.message}`, problem);
   }
   const problems = [...wrong.values(), ...unknownIds(bindTo, target, modules, path)];
@@ -56,6 +62,48 @@ const contextOf = (target: Target, backup: boolean) => ({
   joinTimeoutMs: target.policy.joinTimeoutMs,
 });
 
+/** A config of one node has no other to replace it by. */
+const replacesItself = (change: Change): boolean =>
+  change.case === "replace" && change.oldNode?.name === change.node.name;
+
+/** There is nothing to take a snapshot of before the first member. */
+const hasSnapshotSource = (seen: Observation): boolean => seen.state === "held" && seen.members.length > 0;
+
+const withRule = ({ problem, rule }: Wrong): string =>
+  rule === undefined || rule === "playbook" ? problem.message : `${problem.message} (rule ${rule})`;
+
+/** Checks the order in each list of a table's case, also in a variant that no sample selects. The problem points at the list. */
+function misorderedList(
+  { bindTo, playbook, target, path }: Rehearsal,
+  kind: Case,
+  modules: Modules,
+): Problem | undefined {
+  const backup = target.policy.backup !== false, text = modules.textOf(path);
+  for (const { variant, steps: forced } of rowOf(playbook?.[kind])?.lists ?? []) {
+    const service = bindTo({ ...playbook, [kind]: forced });
+    for (const { seen, change } of samplesOf(target, kind).filter((one) => !replacesItself(one.change))) {
+      let steps: readonly Step[] | undefined;
+      try {
+        steps = service?.steps(change, { seen, ...contextOf(target, backup) });
+      } catch {
+        continue; // The variant may not apply to this sample. If it does, `rehearseCase` reports the error.
+      }
+      const bad = judgeSteps(
+        steps,
+        { backup: backup && hasSnapshotSource(seen), hosts: service?.hosts },
+        modules,
+        path,
+      );
+      if (bad?.rule === undefined) continue;
+      const row = spotOf(text, new RegExp(`^\\s*(${kind}): [[{]`, "m"));
+      const spot = row && (variant === "" ? row : spotOfKey(text, variant, row.line));
+      const { hint } = bad.problem;
+      return modules.problem(path, spot, { message: withRule(bad), hint });
+    }
+  }
+  return undefined;
+}
+
 function rehearseCase(
   service: Service,
   target: Target,
@@ -70,8 +118,7 @@ function rehearseCase(
     ...ofRequests(one),
   ]);
   for (const { about, seen, change } of samples) {
-    // A config of one node has no other to replace it by.
-    if (change.case === "replace" && change.oldNode?.name === change.node.name) continue;
+    if (replacesItself(change)) continue;
     const name = about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim();
     const hint = `found in the case ${name}, with sample members`;
     let steps: readonly Step[];
@@ -81,10 +128,13 @@ function rehearseCase(
     } catch (error) {
       return { ...modules.problemOf(error, path), hint };
     }
-    // The first member of all has nobody to take a snapshot of.
-    const due = backup && seen.state === "held" && seen.members.length > 0;
-    const bad = judgeSteps(steps, { backup: due, hosts: service.hosts }, modules, path);
-    if (bad !== undefined) return { ...bad.problem, hint: bad.problem.hint ?? hint };
+    const bad = judgeSteps(
+      steps,
+      { backup: backup && hasSnapshotSource(seen), hosts: service.hosts },
+      modules,
+      path,
+    );
+    if (bad !== undefined) return { ...bad.problem, message: withRule(bad), hint: bad.problem.hint ?? hint };
     const isOnHost = change.case === "task" && (about === "rebootHost" || about === "runOnHost");
     const unlocked = isOnHost ? needsLocks(steps, change.node.name) : undefined;
     if (unlocked !== undefined) {

@@ -13,6 +13,8 @@ import { placeOfStep } from "../../authoring/load/call_sites.ts";
 import { type Case, caseNames, subjectOf } from "../../model/change.ts";
 import { sampleCase, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
+import type { Options } from "../../playbook/contract/options.ts";
+import { rowOf } from "../../playbook/standard/table.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
@@ -91,7 +93,7 @@ function onSamples(
       service: {
         plugin: known ?? plugins[0]?.name,
         members: ["n1", "n2", "n3"],
-        ...("plugin" in loaded ? {} : { playbook: path }),
+        ...("plugin" in loaded ? {} : { playbook: path, options: sampleOptions(loaded) }),
       },
     },
   });
@@ -105,6 +107,10 @@ function onSamples(
   return { problems: known === undefined ? wrong.map((p) => ({ ...p, hint })) : wrong };
 }
 
+/** The options of the set-up that a playbook's table is for. `extend` and hooks leave some of its cases as they are. */
+const sampleOptions = ({ cases }: OwnPlaybook): Options | undefined =>
+  Object.values(cases).map((one) => rowOf(one)?.setUp?.sampleOptions).find((one) => one !== undefined);
+
 /** The cases in which a node joins a running cluster. */
 const JOINS: readonly Case[] = ["add", "replace", "repairWiped"];
 
@@ -115,8 +121,12 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
   if (target === undefined) return 0;
   const spare = target.nodes.find((n) => !target.desired.includes(n))?.name;
   const extended = new Set<Case>();
-  const lines = caseNames.flatMap((kind): readonly Line[] => {
+  const samples = caseNames.flatMap((kind) => {
     const { seen, change } = sampleCase(target, kind, kind === "add" ? spare : undefined);
+    const changes = change.case === "replace" ? [change, { ...change, dead: true }] : [change];
+    return changes.map((one) => ({ kind, seen, change: one }));
+  });
+  const lines = samples.flatMap(({ kind, seen, change }): readonly Line[] => {
     const { desired, policy } = target;
     const backup = policy.backup !== false;
     const steps = bound.steps(change, { seen, desired, backup, joinTimeoutMs: policy.joinTimeoutMs });
@@ -125,7 +135,7 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
     }
     const { planned } = planChange(bound, target, seen, change, false);
     return [
-      [["bold", `${kind} ${subjectOf(change)}`]],
+      [["bold", `${kind} ${subjectOf(change)}${"dead" in change && change.dead ? ", dead" : ""}`]],
       ...planned.steps.map((step): Line => {
         // A plan has the steps in the order in which they run.
         const made = steps.find(({ id }) => id === step.id);

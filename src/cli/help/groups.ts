@@ -10,6 +10,6 @@ export const groups: readonly (readonly [heading: string, commands: readonly str
   ["REPAIR AND CHANGE", ["apply", "watch", "rebuild", "failback"]],
   ["PLANNED MAINTENANCE", ["maintain", "reboot", "restart", "move-leader", "defrag", "certs", "ca"]],
   ["BACKUP AND RECOVERY", ["backup", "snapshots", "recover", "restore", "bootstrap", "forget"]],
-  ["PLAYBOOKS AND PLUGINS", ["check", "types", "simulate"]],
+  ["PLAYBOOKS AND PLUGINS", ["playbook", "check", "types", "simulate"]],
   ["REFERENCE", ["explain", "man", "schema", "completion"]],
 ];

@@ -301,6 +301,14 @@ export const manual = {
       ],
     ],
   },
+  playbook: {
+    usage: "NAME",
+    brief: "Print a built-in playbook, to read or to change",
+    examples: [
+      ["playbook etcd", "shows the order of every case"],
+      ["playbook zookeeper-static > my.ts", "a copy to change, for `playbook: ./my.ts` in the config"],
+    ],
+  },
   check: {
     usage: "FILE",
     brief: "Check a playbook or a plugin of your own",

@@ -17,7 +17,7 @@ import type { PlanContext } from "./steps.ts";
 
 /** A row of a table: a case, or the request to restart or stop a member. */
 export type TableCase = Case | "restartMember" | "stopMember";
-const tableCases: readonly TableCase[] = [...caseNames, "restartMember", "stopMember"];
+export const tableCases: readonly TableCase[] = [...caseNames, "restartMember", "stopMember"];
 
 /** The facts of one of these cases. `F` is the type of the plugin's facts. */
 export type PhaseFacts<K extends TableCase, F = unknown> = K extends unknown
@@ -104,7 +104,7 @@ interface Origin {
 const origins = new WeakMap<object, Origin>();
 
 /** The row from which a case of a playbook was made; undefined if the case is another function. */
-const rowOf = (stepsOfCase: unknown): Origin | undefined =>
+export const rowOf = (stepsOfCase: unknown): Origin | undefined =>
   typeof stepsOfCase === "function" ? origins.get(stepsOfCase) : undefined;
 
 /**
@@ -187,9 +187,18 @@ function stepsOf(
     if (Array.isArray(steps)) return steps;
     throw new TypeError(`the phase ${phase.name || "without a name"}: ${noList(steps)}`);
   };
-  const steps = order.flatMap((one) =>
-    typeof one === "function" ? ofPhase(one) : one.flatMap((phase, at) => inOwnLane(ofPhase(phase), at))
-  );
+  const steps: Step[] = [];
+  let followsGroup = false;
+  for (const one of order) {
+    const isGroup = typeof one !== "function";
+    const own = isGroup ? one.flatMap((phase, at) => inOwnLane(ofPhase(phase), at)) : ofPhase(one);
+    if (own.length === 0) continue;
+    // Consecutive steps with lanes run in parallel, which must not reach beyond the brackets.
+    const overlaps = (isGroup || followsGroup) && steps.at(-1)?.lane !== undefined &&
+      own[0]?.lane !== undefined;
+    steps.push(...overlaps ? own.map(({ lane: _, ...rest }) => rest) : own);
+    followsGroup = isGroup;
+  }
   // A recovery gives up the whole cluster, and has to fence every node.
   const isRecovery = kind === "recover" || kind === "restore";
   const shared = context.nodes.filter((n) => !isRecovery && operations.sharesProcess?.(n, context));

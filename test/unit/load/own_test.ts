@@ -195,7 +195,7 @@ export default extend(etcdPlaybook, {
 });
 `,
     },
-    says: `playbook.ts:5:5: error: step kick: no earlier step fetches a snapshot
+    says: `playbook.ts:5:5: error: step kick: no earlier step fetches a snapshot (rule S18)
   4 |   remove: { before: { snapshot: (f) => [
   5 |     step("kick", run(sh\`true\`), { on: anyVoter(), effect: removes(f.member), idempotent: true }),
     |     ^

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { check } from "../../../src/cli/commands/check.ts";
 import { explain } from "../../../src/cli/commands/explain.ts";
+import { playbook } from "../../../src/cli/commands/playbook.ts";
+import { playbookSources } from "../../../src/manager/playbook_sources.ts";
 import { entries } from "../../../src/authoring/types/entries.ts";
 import { library } from "../../../src/authoring/types/library.ts";
 import { denoJson, tsconfigJson } from "../../../src/authoring/types/folder.ts";
@@ -159,15 +161,28 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
     [],
   );
 
+  // The copy of each built-in playbook, with the phase of its comment; one copy uses that phase in a case that has no node.
+  const copies = await Promise.all(playbookSources.map(async ({ name }) => {
+    const { out } = await author.says((cli, flags) => playbook(cli, flags, name));
+    const text = out.replaceAll(/^\/\/ {3}/gm, "").replace("\n  add: [", "\n  add: [announce, ");
+    author.write(`${name}.ts`, text);
+    if (name === "ceph-mon") author.write("wrong.ts", text.replace("restart: [", "restart: [announce, "));
+    return `${name}.ts`;
+  }));
+
   const { options } = ts.parseJsonConfigFileContent(JSON.parse(tsconfigJson), ts.sys, author.dir);
   const program = ts.createProgram(
-    ["good.ts", "typo.ts", "type.ts", ".quorate/example.ts"].map((name) => `${author.dir}/${name}`),
+    ["good.ts", "typo.ts", "type.ts", ".quorate/example.ts", "wrong.ts", ...copies].map((name) =>
+      `${author.dir}/${name}`
+    ),
     options,
   );
   assert.deepEqual(
     ts.getPreEmitDiagnostics(program).map((d) => [
       d.file?.fileName,
-      ts.flattenDiagnosticMessageText(d.messageText, "\n"),
+      d.file?.fileName.endsWith("/wrong.ts")
+        ? d.file.text.slice(d.start).split(",")[0]
+        : ts.flattenDiagnosticMessageText(d.messageText, "\n"),
     ]),
     [
       [
@@ -175,6 +190,7 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
         "'Facts' is a type and must be imported using a type-only import when 'verbatimModuleSyntax' is enabled.",
       ],
       [`${author.dir}/typo.ts`, "Property 'nam' does not exist on type 'HostNode'. Did you mean 'name'?"],
+      [`${author.dir}/wrong.ts`, "announce"],
     ],
   );
 

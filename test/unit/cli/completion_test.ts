@@ -17,7 +17,7 @@ const withConfig = (test: (folder: Folder) => Promise<void>): Promise<void> =>
   });
 
 emptyFolder.test("commands are completed, hidden ones are not", async (folder) => {
-  assert.deepEqual(await proposed(folder, "pl"), ["plan"]);
+  assert.deepEqual(await proposed(folder, "pl"), ["plan", "playbook"]);
   const all = await proposed(folder, "");
   assert.ok(all.includes("apply") && all.includes("completion"));
   assert.ok(all.every((name) => /^[a-z][a-z-]+$/.test(name)));

@@ -6,6 +6,7 @@
 import { advisoriesPage } from "./docs/advisories.ts";
 import { casesPage } from "./docs/cases.ts";
 import { configPage } from "./docs/config.ts";
+import { exportsPage } from "./docs/exports.ts";
 import { formatted } from "./docs/markdown.ts";
 import { proofPage } from "./docs/proof.ts";
 import { TestRecord } from "./test/record.ts";
@@ -17,6 +18,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
     "advisories.md": await formatted(advisoriesPage()),
     "config.md": await formatted(config),
     "cases.md": await formatted(cases),
+    "exports.md": await formatted(exportsPage()),
     "proof.md": await proofPage(new TestRecord().saved()),
   };
 }

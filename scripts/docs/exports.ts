@@ -1,0 +1,53 @@
+/**
+ * Writes docs/exports.md from the groups of mod.ts.
+ *
+ * @module
+ */
+import { code, row } from "./markdown.ts";
+
+/** The rules and reports use these. They are exported only because a release has exported them. */
+export const INTERNAL: readonly string[] = [
+  ...["changesMembership", "changesRecord", "effectTraits", "hostOf", "interrupts", "irreversible"],
+  ...["keepsMarks", "putsAway", "quiet", "sideBySide", "touchesVotes", "triedBy", "votesByItself"],
+  ...["Acting", "Asking", "baseId", "Common", "isActing", "isCases", "latesOf", "Written"],
+  ...["probeText", "quorumText", "titleOf", "transferText", "whereText", "withInputText"],
+];
+
+const read = (path: string): string => Deno.readTextFileSync(new URL(`../../${path}`, import.meta.url));
+
+/** The names that mod.ts exports, under the comment that starts their group. */
+export const exportGroups = (): readonly { readonly title: string; readonly names: readonly string[] }[] =>
+  read("mod.ts").split(/^\/\/ /m).slice(1).map((group) => ({
+    title: group.slice(0, group.indexOf("\n")).replace(/\.$/, ""),
+    names: [...group.matchAll(/\{([^}]*)\} from/g)].flatMap(([, list = ""]) =>
+      list.match(/\w+(?=\s*(?:,|$))/g) ?? []
+    ),
+  }));
+
+const listOf = (names: readonly string[]): string =>
+  `${names.toSorted((a, b) => a.localeCompare(b, "en")).map(code).join(", ")}.`;
+
+export function exportsPage(): string {
+  const deprecated = new Map(
+    [...read("src/playbook/deprecated.ts").matchAll(/@deprecated Use (`\w+`)[^]*?^export \w+ (\w+)/gm)]
+      .map(([, successor = "", name = ""]) => [name, successor]),
+  );
+  const supported = exportGroups().flatMap(({ title, names }) => {
+    const own = names.filter((name) => !INTERNAL.includes(name) && !deprecated.has(name));
+    return own.length === 0 ? [] : [`### ${title}`, listOf(own)];
+  });
+  return [
+    '# Exports of "quorate"',
+    "<!-- Generated from mod.ts by `deno task docs`. Do not edit. -->",
+    "Write [playbooks](playbooks.md) and [plugins](plugins.md) with the supported names. After `quorate types`, your editor " +
+    "shows the documentation of each. Internal and deprecated names keep working, but new code should not use them.",
+    "## Supported",
+    ...supported,
+    "## Internal",
+    "Quorate's own rules and reports use these names. A playbook or plugin does not need them.",
+    listOf(INTERNAL),
+    "## Deprecated",
+    [row("name", "use instead"), row("-", "-"), ...[...deprecated].map(([name, use]) => row(code(name), use))]
+      .join("\n"),
+  ].join("\n\n");
+}

@@ -7,7 +7,7 @@ import { etcd } from "quorate/plugins/etcd";
 import { FakeFleet, type FakeFleetOptions } from "quorate/testing";
 import { typeProblems } from "../../../src/authoring/types/type_check.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
-import { Author, configOf } from "../load/author.ts";
+import { Author, configOf } from "../authoring/load/author.ts";
 
 async function passesThroughEveryChange(subject: FakeFleetOptions): Promise<void> {
   const fleet = new FakeFleet({ ...subject, formed: false, spares: ["n4", "n5"] });

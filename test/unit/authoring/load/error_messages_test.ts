@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { etcd } from "quorate/plugins/etcd";
 import { planCase } from "quorate/testing";
-import { validate } from "../../../src/cli/commands/validate.ts";
-import { own } from "../../../src/authoring/extensions.ts";
-import { inFolder } from "../cli/run.ts";
+import { validate } from "../../../../src/cli/commands/validate.ts";
+import { own } from "../../../../src/authoring/extensions.ts";
+import { inFolder } from "../../cli/run.ts";
 import { Author, configOf } from "./author.ts";
 
 const head = `import { anyVoter, extend, management, nothing, removes, run, sh, step } from "quorate";

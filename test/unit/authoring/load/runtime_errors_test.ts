@@ -1,18 +1,18 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
-import { baseId, type HostNode, type Service } from "../../../mod.ts";
-import { bind, configFormat, plugins } from "../../../src/manager/registry.ts";
-import { own, rehearsed } from "../../../src/authoring/extensions.ts";
-import { validate } from "../../../src/cli/commands/validate.ts";
-import { loadConfig } from "../../../src/config/find_file.ts";
-import { caseNames } from "../../../src/model/change.ts";
-import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
-import { planService } from "../../../src/plan/plan.ts";
-import { host, target } from "../core_samples.ts";
-import { systemd } from "../../../src/supervisors/systemd/mod.ts";
-import { World } from "../engine/world.ts";
-import { options as etcdDefaults } from "../etcd/options.ts";
-import { fakeService } from "../fake_service.ts";
+import { baseId, type HostNode, type Service } from "../../../../mod.ts";
+import { bind, configFormat, plugins } from "../../../../src/manager/registry.ts";
+import { own, rehearsed } from "../../../../src/authoring/extensions.ts";
+import { validate } from "../../../../src/cli/commands/validate.ts";
+import { loadConfig } from "../../../../src/config/find_file.ts";
+import { caseNames } from "../../../../src/model/change.ts";
+import { sampleCluster, samplesOf } from "../../../../src/plan/sample.ts";
+import { planService } from "../../../../src/plan/plan.ts";
+import { host, target } from "../../core_samples.ts";
+import { systemd } from "../../../../src/supervisors/systemd/mod.ts";
+import { World } from "../../engine/world.ts";
+import { options as etcdDefaults } from "../../etcd/options.ts";
+import { fakeService } from "../../fake_service.ts";
 import { Author, configOf } from "./author.ts";
 
 const head = `import { anyVoter, extend, management, nothing, removes, run, sh, step } from "quorate";
@@ -177,7 +177,7 @@ Deno.test("an async function of a plugin is no answer", async () => {
 });
 
 Deno.test("a plugin whose description lacks what tells whether the service runs is not bound", async () => {
-  const metad = new URL("../../../examples/metad/", import.meta.url);
+  const metad = new URL("../../../../examples/metad/", import.meta.url);
   const files = ["metad.ts", "options.ts", "playbook.ts", "read.ts"].map((name) =>
     [name, Deno.readTextFileSync(new URL(name, metad)).replace('      process: "metad",\n', "")] as const
   );
@@ -197,7 +197,7 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
     "src/playbook/standard/fence_latch_steps.ts",
     "src/playbook/standard/steps.ts",
   ];
-  const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../${name}`, import.meta.url)))
+  const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../../${name}`, import.meta.url)))
     .join();
   const written = new Set([...source.matchAll(/\b(?:step)\(\s*["`]([a-z-]+)/g)].map((m) => m[1] ?? ""));
   assert.ok(written.size > 20);

@@ -1,9 +1,9 @@
 /** A copy of a built-in playbook, from `quorate playbook` to `quorate check`. */
 import assert from "node:assert/strict";
-import { check } from "../../../src/cli/commands/check.ts";
-import { playbook } from "../../../src/cli/commands/playbook.ts";
-import { validate } from "../../../src/cli/commands/validate.ts";
-import { playbookSources } from "../../../src/manager/playbook_sources.ts";
+import { check } from "../../../../src/cli/commands/check.ts";
+import { playbook } from "../../../../src/cli/commands/playbook.ts";
+import { validate } from "../../../../src/cli/commands/validate.ts";
+import { playbookSources } from "../../../../src/manager/playbook_sources.ts";
 import { Author, configOf, type Said } from "./author.ts";
 
 async function print(name?: string): Promise<Said> {

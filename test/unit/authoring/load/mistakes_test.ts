@@ -1,6 +1,6 @@
 /** Mistakes in a playbook that only a compiler would see: `validate` names each, with its line and the right form. */
 import assert from "node:assert/strict";
-import { validate } from "../../../src/cli/commands/validate.ts";
+import { validate } from "../../../../src/cli/commands/validate.ts";
 import { Author, configOf } from "./author.ts";
 
 const playbook = (step: string, amended = `(f) => [${step}]`): string =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { validate } from "../../../src/cli/commands/validate.ts";
-import { distrust } from "../../../src/authoring/load/file_permissions.ts";
+import { validate } from "../../../../src/cli/commands/validate.ts";
+import { distrust } from "../../../../src/authoring/load/file_permissions.ts";
 import { Author, configOf } from "./author.ts";
 
 const good = `export { etcdPlaybook as default } from "quorate/plugins/etcd";\n`;

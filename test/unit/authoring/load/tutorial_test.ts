@@ -1,7 +1,7 @@
 /** The tutorials: their files are written, their commands run in their order, and what they print is compared. */
 import assert from "node:assert/strict";
 
-const root = new URL("../../../", import.meta.url).pathname;
+const root = new URL("../../../../", import.meta.url).pathname;
 
 type Block =
   | { readonly kind: "file"; readonly name: string; readonly text: string }

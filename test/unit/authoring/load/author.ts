@@ -1,6 +1,6 @@
 /** Files of an author's own in a folder, and a command that runs in this process over a config that names them. */
-import type { Cli, GlobalFlags } from "../../../src/cli/cli.ts";
-import { aroundNobody, cliOf, piped } from "../cli/around.ts";
+import type { Cli, GlobalFlags } from "../../../../src/cli/cli.ts";
+import { aroundNobody, cliOf, piped } from "../../cli/around.ts";
 
 export interface Said {
   readonly code: number;

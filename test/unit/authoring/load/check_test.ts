@@ -1,12 +1,12 @@
 /** `quorate check` and `quorate types`, as an author uses them. */
 import assert from "node:assert/strict";
-import { check } from "../../../src/cli/commands/check.ts";
-import { explain } from "../../../src/cli/commands/explain.ts";
-import { playbook } from "../../../src/cli/commands/playbook.ts";
-import { playbookSources } from "../../../src/manager/playbook_sources.ts";
-import { entries } from "../../../src/authoring/types/entries.ts";
-import { library } from "../../../src/authoring/types/library.ts";
-import { denoJson, tsconfigJson } from "../../../src/authoring/types/folder.ts";
+import { check } from "../../../../src/cli/commands/check.ts";
+import { explain } from "../../../../src/cli/commands/explain.ts";
+import { playbook } from "../../../../src/cli/commands/playbook.ts";
+import { playbookSources } from "../../../../src/manager/playbook_sources.ts";
+import { entries } from "../../../../src/authoring/types/entries.ts";
+import { library } from "../../../../src/authoring/types/library.ts";
+import { denoJson, tsconfigJson } from "../../../../src/authoring/types/folder.ts";
 import ts from "typescript";
 import { Author, configOf } from "./author.ts";
 
@@ -36,7 +36,7 @@ const author = new Author({
   "hook.ts": `${head.replace("extend", "withHooks")}export default withHooks(etcdPlaybook, {
     afterJoin: () => [step("tell", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })],
   });`,
-  "example.ts": Deno.readTextFileSync(new URL("../../../examples/playbook.ts", import.meta.url)),
+  "example.ts": Deno.readTextFileSync(new URL("../../../../examples/playbook.ts", import.meta.url)),
   "q.yaml": configOf("./playbook.ts"),
   "r.yaml": configOf("./other.ts"),
 });
@@ -107,7 +107,7 @@ export default extend(zookeeperPlaybook, {
   ] } },
 });
 `;
-  const metad = new URL("../../../examples/metad/playbook.ts", import.meta.url).pathname;
+  const metad = new URL("../../../../examples/metad/playbook.ts", import.meta.url).pathname;
   using author = new Author({
     "zookeeper.ts": zookeeper,
     "metad.ts": `export { metadPlaybook as default } from "${metad}";\n`,
@@ -126,14 +126,14 @@ export default extend(zookeeperPlaybook, {
 
 Deno.test("check takes a plugin, too", async () => {
   using author = new Author({});
-  const metad = new URL("../../../examples/metad/metad.ts", import.meta.url).pathname;
+  const metad = new URL("../../../../examples/metad/metad.ts", import.meta.url).pathname;
   const { code, out, err } = await author.says((cli, flags) => check(cli, flags, metad));
   assert.equal(code, 0, err);
   assert.match(out, /the plugin metad, with sample data/);
 });
 
 Deno.test("explain shows a plugin's own commands", async () => {
-  const metad = new URL("../../../examples/metad/metad.ts", import.meta.url).pathname;
+  const metad = new URL("../../../../examples/metad/metad.ts", import.meta.url).pathname;
   using author = new Author({ "q.yaml": configOf(undefined, metad) });
   const { code, out } = await author.says(
     (cli, flags) => explain(cli, { ...flags, output: "text", node: "n4" }, "add"),

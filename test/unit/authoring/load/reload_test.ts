@@ -1,6 +1,6 @@
 /** `watch` reloads an author's files after each change of its config. */
 import assert from "node:assert/strict";
-import { own } from "../../../src/authoring/extensions.ts";
+import { own } from "../../../../src/authoring/extensions.ts";
 import { Author } from "./author.ts";
 
 Deno.test("files are outdated if one of them has changed or has failed, and a reload reads them again", async () => {

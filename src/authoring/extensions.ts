@@ -6,7 +6,7 @@
  */
 import type { Config, Problem } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
-import { Own } from "./load/custom_files.ts";
+import { CustomFiles } from "./load/custom_files.ts";
 import { rehearse } from "./load/validate_with_samples.ts";
 import { isCases } from "../playbook/dsl/playbook.ts";
 import * as testing from "./testing/mod.ts";
@@ -17,8 +17,8 @@ import { builtIn, plugins, serviceOf } from "../manager/registry.ts";
 /** The modules that the registry only names. A top-level await of them would break the parallel import of the commands. */
 const lazyModules = { kafkaKraft };
 
-/** The one of this process. */
-export const own = new Own(
+/** The loader of this process. */
+export const own = new CustomFiles(
   {
     "quorate": quorate,
     ...Object.fromEntries(
@@ -31,7 +31,7 @@ export const own = new Own(
   plugins,
 );
 
-/** What is wrong with the files that a config names, each of their cases run on sample facts. */
+/** The problems of the files that a config names. Each of their cases is run on sample facts. */
 export function rehearsed(config: Config): readonly Problem[] {
   const targetOf = targetIn(config);
   const problems = config.services.flatMap((service) => {

@@ -50,11 +50,11 @@ export class PageAudits {
   /** `isServed`: by `watch --listen`, which also serves the metrics. */
   constructor(readonly dir: string, readonly isServed: boolean) {}
 
-  /** `glances` are in the order of `runs`. */
-  async of(runs: readonly Composition[], glances: readonly StatusResult[]): Promise<readonly Audit[]> {
+  /** `results` are in the order of `runs`. */
+  async of(runs: readonly Composition[], results: readonly StatusResult[]): Promise<readonly Audit[]> {
     const { dir } = this;
     const audits = await Promise.all(runs.map(async (run, at) => {
-      const result = glances[at];
+      const result = results[at];
       if (result === undefined || "failed" in result) return [];
       const { seen, verdict, memory = { attempts: {} }, wallMs = Date.now(), protections = [] } = result;
       return [auditOf({

@@ -24,7 +24,7 @@ import { withDiagnostics } from "../engine/facts/diagnostics.ts";
  * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A page that
  * reloads shows the `stored` results of the readiness checks, because these start programs on every node.
  */
-export async function glanceAt(
+export async function checkStatus(
   run: ReadinessRun & ProtectedRun,
   dir: string,
   results: "stored" | "current" = "stored",

@@ -11,7 +11,7 @@ import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
 import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
 
 export interface Wanted {
-  /** `-c FILE`: nowhere else is looked. */
+  /** `-c FILE`: no other place is searched. */
   readonly path?: string;
   /** Of which QUORATE_CONFIG, XDG_CONFIG_HOME and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;

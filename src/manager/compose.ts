@@ -26,15 +26,18 @@ import { bind } from "./registry.ts";
 import { publisher } from "./publisher.ts";
 
 export interface Composed extends AsyncDisposable {
-  /** The services, or `only` those of these names, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
+  /**
+   * The services, or `only` those of these names, with new bindings. Only the connections and the leases' client are
+   * reused between calls.
+   */
   runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
-/** A service with the real world around it, its config file and its backups. */
+/** A service with its real environment, its config file and its backups. */
 export type Composition = BackupRun;
 
 /**
- * Services with the real world around them. They share one connection a node. `onFallback` gets the reason why a host is reached by the
- * system's `ssh`.
+ * Gives the services their real environment. They share one connection to each node. `onFallback` gets the reason why a
+ * host is reached by the system's `ssh`.
  */
 export function compose(
   services: readonly Chosen[],

@@ -17,7 +17,7 @@ const DEFAULT = /\bexport\s+(default)\b/;
 const PLUGIN_NAME = /^[A-Za-z][A-Za-z0-9._-]*$/;
 
 /** Loads custom files into this process; `running` is what they import. Create only one per process. */
-export class Own implements OwnFiles {
+export class CustomFiles implements OwnFiles {
   readonly modules: Modules;
   readonly #taken: readonly string[];
 

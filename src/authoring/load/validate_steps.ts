@@ -1,5 +1,5 @@
 /**
- * Steps that an author's case gave: their form, and the rules on their order, each fault with its place in the file.
+ * Validates the form and the order of the steps that an author's case returns. Each fault has its position in the file.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { spotOf } from "./source_positions.ts";
 
 export interface Wrong {
   readonly problem: Problem;
-  /** The rule of the design that it breaks, where it is one. */
+  /** The safety rule that it breaks, if any. */
   readonly rule?: Refusal["rule"];
 }
 
@@ -44,7 +44,7 @@ export function judgeSteps(
   return { rule: bad.rule, problem: placed(bad.step, modules, path, said) };
 }
 
-/** A step whose place or effect is on a host that the config does not have. Its questions may be about a former one. */
+/** A step whose place or effect is on a host that the config does not have. Its conditions may be about a former host. */
 function strange({ on, effect }: Step, hosts: Service["hosts"]): string | undefined {
   const names = [on, effect].flatMap((one) => "node" in one ? [one.node] : []);
   const name = names.find((one) => hosts?.has(one) === false);
@@ -54,7 +54,7 @@ function strange({ on, effect }: Step, hosts: Service["hosts"]): string | undefi
 const nameOf = (one: unknown): string =>
   typeof one === "object" && one !== null && "id" in one ? String(one.id) : String(one);
 
-/** Where the step was made, or else where its id is written. */
+/** Where the step was created, or else where its id is written. */
 function placed(
   one: unknown,
   modules: Modules,

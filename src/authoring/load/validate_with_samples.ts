@@ -1,6 +1,6 @@
 /**
- * Every case of an author's file, run on sample facts before any host is asked: what it throws, steps that are not
- * whole, an order that the rules forbid, and ids that no step has.
+ * Runs every case of an author's file on sample facts, before any host is contacted. This finds exceptions, incomplete
+ * steps, orders that the rules forbid, and ids that no step has.
  *
  * @module
  */
@@ -22,9 +22,9 @@ import { spotOf, spotOfKey } from "./source_positions.ts";
 import { judgeSteps, type Wrong } from "./validate_steps.ts";
 
 interface Rehearsal {
-  /** The service by its own playbook, unguarded: `bind` may throw what the author's file throws. */
+  /** The service with the author's playbook, unguarded: `bind` may throw what the author's file throws. */
   readonly bind: () => Service;
-  /** The same service by another playbook: what `extend` was called on. */
+  /** The same service with another playbook, such as the one that `extend` was called on. */
   readonly bindTo: (playbook: unknown) => Service | undefined;
   /** Undefined for a plugin. */
   readonly playbook: Cases<unknown> | undefined;
@@ -32,7 +32,7 @@ interface Rehearsal {
   readonly path: string;
 }
 
-/** What is wrong; one problem a case at most. */
+/** Returns at most one problem for each case. */
 export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Problem[] {
   const { bind, bindTo, target, path } = rehearsal;
   let service: Service;
@@ -50,7 +50,7 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Probl
   const problems = [...wrong.values(), ...unknownIds(bindTo, target, modules, path)];
   const meant = modules.pluginOf(path);
   if (problems.length === 0 || meant === undefined || modules.suits(path, service.plugin)) return problems;
-  // Whatever goes wrong then only follows from this.
+  // Any other problem would only be a consequence of this one.
   const message =
     `it is a playbook for ${meant}, but the service ${target.service} uses the plugin ${service.plugin}`;
   return [modules.problem(path, undefined, { message })];
@@ -166,12 +166,12 @@ function rehearseTask(
   if (host !== undefined) own?.due({ seen, member, node, host, output: undefined, nowMs: 0 });
 }
 
-/** Where an amendment puts steps. `extend` looks at these keys and at no other: under a misspelt one steps are lost. */
+/** Where an amendment puts steps. `extend` reads only these keys, so the steps under a misspelt key would be lost. */
 const PLACES = ["before", "after", "replace"];
 
 /**
- * Amendments of ids that the case has in none of its forms, and those that are neither before, after nor in place of a
- * step: the compiler would have said so.
+ * Amendments that name an id which no form of the case has, or that have an unknown key. Playbooks are loaded without a
+ * type check, which would have found them.
  */
 function unknownIds(
   bindTo: Rehearsal["bindTo"],
@@ -236,7 +236,7 @@ function idsOf(
     try {
       return service.steps(change, { seen, ...contextOf(target, true) }).map((s) => baseId(s.id));
     } catch {
-      return []; // what it throws is told where it is run for itself
+      return []; // the run of that case reports the exception
     }
   });
   return new Set(ids);

@@ -27,7 +27,7 @@ import {
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { output, services, toggle } from "../flags.ts";
-import { glanceAt, renderStatusPage } from "../status_facts.ts";
+import { checkStatus, renderStatusPage } from "../status_facts.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -47,18 +47,18 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   const machine = localMachine(here), runs = composed.runs();
-  const glances = await Promise.all(runs.map((run) => glanceAt(run, dir, "current", machine)));
-  const checked = glances.filter((one): one is CheckedService => "verdict" in one);
-  const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
+  const results = await Promise.all(runs.map((run) => checkStatus(run, dir, "current", machine)));
+  const checked = results.filter((one): one is CheckedService => "verdict" in one);
+  const failed = results.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
     print(cli, flags, [
-      ...fleetText(glances, isVerbose(flags)),
+      ...fleetText(results, isVerbose(flags)),
       ...schedulerFacts(checked).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {
     const { PageAudits } = await import("../auditor.ts");
-    const audits = await new PageAudits(dir, false).of(runs, glances);
-    cli.out.write(await renderStatusPage(glances, dir, { audits }));
+    const audits = await new PageAudits(dir, false).of(runs, results);
+    cli.out.write(await renderStatusPage(results, dir, { audits }));
   } else {
     await printDocument(cli, flags, statusDocument(checked), () => []);
     say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));

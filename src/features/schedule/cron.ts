@@ -1,6 +1,6 @@
 /**
- * The file for cron. It lies in /etc/cron.d and not in a user's crontab: a file of its own is written, compared and taken
- * away without touching anybody's entries, and configuration management that rewrites a crontab does not lose it.
+ * The file for cron. It is in /etc/cron.d rather than in a user's crontab: a separate file can be written, compared and
+ * removed without touching other entries, and it survives configuration management that rewrites a crontab.
  *
  * @module
  */
@@ -10,13 +10,13 @@ import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./
 
 export const CRON_FILE = "/etc/cron.d/quorate";
 
-/** What the lines may be long: cron's own limit is 1000, less the user and the times. */
+/** The maximum length of the command: cron's limit of 1000 for a line, less the user and the times. */
 const LONGEST = 960;
 
-/** Held by a run, and afterwards the exit code of the newest one; no service's name begins with a dot. */
+/** A run locks this file, and writes its exit code there. No service's name begins with a dot. */
 export const lastRun = (state: string): string => statePaths(state).cronLock;
 
-/** The file, or why cron cannot do it. */
+/** The file, or why cron cannot run this schedule. */
 export function cronFile(schedule: Schedule): Wanted | string {
   const times = timesOf(schedule.everyMs);
   if (times === undefined) {
@@ -38,21 +38,21 @@ ${schedule.cache === undefined ? "" : `QUORATE_CACHE="${schedule.cache}"\n`}${ti
 }
 
 /**
- * One run, as `sh` reads it: never two at a time, a little later than the full minute, what it says to the log and not
- * into a mail each minute, its exit code into the lock's file. The lock is held by this shell alone: what a run leaves in
- * the background has no part in it, and neither has who reads the output, so that nothing outlives the run as its lock.
+ * The shell command of one run. Runs never overlap, and start after a random delay. The output goes to syslog instead of
+ * mail, and the exit code to the lock file. Only this shell holds the lock: neither a background process of the run nor
+ * `logger` inherits it, so the lock cannot outlive the run.
  */
 export function command(schedule: Schedule): string {
   const { state, limitMs } = schedule;
   const file = quote(lastRun(state));
   const run = ["timeout", "-k", String(GRACE_S), String(Math.ceil(limitMs / 1000)), ...words(schedule)];
-  // To append truncates nothing: until the lock is had, the file tells of another run.
+  // The file is opened for appending, so that it keeps another run's exit code until this run has the lock.
   return `umask 077; mkdir -p ${quote(statePaths(state).locks)} && { flock -n 9 || exit 0; ${
     pause(jitterS(schedule))
   }${run.map(quote).join(" ")} 9>&-; echo $? >${file}; } 2>&1 9>>${file} | logger -t quorate`;
 }
 
-/** sh has no random numbers of its own. */
+/** POSIX sh has no $RANDOM. */
 const pause = (seconds: number): string =>
   seconds === 0 ? "" : `sleep $(($(od -An -N2 -tu2 /dev/urandom)*${seconds}/65536)); `;
 

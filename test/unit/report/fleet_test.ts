@@ -13,7 +13,7 @@ const one = (service: string, verdict: Verdict, tries = 0): StatusResult => ({
   memory: { attempts: tries === 0 ? {} : { "repairCrashed:n2": { count: tries, lastMs: 0 } } },
 });
 const change: Verdict = { kind: "change", change: { case: "add", node: host("n4") } };
-const glances: readonly StatusResult[] = [
+const results: readonly StatusResult[] = [
   one("well", { kind: "steady" }),
   one("pending", change),
   one("tried", change, 2),
@@ -25,7 +25,7 @@ const glances: readonly StatusResult[] = [
 const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, verbose).map(plainText);
 
 Deno.test("status puts first what needs people most", () => {
-  assert.deepEqual(byUrgency(glances).map((g) => "failed" in g ? g.service : g.seen.service), [
+  assert.deepEqual(byUrgency(results).map((g) => "failed" in g ? g.service : g.seen.service), [
     "lost",
     "tried",
     "unread",
@@ -37,18 +37,18 @@ Deno.test("status puts first what needs people most", () => {
 });
 
 Deno.test("one line is about all, and who is well has one line, unless more is asked for", () => {
-  const lines = text(glances);
+  const lines = text(results);
   assert.equal(
     lines[0],
     "7 services: 1 quorum lost, 2 failed, 1 blocked, 1 with changes pending, 2 in sync",
   );
   assert.match(lines.at(-1) ?? "", /^fine \(etcd\): in sync, /);
   assert.equal(lines.filter((l) => l.startsWith("well (etcd)")).length, 1);
-  assert.ok(text(glances, true).length > lines.length + 10, "in full");
+  assert.ok(text(results, true).length > lines.length + 10, "in full");
 });
 
 Deno.test("a single service is shown in full, without a line about all", () => {
-  const lines = text(glances.slice(0, 1));
+  const lines = text(results.slice(0, 1));
   assert.match(lines[0] ?? "", /^well \(etcd\): quorum held/);
   assert.ok(lines.length > 5 && lines.at(-1) !== "");
 });

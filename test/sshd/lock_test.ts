@@ -43,6 +43,15 @@ bothClients.test("a lock is held by one session at a time, and the other one get
   assert.ok(await isFree(sshd));
 });
 
+builtIn.test("a script in a session can raise the limit of its output", async ({ sshd }) => {
+  await using fleet = sshd.fleet({}, { maxOutput: 1_000 });
+  const session = await take(fleet, sshd), script = "head -c 2000 /dev/zero";
+  assert.equal((await session.run(script, { timeoutMs })).kind, "lost");
+  const reply = await session.run(script, { timeoutMs, maxOutput: 3_000 });
+  assert.equal(reply.kind === "exited" && reply.stdout.length, 2_000);
+  await session.close();
+});
+
 builtIn.test("a lock's file is made for root's eyes only, and scripts have a umask of 022", async ({ sshd, fleet }) => {
   const plain = await fleet.run("n", "umask", { timeoutMs });
   const session = await take(fleet, sshd);

@@ -7,6 +7,7 @@ import { definePlugin, type Observation, sh, voters } from "quorate";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
 import brokerShell from "./broker/broker.sh" with { type: "text" };
+import { judgeReplicas } from "./broker/replica_check.ts";
 import { stopCheck } from "./broker/steps.ts";
 import checkShell from "./check/check.sh" with { type: "text" };
 import { askPeers, controllerCheck } from "./check/check.ts";
@@ -35,6 +36,7 @@ import stepsShell from "./steps.sh" with { type: "text" };
 import featuresShell from "./upgrade/features.sh" with { type: "text" };
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
+import { wireShell } from "./wire/shell.ts";
 
 export { kafkaKraftPhases, kafkaKraftTable, kafkaKraftTasks } from "./operations.ts";
 export { default as kafkaKraftPlaybook } from "./playbook.ts";
@@ -54,6 +56,7 @@ const shell = [
   stepsShell,
   featuresShell,
   installShell,
+  wireShell,
 ].join("\n");
 
 /** Keeps the controllers of a KRaft quorum, in Kafka 3.9 and later. */
@@ -96,6 +99,7 @@ export const kafkaKraft = definePlugin({
           ? undefined
           : sh`kafka_can_return ${options.config}`,
       stopCheck: (node, seen) => stopCheck(node, nodes, seen),
+      judge: judgeReplicas,
     },
     configuration: {
       drift: (facts, _node, member) => controllerDrift(facts, member, options),

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { kafkaKraft } from "../../plugins/kafka-kraft/mod.ts";
+import { metadataIn } from "../../plugins/kafka-kraft/wire/partitions.ts";
 import { nodeShell } from "../../src/node/shell.ts";
 import { bound } from "../../src/authoring/testing/subject.ts";
 import { Controllers } from "./kafka_kit.ts";
@@ -144,10 +145,10 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
     );
     const shell = `${nodeShell}\n${bound({ plugin: kafkaKraft }).service.shell}`;
     const run = (command: string) => lab.on("n1", "sh", { stdin: `${shell}\n${command}\n` });
-    // DescribeCluster v0.
     const describe =
-      `kafka_bash 20 'connect ${address}:9092 INSIDE; call 003c0000 0000; text 13 22; echo "$text"'`;
-    const isAnswered = async () => (await run(describe)).stdout === "anotherClusterOfKafkaA\n";
+      `kafka_bash 20 'connect ${address}:9092 INSIDE; call "$describePartitions"; echo "$answer"'`;
+    const isAnswered = async () =>
+      metadataIn((await run(describe)).stdout.trim())?.clusterId === "anotherClusterOfKafkaA";
     await until("the broker answers", async () => {
       await new Promise((resolve) => setTimeout(resolve, 1_000));
       return await isAnswered();

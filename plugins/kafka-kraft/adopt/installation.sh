@@ -135,17 +135,14 @@ kafka_can_return() {
 		quorate_stays "$unit runs a \`format\` that fails without controller.quorum.voters" "delete that ExecStartPre=, and run \`systemctl daemon-reload\`"
 }
 
-# HOST:PORT NODE_ID FIX: refuses if that controller runs with auto-join. The request is DescribeConfigs v4.
+# HOST:PORT NODE_ID FIX: refuses if that controller runs with auto-join.
 kafka_needs_no_auto_join() {
 	# shellcheck disable=SC2016
 	kafka_value=$(kafka_bash 7 '
 		connect "$1"
-		compact "$2" && body=0204${compact}02
-		compact controller.quorum.auto.join.enable && key=$compact
-		call 00200004 "$body${key}00000000"
-		number 10 2
-		((${#answer} > 24 && number == 0)) || fail "controller $2 does not show its settings (error $number); an authorizer must allow DescribeConfigs on the cluster"
-		compact true && [[ $answer != *$key$compact* ]] || echo true
+		call "$describeAutoJoin" "$2"
+		succeeded $configError || fail "controller $2 does not show its settings (error $number); an authorizer must allow DescribeConfigs on the cluster"
+		[[ $answer != *$autoJoinEnabled* ]] || echo true
 	' "$1" "$2") || return
 	[ -z "$kafka_value" ] || quorate_refuse "controller $2 still runs with auto-join, so it would undo its removal" "$3"
 }

@@ -13,39 +13,7 @@ import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpointOf } from "../options.ts";
 import { brokerListeners, combinedOn, isBroker, isCombined, logDirsIn } from "./broker.ts";
-
-/** `purpose` is that of `kafka_check_replicas`. The node's own broker is asked first. */
-function checkReplicas(
-  purpose: "stop" | "join",
-  n: HostNode,
-  nodeId: string,
-  nodes: readonly HostNode[],
-  seen: Observation,
-): Command {
-  const running = [n, ...nodes.filter(({ name }) => name !== n.name)]
-    .map((one) => ({ one, facts: seen.nodes[one.name] }))
-    .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
-  // A node may not reach a public address, least of all its own.
-  const offered = running.flatMap(({ one, facts }) =>
-    brokerListeners(one, facts?.settings).flatMap(({ name, bound, advertised }) =>
-      [...new Set(one === n ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
-    )
-  );
-  const addresses = brokerListeners(n, seen.nodes[n.name]?.settings)
-    .flatMap((own) => offered.filter(({ name }) => name === own.name))
-    .map(({ name, address }) => `${name}://${address}`).join(" ");
-  const ids = running.flatMap(({ facts }) => facts?.settings?.["node.id"] ?? []).join();
-  const dirs = logDirsIn(seen.nodes[n.name]?.settings);
-  return sh`kafka_check_replicas ${[
-    purpose,
-    n.name,
-    nodeId,
-    q.derived("clusterId"),
-    addresses,
-    ids,
-    ...dirs,
-  ]}`;
-}
+import { checkReplicas } from "./replica_check.ts";
 
 /** Before every planned stop of a broker. */
 export function stopCheck(n: HostNode, nodes: readonly HostNode[], seen: Observation): Command | undefined {

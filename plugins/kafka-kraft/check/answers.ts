@@ -1,10 +1,11 @@
 /**
- * Decodes the answers that `kafka_quorum` prints. An answer counts only if it is complete.
+ * Decodes the answers that `kafka_quorum` prints.
  *
  * @module
  */
 import type { Asked } from "quorate";
 import { endpoint } from "../options.ts";
+import { decode, type Reader } from "../wire/reader.ts";
 
 /** What a controller knows about the leader. */
 interface Leadership {
@@ -51,20 +52,6 @@ export function answersIn(asked: Asked | undefined): Answers {
   return { own: decode(own, fetched), first: decode(first, described), last: decode(last, described) };
 }
 
-export function decode<T>(hex: string | undefined, body: (r: Reader) => T): T | undefined {
-  if (hex === undefined || !/^(?:[0-9a-f]{2})+$/.test(hex)) return undefined;
-  const r = new Reader(Uint8Array.fromHex(hex));
-  try {
-    r.int32(); // the correlation id
-    r.tags();
-    const value = body(r);
-    return r.isAtEnd ? value : undefined;
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
-}
-
 /** FetchResponse v17. */
 function fetched(r: Reader): Leadership {
   r.int32(); // throttle time
@@ -109,68 +96,4 @@ function described(r: Reader): Quorum | number | undefined {
   const endpoints = new Map(r.structs(() => [r.int32(), new Map(r.structs(listener))] as const));
   r.tags();
   return error !== 0 ? error : typeof partition === "object" ? { ...partition, endpoints } : partition;
-}
-
-/** The types of Kafka's flexible message versions. Throws RangeError at the end of the bytes. */
-export class Reader {
-  #at = 0;
-  constructor(readonly all: Uint8Array) {}
-
-  get isAtEnd(): boolean {
-    return this.#at === this.all.length;
-  }
-  bytes(count: number): Uint8Array {
-    if (this.#at + count > this.all.length) throw new RangeError("the answer is incomplete");
-    return this.all.slice(this.#at, this.#at += count);
-  }
-  #view(count: number): DataView {
-    return new DataView(this.bytes(count).buffer);
-  }
-  int16(): number {
-    return this.#view(2).getInt16(0);
-  }
-  int32(): number {
-    return this.#view(4).getInt32(0);
-  }
-  int64(): bigint {
-    return this.#view(8).getBigInt64(0);
-  }
-  uuid(): string {
-    return this.bytes(16).toBase64({ alphabet: "base64url", omitPadding: true });
-  }
-  #varint(): number {
-    for (let value = 0, shift = 0; shift < 28; shift += 7) {
-      const byte = this.#view(1).getUint8(0);
-      value |= (byte & 127) << shift;
-      if (byte < 128) return value;
-    }
-    throw new RangeError("a length is too large");
-  }
-  /** Null counts as empty. */
-  #length(): number {
-    return Math.max(0, this.#varint() - 1);
-  }
-  string(): string {
-    return new TextDecoder().decode(this.bytes(this.#length()));
-  }
-  array<T>(element: () => T): readonly T[] {
-    const found: T[] = [];
-    for (let left = this.#length(); left > 0; left--) found.push(element());
-    return found;
-  }
-  /** An array whose elements end in tagged fields that are not needed. */
-  structs<T>(fields: () => T): readonly T[] {
-    return this.array(() => {
-      const value = fields();
-      this.tags();
-      return value;
-    });
-  }
-  tags(): ReadonlyMap<number, Reader> {
-    const found = new Map<number, Reader>();
-    for (let left = this.#varint(); left > 0; left--) {
-      found.set(this.#varint(), new Reader(this.bytes(this.#varint())));
-    }
-    return found;
-  }
 }

@@ -21,9 +21,7 @@ kafka_voters_batch() {
 			done
 			printf %08x $((crc ^ 0xffffffff))
 		}
-		replica "$3" && compact "$4" && name=$compact && compact "$5"
-		# One voter with one endpoint, which supports kraft.version 0 to 1.
-		printf -v value 000002%s02%s%s%04x0000000001000000 "$replica" "$name" "$compact" "$6"
+		encode "$votersRecord" "${@:3}" && value=$encoded
 		# The key is the type 6, KRAFT_VOTERS.
 		record=0000000800000006$(varint $((${#value} / 2)))${value}00
 		printf -v now %016x $(($(date +%s) * 1000))

@@ -10,9 +10,9 @@ kafka_credentials() {
 kafka_can_log_in() {
 	kafka_why=$(kafka_bash 20 '
 		connect "$1"
-		call 00370002 02135f5f636c75737465725f6d657461646174610200000000000000
-		number 5 2
-		((number != 31)) || fail "the ACLs do not allow this node to describe the cluster"
+		call "$describeQuorum"
+		number $quorumError
+		((number != notAuthorized)) || fail "the ACLs do not allow this node to describe the cluster"
 	' "$1" 2>&1) || quorate_refuse "${kafka_why:-$1 gave no answer}" "correct the security settings of that node"
 }
 

@@ -16,20 +16,12 @@ kafka_reaches() {
 	quorate_refuse "$2 (${kafka_why:-timed out})" "$3"
 }
 
-# LEADER: UpdateFeatures v2, for kraft.version=1.
+# LEADER: sets kraft.version=1.
 kafka_make_dynamic() {
-	kafka_bash 20 '
-		connect "$1"
-		compact kraft.version
-		call 00390002 "0000271002${compact}000101000000"
-	'"$(kafka_voter_result)" "$@"
+	kafka_change "$1" makeDynamic
 }
 
-# LEADER NODE_ID: UnregisterController v0.
+# LEADER NODE_ID
 kafka_unregister() {
-	kafka_bash 20 '
-		connect "$1"
-		printf -v id %08x "$2"
-		call 005e0000 "${id}00"
-	'"$(kafka_voter_result)" "$@"
+	kafka_change "$1" unregisterController "$2"
 }

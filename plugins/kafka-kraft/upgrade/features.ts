@@ -6,11 +6,12 @@
  */
 import * as q from "quorate";
 import { run, sh, step } from "quorate";
-import { decode, type Quorum, type Reader } from "../check/answers.ts";
+import type { Quorum } from "../check/answers.ts";
 import { fetchingObservers } from "../check/progress.ts";
 import type { Context } from "../context.ts";
 import { type ControllerDetails, detailsOf } from "../details.ts";
 import { endpoint, nodeIdIn } from "../options.ts";
+import { decode, type Reader } from "../wire/reader.ts";
 
 /** The level of metadata.version 3.7-IV0. Below it, controllers do not register, and Kafka's tools reject `--bootstrap-controller`. */
 const REGISTERS = 15;

@@ -1,0 +1,185 @@
+/**
+ * Fetches the facts for replica_verdict.ts, and words its finding. One step asks a broker for the partitions, and then every broker for
+ * `min.insync.replicas`. The node connects, because it has the credentials.
+ *
+ * @module
+ */
+import * as q from "quorate";
+import { type Asked, type Command, type HostNode, type Judgement, type Observation, sh } from "quorate";
+import { type Metadata, metadataIn, minimumsIn } from "../wire/partitions.ts";
+import { describeMinimums } from "../wire/requests.ts";
+import { brokerListeners, isBroker, logDirsIn } from "./broker.ts";
+import {
+  type Finding,
+  NO_SUCH_TOPIC,
+  NOTHING_KNOWN,
+  type Purpose,
+  replicaVerdict,
+} from "./replica_verdict.ts";
+
+/** What a command of the check was sent for. */
+interface Question {
+  readonly purpose: Purpose;
+  readonly node: string;
+  readonly self: number;
+  readonly running: readonly number[];
+  readonly dirs: readonly string[];
+  /** `LISTENER://HOST:PORT` of the running brokers, in the order in which they are asked for the partitions. */
+  readonly addresses: readonly string[];
+  /** The index of the address that is asked, and the number of attempts before this one. */
+  readonly at: number;
+  readonly attempt: number;
+  /** Why the first address gave no answer in this attempt. */
+  readonly error?: string | undefined;
+  /** Set once a broker has described the partitions. */
+  readonly metadata?: Metadata | undefined;
+}
+
+/** The seconds before each further attempt, while the partitions are unknown. */
+const PAUSES = [2, 4, 8];
+/** bash needs quadratic time to encode a request. */
+const TOPICS_PER_REQUEST = 50;
+
+const BY_HAND: Readonly<Record<Purpose, string>> = {
+  stop:
+    "in `kafka-topics.sh --describe`, each partition of this broker has min.insync.replicas in-sync replicas on other brokers",
+  join:
+    "in `kafka-topics.sh --describe`, another in-sync replica leads each partition that this broker has lost",
+};
+
+/** The first command of the check. The node's own broker is asked first. */
+export function checkReplicas(
+  purpose: Purpose,
+  n: HostNode,
+  nodeId: string,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): Command {
+  const running = [n, ...nodes.filter(({ name }) => name !== n.name)]
+    .map((one) => ({ one, facts: seen.nodes[one.name] }))
+    .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
+  // A node may not reach a public address, least of all its own.
+  const offered = running.flatMap(({ one, facts }) =>
+    brokerListeners(one, facts?.settings).flatMap(({ name, bound, advertised }) =>
+      [...new Set(one === n ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
+    )
+  );
+  const addresses = brokerListeners(n, seen.nodes[n.name]?.settings)
+    .flatMap((own) => offered.filter(({ name }) => name === own.name))
+    .map(({ name, address }) => `${name}://${address}`);
+  if (!/^\d+$/.test(nodeId) || addresses.length === 0) {
+    return sh`quorate_refuse ${[
+      `the partitions of ${n.name} are unknown: no running broker under \`nodes:\` has a node.id and a listener for other nodes`,
+      `start a broker with such a listener, or use Kafka's own tools for ${n.name}`,
+    ]}`;
+  }
+  return askPartitions({
+    purpose,
+    node: n.name,
+    self: Number(nodeId),
+    running: running.flatMap(({ facts }) => facts?.settings?.["node.id"] ?? []).map(Number),
+    dirs: logDirsIn(seen.nodes[n.name]?.settings),
+    addresses,
+    at: 0,
+    attempt: 0,
+  });
+}
+
+/** The cluster id is a late value, so the check runs only while the quorum is held. */
+function askPartitions(question: Question, before: Command = sh``): Command {
+  const { addresses, at, purpose } = question;
+  const command = sh`${before}echo ${q.derived("clusterId")} && kafka_partitions ${addresses[at] ?? ""}`;
+  return q.judged(command, question, BY_HAND[purpose]);
+}
+
+export const judgeReplicas = (question: Question, output: Asked): Judgement =>
+  question.metadata === undefined
+    ? afterPartitions(question, output)
+    : afterMinimums(question, question.metadata, output);
+
+function afterPartitions(question: Question, output: Asked): Judgement {
+  const { addresses, at, self, dirs, purpose } = question;
+  const [clusterId, answer] = output.out.split("\n"), metadata = metadataIn(answer);
+  if (metadata === undefined || metadata.clusterId !== clusterId) {
+    const failed = at === 0 ? { ...question, error: q.lastErrorOf(output) } : question;
+    return at + 1 < addresses.length
+      ? { is: "open", next: askPartitions({ ...failed, at: at + 1 }) }
+      : judgementOf(NOTHING_KNOWN, failed);
+  }
+  const own = metadata.partitions.filter(({ replicas }) => replicas.includes(self));
+  const topics = [NO_SUCH_TOPIC, ...new Set(own.map(({ topic }) => topic))];
+  const requests = Object.values(Object.groupBy(topics, (_, i) => Math.floor(i / TOPICS_PER_REQUEST)))
+    .map((some = []) => describeMinimums(some));
+  const listener = addresses[at]?.split("://")[0];
+  const brokers = metadata.brokers.map(({ address }) => `${listener}://${address}`);
+  const next = sh`kafka_partition_folders ${dirs} && kafka_ask_brokers ${requests.join("\n")} ${brokers}`;
+  return { is: "open", next: q.judged(next, { ...question, metadata }, BY_HAND[purpose]) };
+}
+
+function afterMinimums(question: Question, { brokers, partitions }: Metadata, output: Asked): Judgement {
+  const linesOf = (word: string): readonly string[] =>
+    output.out.split("\n").filter((line) => line.startsWith(word)).map((line) => line.slice(word.length));
+  const replies = linesOf("broker ");
+  if (output.code !== 0 || replies.length !== brokers.length) return judgementOf(NOTHING_KNOWN, question);
+  const answering = brokers.map(({ id }, i) => ({
+    id,
+    answers: (replies[i] ?? "").split(" ").map(minimumsIn),
+  }))
+    .filter(({ answers }) => !answers.includes(undefined));
+  const finding = replicaVerdict(question.purpose, {
+    self: question.self,
+    running: question.running,
+    partitions,
+    listed: brokers.map(({ id }) => id),
+    answering: answering.map(({ id }) => id),
+    minimums: answering.flatMap(({ answers }) => answers.flatMap((one) => one ?? [])),
+    folders: linesOf("folder "),
+  });
+  return finding === undefined ? { is: "passed" } : judgementOf(finding, question);
+}
+
+const NAMED = 8;
+const refused = (evidence: string, unblock: string): Judgement => ({ is: "refused", evidence, unblock });
+
+function judgementOf({ kind, partitions }: Finding, question: Question): Judgement {
+  const { node, attempt, addresses, error } = question, more = partitions.length - NAMED;
+  const names = partitions.slice(0, NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  switch (kind) {
+    case "lost":
+      return { is: "passed", warning: `${node} had the only replica of ${names}; those records are lost` };
+    case "othersBehind":
+      return { is: "failed", why: `waiting: not all replicas of ${names} are in sync` };
+    case "stillInSync":
+      return { is: "failed", why: `waiting: Kafka still lists ${node} as an in-sync replica of ${names}` };
+    case "onlyReplica":
+      return refused(
+        `stopping ${node} would take ${names} offline: there is no other replica`,
+        `add replicas with kafka-reassign-partitions.sh, or accept the outage and stop Kafka on ${node} yourself`,
+      );
+    case "everyReplicaRequired":
+      return refused(
+        `stopping ${node} would take ${names} below min.insync.replicas, which requires every replica`,
+        "add replicas with kafka-reassign-partitions.sh, or lower min.insync.replicas with kafka-configs.sh",
+      );
+    case "othersDown":
+      return refused(
+        `stopping ${node} would take ${names} offline or below min.insync.replicas, because other replicas are down`,
+        "start their brokers, or reassign them; kafka-topics.sh --describe --under-replicated-partitions lists them",
+      );
+    case "noOtherLeader":
+      return refused(
+        `${node} has lost ${names}, and no other in-sync replica leads; an empty leader would erase the other replicas`,
+        "start the other brokers. If no leader is elected, run kafka-leader-election.sh --election-type unclean, which may lose the newest records",
+      );
+    case "unknown": {
+      const pause = PAUSES[attempt];
+      const again = { ...question, at: 0, attempt: attempt + 1, error: undefined, metadata: undefined };
+      if (pause !== undefined) return { is: "open", next: askPartitions(again, sh`sleep ${pause} && `) };
+      const why = error ?? `the brokers at ${addresses.join(" ")} did not describe ${names}`;
+      return refused(
+        `the partitions of ${node} are unknown: ${why}`,
+        "check that the brokers answer and allow Describe and DescribeConfigs on all topics",
+      );
+    }
+  }
+}

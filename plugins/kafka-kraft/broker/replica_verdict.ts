@@ -1,0 +1,116 @@
+/**
+ * Decides from the partitions whether a broker may stop, or may join with the partitions that it still has.
+ *
+ * @module
+ */
+import type { Minimum, Partition } from "../wire/partitions.ts";
+
+export type Purpose = "stop" | "join";
+
+/** Brokers are named by their node ids. */
+export interface ReplicaFacts {
+  readonly self: number;
+  readonly partitions: readonly Partition[];
+  /** The brokers that Kafka lists. A dead one stays listed for seconds. */
+  readonly listed: readonly number[];
+  /** The brokers that have just answered. */
+  readonly answering: readonly number[];
+  /** The brokers whose process runs. Their replicas are waited for. */
+  readonly running: readonly number[];
+  /** The answers of all brokers, because their defaults may differ. */
+  readonly minimums: readonly Minimum[];
+  /** The names of the folders in the node's `log.dirs`. */
+  readonly folders: readonly string[];
+}
+
+/** Metadata silently omits the topics that a client may not see. So a question about this topic tests the permission. */
+export const NO_SUCH_TOPIC = "quorate-no-such-topic";
+const TOPIC_AUTHORIZATION_FAILED = 29;
+
+/** The worst comes first. */
+const KINDS = [
+  "unknown",
+  // Before a stop:
+  "onlyReplica",
+  "everyReplicaRequired",
+  "othersDown",
+  "othersBehind",
+  // Before a join, for a partition that the node has lost:
+  "noOtherLeader",
+  "stillInSync",
+  "lost",
+] as const;
+type Kind = typeof KINDS[number];
+
+export interface Finding {
+  readonly kind: Kind;
+  /** Names such as `orders-0`. */
+  readonly partitions: readonly string[];
+}
+
+export const NOTHING_KNOWN: Finding = { kind: "unknown", partitions: ["all topics"] };
+
+const nameOf = ({ topic, index }: Partition): string => `${topic}-${index}`;
+
+/** The worst finding, with all partitions that it applies to. Undefined: nothing stands in the way. */
+export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): Finding | undefined {
+  const isPermitted = facts.minimums.some(({ topic, error }) =>
+    topic === NO_SUCH_TOPIC && error !== TOPIC_AUTHORIZATION_FAILED
+  );
+  if (!isPermitted) return NOTHING_KNOWN;
+  const local = new Set(
+    facts.folders.filter((name) => /-\d+$/.test(name) && name !== "__cluster_metadata-0"),
+  );
+  const minimums = highestMinimums(facts.minimums);
+  const found = facts.partitions.filter(({ replicas }) => replicas.includes(facts.self)).map((p) => ({
+    name: nameOf(p),
+    kind: purpose === "stop"
+      ? beforeStop(p, minimums.get(p.topic) ?? 0, facts)
+      : local.has(nameOf(p))
+      ? undefined
+      : beforeEmptyJoin(p, facts),
+  }));
+  // An ACL can hide single topics, and a stop could take them offline.
+  const hidden = purpose === "stop" ? [...local.difference(new Set(facts.partitions.map(nameOf)))] : [];
+  const all = [...found, ...hidden.map((name) => ({ name, kind: "unknown" }))];
+  return KINDS
+    .map((kind) => ({ kind, partitions: all.filter((one) => one.kind === kind).map(({ name }) => name) }))
+    .find(({ partitions }) => partitions.length > 0);
+}
+
+function highestMinimums(minimums: readonly Minimum[]): ReadonlyMap<string, number> {
+  const highest = new Map<string, number>();
+  for (const { topic, error, value = 0 } of minimums) {
+    if (error === 0) highest.set(topic, Math.max(value, highest.get(topic) ?? 0));
+  }
+  return highest;
+}
+
+/** Counts the other replicas. One that is offline although its broker answers is on a failed disk, and will not return. */
+function othersOf(p: Partition, { self, answering, running }: ReplicaFacts) {
+  const alive = p.replicas.filter((id) =>
+    id !== self && (answering.includes(id) ? !p.offline.includes(id) : running.includes(id))
+  );
+  const inSync = alive.filter((id) => p.inSync.includes(id) && answering.includes(id)).length;
+  return { inSync, returning: alive.length - inSync };
+}
+
+/** `minimum` is 0 if no broker has named it. */
+function beforeStop(p: Partition, minimum: number, facts: ReplicaFacts): Kind | undefined {
+  if (!p.inSync.includes(facts.self)) return undefined;
+  if (minimum === 0) return "unknown";
+  if (p.replicas.length === 1) return "onlyReplica";
+  if (p.replicas.length <= minimum) return "everyReplicaRequired";
+  const { inSync, returning } = othersOf(p, facts);
+  if (inSync + returning < minimum) return "othersDown";
+  return returning > 0 ? "othersBehind" : undefined;
+}
+
+/** A broker that returns empty as the last in-sync replica becomes the leader, and the other replicas then delete their records. */
+function beforeEmptyJoin(p: Partition, facts: ReplicaFacts): Kind | undefined {
+  const { self, listed, answering } = facts;
+  if (p.replicas.length === 1) return "lost";
+  if (p.inSync.includes(self) && listed.includes(self)) return "stillInSync";
+  const otherLeads = othersOf(p, facts).inSync > 0 && p.leader !== self && answering.includes(p.leader);
+  return otherLeads ? undefined : "noOtherLeader";
+}

@@ -1,0 +1,87 @@
+/**
+ * Reads Kafka's answers from hex text. An answer counts only if it is complete.
+ *
+ * @module
+ */
+
+export function decode<T>(hex: string | undefined, body: (r: Reader) => T): T | undefined {
+  if (hex === undefined || hex.length % 2 !== 0 || /[^0-9a-f]/.test(hex)) return undefined;
+  const r = new Reader(Uint8Array.fromHex(hex));
+  try {
+    r.int32(); // the correlation id
+    r.tags();
+    const value = body(r);
+    return r.isAtEnd ? value : undefined;
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** The types of Kafka's flexible message versions. Throws RangeError at the end of the bytes. */
+export class Reader {
+  #at = 0;
+  readonly #view: DataView;
+  constructor(readonly all: Uint8Array) {
+    this.#view = new DataView(all.buffer, all.byteOffset, all.length);
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at === this.all.length;
+  }
+  /** Passes over these bytes, and returns their offset. */
+  #take(count: number): number {
+    if (this.#at + count > this.all.length) throw new RangeError("the answer is incomplete");
+    return (this.#at += count) - count;
+  }
+  bytes(count: number): Uint8Array {
+    return this.all.subarray(this.#take(count), this.#at);
+  }
+  int16(): number {
+    return this.#view.getInt16(this.#take(2));
+  }
+  int32(): number {
+    return this.#view.getInt32(this.#take(4));
+  }
+  int64(): bigint {
+    return this.#view.getBigInt64(this.#take(8));
+  }
+  uuid(): string {
+    return this.bytes(16).toBase64({ alphabet: "base64url", omitPadding: true });
+  }
+  #varint(): number {
+    for (let value = 0, shift = 0; shift < 28; shift += 7) {
+      const byte = this.#view.getUint8(this.#take(1));
+      value |= (byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+    throw new RangeError("a length is too large");
+  }
+  /** Null counts as empty. */
+  #length(): number {
+    return Math.max(0, this.#varint() - 1);
+  }
+  string(): string {
+    return new TextDecoder().decode(this.bytes(this.#length()));
+  }
+  array<T>(element: () => T): readonly T[] {
+    const found: T[] = [];
+    for (let left = this.#length(); left > 0; left--) found.push(element());
+    return found;
+  }
+  /** An array whose elements end in tagged fields that are not needed. */
+  structs<T>(fields: () => T): readonly T[] {
+    return this.array(() => {
+      const value = fields();
+      this.tags();
+      return value;
+    });
+  }
+  tags(): ReadonlyMap<number, Reader> {
+    const found = new Map<number, Reader>();
+    for (let left = this.#varint(); left > 0; left--) {
+      found.set(this.#varint(), new Reader(this.bytes(this.#varint())));
+    }
+    return found;
+  }
+}

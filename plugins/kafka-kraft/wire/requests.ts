@@ -1,0 +1,98 @@
+/**
+ * Every message that Quorate sends to Kafka, apart from the SASL login of security/relay.py. Their schemas are in kafka-clients,
+ * under common/message.
+ *
+ * A message is hex text. It has a hole for each value that is known only on the node, or that the reader of a runbook fills in.
+ * `encode` in pipe.sh replaces the holes with its arguments, as printf does.
+ *
+ * @module
+ */
+
+/** A compact string; the same as the value of a tagged field; the node id and the directory id of a member id; two integers. */
+export const HOLE = {
+  string: " <string> ",
+  taggedString: " <tagged> ",
+  member: " <member> ",
+  int32: " <int32> ",
+  uint16: " <uint16> ",
+} as const;
+
+const int = (bytes: number) => (value: number): string =>
+  BigInt.asUintN(8 * bytes, BigInt(value)).toString(16).padStart(2 * bytes, "0");
+const int8 = int(1), int16 = int(2), int32 = int(4), int64 = int(8), uuid = int(16);
+const varint = (n: number): string => n < 128 ? int8(n) : int8(n & 127 | 128) + varint(n >> 7);
+const utf8 = (text: string): string => new TextEncoder().encode(text).toHex();
+export const string = (text: string): string => varint(utf8(text).length / 2 + 1) + utf8(text);
+const array = (...elements: readonly string[]): string => varint(elements.length + 1) + elements.join("");
+
+const NULL = "00", FALSE = "00", NO_TAGS = "00";
+const struct = (...fields: readonly string[]): string => fields.join("") + NO_TAGS;
+
+const CLIENT = "quorate", CORRELATION_ID = 1;
+const header = (key: number, version: number): string =>
+  struct(int16(key), int16(version), int32(CORRELATION_ID), int16(CLIENT.length), utf8(CLIENT));
+const request = (key: number, version: number, ...fields: readonly string[]): string =>
+  header(key, version) + struct(...fields);
+
+const TOPIC = 2, BROKER = 4;
+export const AUTO_JOIN = "controller.quorum.auto.join.enable";
+
+/** DescribeConfigs v4 for one key of each resource, without synonyms or documentation. */
+const describeConfigs = (type: number, names: readonly string[], key: string): string =>
+  request(32, 4, array(...names.map((name) => struct(int8(type), name, array(string(key))))), FALSE, FALSE);
+
+export const describeMinimums = (topics: readonly string[]): string =>
+  describeConfigs(TOPIC, topics.map(string), "min.insync.replicas");
+
+/** The node's shell has a variable of each name. */
+export const requests = {
+  /** Fetch v17 in epoch 0. Hole: the cluster id. */
+  fetchInEpochZero: [
+    header(1, 17),
+    int32(0) + int32(0) + int32(0), // the wait, and the least and the most bytes
+    int8(0) + int32(0) + int32(-1), // the isolation level, and no session
+    // Partition 0 of the metadata topic: the leader's epoch, the offset, the last epoch, the log's start, and the most bytes.
+    array(struct(uuid(1), array(struct(int32(0), int32(0), int64(0), int32(0), int64(-1), int32(0))))),
+    array() + string(""), // the forgotten topics, and the rack
+    varint(1) + varint(0) + HOLE.taggedString, // one tagged field, with the tag 0
+  ].join(""),
+  describeQuorum: request(55, 2, array(struct(string("__cluster_metadata"), array(struct(int32(0)))))),
+  apiVersions: request(18, 4, string(CLIENT), string("1")),
+  /** DescribeCluster v1 for the endpoint type 2. */
+  describeControllers: request(60, 1, FALSE, int8(2)),
+  /** Metadata v9 for all topics. It creates none, and asks for no permissions. */
+  describePartitions: request(3, 9, NULL, FALSE, FALSE, FALSE),
+  /** Hole: the controller's node id. */
+  describeAutoJoin: describeConfigs(BROKER, [HOLE.string], AUTO_JOIN),
+  /** Holes: the cluster id, the member, and the name, host and port of its listener. */
+  addRaftVoter: request(
+    80,
+    0,
+    HOLE.string,
+    int32(5_000), // the timeout
+    HOLE.member,
+    array(struct(HOLE.string, HOLE.string, HOLE.uint16)),
+  ),
+  /** Holes: the cluster id, and the member. */
+  removeRaftVoter: request(81, 0, HOLE.string, HOLE.member),
+  /** UpdateFeatures v2 with a timeout of 10 s: an upgrade to level 1, which is not only validated. */
+  makeDynamic: request(
+    57,
+    2,
+    int32(10_000),
+    array(struct(string("kraft.version"), int16(1), int8(1))),
+    FALSE,
+  ),
+  /** Hole: the node id. */
+  unregisterController: request(94, 0, HOLE.int32),
+  /**
+   * The VotersRecord v0 that a recovery appends to the log: one voter, which supports kraft.version 0 to 1. Holes: the member, and the
+   * name, host and port of its listener.
+   */
+  votersRecord: struct(
+    int16(0),
+    array(
+      struct(HOLE.member, array(struct(HOLE.string, HOLE.string, HOLE.uint16)), struct(int16(0), int16(1))),
+    ),
+  ),
+} as const;

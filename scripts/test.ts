@@ -1,6 +1,6 @@
 /**
- * Runs the tests: format, lint, ShellCheck, types, units, goldens, properties, examples in doc comments, the simulator, a real sshd and
- * real hosts. It first installs the Debian packages that these need, and says so. The last line is `N passed, N failed`; any failure
+ * Runs the tests: format, lint, ShellCheck, Pyflakes, types, units, goldens, properties, examples in doc comments, the simulator, Kafka's relay,
+ * a real sshd and real hosts. It first installs the Debian packages that these need, and says so. The last line is `N passed, N failed`; any failure
  * exits with 1. docs/proof.md describes the methods.
  *
  * `deno task test [FLAG…] [NAME…]`, where a name is a group, or the beginning of the name of a job.

@@ -35,11 +35,13 @@ const groups: Readonly<Record<string, Group>> = {
   format: { args: ["fmt", "-q", "--check"] },
   lint: { args: ["lint", "-q"] },
   shellcheck: { args: ["run", "-A", "--no-check", "scripts/shellcheck.ts"], real: true },
+  pyflakes: { args: ["run", "-A", "--no-check", "scripts/pyflakes.ts"], real: true },
   types: { args: ["check", "-q", "--doc"] },
   unit: { args: together, each: ["test/unit", "test/golden", "test/property"] },
   doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },
   sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner"), SIMULATED] },
   exe: { args: test, each: filesIn("test/exe"), real: true },
+  relay: { args: test, each: ["test/relay"], real: true },
   sshd: { args: [...test, "--sanitize-ops", "--sanitize-resources"], each: ["test/sshd"], real: true },
   conformance: {
     args: test,

@@ -281,10 +281,11 @@ def main(path, mode, listener=None):
         print(key + "=" + re.sub(r"[^ -\[\]-~]", lambda match: "\\u%04x" % ord(match[0]), value))
 
 
-try:
-    main(*sys.argv[1:])
-except Refused as error:
-    sys.exit("cannot authenticate: %s" % error)
-except Exception as error:
-    # The text of an exception could quote a secret.
-    sys.exit("cannot authenticate: %s while using %s" % (type(error).__name__, sys.argv[1]))
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except Refused as error:
+        sys.exit("cannot authenticate: %s" % error)
+    except Exception as error:
+        # The text of an exception could quote a secret.
+        sys.exit("cannot authenticate: %s while using %s" % (type(error).__name__, sys.argv[1]))

@@ -315,7 +315,7 @@ export { askSettings, JAVA_FLAGS, propertiesOf, settingsOf } from "./src/playboo
 export type { ServiceLayout } from "./src/playbook/contract/service_layout.ts";
 export type { SnapshotSight } from "./src/playbook/contract/snapshot.ts";
 export type { SnapshotBytes } from "./src/model/store.ts";
-export type { Supervisor, UnitReading } from "./src/playbook/contract/supervisor.ts";
+export type { Supervisor, SupervisorCapabilities, UnitReading } from "./src/playbook/contract/supervisor.ts";
 
 // Facts about nodes, members and changes.
 export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/change.ts";

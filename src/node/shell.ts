@@ -86,7 +86,7 @@ export function variablesFor(functions: string, layout: Layout): string {
   const { unit, dataDir, logDir, supervisor, dataFiles } = layout;
   const set = (name: string, value: string | undefined): string =>
     value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
-  const guarded = (supervisor ?? systemd).shell.includes("\nsv_guard() ") ? dataFiles : undefined;
+  const guarded = supervisor?.capabilities?.startGuard === false ? undefined : dataFiles;
   return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
     set("quorate_guarded", guarded && unit) +
     set("quorate_guarded_dir", guarded && dataDir) +
@@ -97,8 +97,9 @@ export function variablesFor(functions: string, layout: Layout): string {
 export function preambleFor(
   commandText: string,
   service: Layout & Pick<Service, "shell" | "prelude">,
+  isReadOnly = false,
 ): string {
-  const prelude = service.prelude?.(commandText) ?? "";
+  const prelude = service.prelude?.(commandText, isReadOnly) ?? "";
   const named = prelude === "" ? commandText : `${commandText}\n${prelude}`;
   const functions = shellFor(named, service.shell, service.supervisor) + prelude;
   return variablesFor(functions, service) + functions;
@@ -125,13 +126,38 @@ const onlySystemd = (): string =>
     "",
   );
 
+/** For a supervisor that declares no capabilities. Its own definitions replace these. */
+const OPTIONAL = Object.entries({
+  sv_can_start: ":",
+  sv_guard: ":",
+  sv_has_guard: "false",
+  sv_unguard: ":",
+  sv_check_guard: ":",
+}).map(([name, body]) => `${name}() {\n\t${body}\n}\n`).join("");
+
+/** A `quorate_trial` of another supervisor or of a plugin does not know about read-only start checks, so it gets systemd's first line. */
+function withReadOnlyEnd(texts: Map<string, string>): ReadonlyMap<string, string> {
+  const own = texts.get("quorate_trial");
+  if (own === new Map(definedIn(systemd.shell)).get("quorate_trial")) return texts;
+  return texts.set("own_quorate_trial", `own_${own}`)
+    .set("quorate_trial", 'quorate_trial() {\n\tquorate_end_if_read_only\n\town_quorate_trial "$@"\n}');
+}
+
 function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   const byPlugin = known.get(supervisor) ?? new Map<string, Functions>();
   const before = byPlugin.get(pluginShell);
   if (before !== undefined) return before;
-  const shared = supervisor === systemd ? nodeShell : `${core}\n${onlySystemd()}${supervisor.shell}`;
+  const optional = supervisor.capabilities === undefined ? OPTIONAL : "";
+  const shared = supervisor === systemd
+    ? nodeShell
+    : `${core}\n${onlySystemd()}${optional}${supervisor.shell}`;
   const texts = new Map(definedIn(`${withOverrides(shared, supervisor.overrides ?? "")}\n${pluginShell}`));
-  const functions: Functions = { texts, names: new Map(), own: new Map(), sent: new Map() };
+  const functions: Functions = {
+    texts: withReadOnlyEnd(texts),
+    names: new Map(),
+    own: new Map(),
+    sent: new Map(),
+  };
   known.set(supervisor, byPlugin.set(pluginShell, functions));
   return functions;
 }

@@ -85,23 +85,24 @@ function rejoinCheck(service: Service, n: HostNode, seen: Observation): Step {
 }
 
 /**
- * `service` is placed on the node. `stop` has the settings that the change writes before the start. Without it, as in an audit, the
- * command changes nothing, so it does not load an edited unit.
+ * `service` is placed on the node. Before a stop, `purpose` has the settings that the change writes. A read-only check, as in an audit,
+ * does not load an edited unit, and ends before the test start.
  */
 export function startCheckCommand(
   service: Service,
   n: HostNode,
   seen: Observation,
-  stop?: { readonly settings: Readonly<Record<string, string>> },
+  purpose: { readonly settings: Readonly<Record<string, string>> } | "read-only",
 ): Command {
-  const settings = stop?.settings ?? {};
+  const isReadOnly = purpose === "read-only", settings = isReadOnly ? {} : purpose.settings;
   const { unit, process, dataDir, certificates, supervisor = systemd } = service;
   const inUse = new Set(Object.values({ ...seen.nodes[n.name]?.settings, ...settings }));
   const checks = [
+    ...isReadOnly ? [sh`quorate_read_only=yes`] : [],
     sh`quorate_can_return ${n.name} ${unit} ${process} ${dataDir}`,
-    ...supervisor.shell.includes("\nsv_can_start() ")
-      ? [stop ? sh`sv_can_start reload` : sh`sv_can_start`]
-      : [],
+    ...supervisor.capabilities?.startCheck === false
+      ? []
+      : [isReadOnly ? sh`sv_can_start` : sh`sv_can_start reload`],
     ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))
       .map(({ cert, key, ca }) => sh`quorate_can_load ${cert} ${key} ${ca}`),
     ...[service.startCheck?.(n, seen, settings)].filter((own) => own !== undefined),

@@ -52,9 +52,9 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
     programs: [],
     shell: [usual.shell, checkShell, manifestShell].join("\n"),
     // A temporary instance, and a restore, need the binaries of the current image.
-    prelude: (command) =>
+    prelude: (command, isReadOnly) =>
       // A readiness check must not write among the marks.
-      command.includes("quorate_checking")
+      isReadOnly
         ? 'pod_check_tools || { quorate_fail "$pod_why"; exit; }\n'
         : command.includes(binary) || /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command)
         ? "pod_copy_tools || exit\n"

@@ -32,10 +32,11 @@ export async function testNeeds(
 ): Promise<readonly ReadinessResult[]> {
   const { service } = run, { name, unit, dataDir } = placedOn(service, node);
   const tests = needs.flatMap((need) => {
+    // The `prelude` of a plugin for 0.3.0 recognizes a test by the first variable.
     const command =
       sh`quorate_checking=yes service=${name} node=${node.name} unit=${unit} dir=${dataDir}\n${need.test}`;
     const text = filledIn(command, seen, run);
-    return text === undefined ? [] : [{ need, text: script(text, run, node.name) }];
+    return text === undefined ? [] : [{ need, text: script(text, run, node.name, { isReadOnly: true }) }];
   });
   const replies = await runInTurn(run.outside.fleet, node.name, tests.map(({ text }) => text), TIMEOUT_MS);
   return needs.map((need) => resultOf(need, node, replies[tests.findIndex((one) => one.need === need)]));

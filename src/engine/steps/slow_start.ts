@@ -68,7 +68,9 @@ export async function untilStarted(
     }
     const session = await leaseForbids(execution) ?? await sessionOn(execution, on);
     if ("kind" in session) return { reply, end: session };
-    reply = await session.run(script(text, run, on, clock.now() - sentAt), { timeoutMs: step.timeoutMs });
+    reply = await session.run(script(text, run, on, { waitedMs: clock.now() - sentAt }), {
+      timeoutMs: step.timeoutMs,
+    });
     if (goesOn(reply)) lost = 0;
     else if (reply.kind === "exited") return { reply };
     else if (++lost >= LOST_TRIES) {

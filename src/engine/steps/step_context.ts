@@ -116,8 +116,13 @@ export function filledIn(
 }
 
 /** The functions that a command calls on a node, and the command; `waitedMs`: how long it has been waited for a start already. */
-export function script(text: string, { service, target }: ServiceRun, on: string, waitedMs = 0): string {
-  const functions = preambleFor(text, placedAt(service, target.nodes, on));
+export function script(
+  text: string,
+  { service, target }: ServiceRun,
+  on: string,
+  { waitedMs = 0, isReadOnly = false } = {},
+): string {
+  const functions = preambleFor(text, placedAt(service, target.nodes, on), isReadOnly);
   const patience = functions.includes("quorate_patience")
     ? `quorate_waited=${Math.ceil(waitedMs / 1000)} quorate_patience=${
       Math.ceil(target.policy.joinTimeoutMs / 1000)

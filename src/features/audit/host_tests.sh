@@ -1,15 +1,5 @@
 # The functions of the audit on a node; see host_tests.ts. They change nothing.
 
-# In place of the test start, which writes files and starts a unit. A start check ends here, after all that it can only read.
-quorate_trial() {
-	exit 0
-}
-
-# WHY NOW: the audit stops no member, so it reports only the cause.
-quorate_stays() {
-	quorate_refuse "$1" "$2"
-}
-
 # UNIT: asks what systemd does with it after an exit, and at boot.
 audit_unit() {
 	ask unit 5 systemctl show -p Restart -p UnitFileState -p WantedBy -p RequiredBy -p ExecStartPre -- "$1"

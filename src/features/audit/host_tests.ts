@@ -65,7 +65,7 @@ async function testHost(
 ): Promise<HostTests | undefined> {
   const { outside: { fleet }, target: { policy } } = run, service = placedOn(run.service, node);
   const { supervisor = systemd, dataDir, logDir } = service;
-  const isSystemd = supervisor.shell.startsWith(systemd.shell);
+  const isSystemd = supervisor.capabilities?.systemdUnit === true;
   const unit = supervisor.ownUnit ?? service.unit;
   const questions = [
     ...isSystemd || supervisor.ownUnit !== undefined ? [`audit_unit ${quote(unit)}`] : [],
@@ -74,7 +74,7 @@ async function testHost(
   ];
   const needs = policy.skipStartCheck || facts.process !== "yes"
     ? []
-    : [{ id: "can-return", neededFor: [], test: startCheckCommand(service, node, seen) }];
+    : [{ id: "can-return", neededFor: [], test: startCheckCommand(service, node, seen, "read-only") }];
   const [asks, [start], stops] = await Promise.all([
     askOn(fleet, run.service, node, questions.join("\n"), checkTimeoutMs),
     testOn(run, seen, node, needs),

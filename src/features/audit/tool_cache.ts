@@ -1,6 +1,6 @@
 /**
  * A check of a service in containers copies the service's tools out of its image, into a cache on the host. An audit without a
- * config deletes that cache again, unless it was there before.
+ * config deletes that cache again, unless it was there before. The node records that, in `quorate_mark_new_cache`.
  *
  * @module
  */
@@ -21,30 +21,28 @@ interface WithoutCache extends AsyncDisposable {
 
 /** `open` has to keep its connections until this is disposed. */
 export function withoutCache(open: WithoutCache["fleet"]): WithoutCache {
-  /** By host and login: what deletes the cache, or nothing if it existed. */
-  const cleanups = new Map<string, Promise<(() => Promise<unknown>) | undefined>>();
-  const cleanupOn = async (fleet: Fleet, node: string) => {
-    const reply = await fleet.run(node, `[ ! -e ${CACHE} ]`, { timeoutMs: TIMEOUT_MS });
-    const isNew = reply.kind === "exited" && reply.code === 0;
-    return isNew ? () => fleet.run(node, DELETE, { timeoutMs: TIMEOUT_MS }) : undefined;
-  };
+  const mark = `made-by-audit-${crypto.randomUUID()}`;
+  /** By host and login, for each one that has run a script. */
+  const cleanups = new Map<string, () => Promise<unknown>>();
   return {
     fleet(targets) {
       const fleet = open(targets);
       return {
         ...fleet,
         async run(node, script, options) {
-          if (script.includes(CACHE)) {
-            const { host, ssh } = targets.find(({ name }) => name === node) ?? {};
-            const key = JSON.stringify([host, ssh?.user, ssh?.port, ssh?.become]);
-            await cleanups.getOrInsertComputed(key, () => cleanupOn(fleet, node));
-          }
-          return await fleet.run(node, script, options);
+          const reply = await fleet.run(node, `export quorate_cache_mark=${mark}\n${script}`, options);
+          if (reply.kind !== "exited") return reply;
+          const { host, ssh } = targets.find(({ name }) => name === node) ?? {};
+          cleanups.set(
+            JSON.stringify([host, ssh?.user, ssh?.port, ssh?.become]),
+            () => fleet.run(node, `[ -e ${CACHE}/${mark} ] || exit 0\n${DELETE}`, { timeoutMs: TIMEOUT_MS }),
+          );
+          return reply;
         },
       };
     },
     async [Symbol.asyncDispose]() {
-      await Promise.all([...cleanups.values()].map(async (cleanup) => (await cleanup)?.()));
+      await Promise.all([...cleanups.values()].map((cleanup) => cleanup()));
     },
   };
 }

@@ -1,4 +1,5 @@
 # Tests that a running member could start again (S12); see src/plan/start_check.ts. These functions change nothing.
+# With $quorate_read_only, no stop follows, and no test start.
 
 # NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow,
 # and `quorate_beside`, which tells the preflight that a member runs beside it.
@@ -10,8 +11,14 @@ quorate_can_return() {
 	quorate_may_use "$dir" "$quorate_data_files" && { [ -z "${quorate_log_dir-}" ] || quorate_may_use "$quorate_log_dir" "${quorate_log_files-}"; }
 }
 
-# WHY NOW: refuses the stop.
+# A read-only check passes here, before the test start writes files and starts a unit.
+quorate_end_if_read_only() {
+	[ -z "${quorate_read_only-}" ] || exit 0
+}
+
+# WHY NOW: refuses the stop. A read-only check reports only the cause.
 quorate_stays() {
+	[ -z "${quorate_read_only-}" ] || { quorate_refuse "$1" "$2"; return; }
 	quorate_refuse "the member on $node could not start again: $1" "$2; nothing was stopped"
 }
 

@@ -77,3 +77,9 @@ quorate_lend_variables() {
 quorate_label() {
 	[ ! -e /sys/fs/selinux/enforce ] || chcon -R --reference="$1" -- "$2" 2>/dev/null || quorate_warn "the SELinux label of $1 was not copied"
 }
+
+# Before tools are copied into /var/cache/quorate. If that folder is new, it gets the file $quorate_cache_mark, by which an audit finds
+# what it has to delete again (tool_cache.ts).
+quorate_mark_new_cache() {
+	[ -z "${quorate_cache_mark-}" ] || [ -e /var/cache/quorate ] || { mkdir -p /var/cache/quorate && : >"/var/cache/quorate/$quorate_cache_mark"; }
+}

@@ -146,8 +146,11 @@ export interface ServiceCore {
   readonly shell: string;
   /** What runs the process. Left out: systemd. */
   readonly supervisor?: Supervisor;
-  /** Lines of shell text that run before this command of a step or a task, such as those that put its tools on the PATH. */
-  prelude?(command: string): string;
+  /**
+   * Lines of shell text that run before this command of a step or a task, such as those that put its tools on the PATH. `isReadOnly`:
+   * the command is the test of a need, so these lines must not write among the marks.
+   */
+  prelude?(command: string, isReadOnly?: boolean): string;
 
   /**
    * Shell text that checks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: this member must do the

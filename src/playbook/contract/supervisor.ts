@@ -18,10 +18,22 @@ export interface UnitReading {
   readonly exit?: string | undefined;
 }
 
+/** What a supervisor can do beyond starting, stopping and fencing a process. */
+export interface SupervisorCapabilities {
+  /** It defines `sv_guard`, `sv_has_guard`, `sv_unguard` and `sv_check_guard`, which keep a member without its data from starting. */
+  readonly startGuard: boolean;
+  /** It defines `sv_can_start`, its part of the check before a planned stop. */
+  readonly startCheck: boolean;
+  /** The service's unit is one of systemd, so the audit can ask systemd what happens after an exit and at boot. */
+  readonly systemdUnit: boolean;
+}
+
 /** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */
 export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
   readonly shell: string;
+  /** Left out: Quorate calls the functions of the start guard and the start check, and those that are not defined do nothing. */
+  readonly capabilities?: SupervisorCapabilities;
   /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
   readonly overrides?: string;
   /** The programs that a node needs for them. */

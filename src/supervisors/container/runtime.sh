@@ -79,6 +79,7 @@ container_tools() {
 	elif [ $# = 1 ] || ! grep -qsxF -- "$container_image" "$container_cache/id"; then
 		container_id=$(container_image_id) || { quorate_fail "$container_runtime does not report the image $container_image: pull it"; return; }
 		container_tries=0
+		quorate_mark_new_cache
 		# The copy is finished in the background, also if this command gives up.
 		grep -qsxF -- "$container_id" "$container_cache/id" || { container_unpack </dev/null >/dev/null 2>&1 & }
 		until grep -qsxF -- "$container_id" "$container_cache/id"; do

@@ -14,6 +14,7 @@ pod_check_tools() {
 	pod_settings
 	PATH=$pod_bin:$PATH
 	! { pod_read_image 2>/dev/null && pod_has_copies; } || return 0
+	quorate_mark_new_cache
 	pod_why=$(pod_bin=$pod_cache && pod_update_copies 4 2>&1) && PATH=$pod_cache:$PATH || { PATH=$PATH:$pod_cache && return 1; }
 }
 

@@ -66,6 +66,7 @@ quorate_after() {
 
 # Begins a trial. Sets trial_unit, the name of its unit, and trial_dir, where its files lie.
 quorate_trial() {
+	quorate_end_if_read_only
 	quorate_check_links "$dir" && quorate_near "$dir" || return
 	trial_real=$quorate_path trial_near=$quorate_near trial_dir=/var/lib/quorate/.trial/$unit trial_unit=quorate-trial-$unit
 	case $unit in *@*) trial_unit=quorate-trial-$(printf '%s\n' "$unit" | tr @ -) ;; esac

@@ -64,9 +64,6 @@ Deno.test("no shell function is defined twice, so none replaces another unnotice
   // These are switches: discovery, which has no options yet, sets them from the server's own files.
   const switches = "plugins/zookeeper/adopt/probe.sh plugins/zookeeper/check/check.sh";
   assert.deepEqual(twice.toSorted(), [
-    // The audit replaces these two, so that its start check starts nothing.
-    "quorate_stays: src/features/audit/host_tests.sh src/node/shell/can_return.sh",
-    "quorate_trial: src/features/audit/host_tests.sh src/supervisors/systemd/preflight.sh",
     `zk_by_login: ${switches}`,
     `zk_by_tls: ${switches}`,
     `zk_by_write: ${switches}`,

@@ -49,8 +49,7 @@ export interface Need {
   readonly byDesign?: true;
   /**
    * Runs on the node like the command of a step, with `$service`, `$node`, `$unit` and `$dir` set. It must change nothing, and
-   * should end within a second. It reports an obstacle with `quorate_refuse WHAT FIX`. A `prelude` recognizes a test by the
-   * word `quorate_checking`.
+   * should end within a second. It reports an obstacle with `quorate_refuse WHAT FIX`.
    */
   readonly test: Command;
 }

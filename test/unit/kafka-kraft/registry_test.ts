@@ -14,6 +14,8 @@ Deno.test("of the plugin, src imports only the options at its start", () => {
   assert.deepEqual(eager.map((i) => `${i.from} ${i.to}`).toSorted(), [
     // It is imported only for a custom playbook or plugin.
     "src/authoring/extensions.ts plugins/kafka-kraft/mod.ts",
+    // It imports the text of the file, which runs no code.
+    "src/manager/playbook_sources.ts plugins/kafka-kraft/playbook.ts",
     "src/manager/registry.ts plugins/kafka-kraft/options_spec.ts",
   ]);
 });

@@ -1,19 +1,19 @@
 /** The rows of the audit, from sample observations. */
 import assert from "node:assert/strict";
-import { etcd } from "../../../plugins/etcd/mod.ts";
-import { auditOf } from "../../../src/features/audit/audit.ts";
-import type { HostTests } from "../../../src/features/audit/host_tests.ts";
-import type { Management } from "../../../src/features/audit/situation.ts";
-import type { Outside } from "../../../src/engine/outside.ts";
-import { clock } from "../../../src/manager/compose.ts";
-import { type Audit, type AuditEvent, auditExitCode } from "../../../src/model/audit.ts";
-import type { Policy } from "../../../src/model/observation.ts";
-import type { ReadinessResult } from "../../../src/model/readiness.ts";
-import { sampleCluster } from "../../../src/plan/sample.ts";
-import { auditPage, auditSection } from "../../../src/features/audit/report_html.ts";
-import { auditText } from "../../../src/features/audit/report.ts";
-import { widthOf } from "../../../src/report/lines.ts";
-import { bound } from "../../../src/authoring/testing/subject.ts";
+import { etcd } from "../../../../plugins/etcd/mod.ts";
+import { auditOf } from "../../../../src/features/audit/audit.ts";
+import type { HostTests } from "../../../../src/features/audit/host_tests.ts";
+import type { Management } from "../../../../src/features/audit/situation.ts";
+import type { Outside } from "../../../../src/engine/outside.ts";
+import { clock } from "../../../../src/manager/compose.ts";
+import { type Audit, type AuditEvent, auditExitCode } from "../../../../src/model/audit.ts";
+import type { Policy } from "../../../../src/model/observation.ts";
+import type { ReadinessResult } from "../../../../src/model/readiness.ts";
+import { sampleCluster } from "../../../../src/plan/sample.ts";
+import { auditPage, auditSection } from "../../../../src/features/audit/report_html.ts";
+import { auditText } from "../../../../src/features/audit/report.ts";
+import { widthOf } from "../../../../src/report/lines.ts";
+import { bound } from "../../../../src/authoring/testing/subject.ts";
 
 const HOST: HostTests = {
   unit: "etcd.service",

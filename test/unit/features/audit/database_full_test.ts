@@ -1,14 +1,14 @@
 /** The row for a full database compares the quota with the disk. */
 import assert from "node:assert/strict";
-import { etcd } from "../../../plugins/etcd/mod.ts";
-import { databaseFull } from "../../../src/features/audit/limits.ts";
-import type { Management } from "../../../src/features/audit/situation.ts";
-import type { Outside } from "../../../src/engine/outside.ts";
-import { clock } from "../../../src/manager/compose.ts";
-import { DEFRAG_DEFAULTS } from "../../../src/model/defrag_thresholds.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
-import { sampleCluster } from "../../../src/plan/sample.ts";
-import { bound } from "../../../src/authoring/testing/subject.ts";
+import { etcd } from "../../../../plugins/etcd/mod.ts";
+import { databaseFull } from "../../../../src/features/audit/limits.ts";
+import type { Management } from "../../../../src/features/audit/situation.ts";
+import type { Outside } from "../../../../src/engine/outside.ts";
+import { clock } from "../../../../src/manager/compose.ts";
+import { DEFRAG_DEFAULTS } from "../../../../src/model/defrag_thresholds.ts";
+import type { NodeFacts } from "../../../../src/model/node.ts";
+import { sampleCluster } from "../../../../src/plan/sample.ts";
+import { bound } from "../../../../src/authoring/testing/subject.ts";
 
 const MIB = 2 ** 20, SIZE = 100 * MIB, QUOTA = 2048 * MIB;
 

@@ -1,8 +1,8 @@
 /** An audit deletes the cache of tools only if its own checks have created it. */
 import assert from "node:assert/strict";
-import { withoutCache } from "../../../src/features/audit/tool_cache.ts";
-import { shellFor } from "../../../src/node/shell.ts";
-import { Host } from "../node/host.ts";
+import { withoutCache } from "../../../../src/features/audit/tool_cache.ts";
+import { shellFor } from "../../../../src/node/shell.ts";
+import { Host } from "../../node/host.ts";
 
 const CACHE = "/var/cache/quorate";
 const CREATES = `mkdir -p ${CACHE}/images/kv`, COPIES_TOOLS = `quorate_mark_new_cache && ${CREATES}`;

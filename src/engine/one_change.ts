@@ -43,6 +43,7 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
   const end = await run(state, change, seen, steps);
+  const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));
   const finding = unprovenBy(change, end);
@@ -61,9 +62,12 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
     case "interrupted":
       return { outcome: "unfinished", why: end.why };
     case "failed":
-      return await recordFailure(state, change, end.failure)
-        ? undefined
-        : { outcome: "failed", why: failureText(end.failure), failure: end.failure };
+      if (!await recordFailure(state, change, end.failure)) {
+        return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
+      }
+      // The member is down, as it was. If its rebuild is refused, the run ends with that refusal, and nothing is unfinished.
+      state.end.hasActed = hadActed;
+      return undefined;
     case "done":
       await recordSuccess(state, change, seen, steps);
       reportDone();

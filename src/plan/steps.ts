@@ -205,7 +205,9 @@ function runbookText(
   target: Target,
 ): string {
   if (command.judged !== undefined) {
-    return `# check this yourself: ${command.judged.byHand}`.replaceAll("\n", " ");
+    // No shell can run the judge. The step fails unless the operator confirms, so that a script cannot skip the check.
+    const question = `Check this yourself: ${command.judged.byHand}\nType yes if it holds: `;
+    return `printf %s ${quote(question)} >&2 && read -r answer </dev/tty && [ "$answer" = yes ]`;
   }
   const text = renderCommand(command, (late) => {
     const value = knownValue(late, seen, service, target);

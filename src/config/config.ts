@@ -79,7 +79,7 @@ export interface ServiceConfig {
 }
 
 /** What comes from a file of the operator's own. */
-export interface Own {
+interface Own {
   readonly path: string;
   /** What the file throws or gives that is wrong becomes a refusal of this service, and touches no other. */
   guard(service: Service): Service;

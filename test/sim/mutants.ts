@@ -255,12 +255,12 @@ export interface SeededMutant extends Mutant {
 export const cephMutants: readonly SeededMutant[] = [
   {
     name: "Ceph: a monitor that leaves is stopped before it is out of the list",
-    seed: 12,
+    seed: 5,
     edits: stopsBeforeRemoval("ceph-mon", "snapshot"),
   },
   {
     name: "Ceph: the vote of a monitor that joins is not counted",
-    seed: 41,
+    seed: 5,
     edits: [
       ceph("join_steps")(
         'effect: starts(n, "existing", { votes: true }),',
@@ -287,7 +287,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: a wiped monitor is made anew with the map of another one, where no quorum is held",
-    seed: 106,
+    seed: 23,
     edits: [
       edit(
         "src/classify/bootstrap_or_lost_quorum.ts",

@@ -35,6 +35,12 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/alerts/message.ts": ["Message", "Kind"],
 };
 
+/** The records of releases name a module by the path that it had then. Users never see these paths. */
+const RECORDED_AS: Readonly<Record<string, string>> = {
+  "src/authoring/testing/mod.ts": "src/testing/mod.ts",
+  "src/features/status/json_and_exit_code.ts": "src/report/status_json.ts",
+};
+
 /** One name a line, and behind it what it has: `plan: --output=json`. */
 export async function surface(): Promise<ReadonlyMap<string, readonly string[]>> {
   const types = await Promise.all([
@@ -92,7 +98,7 @@ async function typesOf(
       return [...found(declaration, ""), ...named.flatMap(({ repr }) => wordsOf(repr))];
     });
   return symbols.filter(({ name }) => names?.includes(name) ?? true)
-    .map(({ name }) => [`${module} ${name}`, [...new Set(wordsOf(name))]]);
+    .map(({ name }) => [`${RECORDED_AS[module] ?? module} ${name}`, [...new Set(wordsOf(name))]]);
 }
 
 /** Parts of a description in which names are no contract. */

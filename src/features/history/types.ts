@@ -1,0 +1,105 @@
+/**
+ * What happened to a service, as plain data. `readHistory` in `read.ts` returns it. Times are milliseconds since 1970.
+ *
+ * @module
+ */
+import type { Quorum } from "../../model/quorum.ts";
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** One state of a member. A change of any field begins a new span. */
+export interface MemberSpan extends Period {
+  /**
+   * `noQuorum`: its process runs, but the cluster has no quorum. `unreachable`: it is not healthy, and its host does not answer.
+   * `unknown`: Quorate did not check, or could not tell.
+   */
+  readonly health: "healthy" | "unhealthy" | "unreachable" | "noQuorum" | "maintenance" | "unknown";
+  readonly role?: "leader" | "voter" | "learner" | "observer";
+  readonly version?: string;
+  /** Why it is not healthy. This is text from a host. */
+  readonly evidence?: string;
+}
+
+/** A member over time, the oldest span first. No span covers the times in which the node was not a member. */
+export interface Lane {
+  /** Its node, or its own name if it is on no node of the config. */
+  readonly member: string;
+  readonly spans: readonly MemberSpan[];
+}
+
+export interface QuorumSpan extends Period {
+  /** `full`: all voters are healthy. `reduced`: the quorum holds without some of them. `unknown`: Quorate did not check, or could not tell. */
+  readonly state: "full" | "reduced" | "lost" | "unknown";
+  /** Left out: it is not known. */
+  readonly quorum?: Quorum;
+  readonly evidence?: string;
+}
+
+/** Something that happened at one time. */
+export interface Mark {
+  readonly atMs: number;
+  /**
+   * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: a process of
+   * Quorate began to work on the service. `boot`: a host was found restarted.
+   */
+  readonly kind: "change" | "backup" | "refusal" | "config" | "command" | "boot";
+  /** A whole statement, such as "replace n3 with n4: done in 12 s". */
+  readonly text: string;
+  /** The lane that it belongs to. Left out: the whole service. */
+  readonly member?: string;
+  readonly failed?: true;
+  /** The id for `quorate journal RUN`. */
+  readonly run?: string;
+}
+
+/** One line of a timeline: a mark, or a change of a member or of the quorum. */
+export interface Entry extends Omit<Mark, "kind"> {
+  readonly kind: Mark["kind"] | "member" | "quorum" | "unchecked";
+}
+
+/** From the first check that found a voter unhealthy, until all voters were healthy again. */
+export interface Incident extends Period {
+  /** For `quorate journal ID`: the start in UTC, such as `20260131-140502`. */
+  readonly id: string;
+  readonly service: string;
+  /** It had not ended at the last check, and `toMs` is the end of the history. */
+  readonly ongoing: boolean;
+  /** The last check before it. The fault began between that time and `fromMs`. Left out: there was none. */
+  readonly lastHealthyMs?: number;
+  /** The members that were not healthy, and the evidence for each. */
+  readonly cause: string;
+  readonly members: readonly string[];
+  /** Quorate stopped these members itself, as in a rolling restart, and the quorum held. */
+  readonly planned: boolean;
+  /** How long the quorum held with a reduced margin, how long it was lost, and how long Quorate did not know. They add up to the period. */
+  readonly reducedMs: number;
+  readonly lostMs: number;
+  readonly unknownMs: number;
+  /** What happened, and what Quorate and the operators did, the oldest first. */
+  readonly entries: readonly Entry[];
+}
+
+/** All lists have the oldest item first. Spans are cut to the period; incidents that overlap it are whole. */
+export interface History extends Period {
+  readonly service: string;
+  readonly lanes: readonly Lane[];
+  /** They cover the period without a gap. None: nothing is recorded. */
+  readonly quorum: readonly QuorumSpan[];
+  readonly marks: readonly Mark[];
+  readonly incidents: readonly Incident[];
+  /** Every line of the timeline, in incidents and between them. */
+  readonly entries: readonly Entry[];
+}
+
+/**
+ * Reads the history of a service from the state directory `dir`. The period begins at `sinceMs`, or at the first record if that is
+ * later, and ends at `nowMs`. Throws a StateError if the files cannot be read.
+ */
+export type ReadHistory = (
+  dir: string,
+  service: string,
+  period: { readonly sinceMs?: number; readonly nowMs: number },
+) => Promise<History>;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Diagnosis } from "./diagnosis.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Quorum } from "./quorum.ts";
 
@@ -89,6 +90,8 @@ export type Happening =
     readonly changed: number;
     readonly ms: number;
     readonly why?: string;
+    /** About the members that the run leaves unhealthy, and the node of a failed step. Left out: none. */
+    readonly diagnoses?: readonly Diagnosis[];
   };
 
 /** The outage after one more check. While the run works on it, a check that might be an election does not end it. */

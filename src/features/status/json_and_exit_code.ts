@@ -7,6 +7,7 @@ import type { Unsent } from "../../alerts/sent_record.ts";
 import { outageOf } from "../../classify/outage.ts";
 import type { Verdict } from "../../model/change.ts";
 import { tryKey } from "../../model/change_key.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { BlockedPath } from "../../model/network.ts";
 import type { NodeFacts } from "../../model/node.ts";
@@ -42,6 +43,8 @@ export interface CheckedService {
   /** Undefined: it was not checked, because a member is unhealthy. */
   readonly readiness?: Readiness | undefined;
   readonly protections?: readonly Protection[];
+  /** One for each member that is not healthy and whose host answers. */
+  readonly diagnoses?: readonly Diagnosis[];
 }
 
 export interface StatusDocument {
@@ -86,6 +89,8 @@ export interface StatusDocument {
       readonly problems: readonly Pick<Refusal, "evidence" | "unblock">[];
       readonly spares?: SpareUse;
     }[];
+    /** The evidence about each member that is not healthy. Left out: none. */
+    readonly diagnoses?: readonly Diagnosis[];
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** `policy.allow`. */
@@ -128,7 +133,18 @@ export interface MemberStatus {
 export const statusDocument = (services: readonly CheckedService[]): StatusDocument => ({
   schemaVersion: 1,
   services: services.map((
-    { plugin, target, seen, verdict, memory, uptimes, readiness, unsent = [], protections = [] },
+    {
+      plugin,
+      target,
+      seen,
+      verdict,
+      memory,
+      uptimes,
+      readiness,
+      unsent = [],
+      protections = [],
+      diagnoses = [],
+    },
   ) => ({
     name: seen.service,
     plugin,
@@ -159,6 +175,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
     ...(readiness &&
       { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
     ...configuredOf(protections),
+    ...(diagnoses.length === 0 ? {} : { diagnoses }),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),

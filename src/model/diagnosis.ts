@@ -1,0 +1,36 @@
+/**
+ * The evidence about one member that is not healthy: what differs on its host, and what the member itself says. It is plain data
+ * without secrets, and no safety rule reads it.
+ *
+ * @module
+ */
+
+/** One line of evidence. */
+export interface Finding {
+  /** `differs`: from healthy peers, or from the host's last healthy state. `says`: the member, its supervisor or the kernel. */
+  readonly kind: "differs" | "says";
+  /** The class of facts, such as `unit`, `route` or `log`. */
+  readonly topic: string;
+  /** One line that can stand alone. */
+  readonly text: string;
+  /** When it changed or was logged, as ISO 8601 in UTC. Left out: the host does not know. */
+  readonly time?: string;
+}
+
+export interface Diagnosis {
+  readonly node: string;
+  /** The most likely cause first. The order is a guess; each finding is a fact. */
+  readonly findings: readonly Finding[];
+  /** The healthy peers that the host was compared with. */
+  readonly peers: readonly string[];
+  /** When the healthy state that the host was compared with was recorded, as ISO 8601 in UTC. Left out: there is none. */
+  readonly healthyAt?: string;
+  /** What could not be read, and why. */
+  readonly gaps: readonly string[];
+}
+
+const SUMMARY_LINES = 3;
+
+/** The lines that `status`, a failed step and an alert show. */
+export const summaryOf = ({ findings }: Diagnosis): readonly string[] =>
+  findings.slice(0, SUMMARY_LINES).map(({ text }) => text);

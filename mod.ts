@@ -125,13 +125,13 @@ export {
   movesLeaderFrom,
   nothing,
   pauses,
+  preflightNodeOf,
+  preflightOn,
   reboots,
   removes,
   restarts,
   setsAside,
   starts,
-  triedBy,
-  tries,
 } from "./src/playbook/dsl/effect.ts";
 export {
   changesMembership,
@@ -415,5 +415,7 @@ export {
   type Surroundings,
   takeIntentAway,
   toLatch,
+  triedBy,
+  tries,
   well,
 } from "./src/playbook/deprecated.ts";

@@ -16,6 +16,7 @@ import {
   type HostNode,
   type Member,
   node,
+  preflightOn,
   recorded,
   run,
   running,
@@ -23,7 +24,6 @@ import {
   stageNode,
   starts,
   step,
-  tries,
   up,
   wait,
 } from "quorate";
@@ -38,7 +38,7 @@ export const preflight = (n: HostNode, { options }: Context) =>
     {
       title: `check that a monitor can start on ${n.name}`,
       on: node(n),
-      effect: tries(n),
+      effect: preflightOn(n),
       timeoutMs: 120_000,
       unless: recorded(n),
     },

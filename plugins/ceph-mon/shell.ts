@@ -14,8 +14,8 @@ import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import osds from "./recovery/osds.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
-import canReturn from "./preflight/can_return.sh" with { type: "text" };
-import trial from "./preflight/preflight.sh" with { type: "text" };
+import restartPreflight from "./preflight/restart.sh" with { type: "text" };
+import preflight from "./preflight/preflight.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 
 export const cephMonShell: string = [
@@ -27,8 +27,8 @@ export const cephMonShell: string = [
   comparison,
   steps,
   apart,
-  trial,
-  canReturn,
+  preflight,
+  restartPreflight,
   again,
   osds,
   bootstrap,

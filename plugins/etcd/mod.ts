@@ -24,7 +24,7 @@ import underSystemd from "./playbook.ts";
 import inStaticPods from "./kubeadm/playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
-import { startCheckOf } from "./preflight/preflight.ts";
+import { restartPreflightOf } from "./preflight/preflight.ts";
 import { readSnapshot } from "./recovery/snapshot.ts";
 import { etcdShell } from "./shell.ts";
 import { etcdOptions } from "./options_spec.ts";
@@ -129,7 +129,7 @@ export const etcd = definePlugin({
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
       diagnostics: diskLatency(options),
-      startCheck: startCheckOf(options),
+      startCheck: restartPreflightOf(options),
       fatalLine: etcdFatalLine,
       damageTests: damageTestsOf(options),
     },

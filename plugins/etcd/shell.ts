@@ -8,8 +8,8 @@ import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import once from "./settings/join_wrapper.sh" with { type: "text" };
 import told from "./settings/sources.sh" with { type: "text" };
 import known from "./preflight/known_obstacles.sh" with { type: "text" };
-import canReturn from "./preflight/can_return.sh" with { type: "text" };
-import trial from "./preflight/preflight.sh" with { type: "text" };
+import restartPreflight from "./preflight/restart.sh" with { type: "text" };
+import preflight from "./preflight/preflight.sh" with { type: "text" };
 import programs from "./upgrade/install.sh" with { type: "text" };
 import survey from "./recovery/survey.sh" with { type: "text" };
 import again from "./recovery/recovery.sh" with { type: "text" };
@@ -20,4 +20,4 @@ import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;
+  `${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;

@@ -122,7 +122,7 @@ export const preflight = (n: HostNode, c: Context) =>
     {
       title: `check that Kafka runs on ${n.name}: format a temporary directory for an observer`,
       on: node(n),
-      effect: q.tries(n),
+      effect: q.preflightOn(n),
       ...unlessStarted(n, c),
       timeoutMs: FORMAT_MS,
     },

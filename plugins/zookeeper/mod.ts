@@ -23,7 +23,7 @@ import { isStatic, peerAddress } from "./options.ts";
 import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
-import { startCheckOf } from "./preflight/preflight.ts";
+import { restartPreflightOf } from "./preflight/preflight.ts";
 import { withPause } from "./static/pause.ts";
 import { listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
@@ -148,7 +148,7 @@ export const zookeeper = definePlugin({
         { port: options.clientPort, use: "client" },
       ],
       comparison: zookeeperComparison(options),
-      startCheck: startCheckOf(name, options),
+      startCheck: restartPreflightOf(name, options),
       fatalLine,
       damageTests: damageTestsOf(options),
     },

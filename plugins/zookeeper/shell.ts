@@ -18,8 +18,8 @@ import list from "./static/server_list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
-import canReturn from "./preflight/can_return.sh" with { type: "text" };
-import trial from "./preflight/preflight.sh" with { type: "text" };
+import restartPreflight from "./preflight/restart.sh" with { type: "text" };
+import preflight from "./preflight/preflight.sh" with { type: "text" };
 
 export const zookeeperShell: string = [
   checkShell,
@@ -28,8 +28,8 @@ export const zookeeperShell: string = [
   comparison,
   steps,
   restart,
-  trial,
-  canReturn,
+  preflight,
+  restartPreflight,
   list,
   ownLine,
   txnLog,

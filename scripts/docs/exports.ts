@@ -8,7 +8,7 @@ import { code, row } from "./markdown.ts";
 /** The rules and reports use these. They are exported only because a release has exported them. */
 export const INTERNAL: readonly string[] = [
   ...["changesMembership", "changesRecord", "effectTraits", "hostOf", "interrupts", "irreversible"],
-  ...["keepsMarks", "putsAway", "quiet", "sideBySide", "touchesVotes", "triedBy", "votesByItself"],
+  ...["keepsMarks", "putsAway", "quiet", "sideBySide", "touchesVotes", "preflightNodeOf", "votesByItself"],
   ...["Acting", "Asking", "baseId", "Common", "isActing", "isCases", "latesOf", "Written"],
   ...["probeText", "quorumText", "titleOf", "transferText", "whereText", "withInputText"],
 ];

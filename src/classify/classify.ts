@@ -12,7 +12,7 @@ import { forbidsChange } from "../rules/changes.ts";
 import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { noRoomFor } from "../rules/node_fit.ts";
 import { needsRecovered } from "../rules/quorum/s06_recent_outage.ts";
-import { couldNotReturn } from "../rules/s12_can_return.ts";
+import { restartPreflightRefusal } from "../rules/s12_restart_preflight.ts";
 import { dead } from "../rules/s05_health.ts";
 import { isAnyBeyondStart, renewalFirst, wayOut } from "../rules/recovery/s19_lost_quorum_advice.ts";
 import { notAllowed } from "../rules/s23_allowed_work.ts";
@@ -223,7 +223,7 @@ function unlessForbidden(i: Input, c: Change): Finding {
     (asked && i.judge.forbids(asked, i.seen)) ??
     forbidsChange(i.seen, c, i.judge.joinsAs) ??
     ("node" in c ? noRoomFor(c, i.seen.nodes[c.node?.name ?? ""]) : undefined) ??
-    couldNotReturn(i.seen, c, i.judge, i.target.nodes, i.wallMs);
+    restartPreflightRefusal(i.seen, c, i.judge, i.target.nodes, i.wallMs);
   if (stop === undefined) {
     const withheld = notAllowed(i, c) ?? needsRecovered(i, c);
     return withheld === undefined ? change(c) : refusal(withheld);

@@ -26,7 +26,7 @@ import { lackingNodes, withAllMissing } from "./facts/join_needs.ts";
 import { refuseWherever, testSettings } from "./facts/settings_test.ts";
 import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
-import { Unable } from "./steps/failed_preflight.ts";
+import { FailedPreflights } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
@@ -98,7 +98,7 @@ async function checkService(run: ServiceRun): Promise<CheckResult> {
     isEarly ? { notices: [{ code: "network", text: warning }] } : {},
   );
   const seen = Object.keys(found).length === 0 ? checked : view.include(found);
-  const unable = new Unable();
+  const unable = new FailedPreflights();
   if (change !== undefined && refusal !== undefined) {
     unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
   }

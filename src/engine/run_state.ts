@@ -15,7 +15,7 @@ import { RemovalWindow } from "./removal_window.ts";
 import { type Ending, type Preparation, RunEnd } from "./run_end.ts";
 import type { Held } from "./run_lock.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
-import { Unable } from "./steps/failed_preflight.ts";
+import { FailedPreflights } from "./steps/failed_preflight.ts";
 import type { Execution } from "./steps/step_context.ts";
 
 /** An older observation is repeated once the locks are held. */
@@ -34,7 +34,7 @@ export class RunState {
   readonly stored: RunMemory;
   readonly window: RemovalWindow;
   readonly view: View;
-  readonly unable = new Unable();
+  readonly unable = new FailedPreflights();
   readonly findings: Findings;
   #isLocked = false;
 

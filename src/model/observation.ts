@@ -118,7 +118,7 @@ export interface Policy {
   readonly stopDependents?: true | readonly string[];
   /** How long a member may run without serving before it is restarted. Left out: it is never restarted. */
   readonly restartAfterMs?: number;
-  /** A planned stop does not wait for a test of the member's next start (S12). */
+  /** `policy.startCheck: false`: a planned stop has no restart preflight (S12). */
   readonly skipStartCheck?: true;
   /** Failed tries of one change, over several runs, before they are reported and the next ones are rare. */
   readonly repairTries: number;

@@ -15,7 +15,7 @@ import { systemd } from "../supervisors/systemd/mod.ts";
 import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
 import base from "./shell/base.sh" with { type: "text" };
 import boot from "./shell/boot.sh" with { type: "text" };
-import canReturn from "./shell/can_return.sh" with { type: "text" };
+import restartPreflight from "./shell/restart_preflight.sh" with { type: "text" };
 import cephOsds from "./shell/ceph_osds.sh" with { type: "text" };
 import damageTests from "./shell/damage_tests.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
@@ -53,7 +53,7 @@ const core = [
   backupScratch,
   base,
   boot,
-  canReturn,
+  restartPreflight,
   cephOsds,
   damageTests,
   data,
@@ -135,7 +135,7 @@ const OPTIONAL = Object.entries({
   sv_check_guard: ":",
 }).map(([name, body]) => `${name}() {\n\t${body}\n}\n`).join("");
 
-/** A `quorate_trial` of another supervisor or of a plugin does not know about read-only start checks, so it gets systemd's first line. */
+/** A `quorate_trial` of another supervisor or of a plugin does not know about read-only restart preflights, so it gets systemd's first line. */
 function withReadOnlyEnd(texts: Map<string, string>): ReadonlyMap<string, string> {
   const own = texts.get("quorate_trial");
   if (own === new Map(definedIn(systemd.shell)).get("quorate_trial")) return texts;

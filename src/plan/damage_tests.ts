@@ -10,7 +10,7 @@ import type { Observation } from "../model/observation.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
-import { tries } from "../playbook/dsl/effect.ts";
+import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { damageError } from "../rules/s15_unproven_damage.ts";
@@ -40,7 +40,7 @@ export function withDamageTests(
     step(`${id}:${n.name}`, run(command), {
       title,
       on: node(n),
-      effect: tries(n),
+      effect: preflightOn(n),
       idempotent: true,
       timeoutMs,
     });

@@ -19,7 +19,7 @@ import { healthy } from "../playbook/dsl/probe.ts";
 import { restartStep, stopStep } from "../playbook/standard/steps.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { withDamageTests } from "./damage_tests.ts";
-import { withStartChecks } from "./start_check.ts";
+import { withRestartPreflights } from "./restart_preflight.ts";
 import { withStopChecks } from "./stop_check.ts";
 
 export function stepsFor(
@@ -33,7 +33,7 @@ export function stepsFor(
     : service.steps(change, context);
   const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
   const checked = withStopChecks([...kill, ...steps], service, target, change, context.seen);
-  const startable = withStartChecks(checked, service, target, change, context.seen);
+  const startable = withRestartPreflights(checked, service, target, change, context.seen);
   return withDamageTests(startable, service, change, context.seen);
 }
 

@@ -6,11 +6,11 @@
 import type { Change } from "../model/change.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { tries } from "../playbook/dsl/effect.ts";
+import { preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
-import { stops } from "./start_check.ts";
+import { stops } from "./restart_preflight.ts";
 
 /** The check comes before all steps. It is repeated before a later stop, because an installation can take minutes. */
 export function withStopChecks(
@@ -27,7 +27,7 @@ export function withStopChecks(
     return n === undefined || command === undefined ? [] : [step(`${id}:${name}`, run(command), {
       title: `check that the other work on ${name} allows a stop`,
       on: node(n),
-      effect: tries(n),
+      effect: preflightOn(n),
       idempotent: true,
       retry: { forMs: policy.joinTimeoutMs, everyMs: 2_000, when: "waiting: " },
       timeoutMs: 180_000,

@@ -5,6 +5,7 @@
  */
 import type { ServiceLayout } from "./contract/service_layout.ts";
 import type { NodeReading } from "./contract/plugin.ts";
+import { preflightNodeOf, preflightOn } from "./dsl/effect.ts";
 import type { CaseContext, Facts } from "./dsl/playbook.ts";
 import { refuse, step } from "./dsl/step.ts";
 import * as nodeSteps from "./standard/fence_latch_steps.ts";
@@ -44,6 +45,10 @@ export const leaveLatch = nodeSteps.clearLatch;
 export const toLatch = nodeSteps.nodesToLatch;
 /** @deprecated Use `healthyMembers`. */
 export const well = nodeSteps.healthyMembers;
+/** @deprecated Use `preflightOn`. */
+export const tries = preflightOn;
+/** @deprecated Use `preflightNodeOf`. */
+export const triedBy = preflightNodeOf;
 
 /** @deprecated Use `standardPlaybook`, which has these two cases. */
 export const standardCases = <B>(layoutOf: (facts: Facts<"prune", B>) => ServiceLayout) => ({

@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { type Effect, triedBy } from "../playbook/dsl/effect.ts";
+import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import { changesMembership, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -76,11 +76,11 @@ export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | 
         "move this step after the steps that register and start the node",
       );
     }
-    if (triedBy(e) !== undefined && seen.some((x) => changesMembership(x.effect))) {
+    if (preflightNodeOf(e) !== undefined && seen.some((x) => changesMembership(x.effect))) {
       return broken(
         "S12",
         step,
-        `the preflight of ${triedBy(e)} runs only after the members have been changed`,
+        `the preflight of ${preflightNodeOf(e)} runs only after the members have been changed`,
         "move this step before the steps that register or remove a member",
       );
     }

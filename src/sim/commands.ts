@@ -53,8 +53,8 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
     quorate_given: () => ok,
     quorate_stage: () => stage(h),
     quorate_can_return: async () => {
-      const said = await tried(w, h);
-      h.wasStartChecked = said.code === 0;
+      const said = await preflight(w, h);
+      h.passedRestartPreflight = said.code === 0;
       return said;
     },
     quorate_clear_remains: () => ok,
@@ -65,7 +65,7 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
         : ok;
     },
     quorate_prove_empty_start: async () => {
-      const said = h.startsEmpty ? ok : await tried(w, h);
+      const said = h.startsEmpty ? ok : await preflight(w, h);
       h.wasStartedEmpty = said.code === 0;
       return said;
     },
@@ -229,8 +229,8 @@ export function setKeys(h: Host, lines: readonly string[]): Said {
   return ok;
 }
 
-/** A node tries whether its service would start. */
-export async function tried(w: World, h: Host): Promise<Said> {
+/** A node tests whether its service would start. */
+export async function preflight(w: World, h: Host): Promise<Said> {
   await w.time.sleep(w.random.int(200, 900));
   return h.broken === undefined ? ok : failed(`quorate-refuses\n${h.broken}\ncorrect that`);
 }

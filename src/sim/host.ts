@@ -74,7 +74,7 @@ export class Host {
   /** A manager has seen the unit start on empty data, so it cannot know of a later fault. */
   wasStartedEmpty = false;
   /** A manager has tested the next start, so it cannot know of a later fault. */
-  wasStartChecked = false;
+  passedRestartPreflight = false;
   /** Why the last start has failed. */
   lastError: string | undefined;
   /** Since when a firewall lets no connection in but SSH. Connections that the host opens work. */

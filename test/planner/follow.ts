@@ -4,11 +4,11 @@ import { type Change, subjectOf, type Verdict } from "../../src/model/change.ts"
 import { memberById, type Memory, type Observation, type Target } from "../../src/model/observation.ts";
 import { keyOf, type Refusal } from "../../src/model/refusal.ts";
 import { failedOnce, remember } from "../../src/engine/stored_memory.ts";
-import { cannotStart, Unable } from "../../src/engine/steps/failed_preflight.ts";
+import { cannotStart, FailedPreflights } from "../../src/engine/steps/failed_preflight.ts";
 import { evaluate } from "../../src/playbook/dsl/evaluate.ts";
 import { resolveWhere } from "../../src/playbook/dsl/late_values.ts";
 import { refusalOf } from "../../src/playbook/dsl/refused.ts";
-import { triedBy } from "../../src/playbook/dsl/effect.ts";
+import { preflightNodeOf } from "../../src/playbook/dsl/effect.ts";
 import type { Step } from "../../src/playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../src/rules/effects.ts";
 import { badOrder } from "../../src/rules/order.ts";
@@ -51,7 +51,7 @@ export function follow(world: SmallWorld): End {
     wallMs += end?.verdict.kind === "change" ? SOON_MS : BETWEEN_MS;
     let removed = 0;
     const completed = new Map<string, number>();
-    const unable = new Unable();
+    const unable = new FailedPreflights();
     let seen = world.look();
     const votersAtStart = seen.members.filter((m) => m.role === "voter").length;
     let verdict: Verdict = { kind: "steady" };
@@ -174,7 +174,7 @@ function one(world: SmallWorld, step: Step, story: string[], latest: { seen: Obs
   if (on !== "management" && !world.spot(on).reached) {
     return { kind: "failed", why: `${on} cannot be reached` };
   }
-  const trying = triedBy(step.effect);
+  const trying = preflightNodeOf(step.effect);
   if (trying !== undefined && !world.spot(trying).starts) {
     return {
       kind: "refused",

@@ -11,17 +11,17 @@ ceph_test_data() {
 
 # ID ADDRESSES PORT: the unit starts a monitor once, as the only one of a cluster of its own.
 ceph_starts_empty() {
-	called='the monitor' file='' trial_fill=ceph_trial_store
-	quorate_unit_show && quorate_unit_fits && quorate_trial && ceph_trial_id=$1 ceph_trial_at=$2 || return
+	called='the monitor' file='' preflight_fill=ceph_preflight_store
+	quorate_unit_show && quorate_unit_fits && quorate_trial && ceph_preflight_id=$1 ceph_preflight_at=$2 || return
 	quorate_can_try && quorate_trial_files && quorate_trial_unit 'TemporaryFileSystem=/run/ceph:mode=1777 /var/log/ceph:mode=1777' ||
 		{ quorate_warn "$unit cannot be tested: ${quorate_cannot:-${trial_why:-its files cannot be written}}"; return; }
-	quorate_trial_listens "$3"
+	quorate_preflight_listens "$3"
 }
 
 # Fills the empty data directory of that test with a new store.
-ceph_trial_store() (
+ceph_preflight_store() (
 	ceph_work && made=$ceph_work/made && mkdir "$made" && ceph_new_key "$ceph_work/keyring" &&
-		ceph_first_map "$ceph_work/map" "$ceph_trial_id" "$ceph_trial_at" </proc/sys/kernel/random/uuid && ceph_user && ceph_share made made.log || exit
-	(ceph_program "$ceph_trial_id" "$made" --mkfs --monmap "$ceph_work/map" --keyring "$ceph_work/keyring") &&
+		ceph_first_map "$ceph_work/map" "$ceph_preflight_id" "$ceph_preflight_at" </proc/sys/kernel/random/uuid && ceph_user && ceph_share made made.log || exit
+	(ceph_program "$ceph_preflight_id" "$made" --mkfs --monmap "$ceph_work/map" --keyring "$ceph_work/keyring") &&
 		quorate_reclaim "$made" && cp -R -- "$made/." /proc/self/fd/6/
 )

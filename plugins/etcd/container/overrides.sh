@@ -25,8 +25,8 @@ etcd_version() {
 	[ -z "${answered-}" ] && container_tools "${container_unit:-$unit}" 2 && plain_etcd_version "$@"
 }
 
-etcd_untried() {
-	container_try "$(container_tool_paths | sed 's|/[^/]* .*|/etcd|')" --version
+etcd_preflight_skipped() {
+	container_preflight "$(container_tool_paths | sed 's|/[^/]* .*|/etcd|')" --version
 }
 
 # The command of an earlier try would hide what the unit itself says.

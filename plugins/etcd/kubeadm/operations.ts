@@ -17,6 +17,7 @@ import {
   node,
   nothing,
   type Operations,
+  preflightOn,
   recorded,
   refuse,
   run,
@@ -25,7 +26,6 @@ import {
   started,
   startOwn,
   step,
-  tries,
   waitInSync,
 } from "quorate";
 import { type Bound, type Context, layout } from "../context.ts";
@@ -56,7 +56,7 @@ function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<
     step(`try:${n.name}`, run(sh`etcd_pod_try ${words}`), {
       title: `check the kubelet, the certificates and the network of ${n.name}`,
       on: node(n),
-      effect: tries(n),
+      effect: preflightOn(n),
       // The former member of a wiped node is still recorded.
       ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(n) }),
     }),

@@ -25,15 +25,15 @@ etcd_try() (
 	quorate_unit_fits && etcd_data_there || exit
 	{ etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one; } &
 	etcd_known=$! etcd_ready=''
-	# The trial is made ready meanwhile. A refusal has to be the last that is said.
+	# The test start is prepared meanwhile. A refusal must be the last output.
 	quorate_trial || exit
-	! { quorate_can_try && etcd_trial_files "$@"; } 2>/dev/null || etcd_ready=yes
+	! { quorate_can_try && etcd_preflight_files "$@"; } 2>/dev/null || etcd_ready=yes
 	wait "$etcd_known" || exit
-	if [ -n "$etcd_ready" ]; then etcd_trial; else etcd_untried "${quorate_cannot:-${trial_why:-its files cannot be written}}"; fi
+	if [ -n "$etcd_ready" ]; then etcd_preflight_start; else etcd_preflight_skipped "${quorate_cannot:-${trial_why:-its files cannot be written}}"; fi
 )
 
 # WHY: that is no reason to refuse, unless the join needs the same mechanism (settings/join_wrapper.sh).
-etcd_untried() {
+etcd_preflight_skipped() {
 	case $etcd_flags in
 	*"$nl--config-file="* | *"${nl}ETCD_NAME="* | *"${nl}ETCD_INITIAL_"*) set -- "$1" told ;;
 	esac
@@ -42,8 +42,8 @@ etcd_untried() {
 	quorate_refuse "$unit does not let $file tell etcd on $node which cluster to join, and it cannot be told otherwise: $1" "let $unit read its settings from $file"
 }
 
-# KEY=VALUE…: writes what the trial needs.
-etcd_trial_files() {
+# KEY=VALUE…: writes what the test start needs.
+etcd_preflight_files() {
 	quorate_trial_files || return
 	etcd_flagged=' '
 	for pair; do
@@ -85,22 +85,22 @@ etcd_has_valid_times() (
 	[ "$election" -le 50000 ] && [ "$heartbeat" -le $((election / 5)) ]
 )
 
-# Starts that unit, looks, and ends it.
-etcd_trial() {
+# Starts that unit, checks it, and stops it.
+etcd_preflight_start() {
 	etcd_code=0 etcd_elsewhere='' etcd_deaf='' etcd_pid=''
 	quorate_trial_start || etcd_code=$?
 	if [ "$etcd_code" = 0 ]; then
 		[ -e "$trial_scratch/member" ] || etcd_elsewhere=yes
 		etcd_pid=$(sed -n 's/^quorate-reached //p' "$trial_dir/log" | tail -n 1)
-		# The last one that was started may only have told its version, or have another number there.
+		# The last one that was started may only have printed its version, or have another number there.
 		etcd_hears "$etcd_pid" || etcd_hears "$(sv_value "$trial_unit" MainPID)"
 	fi
 	if [ "$etcd_code" = 0 ] && [ -n "$etcd_pid" ] && [ -z "$etcd_elsewhere$etcd_deaf" ]; then
 		quorate_trial_well
 	elif ! quorate_trial_tells "$etcd_code" quorate-reached; then
-		etcd_untried "${quorate_cannot:-$trial_why}"
+		etcd_preflight_skipped "${quorate_cannot:-$trial_why}"
 	elif [ "$etcd_code" != 0 ]; then
-		case $trial_said in *'multiple discovery'*) etcd_untried "it uses discovery"; return ;; esac
+		case $trial_said in *'multiple discovery'*) etcd_preflight_skipped "it uses discovery"; return ;; esac
 		quorate_refuse "etcd does not start on $node when $unit starts it: $(etcd_error)" \
 			"correct that on $node; no member was touched, and the next run tries again"
 	elif [ -n "$etcd_elsewhere" ]; then
@@ -131,7 +131,7 @@ etcd_hears_indirectly() {
 	quorate_listens_at "$1" '.{6}([^7].|7[^F])' "$(printf %04X "$quorate_port")"
 }
 
-# Of what etcd said the last line that tells of an error, else the last.
+# The last line of etcd's output that reports an error, or else its last line.
 etcd_error() {
 	etcd_lines=$(printf '%s\n' "$trial_said" | sed '/^quorate-/d')
 	printf '%s\n' "$etcd_lines" | sed -nE '/"level":"(error|fatal|panic)"| [CE] \| |failed to verify flags|^(error|conflicting|panic:|flag provided)|ermission denied|No such file/p' |

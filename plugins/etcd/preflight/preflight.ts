@@ -19,13 +19,13 @@ import {
   given,
   type HostNode,
   node,
+  preflightOn,
   recorded,
   run,
   type Service,
   type Settings,
   sh,
   step,
-  tries,
 } from "quorate";
 import { readdress } from "../settings/address_change.ts";
 import { detailsOf } from "../details.ts";
@@ -73,7 +73,7 @@ export function preflight(n: HostNode, c: Context, change: Change) {
       step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
         title: `check that etcd can start on ${at.name}`,
         on: node(at),
-        effect: tries(at),
+        effect: preflightOn(at),
         timeoutMs: 120_000,
         // The former member of a wiped node is still recorded.
         ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(at) }),
@@ -86,12 +86,13 @@ export function preflight(n: HostNode, c: Context, change: Change) {
  * Tests that a running member could start again. There is no test start in a container, nor half-way through an upgrade, whose own
  * steps test the binary and roll back.
  */
-export const startCheckOf = (o: EtcdOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) => {
-  const isContained = o.manifest !== undefined || o.container;
-  const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
-  const binary = hasTestStart ? o.binary : isContained ? "container" : "";
-  const now = inTransition(o, seen);
-  return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
-    clientUrl(n, now)
-  } ${hasTestStart ? settingWords(settings) : []}`;
-};
+export const restartPreflightOf =
+  (o: EtcdOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) => {
+    const isContained = o.manifest !== undefined || o.container;
+    const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
+    const binary = hasTestStart ? o.binary : isContained ? "container" : "";
+    const now = inTransition(o, seen);
+    return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
+      clientUrl(n, now)
+    } ${hasTestStart ? settingWords(settings) : []}`;
+  };

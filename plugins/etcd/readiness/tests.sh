@@ -59,7 +59,7 @@ etcd_needs_unit() {
 # ENVFILE: the same, and the unit can get other settings for one start if a join needs that.
 etcd_needs_amendable_unit() {
 	etcd_needs_unit "$1" || return
-	quorate_can_bind || etcd_untried "$quorate_cannot"
+	quorate_can_bind || etcd_preflight_skipped "$quorate_cannot"
 }
 
 # CLIENT PEER: no other program uses the ports of these URLs.

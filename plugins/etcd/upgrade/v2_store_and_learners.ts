@@ -11,10 +11,10 @@ import {
   type HostNode,
   node,
   nothing,
+  preflightOn,
   run,
   sh,
   step,
-  tries,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { URLS } from "../late_values.ts";
@@ -54,7 +54,7 @@ const checks = ({ seen, nodes, options }: Context) => {
       title: `check that etcd 3.6 can start with the data of ${n.name}`,
       on: node(n),
       // It reads all data of a voter, so it must not run on all voters at the same time.
-      effect: tries(n, { once: true }),
+      effect: preflightOn(n, { once: true }),
       idempotent: true,
       timeoutMs: 600_000,
     })

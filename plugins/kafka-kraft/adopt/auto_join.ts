@@ -12,7 +12,7 @@ import {
   type Observation,
   oneAtATime,
 } from "quorate";
-import { anyVoter, given, node, nothing, run, sh, step, tries } from "quorate";
+import { anyVoter, given, node, nothing, preflightOn, run, sh, step } from "quorate";
 import { nodeIdIn } from "../options.ts";
 
 const KEY = "controller.quorum.auto.join.enable";
@@ -44,7 +44,7 @@ export const checkAutoJoin = (m: Member, n: HostNode | undefined, seen: Observat
       {
         title: `check that ${n.name} would not add itself again`,
         ...seen.nodes[n.name]?.reached
-          ? { on: node(n), effect: tries(n) }
+          ? { on: node(n), effect: preflightOn(n) }
           : { on: anyVoter({ not: m.id }), effect: nothing },
         idempotent: true,
       },

@@ -129,7 +129,7 @@ kafka_needs_no_plain_format() {
 	fi
 }
 
-# FILE: the start check of a member whose FILE has no controller.quorum.voters, which an operator deletes after a conversion.
+# FILE: the restart preflight of a member whose FILE has no controller.quorum.voters, which an operator deletes after a conversion.
 kafka_can_return() {
 	! kafka_plain_format "$unit" | grep -qF -- "$1" ||
 		quorate_stays "$unit runs a \`format\` that fails without controller.quorum.voters" "delete that ExecStartPre=, and run \`systemctl daemon-reload\`"

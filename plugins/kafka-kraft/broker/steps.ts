@@ -77,7 +77,7 @@ export function joinCheck(n: HostNode, nodeId: string, c: Context, isRepair: boo
     step(`replicas:${n.name}`, run(checkReplicas("join", n, nodeId, c.nodes, c.seen)), {
       title: `check that other brokers lead the partitions that ${n.name} has lost`,
       on: node(n),
-      effect: q.tries(n),
+      effect: q.preflightOn(n),
       ...unlessStarted(n, c),
       retry: { forMs: 120_000, everyMs: 2_000, when: "waiting: " },
       timeoutMs: 180_000,

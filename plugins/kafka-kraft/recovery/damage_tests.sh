@@ -26,17 +26,17 @@ kafka_test_listens() {
 
 # HOME FILE HOST PORT: the unit starts Kafka once, as an observer of a cluster that does not exist.
 kafka_starts_empty() {
-	called=Kafka file='' trial_fill=kafka_trial_data
+	called=Kafka file='' preflight_fill=kafka_preflight_data
 	quorate_unit_show && quorate_unit_fits && quorate_trial || return
 	quorate_can_try || { quorate_warn "$unit cannot be tested: ${quorate_cannot:-$trial_why}"; return; }
 	kafka_format "$service.test" "$unit" "$1" "$2" quorate-empty-start '' controller.quorum.voters= && quorate_trial_files &&
 		# Java does not start if it cannot write its log. A later file overrides the unit's variables.
 		echo LOG_DIR=/tmp >"$trial_dir/env" && quorate_trial_unit "RuntimeMaxSec=120
-EnvironmentFile=$trial_dir/env" "$3" && quorate_trial_listens "$4"
+EnvironmentFile=$trial_dir/env" "$3" && quorate_preflight_listens "$4"
 }
 
 # Fills the empty data directory of that test with the result of kafka_format.
-kafka_trial_data() {
+kafka_preflight_data() {
 	set -- "/run/quorate-format-$service.test"
 	quorate_reclaim "$1" && cp -R -- "$1/data/." /proc/self/fd/6/ && rm -rf -- "$1"
 }

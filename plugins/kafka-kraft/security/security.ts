@@ -57,7 +57,7 @@ export const testLogin = (n: HostNode, { seen, options }: Context) =>
     q.step(`login:${n.name}`, q.run(q.sh`kafka_can_log_in ${q.derived("leader")}`), {
       title: `check that the leader accepts the credentials of ${n.name}`,
       on: q.node(n),
-      effect: q.tries(n),
+      effect: q.preflightOn(n),
       unless: q.running(n),
     }),
   ]);

@@ -73,7 +73,7 @@ export function endpointChecks(
       return step(`reach-${name}:${from.name}`, run(sh`kafka_reaches ${next} ${why} ${fix}`), {
         title: `check that ${from.name} reaches ${name} at ${next}, which it advertises`,
         on: node(from),
-        effect: q.tries(from),
+        effect: q.preflightOn(from),
         idempotent: true,
       });
     });

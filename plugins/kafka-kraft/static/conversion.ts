@@ -45,7 +45,7 @@ const convert = ({ node: n, options }: q.Facts<"task", Bound>): readonly q.Step[
   step("wait-reported", run(sh`kafka_wait_for_reports ${options.kafka.config}`), {
     title: "wait until every voter has reported its present directory id to the leader",
     on: node(n),
-    effect: q.tries(n),
+    effect: q.preflightOn(n),
     idempotent: true,
     timeoutMs: 300_000,
   }),

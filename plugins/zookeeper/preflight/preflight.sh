@@ -9,19 +9,19 @@ zk_try() (
 	shift 9
 	quorate_unit_show && quorate_unit_fits && quorate_reaches_one "member at its election port: $zk_peers" members $zk_peers &&
 		quorate_trial || exit
-	if quorate_can_try && zk_trial_files "$@"; then zk_trial; else zk_untried "${trial_why:-its files cannot be written}"; fi
+	if quorate_can_try && zk_preflight_files "$@"; then zk_preflight_start; else zk_preflight_skipped "${trial_why:-its files cannot be written}"; fi
 )
 
 # WHY: that is no reason to refuse.
-zk_untried() {
+zk_preflight_skipped() {
 	quorate_warn "whether ZooKeeper starts on $node is not known: ${quorate_cannot:-$1}"
 }
 
-# KEY=VALUE…: writes what the trial needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
+# KEY=VALUE…: writes what the test start needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
 # where another program has that one's port, ZooKeeper serves without it (QuorumPeer.start).
-zk_trial_files() {
-	zk_after='' zk_type='' trial_fill=zk_trial_data
-	# In the background, ZooKeeper would write its errors to a file, which is read-only in a trial.
+zk_preflight_files() {
+	zk_after='' zk_type='' preflight_fill=zk_preflight_data
+	# In the background, ZooKeeper would write its errors to a file, which is read-only in a test start.
 	zk_foreground=$(printf '%s\n' "$trial_text" | sed -E '/^[[:blank:]]*ExecStart[[:blank:]]*=/!b
 		s/(zkServer\.sh( +--config +[^ ]+)?) +start( |$)/\1 start-foreground\3/;s/(zookeeper-server-start(\.sh)?) +-daemon /\1 /')
 	[ "$zk_foreground" = "$trial_text" ] || trial_text=$zk_foreground zk_type='
@@ -44,12 +44,12 @@ Type=simple'
 }
 
 # Fills the empty data directory of the preflight.
-zk_trial_data() {
+zk_preflight_data() {
 	echo 1 >/proc/self/fd/6/myid && : >/proc/self/fd/6/initialize && mkdir /proc/self/fd/6/version-2
 }
 
-# Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.
-zk_trial() {
+# Starts that unit, checks it, and stops it. The node refuses only if Java or ZooKeeper itself has exited with an error.
+zk_preflight_start() {
 	quorate_trial_start
 	zk_pid=$(sv_value "$trial_unit" MainPID) zk_tries=0
 	# When it ends, its files go.
@@ -63,18 +63,18 @@ zk_trial() {
 		quorate_refuse "ZooKeeper does not start on $node when $unit starts it: $(zk_error)" \
 			"correct that on $node; no member was touched, and the next run tries again"
 	else
-		zk_untried "$trial_why"
+		zk_preflight_skipped "$trial_why"
 	fi
 }
 
-# What it listens on in the trial, such as the port of its metrics, is free on the node.
+# What it listens on in the test start, such as the port of its metrics, is free on the node.
 zk_ports_free() {
 	zk_ports=$(awk '$4 == "0A" { sub(/.*:/, "0x", $2); print $2 }' "/proc/$zk_pid/net/tcp" "/proc/$zk_pid/net/tcp6" 2>/dev/null | sort -u)
 	quorate_trial_over
 	quorate_ports_free java $(printf '%d ' $zk_ports)
 }
 
-# What ended it is neither that nobody else can be reached from a trial, nor that other folders are read-only there.
+# It has not exited only because a test start reaches no other host, or because other folders are read-only there.
 zk_by_itself() {
 	case $trial_said in
 	*UnknownHost* | *unreachable* | *LoginException*) return 1 ;;

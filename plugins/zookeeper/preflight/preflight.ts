@@ -12,12 +12,12 @@ import {
   type HostNode,
   node,
   type Observation,
+  preflightOn,
   recorded,
   run,
   type Service,
   sh,
   step,
-  tries,
   voters,
 } from "quorate";
 import { defaultSettings } from "../settings/drift.ts";
@@ -35,7 +35,7 @@ const electionPorts = (seen: Observation, { name }: HostNode): readonly string[]
   );
 
 /** Tests that a running server could start again. */
-export const startCheckOf =
+export const restartPreflightOf =
   (service: string, o: ZooKeeperOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) =>
     sh`zk_can_return ${service} ${o.config} ${o.quorumPort} ${`server.1=${
       serverSpec(n, "participant", o)
@@ -58,7 +58,7 @@ export function preflight(n: HostNode, c: Context) {
         {
           title: `check that ZooKeeper can start on ${at.name}`,
           on: node(at),
-          effect: tries(at),
+          effect: preflightOn(at),
           timeoutMs: 120_000,
           unless: recorded(at),
         },

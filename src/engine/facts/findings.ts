@@ -13,7 +13,7 @@ import { isFirstLatch, needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { RunMemory } from "../run_memory.ts";
 import { afterComparison } from "../stored_memory.ts";
-import type { Unable } from "../steps/failed_preflight.ts";
+import type { FailedPreflights } from "../steps/failed_preflight.ts";
 import { checkNetwork, compareData, coverageOf, together, withIdentity } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
@@ -27,7 +27,7 @@ export class Findings {
 
   constructor(
     readonly view: View,
-    readonly unable: Unable,
+    readonly unable: FailedPreflights,
     readonly emit: (h: Happening) => void,
     readonly stored: RunMemory,
   ) {}

@@ -11,11 +11,11 @@ import type { ReadinessResult } from "../../model/readiness.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Need } from "../../playbook/contract/plugin.ts";
 import { sh } from "../../playbook/dsl/command.ts";
-import { tries } from "../../playbook/dsl/effect.ts";
+import { preflightOn } from "../../playbook/dsl/effect.ts";
 import { run as running, step } from "../../playbook/dsl/step.ts";
 import { node as onNode } from "../../playbook/dsl/where.ts";
 import type { ServiceRun } from "../outside.ts";
-import { saysNo } from "../steps/failed_preflight.ts";
+import { preflightRefusal } from "../steps/failed_preflight.ts";
 import { filledIn, script } from "../steps/step_context.ts";
 import { runInTurn } from "./batch.ts";
 
@@ -57,8 +57,8 @@ function resultOf(
     };
   }
   if (reply.code === 0) return { ...about, result: "ok" };
-  const refusal = saysNo(
-    step(id, running(test), { on: onNode(node), effect: tries(node), idempotent: true }),
+  const refusal = preflightRefusal(
+    step(id, running(test), { on: onNode(node), effect: preflightOn(node), idempotent: true }),
     reply,
   );
   const said = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1);

@@ -11,11 +11,11 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { isSecret, type Settings } from "../../model/settings.ts";
 import { preambleFor } from "../../node/shell.ts";
-import { startCheckCommand } from "../../plan/start_check.ts";
+import { restartPreflightCommand } from "../../plan/restart_preflight.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { renderCommand } from "../../playbook/dsl/render.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { Unable } from "../steps/failed_preflight.ts";
+import type { FailedPreflights } from "../steps/failed_preflight.ts";
 
 const TIMEOUT_MS = 120_000;
 
@@ -104,7 +104,7 @@ async function ask(
 
 /** Refuses this change, and the same reconfiguration of every other member. */
 export function refuseWherever(
-  unable: Unable,
+  unable: FailedPreflights,
   { target }: ServiceRun,
   change: Change,
   refusal: Refusal,
@@ -145,7 +145,7 @@ export async function causeInConfig(
   if (memberOn(seen, node.name)?.health !== "healthy") return undefined;
   const placed = placedOn(run.service, node);
   const test = (to: Settings): string =>
-    renderCommand(startCheckCommand(placed, node, seen, { settings: to }), () => "");
+    renderCommand(restartPreflightCommand(placed, node, seen, { settings: to }), () => "");
   const others = Object.fromEntries(Object.entries(change.settings).filter(([key]) => !(key in settings)));
   // Without a test start, the settings were not the reason.
   if (test(others) === test(change.settings)) return undefined;

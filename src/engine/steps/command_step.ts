@@ -24,7 +24,7 @@ import type { ServiceRun } from "../outside.ts";
 import { putFile } from "./upload.ts";
 import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import { saysNo, warningsOf } from "./failed_preflight.ts";
+import { preflightRefusal, warningsOf } from "./failed_preflight.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers } from "../facts/refresh_scope.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
@@ -157,7 +157,7 @@ export async function act(
       return await verified(execution, step, on, text) ??
         done(execution, step, name, began, output, notesIn(first));
     }
-    const no = saysNo(step, reply);
+    const no = preflightRefusal(step, reply);
     if (no !== undefined) return { kind: "refused", refusal: no };
     const said = reply.kind === "exited" || reply.kind === "timedOut"
       ? lastLines(reply.stdout, reply.stderr)

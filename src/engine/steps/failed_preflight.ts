@@ -8,15 +8,15 @@ import type { Change } from "../../model/change.ts";
 import { tryKey } from "../../model/change_key.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { triedBy } from "../../playbook/dsl/effect.ts";
+import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
 /** A line on standard error; then comes what is wrong, then what helps. */
 export const REFUSES = "quorate-refuses";
 
-/** Why a node refuses to take a seat, if it does. Nothing has failed then: the change is not counted as tried. */
-export function saysNo({ effect }: Step, reply: Reply): Refusal | undefined {
-  const node = triedBy(effect);
+/** Why a node refuses in its preflight, if it does. Nothing has failed then: the change is not counted as tried. */
+export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | undefined {
+  const node = preflightNodeOf(effect);
   if (reply.kind !== "exited" || reply.code === 0 || node === undefined) return undefined;
   const [mark, evidence, unblock] = new TextDecoder().decode(reply.stderr).trimEnd().split("\n").slice(-3);
   return mark !== REFUSES || evidence === undefined || unblock === undefined
@@ -26,7 +26,7 @@ export function saysNo({ effect }: Step, reply: Reply): Refusal | undefined {
 
 /** What a test says that it could not find out: the lines of `quorate_warn`. */
 export const warningsOf = ({ effect }: Step, output = ""): readonly string[] =>
-  triedBy(effect) === undefined ? [] : output.match(/(?<=^warning: ).+/gm) ?? [];
+  preflightNodeOf(effect) === undefined ? [] : output.match(/(?<=^warning: ).+/gm) ?? [];
 
 /** S12: a service would not start on this node. */
 export const cannotStart = (node: string, evidence: string, unblock: string): Refusal => ({
@@ -37,10 +37,10 @@ export const cannotStart = (node: string, evidence: string, unblock: string): Re
 });
 
 /**
- * Nodes that have refused a seat in this run. They are not asked again, and no member gives its seat up for them; what can be
- * done without them goes on.
+ * Nodes that have failed their preflight in this run. They are not asked again, and no member is removed for them. Changes that
+ * do not need them go on.
  */
-export class Unable {
+export class FailedPreflights {
   readonly #nodes = new Map<string, Refusal>();
   readonly #changes = new Map<string, Refusal>();
 
@@ -58,7 +58,7 @@ export class Unable {
     if (change.case === "add" || change.case === "replace") this.#nodes.set(node, refusal);
   }
 
-  /** A judge that knows them, too. */
+  /** The judge, with these refusals added. */
   judge(judge: Judge): Judge {
     return {
       ...judge,

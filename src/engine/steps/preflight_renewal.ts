@@ -4,35 +4,35 @@
  *
  * @module
  */
-import { type Effect, triedBy } from "../../playbook/dsl/effect.ts";
+import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
 import { act } from "./command_step.ts";
 import type { Named } from "./parallel_lanes.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
-/** A trial takes half a second, and few changes need longer from it to the removal. */
+/** A preflight takes half a second, and few changes need longer than this from it to the removal. */
 const PROOF_MS = 5_000;
 
-/** After a trial all is judged anew. Where that always takes long, the last proof counts, however old it is by then. */
+/** After a preflight the rules are checked again. If that always takes long, the last result counts, however old it is. */
 const RENEWALS = 3;
 
-export class Trials {
-  readonly #proofs = new Map<string, { readonly trial: Named; readonly at: number }>();
+export class PreflightRenewal {
+  readonly #proofs = new Map<string, { readonly preflight: Named; readonly at: number }>();
 
   constructor(readonly execution: Execution) {}
 
-  /** A step has ended well. */
+  /** A step has succeeded. */
   done(one: Named): void {
     const { effect } = one.step;
-    const node = effect.does === "nothing" && effect.once ? undefined : triedBy(effect);
-    if (node !== undefined) this.#proofs.set(node, { trial: one, at: this.#now() });
+    const node = effect.does === "nothing" && effect.once ? undefined : preflightNodeOf(effect);
+    if (node !== undefined) this.#proofs.set(node, { preflight: one, at: this.#now() });
     // From then on the member itself shows whether it starts.
     if (effect.does === "registersLearner") this.#proofs.delete(effect.node);
   }
 
   /**
-   * For one step: what is called right before each try of it. If a trial is too old for the step, it repeats all trials, and
-   * returns the end of one that did not pass.
+   * Returns what is called right before each attempt of a step. If a preflight is too old for the step, that repeats all of
+   * them, and returns the end of one that did not pass.
    */
   renewal({ does }: Effect): () => Promise<StepEnd | undefined> {
     let renewals = 0;
@@ -42,18 +42,18 @@ export class Trials {
       if (proofs.every(({ at }) => this.#now() - at <= PROOF_MS) || renewals === RENEWALS) return undefined;
       renewals++;
       // Each is on another node. Repeated one after the other, they would make each other stale.
-      const ends = await Promise.all(proofs.map(({ trial }) => this.#repeat(trial)));
+      const ends = await Promise.all(proofs.map(({ preflight }) => this.#repeat(preflight)));
       return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
     };
   }
 
-  /** Returns how the trial ended, unless it passed. */
-  async #repeat(trial: Named): Promise<StepEnd | undefined> {
-    const { action } = trial.step;
+  /** Returns how the preflight ended, unless it passed. */
+  async #repeat(preflight: Named): Promise<StepEnd | undefined> {
+    const { action } = preflight.step;
     if (!isActing(action)) return undefined;
-    const end = await act(this.execution, trial.step, action, trial.name);
+    const end = await act(this.execution, preflight.step, action, preflight.name);
     if (end.kind !== "done" && end.kind !== "skipped") return end;
-    this.done(trial);
+    this.done(preflight);
     return undefined;
   }
 

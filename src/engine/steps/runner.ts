@@ -16,7 +16,7 @@ import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
-import { Trials } from "./preflight_renewal.ts";
+import { PreflightRenewal } from "./preflight_renewal.ts";
 import { followCatchUp } from "./progress.ts";
 import { undo } from "./undo.ts";
 
@@ -35,7 +35,7 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
     new Monitor(given, given.monitored, steps, (nodes, seen) => startBeside(given, nodes, seen));
   const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
   const tried: Step[] = [];
-  const trials = new Trials(execution);
+  const preflights = new PreflightRenewal(execution);
   const removed: string[] = [];
   let acted = false;
   let fetchingMs = 0;
@@ -67,13 +67,13 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
           : undefined;
         // A command without a declared effect may still change what the wait after it asks for.
         if (action.do === "wait" && isPlainCommand(steps[one.name.index - 2])) execution.view.invalidate();
-        const end = await runStep(execution, one, steps[one.name.index], trials);
+        const end = await runStep(execution, one, steps[one.name.index], preflights);
         if (action.do === "fetch") fetchingMs += execution.run.outside.clock.now() - began;
         if (end.kind === "skipped") continue;
         if (end.kind === "done" || end.kind === "failed") acted ||= effect.does !== "nothing";
         if (end.kind === "refused" && end.sent) acted = true;
         if (end.kind === "done") {
-          trials.done(one);
+          preflights.done(one);
           if (effect.does === "removes") removed.push(effect.member);
           continue;
         }
@@ -145,7 +145,7 @@ async function runStep(
   execution: Execution,
   { step, name }: Named,
   next: Step | undefined,
-  trials: Trials,
+  preflights: PreflightRenewal,
 ): Promise<StepEnd> {
   const { clock } = execution.run.outside;
   const began = clock.now();
@@ -159,7 +159,7 @@ async function runStep(
   const refusal = blocked ?? lacking ?? (execution.beforeStep && await execution.beforeStep(step.effect));
   if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
-    ? await act(execution, step, action, name, trials.renewal(step.effect))
+    ? await act(execution, step, action, name, preflights.renewal(step.effect))
     : await ask(execution, step, action, name, next);
   if (end.kind !== "failed") return end;
   const failure = step.afterChange ? { ...end.failure, next: NOT_REPEATED } : end.failure;

@@ -8,7 +8,7 @@ import { asRestart } from "../../classify/tasks.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { forbidsChange } from "../../rules/changes.ts";
 import { unfit } from "../../rules/node_fit.ts";
-import { couldNotReturn } from "../../rules/s12_can_return.ts";
+import { restartPreflightRefusal } from "../../rules/s12_restart_preflight.ts";
 import { startFaults, withoutMargin } from "./member_failures.ts";
 import type { HostTests } from "./host_tests.ts";
 import {
@@ -124,5 +124,6 @@ function cannotStop(
   const { member, node, facts } = voter;
   const stop = { case: "task", task: "reboot", member, node, why: "", disturbs: true } as const;
   return unfit(node, facts) ?? service.forbids(asRestart(stop) ?? stop, seen) ??
-    forbidsChange(seen, stop, service.joinsAs) ?? couldNotReturn(seen, stop, service, target.nodes, wallMs);
+    forbidsChange(seen, stop, service.joinsAs) ??
+    restartPreflightRefusal(seen, stop, service, target.nodes, wallMs);
 }

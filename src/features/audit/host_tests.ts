@@ -13,7 +13,7 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { ReadinessResult } from "../../model/readiness.ts";
 import type { Tri } from "../../model/tri.ts";
 import { checkTimeoutMs } from "../../node/check.ts";
-import { startCheckCommand } from "../../plan/start_check.ts";
+import { restartPreflightCommand } from "../../plan/restart_preflight.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";
@@ -31,7 +31,7 @@ export interface HostTests {
   readonly restart: string | undefined;
   readonly startsAtBoot: Tri;
   readonly hasGuard: boolean;
-  /** The check before a planned stop (S12), without its test start. Undefined with `policy.startCheck: false`. */
+  /** The restart preflight (S12), without its test start. Undefined with `policy.startCheck: false`. */
   readonly start: ReadinessResult | undefined;
   /** Of the data: those in memory, and those that systemd would not make at boot. Undefined if they are not known. */
   readonly mounts: readonly { readonly kind: string; readonly point: string }[] | undefined;
@@ -74,7 +74,7 @@ async function testHost(
   ];
   const needs = policy.skipStartCheck || facts.process !== "yes"
     ? []
-    : [{ id: "can-return", neededFor: [], test: startCheckCommand(service, node, seen, "read-only") }];
+    : [{ id: "can-return", neededFor: [], test: restartPreflightCommand(service, node, seen, "read-only") }];
   const [asks, [start], stops] = await Promise.all([
     askOn(fleet, run.service, node, questions.join("\n"), checkTimeoutMs),
     testOn(run, seen, node, needs),

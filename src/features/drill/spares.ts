@@ -8,7 +8,7 @@ import { type DrillCheck, preflightSubject } from "../../model/drill.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, stepContext, voters } from "../../model/observation.ts";
 import type { Readiness } from "../../model/readiness.ts";
-import { triedBy } from "../../playbook/dsl/effect.ts";
+import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing, titleOf } from "../../playbook/dsl/step.ts";
 import { problemTexts } from "../readiness/problems.ts";
 import { checkReadiness } from "../readiness/readiness.ts";
@@ -104,7 +104,7 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
   );
   const [first] = all;
   if (first?.action.do === "refuse") return failed(first.action.why, first.action.unblock);
-  const tests = all.filter(({ effect, action }) => triedBy(effect) === name && isActing(action));
+  const tests = all.filter(({ effect, action }) => preflightNodeOf(effect) === name && isActing(action));
   const last = tests.at(-1);
   if (last === undefined) {
     return {

@@ -97,12 +97,12 @@ quorate_test_run() {
 }
 
 # PORT: starts the unit of a preflight, and refuses unless its process listens on PORT and still runs a second later.
-quorate_trial_listens() {
+quorate_preflight_listens() {
 	quorate_trial_start
-	trial_pid=$(sv_value "$trial_unit" MainPID)
-	while [ -e "$trial_dir" ] && [ -e "/proc/${trial_pid:-0}" ]; do
-		[ "/proc/$trial_pid/ns/net" -ef /proc/self/ns/net ] || ! quorate_listens "$trial_pid" '' "$1" ||
-			{ sleep 1 && [ -e "/proc/$trial_pid" ] && quorate_trial_over && return; }
+	preflight_pid=$(sv_value "$trial_unit" MainPID)
+	while [ -e "$trial_dir" ] && [ -e "/proc/${preflight_pid:-0}" ]; do
+		[ "/proc/$preflight_pid/ns/net" -ef /proc/self/ns/net ] || ! quorate_listens "$preflight_pid" '' "$1" ||
+			{ sleep 1 && [ -e "/proc/$preflight_pid" ] && quorate_trial_over && return; }
 		sleep 0.25
 	done
 	quorate_trial_tells 1 .

@@ -48,9 +48,9 @@ quorate_listens_at() {
 
 # PROCESS PORT…: another program that listens there while the service is stopped would be in its way.
 quorate_ports_free() {
-	trial_process=$1
+	preflight_process=$1
 	shift
-	quorate_listening "$@" && quorate_stopped "$unit" "$trial_process" "$dir" 2>/dev/null || return 0
+	quorate_listening "$@" && quorate_stopped "$unit" "$preflight_process" "$dir" 2>/dev/null || return 0
 	for port; do
 		quorate_listening "$port" || continue
 		quorate_refuse "port $port of $node is in use by another program than $called" "end that program: \`ss -ltnp\` on $node names it"

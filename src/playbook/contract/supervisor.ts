@@ -22,8 +22,8 @@ export interface UnitReading {
 export interface SupervisorCapabilities {
   /** It defines `sv_guard`, `sv_has_guard`, `sv_unguard` and `sv_check_guard`, which keep a member without its data from starting. */
   readonly startGuard: boolean;
-  /** It defines `sv_can_start`, its part of the check before a planned stop. */
-  readonly startCheck: boolean;
+  /** It defines `sv_can_start`, its part of the restart preflight. */
+  readonly restartPreflight: boolean;
   /** The service's unit is one of systemd, so the audit can ask systemd what happens after an exit and at boot. */
   readonly systemdUnit: boolean;
 }
@@ -32,7 +32,7 @@ export interface SupervisorCapabilities {
 export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
   readonly shell: string;
-  /** Left out: Quorate calls the functions of the start guard and the start check, and those that are not defined do nothing. */
+  /** Left out: Quorate calls the functions of the start guard and the restart preflight, and those that are not defined do nothing. */
   readonly capabilities?: SupervisorCapabilities;
   /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
   readonly overrides?: string;

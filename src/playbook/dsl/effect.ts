@@ -46,7 +46,7 @@ export interface JointRestart {
 }
 
 export type Effect =
-  /** `tries`: this node tests whether the service can start there, and refuses if it cannot (S12). */
+  /** `tries`: the node of a preflight. It tests whether the service can start there, and refuses if it cannot (S12). */
   | { readonly does: "nothing"; readonly tries?: string; readonly once?: true }
   /** Writes the bootstrap intent, outside the data directory. */
   | { readonly does: "intends"; readonly node: string; readonly intent: Intent }
@@ -109,16 +109,16 @@ export type Effect =
 
 export const nothing: Effect = { does: "nothing" };
 /**
- * Changes nothing: the node tests whether the service can start there. An old result is renewed before the members change. Set
- * `once` for a test that is too costly for that.
+ * A preflight: the node tests whether the service can start there, and changes nothing. An old result is renewed before the
+ * members change. Set `once` for a test that is too costly for that.
  */
-export const tries = (n: HostNode, options: { readonly once?: true } = {}): Effect => ({
+export const preflightOn = (n: HostNode, options: { readonly once?: true } = {}): Effect => ({
   does: "nothing",
   tries: n.name,
   ...options,
 });
-/** The node that tries. */
-export const triedBy = (e: Effect): string | undefined => e.does === "nothing" ? e.tries : undefined;
+/** The node on which this effect is a preflight, if it is one. */
+export const preflightNodeOf = (e: Effect): string | undefined => e.does === "nothing" ? e.tries : undefined;
 type Plain =
   | "restarts"
   | "fences"

@@ -90,7 +90,7 @@ export function flawOf(step: unknown): string | undefined {
   }
   const onlyFetches = fieldsOf(effect)?.does === "nothing" && fieldsOf(on)?.on !== "management" && !act.input;
   if (fieldsOf(act.command)?.judged !== undefined && !onlyFetches) {
-    return "a judged command only fetches facts: run it on a node, without input, and with the effect nothing or tries(n)";
+    return "a judged command only fetches facts: run it on a node, without input, and with the effect nothing or preflightOn(n)";
   }
   return lacks(fields) ?? wrongPlace(on) ?? wrongEffect(effect) ?? wrongGuard(fields) ??
     (act.do === "run" ? wrongCommand(act.command) : undefined);

@@ -7,7 +7,7 @@
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { sh } from "../dsl/command.ts";
-import { nothing, tries } from "../dsl/effect.ts";
+import { nothing, preflightOn } from "../dsl/effect.ts";
 import { eachInLane, waitSettled } from "./fence_latch_steps.ts";
 import { healthy } from "../dsl/probe.ts";
 import { put, run, step, wait } from "../dsl/step.ts";
@@ -108,7 +108,7 @@ export const roomFor = (nodes: readonly HostNode[], folder: string) =>
     step(`room:${n.name}`, run(sh`quorate_room ${n.name} ${folder}`), {
       title: `check that ${n.name} has room for another version`,
       on: node(n),
-      effect: tries(n),
+      effect: preflightOn(n),
       idempotent: true,
     }),
   ]);

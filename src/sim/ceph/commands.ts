@@ -5,7 +5,7 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { delayed, pairs, stage, startNew, tried } from "../commands.ts";
+import { delayed, pairs, preflight, stage, startNew } from "../commands.ts";
 import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
@@ -42,7 +42,7 @@ export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
   };
   return {
     ceph_stage: soon(([, , id]) => isBare() ? stage(h) : failed(`ceph-${id} holds a store`)),
-    ceph_try: () => tried(w, h),
+    ceph_try: () => preflight(w, h),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");
       if (!w.linked(manager, node)) {

@@ -55,9 +55,10 @@ export function stops(w: World, h: Host, what: string): void {
 /** A process is stopped to be started again at once: its binary must then be able to start. */
 export function restarts(w: World, h: Host): void {
   // Without a quorum, every start is worth a try.
-  const isAvoidable = !h.wasStartChecked && h.peer !== undefined && w.cluster.leaderOf(h.peer) !== undefined;
+  const isAvoidable = !h.passedRestartPreflight && h.peer !== undefined &&
+    w.cluster.leaderOf(h.peer) !== undefined;
   const why = h.peer?.ready ? w.cluster.unsuited?.(h) ?? (isAvoidable ? h.broken : undefined) : undefined;
-  h.wasStartChecked = false;
+  h.passedRestartPreflight = false;
   if (why !== undefined && known(w)) {
     w.violate("no member is restarted that would not come back", `${h.name}: ${why}`);
   }

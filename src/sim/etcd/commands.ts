@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { delayed, loadUnit, programs, setKeys, stage, startNew, tried } from "../commands.ts";
+import { delayed, loadUnit, preflight, programs, setKeys, stage, startNew } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
 import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
@@ -39,7 +39,7 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
       etcdctl(etcd, h.name, [w.model.clientUrl(h.node)], ["snapshot", "save", file], by),
     etcd_unit: soon(() => loadUnit(h)),
     etcd_stage: soon(() => stage(h)),
-    etcd_try: () => tried(w, h),
+    etcd_try: () => preflight(w, h),
     // No unit of a simulated host passes flags.
     etcd_takes: () => ok,
     etcd_set_keys: ([, , , ...lines]) => setKeys(h, lines),

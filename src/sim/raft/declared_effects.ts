@@ -11,7 +11,7 @@ import { sampleCase } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { ServiceLayout } from "../../playbook/contract/service_layout.ts";
 import { type Command, type Late, latesOf, sh } from "../../playbook/dsl/command.ts";
-import { type Effect, triedBy } from "../../playbook/dsl/effect.ts";
+import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { changesRecord, hostOf } from "../../playbook/dsl/effect_traits.ts";
 import { commandsOf } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
@@ -51,7 +51,7 @@ function modelFor(plugin: Service, target: Target): Model {
   };
   const isRefused = (kind: Case): boolean => stepsOf(kind).some(({ action }) => action.do === "refuse");
   const lacking: readonly (Feature | false)[] = [
-    !stepsOf("add").some(({ effect }) => triedBy(effect) !== undefined) && "preflight",
+    !stepsOf("add").some(({ effect }) => preflightNodeOf(effect) !== undefined) && "preflight",
     plugin.ports === undefined && "ports",
     plugin.comparison === undefined && "comparison",
     isRefused("rebuild") && "rebuild",

@@ -9,7 +9,7 @@ import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { addsVoter } from "../checks/member_changes.ts";
-import { tried } from "../commands.ts";
+import { preflight } from "../commands.ts";
 import { failed, ok, type Program, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
@@ -171,7 +171,7 @@ class DefaultRaft extends RaftCluster {
     const learnerOn = ({ members }: Peer, name: string): RecordedMember | undefined =>
       members.find((m) => m.role === "learner" && w.nodeOf(m)?.name === name);
     return {
-      raft_preflight: () => tried(w, h),
+      raft_preflight: () => preflight(w, h),
       raft_install: ([, version = ""]) => {
         this.programs.install(h.name, version);
         return ok;

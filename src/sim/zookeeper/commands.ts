@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { delayed, loadUnit, pairs, setKeys, stage, startNew, tried } from "../commands.ts";
+import { delayed, loadUnit, pairs, preflight, setKeys, stage, startNew } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
 import { failed, ok, type Said } from "../shell.ts";
 import type { Host } from "../host.ts";
@@ -112,7 +112,7 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
       h.marks.delete("restart");
       return stage(h);
     }),
-    zk_try: () => tried(w, h),
+    zk_try: () => preflight(w, h),
     zk_can_tls: () => ok,
     zk_has_netty: () => ok,
     zk_defaults: soon(([, , ...lines]) => {

@@ -89,7 +89,7 @@ sv_exec() {
 	container_tools "${container_unit:-$unit}" 2 && plain_sv_exec "$@"
 }
 
-# A copy of the unit would start a container outside the private network, with the member's name and data. See container_try.
+# A copy of the unit would start a container outside the private network, with the member's name and data. See container_preflight.
 quorate_can_try() {
 	trial_why="it runs in a container"
 	return 1

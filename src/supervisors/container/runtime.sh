@@ -152,7 +152,7 @@ container_owner() (
 
 # TOOL ARGUMENT: the preflight (S12); the caller sets `node`, `unit` and `dir`. Runs this tool of the image in a temporary container
 # with the unit's options, and then on the host. That proves the runtime, the image and the mounts, but not the service's settings.
-container_try() (
+container_preflight() (
 	tool=$1 argument=$2 obstacle=$(container_obstacle "$unit" "$dir" ${quorate_log_dir:+"$quorate_log_dir"})
 	[ -z "$obstacle" ] || { quorate_refuse "$node: $(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | sed -n 2p)"; exit; }
 	container_read "$unit" || exit

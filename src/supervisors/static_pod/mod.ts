@@ -68,7 +68,7 @@ export function staticPod(pod: StaticPod): Supervisor {
   const settings = settingsOf(pod);
   const supervisor = supervisors.get(settings) ?? {
     shell: [settings, primitives, manifests, kubelet, programs].join("\n"),
-    capabilities: { startGuard: false, startCheck: true, systemdUnit: false },
+    capabilities: { startGuard: false, restartPreflight: true, systemdUnit: false },
     programs: ["systemctl"],
     ownUnit: "kubelet.service",
     logs: `/var/log/pods/*_${pod.name}-*/${pod.name}/`,

@@ -16,7 +16,7 @@ import units from "./units.sh" with { type: "text" };
 
 export const systemd: Supervisor = {
   shell: [primitives, units, boot, slowStart, guard, preflight, install].join("\n"),
-  capabilities: { startGuard: true, startCheck: true, systemdUnit: true },
+  capabilities: { startGuard: true, restartPreflight: true, systemdUnit: true },
   programs: ["systemctl"],
   read,
 };

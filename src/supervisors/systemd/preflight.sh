@@ -2,6 +2,7 @@
 # once, in its own network, with an empty folder in place of the data, and with everything else read-only. The caller sets `node`,
 # `unit`, `dir` (the data directory), `called` (the service's name in messages) and `file` (the environment file that Quorate
 # writes), and then calls quorate_trial, _can_try, _trial_files, _trial_unit, _trial_start, and _trial_well or _trial_tells.
+# Custom plugins call and override these functions, and use the `trial_*` variables, so both keep their released names.
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
 quorate_unit_show() {
@@ -64,19 +65,19 @@ quorate_after() {
 	printf '%s\n' "ExecStopPost=-+/bin/sh -c 'exec nsenter -m -t 1 /bin/sh \"\$\$0\"' $(quorate_unit_word "$1")"
 }
 
-# Begins a trial. Sets trial_unit, the name of its unit, and trial_dir, where its files lie.
+# Begins a test start. Sets trial_unit, the name of its unit, and trial_dir, the folder of its files.
 quorate_trial() {
 	quorate_end_if_read_only
 	quorate_check_links "$dir" && quorate_near "$dir" || return
 	trial_real=$quorate_path trial_near=$quorate_near trial_dir=/var/lib/quorate/.trial/$unit trial_unit=quorate-trial-$unit
 	case $unit in *@*) trial_unit=quorate-trial-$(printf '%s\n' "$unit" | tr @ -) ;; esac
 	quorate_trial_over
-	# Not only its end, but also what ends it takes the trial away: a deadline, or a reader that is gone.
+	# Also clean up after a deadline, or if the reader has gone.
 	trap quorate_trial_over EXIT
 	trap 'exit 1' HUP INT PIPE TERM
 }
 
-# Takes a trial away, also one of a run that was killed before it began. Its unit does the same when it ends.
+# Removes a test start, also one that a killed run has left. Its unit does the same when it stops.
 quorate_trial_over() {
 	[ -e "$trial_dir" ] || return 0
 	sv_stop "$trial_unit" 60 2>/dev/null
@@ -96,8 +97,8 @@ quorate_can_try() {
 	! printf '%s\n' "$trial_text" | grep -qE '^[[:blank:]]*ExecStart[[:blank:]]*=[[:blank:]]*[-@:]*\+' || { trial_why="$unit has ExecStart=+"; return 1; }
 }
 
-# [COMMAND]: makes trial_dir, and trial_scratch, the empty folder in place of the data. `over`, which takes all of it away, is the
-# first of it, and runs COMMAND, too. Nothing of a trial has to outlive a crash. A function named by $trial_fill puts files into
+# [COMMAND]: makes trial_dir, and trial_scratch, the empty folder in place of the data. The script `over`, which removes all of it and
+# runs COMMAND, is written first. Nothing has to survive a crash. A function named by $preflight_fill puts files into
 # /proc/self/fd/6, which is that folder before its user gets it.
 quorate_trial_files() {
 	quorate_sync() { :; }
@@ -116,11 +117,11 @@ quorate_trial_files() {
 		${1-}
 		exit 0
 	end
-	quorate_data_dir "$unit" "$trial_real" && quorate_private_dir "$trial_scratch" && ${trial_fill:-:} &&
+	quorate_data_dir "$unit" "$trial_real" && quorate_private_dir "$trial_scratch" && ${preflight_fill:-:} &&
 		quorate_label "$trial_real" /proc/self/fd/6/. && chown -R --reference="$trial_real" /proc/self/fd/6/.
 }
 
-# LINES HOST…: makes the trial's unit, with these lines of the service's own; names of HOSTs are known there. trial_env, if set,
+# LINES HOST…: writes the unit of the test start, with these lines of the service's own; names of HOSTs are known there. trial_env, if set,
 # is read in place of `file`.
 quorate_trial_unit() {
 	trial_lines=$1
@@ -220,9 +221,9 @@ quorate_trial_start() {
 	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null
 }
 
-# CODE PATTERN: ends the trial, whose start came to CODE. Sets trial_said, what the service said, and trial_why, the end of that.
+# CODE PATTERN: ends the test start, which has exited with CODE. Sets trial_said, the output of the service, and trial_why, the end of that.
 # 1: it proves nothing about the service. PATTERN: the service itself was reached, as this shows. All before it, such as a script
-# that asks a server, may fail only because the trial is alone.
+# that asks a server, may fail only because the test start is isolated.
 quorate_trial_tells() {
 	sv_stop "$trial_unit" 30 2>/dev/null
 	# Java repeats variables that it reads, such as the hash of a password.
@@ -233,16 +234,16 @@ quorate_trial_tells() {
 $trial_said"
 	trial_why=$(printf '%s\n' "$trial_said" | tail -n 2 | tr '\n' ' ' | cut -c 1-300)
 	case $trial_said in
-	# What systemd ended, or kept from writing, has not failed by itself.
+	# What systemd ended, or kept from writing, has not failed on its own.
 	*"quorate-ended timeout"* | *"quorate-ended oom-kill"* | *"ead-only file system"*) return 1 ;;
-	# A trial has its own /tmp.
+	# A test start has its own /tmp.
 	*"open /tmp/"* | *"open /var/tmp/"*) return 1 ;;
 	# A container may not give addresses to a network.
 	*quorate-unaddressed*"annot assign requested address"*) return 1 ;;
 	# EXIT_NAMESPACE
 	*"quorate-ended exit-code 226"*) quorate_cannot="systemd cannot mount anything for a unit there" && return 1 ;;
 	esac
-	# What these make for the service is not there in a trial, unless it is left from the start of a running member.
+	# What these make for the service is not there in a test start, unless it is left from the start of a running member.
 	case $1/$trial_text in
 	0/*) ;;
 	*ExecStartPre=* | *RuntimeDirectory=* | *StateDirectory=* | *CacheDirectory=* | *ConfigurationDirectory=*)
@@ -254,10 +255,10 @@ $trial_said"
 	printf '%s\n' "$trial_said" | grep -qE -- "$2"
 }
 
-# Ends a trial that has proven that the service starts. Nobody waits for that end: the next steps need the folders that it leaves,
+# Ends a test start that has proven that the service starts. Nobody waits for that end: the next steps need the folders that it leaves,
 # which are empty.
 quorate_trial_well() {
-	# With `:` a shell would end here if the trial's deadline has taken its files away.
+	# With `:` a shell would end here if the unit's deadline has removed its files.
 	{ true >"$trial_dir/well"; } 2>/dev/null || return 0
 	trap - EXIT
 	timeout 10 systemctl stop --no-block -- "$trial_unit" </dev/null >/dev/null 2>&1 &

@@ -10,7 +10,7 @@ import type { Member, Memory, Observation, Policy } from "../../../src/model/obs
 import type { RequestedWork } from "../../../src/model/request.ts";
 import { readActivity, repeatedError } from "../../../src/node/activity.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
-import { couldNotReturn } from "../../../src/rules/s12_can_return.ts";
+import { restartPreflightRefusal } from "../../../src/rules/s12_restart_preflight.ts";
 import { isDown } from "../../../src/classify/spares/downtime.ts";
 import { cluster, host, input, sick, target } from "../core_samples.ts";
 
@@ -139,7 +139,7 @@ Deno.test("a start that has failed and still makes no progress is reported witho
 Deno.test("a member with a full disk may be taken out for maintenance, but not restarted", () => {
   const seen = running({}, {}, { disk: fullDisk }), member = memberIn(seen);
   const refusal = (requested: RequestedWork): string | undefined =>
-    couldNotReturn(
+    restartPreflightRefusal(
       seen,
       { case: "task", task: "", why: "", member, node, disturbs: true, requested },
       {},

@@ -1,6 +1,16 @@
 /** A step whose command only fetches facts ends as the plugin's `judge` decides. */
 import assert from "node:assert/strict";
-import { judged, type Judgement, node, restarts, run, type Service, sh, step, tries } from "../../../mod.ts";
+import {
+  judged,
+  type Judgement,
+  node,
+  preflightOn,
+  restarts,
+  run,
+  type Service,
+  sh,
+  step,
+} from "../../../mod.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { planStep } from "../../../src/plan/steps.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
@@ -12,7 +22,7 @@ import { ends, World, world } from "./world.ts";
 const fetching = (what: string) => judged(sh`echo ${what}`, { what }, "read the list");
 const asking = step("ask:n4", run(fetching("first")), {
   on: node(host("n4")),
-  effect: tries(host("n4")),
+  effect: preflightOn(host("n4")),
   idempotent: true,
   retry: { forMs: 5_000, everyMs: 1_000, when: "waiting: " },
 });

@@ -1,6 +1,6 @@
 /** S12: a node that sees that it cannot start refuses, and no member gives its seat up for it. */
 import assert from "node:assert/strict";
-import { node, run, type Service, sh, step, tries } from "../../../mod.ts";
+import { node, preflightOn, run, type Service, sh, step } from "../../../mod.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -9,7 +9,7 @@ import { ends, World, world } from "./world.ts";
 const trying = (name: string) =>
   step(`try:${name}`, run(sh`try ${name}`), {
     on: node(host(name)),
-    effect: tries(host(name)),
+    effect: preflightOn(host(name)),
     idempotent: true,
   });
 

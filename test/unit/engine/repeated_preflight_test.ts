@@ -1,6 +1,6 @@
 /** What was proven or judged before something slow is proven or judged anew before it counts. */
 import assert from "node:assert/strict";
-import { node, nothing, recorded, run, sh, step, tries } from "../../../mod.ts";
+import { node, nothing, preflightOn, recorded, run, sh, step } from "../../../mod.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
@@ -9,7 +9,7 @@ import { ends, hosts, World, world } from "./world.ts";
 function replacing(slowMs: number, options = {}): World {
   const n4 = host("n4");
   const proves = [
-    step("try", run(sh`try n4`), { on: node(n4), effect: tries(n4, options), unless: recorded(n4) }),
+    step("try", run(sh`try n4`), { on: node(n4), effect: preflightOn(n4, options), unless: recorded(n4) }),
     step("slow", run(sh`slow`), { on: node(host("n1")), effect: nothing, idempotent: true }),
   ];
   const steps: typeof fakeService.steps = (change, context) => [
@@ -34,13 +34,13 @@ Deno.test("S12: a node proves anew that it can start, where much time has passed
   assert.deepEqual(matter(slow), ["try n4", "slow", "try n4", "remove a3", "register n4"]);
 });
 
-Deno.test("S12: a costly trial is not repeated", async () => {
+Deno.test("S12: a costly preflight is not repeated", async () => {
   const w = replacing(30_000, { once: true });
   await ends(w, "converged");
   assert.deepEqual(matter(w), ["try n4", "slow", "remove a3", "register n4"]);
 });
 
-Deno.test("S12: where trials and looks always take long, the last proof counts", async () => {
+Deno.test("S12: where preflights and checks always take long, the last proof counts", async () => {
   const w = replacing(1_000);
   const { onRun } = w;
   w.onLook = () => w.now += 4_000;
@@ -61,13 +61,13 @@ Deno.test("S12: a node that cannot start any more takes no seat", async () => {
   assert.deepEqual([matter(w), w.names], [["try n4", "slow", "try n4"], "n1 n2 n3"]);
 });
 
-/** n1, n2 and n4 each run a trial of three seconds before n3 is replaced. Commands that overlap share their time. */
-function withSlowTrials() {
-  const trials = ["n1", "n2", "n4"].map(host).map((n) =>
-    step(`try:${n.name}`, run(sh`try ${n.name}`), { on: node(n), effect: tries(n), idempotent: true })
+/** n1, n2 and n4 each run a preflight of three seconds before n3 is replaced. Commands that overlap share their time. */
+function withSlowPreflights() {
+  const preflights = ["n1", "n2", "n4"].map(host).map((n) =>
+    step(`try:${n.name}`, run(sh`try ${n.name}`), { on: node(n), effect: preflightOn(n), idempotent: true })
   );
   const steps: typeof fakeService.steps = (change, context) => [
-    ...(change.case === "replace" ? trials : []),
+    ...(change.case === "replace" ? preflights : []),
     ...fakeService.steps(change, context),
   ];
   const w = new World(target("n1 n2 n4", hosts), "n1 n2 n3", { ...fakeService, steps });
@@ -88,15 +88,15 @@ function withSlowTrials() {
 }
 const ROUND = ["try n1", "try n2", "try n4"];
 
-Deno.test("S12: the trials of several nodes do not make each other stale", async () => {
-  const { w, apply } = withSlowTrials();
+Deno.test("S12: the preflights of several nodes do not make each other stale", async () => {
+  const { w, apply } = withSlowPreflights();
   await apply();
   assert.deepEqual(matter(w), [...ROUND, ...ROUND, "remove a3", "register n4"]);
 });
 
-Deno.test("S12: each of several repeated trials can stop the removal", async () => {
+Deno.test("S12: each of several repeated preflights can stop the removal", async () => {
   for (const failing of ROUND) {
-    const { w, apply } = withSlowTrials();
+    const { w, apply } = withSlowPreflights();
     w.luck = (command, times) =>
       command === failing && times > 1 ? { says: "quorate-refuses\nno key\ncorrect that" } : undefined;
     await apply();

@@ -1,12 +1,12 @@
 /** What a node says before it takes a seat: whether etcd would start there, and what to do where it would not (S12). */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
-import { saysNo } from "../../../src/engine/steps/failed_preflight.ts";
+import { preflightRefusal } from "../../../src/engine/steps/failed_preflight.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
-import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
+import { node, preflightOn, run, sh, step } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";
 
-/** systemd: what it knows of the unit, and how the trial's unit ends. */
+/** systemd: what it knows of the unit, and how the test start's unit ends. */
 const SYSTEMCTL = {
   "--version": 'exec echo "systemd $(cat $root/version) (deb)"',
   cat: "cat $root/text; [ ! -s $root/warns ] || { sleep 0.5; cat $root/warns >&2; }",
@@ -28,7 +28,7 @@ interface Node {
   readonly shown?: Readonly<Record<string, string>>;
   /** What systemd says of the unit's files, beside their text. */
   readonly warns?: string;
-  /** What the trial's log holds at its end, and how its start ended. */
+  /** What the test start's log holds at its end, and how its start ended. */
   readonly says?: string;
   readonly code?: number;
   /** The peer URLs of members. @default one that answers */
@@ -82,8 +82,8 @@ async function tries(of: Node, more: (host: Host) => readonly string[] = () => [
   assert.deepEqual([host.list("state"), host.list("run")], [before, []], "nothing is left of it");
   assert.ok(!host.list(".").some((name) => name.startsWith("data.")), "nor of its disk");
   const stderr = new TextEncoder().encode(err);
-  const asked = step("try", run(sh`etcd_try`), { on: node(n1), effect: triesOn(n1), idempotent: true });
-  const no = saysNo(asked, { kind: "exited", code, stdout, stderr });
+  const asked = step("try", run(sh`etcd_try`), { on: node(n1), effect: preflightOn(n1), idempotent: true });
+  const no = preflightRefusal(asked, { kind: "exited", code, stdout, stderr });
   assert.equal(code === 0, no === undefined, err);
   const tried = host.list(".").includes("tried") ? host.read("tried").replaceAll(host.root, "") : undefined;
   const env = tried === undefined ? "" : host.read("env");
@@ -149,7 +149,7 @@ Deno.test("S12: a unit that must be told by a mount which cluster to join is ref
   assert.match(no ?? "", /which cluster to join, and it cannot be told otherwise: that takes systemd 240$/);
 });
 
-Deno.test("S12: what is known to fail is told without a trial", async () => {
+Deno.test("S12: what is known to fail is reported without a test start", async () => {
   using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr;
   for (
@@ -265,7 +265,7 @@ Deno.test("S12: a node and a member trust each other by an issuing CA alone, and
   }
 });
 
-Deno.test("a trial runs etcd as its unit does, and nothing beside it", async () => {
+Deno.test("a test start runs etcd as its unit does, and nothing beside it", async () => {
   const text = `EnvironmentFile=-ROOT/etc/env
 LimitNOFILE=65536
 ExecStartPre=/bin/hook \\
@@ -307,7 +307,7 @@ Deno.test("a node that starts etcd takes the seat, also where its unit asks etcd
   }
 });
 
-Deno.test("a trial keeps what the environment file says beside a flag", async () => {
+Deno.test("a test start keeps what the environment file says beside a flag", async () => {
   const { env } = await tries({ shown: FLAGGED }, (host) => {
     host.write("etc/env", "ETCD_NAME=n1\nOWN=value\n");
     return [];

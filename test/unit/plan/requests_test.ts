@@ -73,7 +73,7 @@ Deno.test("a healthy member is rebuilt only after the tests of its start and of 
   assert.notEqual(first(broken)?.id, "can-return:n2");
 });
 
-Deno.test("a restart has a start check unless the member is known not to serve", () => {
+Deno.test("a restart has a preflight unless the member is known not to serve", () => {
   const restart = step("restart", run(sh`restart`), {
     on: node(host("n2")),
     effect: restarts(host("n2")),

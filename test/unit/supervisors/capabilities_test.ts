@@ -1,8 +1,8 @@
-/** What Quorate calls under a supervisor follows from its capabilities, and a read-only start check starts nothing. */
+/** What Quorate calls under a supervisor follows from its capabilities, and a read-only restart preflight starts nothing. */
 import assert from "node:assert/strict";
 import { type Service, sh, type Supervisor } from "../../../mod.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
-import { startCheckCommand } from "../../../src/plan/start_check.ts";
+import { restartPreflightCommand } from "../../../src/plan/restart_preflight.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 import { cluster, target } from "../core_samples.ts";
@@ -17,7 +17,7 @@ const saying = (...names: readonly string[]): string =>
   defining(Object.fromEntries(names.map((name) => [name, `echo ${name}`])));
 const supervisorOf = (shell: string): Supervisor => ({ shell, programs: [], read: systemd.read });
 
-/** Runs the start check of a member with data, and then `after`. Returns the exit code and all output. */
+/** Runs the restart preflight of a member with data, and then `after`. Returns the exit code and all output. */
 async function check(
   differences: Partial<Service>,
   isReadOnly: boolean,
@@ -33,7 +33,7 @@ async function check(
     dataFiles: { data: "log" },
     ...differences,
   };
-  const command = startCheckCommand(service, n1, seen, isReadOnly ? "read-only" : { settings: {} });
+  const command = restartPreflightCommand(service, n1, seen, isReadOnly ? "read-only" : { settings: {} });
   const text = renderCommand(command, () => "") + after;
   const { code, out, err } = await host.sh(preambleFor(text, service) + text);
   return [code, (out + err).trim()];
@@ -47,17 +47,17 @@ Deno.test("a supervisor without declared capabilities gets the calls of the func
     "sv_can_start\nsv_guard\nsv_unguard",
   ]);
   assert.deepEqual(await check({ supervisor: supervisorOf("") }, false, guards), [0, ""]);
-  const capabilities = { startGuard: false, startCheck: false, systemdUnit: false };
+  const capabilities = { startGuard: false, restartPreflight: false, systemdUnit: false };
   assert.deepEqual(await check({ supervisor: { ...able, capabilities } }, false, guards), [0, ""]);
 });
 
 Deno.test("a declared capability without its function fails", async () => {
-  const capabilities = { startGuard: false, startCheck: true, systemdUnit: false };
+  const capabilities = { startGuard: false, restartPreflight: true, systemdUnit: false };
   const supervisor = { ...supervisorOf(""), capabilities };
   assert.deepEqual(await check({ supervisor }, false), [1, "sv_can_start needs systemd"]);
 });
 
-Deno.test("a read-only start check ends before the test start, under any supervisor", async () => {
+Deno.test("a read-only restart preflight ends before the test start, under any supervisor", async () => {
   const startCheck = () => sh`echo reads && quorate_trial && echo starts`;
   const own = supervisorOf(saying("quorate_trial"));
   const underSystemd = { ...systemd, overrides: defining({ sv_can_start: ":" }) };
@@ -67,7 +67,7 @@ Deno.test("a read-only start check ends before the test start, under any supervi
   assert.deepEqual(await check({ supervisor: own, startCheck }, false), [0, "reads\nquorate_trial\nstarts"]);
 });
 
-Deno.test("a read-only start check reports a cause, and mentions no stop", async () => {
+Deno.test("a read-only restart preflight reports a cause, and mentions no stop", async () => {
   const failing = { supervisor: supervisorOf(""), startCheck: () => sh`quorate_stays why fix` };
   assert.match((await check(failing, true))[1], /^quorate-refuses\nwhy\nfix\./);
   assert.match((await check(failing, false))[1], /could not start again: why\nfix; nothing was stopped/);

@@ -97,7 +97,7 @@ Deno.test("a variable that the unit passes by name reaches no command line", asy
   const start = "podman run --name kv --network host -v /srv/kv:/data -e TOKEN --env=PHRASE kv:1";
   const script = host.write("start", `#!/bin/sh\nexport PHRASE='s3cret "2"'\nexec ${start}\n`);
   const preflight =
-    "quorate_data_dir() { :; }; container_tools() { container_cache=$PWD; }; unit=kv.service dir=/srv/kv; container_try /bin/true -v";
+    "quorate_data_dir() { :; }; container_tools() { container_cache=$PWD; }; unit=kv.service dir=/srv/kv; container_preflight /bin/true -v";
   assert.equal(await run(host, script, `${preflight} && container_amend kv.service ${drop} A=1`, unit), "");
   assert.match(host.read("argv"), /^run --rm .* -e TOKEN --env=PHRASE /m);
   assert.match(

@@ -1,9 +1,9 @@
 /** What a node says before it takes a dead member's seat: whether ZooKeeper would start there (S12). */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { saysNo } from "../../../src/engine/steps/failed_preflight.ts";
+import { preflightRefusal } from "../../../src/engine/steps/failed_preflight.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
-import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
+import { node, preflightOn, run, sh, step } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";
 
 /** systemd: what it knows of the unit, and a service that ends at once. */
@@ -51,8 +51,8 @@ async function tries(of: Node) {
   assert.deepEqual([...after, host.list("run")], [...before, []], "nothing is left of it");
   assert.ok(!host.list(".").some((name) => name.startsWith("data.")), "nor of its disk");
   if (of.config !== undefined) assert.equal(host.read("etc/kv/zoo.cfg"), of.config);
-  const asked = step("try", run(sh`zk_try`), { on: node(n1), effect: triesOn(n1), idempotent: true });
-  const no = saysNo(asked, { kind: "exited", code, stdout, stderr: new TextEncoder().encode(err) });
+  const asked = step("try", run(sh`zk_try`), { on: node(n1), effect: preflightOn(n1), idempotent: true });
+  const no = preflightRefusal(asked, { kind: "exited", code, stdout, stderr: new TextEncoder().encode(err) });
   assert.equal(code === 0, no === undefined, err);
   const read = (name: string) => host.list(".").includes(name) ? host.read(name) : undefined;
   return {
@@ -130,7 +130,7 @@ Deno.test("S12: a working directory that systemd makes for the unit need not be 
   assert.equal(other.no, "n1 has no directory /opt/none, in which kv.service runs ZooKeeper");
 });
 
-Deno.test("a trial has the node's own zoo.cfg, but this server alone in its list, and nothing that it can serve without", async () => {
+Deno.test("a test start has the node's own zoo.cfg, but this server alone in its list, and nothing that it can serve without", async () => {
   const { tried } = await tries({
     config: "tickTime=500\nadmin.enableServer=true\nserver.1=a:1:2\nserver.2=b:1:2\nclientPort=1\n",
   });
@@ -140,7 +140,7 @@ Deno.test("a trial has the node's own zoo.cfg, but this server alone in its list
   );
 });
 
-Deno.test("a trial ends although nobody ends it, and only root reads what Java said in it", async () => {
+Deno.test("a test start ends although nobody ends it, and only root reads what Java said in it", async () => {
   const { began } = await tries({});
   assert.match(began ?? "", /^RuntimeMaxSec=60$/m);
   assert.match(began ?? "", /^log=600$/m);

@@ -7,7 +7,7 @@ import { votersIn, withRestarts } from "../../../plugins/zookeeper/restart_advic
 import { firstSettings, zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import { withStartChecks } from "../../../src/plan/start_check.ts";
+import { withRestartPreflights } from "../../../src/plan/restart_preflight.ts";
 import { view } from "../core_samples.ts";
 import { nodes } from "./options.ts";
 import {
@@ -56,7 +56,7 @@ Deno.test("before a pause, each server that is restarted proves that it could st
   const seen = losing([1, 2, 3], 2);
   const change = replace(seen, 2, "n4", true);
   const service = zookeeper.bind({ name: "kv", options: pausing, nodes });
-  const steps = withStartChecks(stepsOf(change, seen, pausing), service, target, change, seen);
+  const steps = withRestartPreflights(stepsOf(change, seen, pausing), service, target, change, seen);
   assert.deepEqual(steps.slice(0, 2).map((s) => s.id), ["can-return:n1", "can-return:n3"]);
 });
 

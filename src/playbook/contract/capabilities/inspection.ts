@@ -11,7 +11,7 @@ export interface InspectionCapability {
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
   /**
-   * A command that tests on its node whether a running member could start again, with these changes to its settings (S12). It may use
+   * The plugin's part of the restart preflight (S12): tests whether a running member could start with these settings. It may use
    * `$node`, `$unit`, `$dir` and `$pid`, and refuses with `quorate_stays WHY FIX`. Left out: only the unit and the files are tested.
    */
   startCheck?(

@@ -1,4 +1,4 @@
-# Tests that a running member could start again (S12); see src/plan/start_check.ts. These functions change nothing.
+# The restart preflight (S12): tests that a running member could start again, and changes nothing. See src/plan/restart_preflight.ts.
 # With $quorate_read_only, no stop follows, and no test start.
 
 # NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow,

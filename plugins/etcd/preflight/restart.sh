@@ -1,4 +1,4 @@
-# Tests that a running member could start again (S12), after quorate_can_return.
+# The restart preflight (S12): tests that a running member could start again, after quorate_can_return.
 
 # BINARY FILE NAME PEERURL CLIENTURL [KEY=VALUE…]: there is room for the log, and UNIT starts etcd once, alone, with these changes to FILE.
 # There is no test start if BINARY is empty or `container`.
@@ -7,10 +7,10 @@ etcd_can_return() (
 	shift 5
 	# etcd keeps the next segment of its log allocated, and frees it when it stops.
 	[ -e "$wal/0.tmp" ] || [ -e "$wal/1.tmp" ] || quorate_has_room "$wal" 62500 "the next segment of etcd's log" || exit
-	etcd_untried() { quorate_warn "whether etcd would start again on $node is not known: $1"; }
+	etcd_preflight_skipped() { quorate_warn "whether etcd would start again on $node is not known: $1"; }
 	case $binary in
 	'') exit 0 ;;
-	container) etcd_untried "it runs in a container, so its settings were not tested"; exit ;;
+	container) etcd_preflight_skipped "it runs in a container, so its settings were not tested"; exit ;;
 	esac
 	said=$(etcd_version 10 "$binary" 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
 	etcd_start_alone "$@"
@@ -35,9 +35,9 @@ etcd_start_alone() (
 		done
 	}
 	quorate_trial || exit
-	if { quorate_can_try && quorate_has_spare_memory 0 && etcd_trial_files "$@"; } 2>/dev/null; then
-		etcd_trial && quorate_trial_over
+	if { quorate_can_try && quorate_has_spare_memory 0 && etcd_preflight_files "$@"; } 2>/dev/null; then
+		etcd_preflight_start && quorate_trial_over
 	else
-		etcd_untried "${quorate_cannot:-${trial_why:-its files cannot be written}}"
+		etcd_preflight_skipped "${quorate_cannot:-${trial_why:-its files cannot be written}}"
 	fi
 )

@@ -1,7 +1,7 @@
 /**
- * S12 for a planned stop: a member is not stopped if it could not come back. A running process hides most causes, because it keeps its
+ * The rule of the restart preflight (S12): a member is not stopped if it could not come back. A running process hides most causes, because it keeps its
  * binary, its settings and its connections. This rule judges what the node check has found; the step `can-return`
- * (`src/plan/start_check.ts`) tests the rest on the node.
+ * (`src/plan/restart_preflight.ts`) tests the rest on the node.
  *
  * @module
  */
@@ -34,7 +34,7 @@ function stoppedBy(c: Change): HostNode | undefined {
 }
 
 /** Why the member that this change stops might not come back, or undefined. */
-export function couldNotReturn(
+export function restartPreflightRefusal(
   seen: Observation,
   change: Change,
   service: Pick<Service, "certificates" | "placeOn">,

@@ -1,6 +1,6 @@
 /**
- * The steps that test, before a change begins, that each member which it stops could start again (S12). They come from the declared
- * effects, so they also protect the steps of custom playbooks and tasks. A working member that is rebuilt must also be able to join
+ * The restart preflight (S12): tests, before a change begins, that each member which it stops could start again. Its steps come from
+ * the declared effects, so they also protect custom playbooks and tasks. A working member that is rebuilt must also be able to join
  * again: the preflight of that join comes only after its data is set aside.
  *
  * @module
@@ -9,7 +9,7 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
-import { type Effect, tries } from "../playbook/dsl/effect.ts";
+import { type Effect, preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
@@ -17,7 +17,7 @@ import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 
-export function withStartChecks(
+export function withRestartPreflights(
   steps: readonly Step[],
   service: Service,
   { nodes, policy }: Pick<Target, "nodes" | "policy">,
@@ -38,8 +38,8 @@ export function withStartChecks(
   const settingsOf = (n: HostNode) =>
     change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
   return [
-    ...rebuilt === undefined ? [] : [rejoinCheck(service, rebuilt, seen)],
-    ...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))),
+    ...rebuilt === undefined ? [] : [rejoinPreflight(service, rebuilt, seen)],
+    ...stopped.map((n) => restartPreflight(placedOn(service, n), n, seen, settingsOf(n))),
     ...steps,
   ];
 }
@@ -53,32 +53,32 @@ function mayServe(seen: Observation, name: string): boolean {
 
 export const stops = (e: Effect): boolean => interrupts(e) || (e.does === "starts" && e.stopsFirst === true);
 
-const startCheck = (
+const restartPreflight = (
   service: Service,
   n: HostNode,
   seen: Observation,
   settings: Readonly<Record<string, string>>,
 ): Step =>
-  step(`can-return:${n.name}`, run(startCheckCommand(service, n, seen, { settings })), {
+  step(`can-return:${n.name}`, run(restartPreflightCommand(service, n, seen, { settings })), {
     title: `check that the member on ${n.name} could start again`,
     on: node(n),
-    effect: tries(n),
+    effect: preflightOn(n),
     idempotent: true,
     timeoutMs: 120_000,
   });
 
-/** The start check, and the readiness tests of a repair. Files of others do not matter, because they are set aside with the data. */
-function rejoinCheck(service: Service, n: HostNode, seen: Observation): Step {
+/** The restart preflight, and the readiness tests of a repair. Files of others do not matter, because they are set aside with the data. */
+function rejoinPreflight(service: Service, n: HostNode, seen: Observation): Step {
   const placed = placedOn(service, n);
   const variables = sh`service=${service.name} node=${n.name} unit=${placed.unit} dir=${placed.dataDir}`;
   const command = (service.memberNeeds?.(n, seen) ?? [])
     .filter(({ id, neededFor }) => neededFor.includes("repair") && id !== "own-files")
     .reduce(
       (all, { test }) => sh`${all} && ( ${variables}\n${test}\n)`,
-      startCheckCommand(placed, n, seen, { settings: {} }),
+      restartPreflightCommand(placed, n, seen, { settings: {} }),
     );
   return {
-    ...startCheck(placed, n, seen, {}),
+    ...restartPreflight(placed, n, seen, {}),
     title: `check that ${n.name} could start and join again`,
     action: run(command),
   };
@@ -88,7 +88,7 @@ function rejoinCheck(service: Service, n: HostNode, seen: Observation): Step {
  * `service` is placed on the node. Before a stop, `purpose` has the settings that the change writes. A read-only check, as in an audit,
  * does not load an edited unit, and ends before the test start.
  */
-export function startCheckCommand(
+export function restartPreflightCommand(
   service: Service,
   n: HostNode,
   seen: Observation,
@@ -100,7 +100,7 @@ export function startCheckCommand(
   const checks = [
     ...isReadOnly ? [sh`quorate_read_only=yes`] : [],
     sh`quorate_can_return ${n.name} ${unit} ${process} ${dataDir}`,
-    ...supervisor.capabilities?.startCheck === false
+    ...supervisor.capabilities?.restartPreflight === false
       ? []
       : [isReadOnly ? sh`sv_can_start` : sh`sv_can_start reload`],
     ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))

@@ -1,4 +1,4 @@
-# Tests that a running monitor could start again (S12), after quorate_can_return.
+# The restart preflight (S12): tests that a running monitor could start again, after quorate_can_return.
 
 # ID: its binary runs, Ceph can read its settings, the disk has the free space that those ask for, and its store and key are usable.
 ceph_can_return() (

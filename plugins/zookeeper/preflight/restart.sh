@@ -1,4 +1,4 @@
-# Tests that a running server could start again (S12), after quorate_can_return.
+# The restart preflight (S12): tests that a running server could start again, after quorate_can_return.
 
 # SERVICE CONFIG QUORUMPORT SERVER PEERS [KEY=VALUE…]: there is room for a snapshot, the key stores are usable, and UNIT starts ZooKeeper
 # once, as SERVER alone, with these changes to CONFIG. PEERS are the election ports of the other servers.
@@ -14,7 +14,7 @@ zk_can_return() (
 	# A server writes a snapshot when it starts.
 	size=$(stat -c %s -- "$dir"/version-2/snapshot.* 2>/dev/null | sort -n | tail -n 1)
 	quorate_has_room "$dir" $((${size:-0} / 1024 + 1024)) "the snapshot of its start" && zk_can_load_stores || exit
-	zk_untried() { quorate_warn "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
+	zk_preflight_skipped() { quorate_warn "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
 	zk_start_alone "$@"
 )
 
@@ -22,10 +22,10 @@ zk_can_return() (
 zk_start_alone() (
 	zk_ports_free() { quorate_trial_over; }
 	quorate_unit_show && quorate_unit_fits && quorate_trial || exit
-	if quorate_can_try && quorate_has_spare_memory && zk_trial_files "$@" standaloneEnabled=false reconfigEnabled=false; then
-		zk_trial
+	if quorate_can_try && quorate_has_spare_memory && zk_preflight_files "$@" standaloneEnabled=false reconfigEnabled=false; then
+		zk_preflight_start
 	else
-		zk_untried "${trial_why:-its files cannot be written}"
+		zk_preflight_skipped "${trial_why:-its files cannot be written}"
 	fi
 )
 

@@ -185,7 +185,9 @@ class Loop {
     const mayBeElection = verdict.kind === "wait" &&
       clock.now() - (this.#waitingSince ?? Infinity) < ELECTION_GRACE_MS;
     state.run.outside.onObserved?.(seen);
-    state.emit(observedEvent(seen, verdict.kind, ms, mayBeElection ? undefined : outageOf(seen, verdict)));
+    const outage = mayBeElection ? undefined : outageOf(seen, verdict);
+    state.run.outside.onChecked?.(seen, outage);
+    state.emit(observedEvent(seen, verdict.kind, ms, outage));
     return seen;
   }
 

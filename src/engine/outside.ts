@@ -7,6 +7,7 @@
 import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import type { HostNode } from "../model/node.ts";
+import type { Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import type { Member, Observation, Target } from "../model/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
@@ -55,6 +56,8 @@ export interface Outside {
   ask?(service: Service, node: HostNode, text: string, timeoutMs: number): Promise<Asks | undefined>;
   /** Gets each observation that the loop decides by. */
   onObserved?(seen: Observation): void;
+  /** Gets each check of all members, also those during a change. `outage`: the quorum is proven lost. It must not throw. */
+  onChecked?(seen: Observation, outage: Refusal | undefined): void;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
   /** "host:pid", written into locks. */

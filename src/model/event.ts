@@ -6,6 +6,7 @@
 import type { Diagnosis } from "./diagnosis.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Quorum } from "./quorum.ts";
+import type { SettingChange } from "./settings.ts";
 
 /** One event; `time` is ISO 8601 in UTC, `run` the same for all events of one run, durations in milliseconds. */
 export type Event = {
@@ -23,7 +24,16 @@ export interface StepName {
 }
 
 export type Happening =
-  | { readonly event: "runStarted"; readonly config: string; readonly version: string }
+  | {
+    readonly event: "runStarted";
+    readonly config: string;
+    readonly version: string;
+    /** Who started the process, such as `alice@mgmt`, and its command line without secrets. Left out by earlier releases. */
+    readonly user?: string;
+    readonly command?: string;
+    /** How the service's config differs from that of the run before. Left out: it does not. */
+    readonly configChanges?: readonly SettingChange[];
+  }
   | {
     readonly event: "observed";
     readonly case: string;

@@ -45,6 +45,10 @@ export function servicePaths(dir: string, service: string) {
     backups: join(dir, "backups", `${name}.json`),
     /** Open incidents, and undelivered alerts. */
     alerts: join(dir, "alerts", `${name}.json`),
+    /** The changes of its members and its quorum. Rotated files have a suffix, such as `.1`. */
+    history: join(dir, "history", `${name}.jsonl`),
+    /** What the history compares the next check with. */
+    lastCheck: join(dir, "history", "last", `${name}.json`),
     /** The last results of the readiness checks. */
     readiness: join(dir, "readiness", `${name}.json`),
     lastDrill: join(dir, "drills", "last", `${name}.json`),

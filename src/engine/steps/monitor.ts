@@ -141,6 +141,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
       : `${what}${outage ? ", and the quorum is lost" : ""}`;
     const isUrgent = hasReturned || worse !== this.worse;
     this.worse = worse;
+    this.execution.run.outside.onChecked?.(seen, outage);
     this.#report(seen, ms, outage, isUrgent);
     this.#startBeside(stopped.filter(({ name }) => !this.#started.has(name)), seen);
   }

@@ -21,5 +21,5 @@ zk_known_keys() (
 	for jar in $(printf '%s\n' "$1" | tr : ' '); do
 		case $jar in *.jar) zk_unpack "$jar" '*.class' ;; esac
 	done | grep -aoE '(apache\.)?zookeeper\.[A-Za-z0-9_.-]*[A-Za-z0-9]' | sed -n 's/^zookeeper\.//p' | sort -u
-	zk_unpack "$own" '*/common/X509Util.class' | grep -aoE '[a-z][A-Za-z.]+' | sort -u | sed 's/.*/ssl.&\nssl.quorum.&/'
+	zk_unpack "$own" '*/common/*X509Util.class' | grep -aoE '[a-z][A-Za-z.]+' | sort -u | sed 's/.*/ssl.&\nssl.quorum.&/'
 )

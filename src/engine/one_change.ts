@@ -30,7 +30,7 @@ import type { RunState } from "./run_state.ts";
 import { awaitSettings } from "./settings_review.ts";
 import { reusedSnapshot } from "./spares.ts";
 import { reportStart } from "./steps/change.ts";
-import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
+import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
 
 /** "done"; the end of the run; or undefined if the nodes must be checked again. */
@@ -104,13 +104,15 @@ async function prepare(
   const forbidden = badOrder(listed, backup && seen.state === "held") ??
     joinsTooEarly(seen, steps.map((s) => s.effect)) ?? await backupsForbid(run, change, seen);
   if (forbidden !== undefined) return state.end.refused([forbidden]);
+  // The tests that follow can take minutes on a slow host.
+  await using _monitor = monitorOf(state.execution, steps);
   const lost = await unfound(run, change, seen);
-  if (lost !== undefined) return refuse(state, change, lost);
+  if (lost !== undefined) return await refuse(state, change, lost);
   const lacking = afterOwnSteps(steps) === undefined ? await lackingFor(run, change, seen) : undefined;
   if (lacking !== undefined) {
     return isUnattendedRebuild(change)
       ? await recordUnproven(state, change, `${lacking.evidence} (${lacking.unblock})`)
-      : refuse(state, change, lacking);
+      : await refuse(state, change, lacking);
   }
   const { refusal, warning } = await testSettings(run, change, seen);
   if (refusal !== undefined) return refuseSettings(state, change, refusal);

@@ -31,8 +31,7 @@ export type ChangeEnd =
 
 /** Runs the steps of one change. */
 export async function runSteps(given: Execution, steps: readonly Step[]): Promise<ChangeEnd> {
-  await using monitor = given.monitored &&
-    new Monitor(given, given.monitored, steps, (nodes, seen) => startBeside(given, nodes, seen));
+  await using monitor = monitorOf(given, steps);
   const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
   const tried: Step[] = [];
   const preflights = new PreflightRenewal(execution);
@@ -109,6 +108,11 @@ const gaveWayText = (why: string, hooks: readonly Step[]): string =>
   (hooks.length === 0
     ? ""
     : `. If the change is complete by then, run these steps by hand: ${hooks.map((s) => s.id).join(", ")}`);
+
+/** Keeps checking the service during the change with these steps, until it is disposed. */
+export const monitorOf = (execution: Execution, steps: readonly Step[]): Monitor | undefined =>
+  execution.monitored &&
+  new Monitor(execution, execution.monitored, steps, (nodes, seen) => startBeside(execution, nodes, seen));
 
 /** Starts stopped members while a command of another change runs. monitor.ts says why that is safe. */
 async function startBeside(

@@ -49,6 +49,8 @@ export abstract class Cluster<P extends Peer = Peer> {
   abstract readonly notifies: boolean;
   /** Member ids are names, and can be given again. */
   readonly namesMembers?: true;
+  /** A learner is listed only because it runs, and for a moment afterwards. */
+  readonly listsRunningLearners?: boolean;
   /** Leadership is handed over by a command, before a leader is touched (S11). */
   abstract readonly handsOver: boolean;
   /** A member that has lost its data starts again with its old id, and empty. */

@@ -93,7 +93,8 @@ export function setsAside(w: World, h: Host, by: RunHistory): void {
   }
   if (mayRebuild) judgeRebuild(w, h);
   else if (
-    served === realm && disk.torn !== true && !isFormer && w.record()?.some((m) => m.id === memberId)
+    served === realm && disk.torn !== true && !isFormer &&
+    w.record()?.some((m) => m.id === memberId && (m.role !== "learner" || !w.cluster.listsRunningLearners))
   ) {
     w.violate("data of a current member stays", `${h.name} sets the data of member ${memberId} aside`);
   }

@@ -52,6 +52,7 @@ class DefaultRaft extends RaftCluster {
   readonly exitsWhenRemoved = false;
   readonly handsOver: boolean;
   readonly #registers: boolean;
+  override readonly listsRunningLearners: boolean;
   /** The start does not wait for the data, and a join whose time is used up waits only one second for it (S8). */
   protected override fetchMs = (): number => 300;
 
@@ -64,6 +65,7 @@ class DefaultRaft extends RaftCluster {
     super(world);
     this.handsOver = handsOver;
     this.#registers = registers;
+    this.listsRunningLearners = !registers;
   }
 
   open(h: Host): Disk | string {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
-import { ZEROED } from "./etcd_field_kit.ts";
+import { write, ZEROED } from "./etcd_field_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { type Managed, THREE } from "./managed.ts";
@@ -123,6 +123,18 @@ furtherTest(
     assert.deepEqual(await site.members("n1"), members);
   },
 );
+
+furtherTest("etcd that has lost acknowledged writes is not started to regain the quorum", async () => {
+  await using site = await Site.up("false-lost", { hosts: 3, etcd: "3.5" });
+  const config = await site.formed(THREE), { lab } = site;
+  await lab.must("n2", `systemctl stop etcd && cp -a ${DATA}/member /root/old && systemctl start etcd`);
+  await site.lead("n1", THREE);
+  await write(site, "n2", "later", 5);
+  await fail(site, "n2", "", "rm -r member && mv /root/old member");
+  await lab.must("n1", "systemctl mask --now etcd");
+  assert.match(await site.prints(config, 4, "apply"), /tocommit/);
+  await lab.must("n2", "systemctl is-failed -q etcd");
+});
 
 furtherTest("etcd with damaged data is rebuilt while systemd keeps restarting it", async () => {
   await using site = await Site.up("false-loop", { hosts: 3, etcd: "3.6" });

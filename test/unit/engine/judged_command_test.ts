@@ -82,14 +82,17 @@ Deno.test("a command that succeeds does not pass without a judgement", async () 
   }
 });
 
-Deno.test("a judged command fails where no judge reads it, and the runbook says what to check", async () => {
+Deno.test("a judged command fails where no judge reads it, and the runbook asks for a confirmation", async () => {
   const text = renderCommand(sh`true && ${fetching("first")}`, () => "");
   const codeWith = async (variable: string) =>
     (await new Deno.Command("sh", { args: ["-c", `${variable}\n${shellFor(text, "")}${text}`] }).output())
       .code;
   assert.deepEqual([await codeWith(""), await codeWith("quorate_has_judge=yes")], [1, 0]);
   const t = target("n1 n2 n3 n4");
-  assert.match(planStep(asking, cluster(t, "n1 n2 n3"), fakeService, t).runbook ?? "", /^# .*read the list$/);
+  assert.match(
+    planStep(asking, cluster(t, "n1 n2 n3"), fakeService, t).runbook ?? "",
+    /read the list[^]*\[ "\$answer" = yes \]$/,
+  );
 });
 
 Deno.test("a judged step changes nothing", () => {

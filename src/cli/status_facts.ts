@@ -19,6 +19,7 @@ import { type StatusPage, statusPage } from "../features/status/page.ts";
 import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
+import { measurePaths } from "../engine/facts/path_matrix.ts";
 
 /**
  * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A page that
@@ -32,15 +33,16 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   try {
     const checked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, { record: { unsent } }] = await Promise.all([
+    const [seen, uptimes, readiness, paths, { record: { unsent } }] = await Promise.all([
       withDiagnostics(run, checked.seen),
       uptimesOf(run, checked.seen),
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
+      measurePaths(run, checked.seen, checked.testedPaths),
       openSentRecord(dir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    return { plugin, target, ...checked, seen, uptimes, readiness, unsent, protections };
+    return { plugin, target, ...checked, seen, uptimes, readiness, paths, unsent, protections };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

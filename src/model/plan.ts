@@ -6,6 +6,7 @@
 import type { Change, Verdict } from "./change.ts";
 import type { Memory, Observation, Target } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
+import type { TestedPath } from "./path_matrix.ts";
 import type { Refusal } from "./refusal.ts";
 import type { SettingChange } from "./settings.ts";
 
@@ -18,6 +19,8 @@ export interface CheckResult {
   readonly memory: Memory;
   /** By node: what it lacks to join. */
   readonly lacking?: Readonly<Record<string, Refusal>>;
+  /** The connections that the network check has tried (S28). */
+  readonly testedPaths?: readonly TestedPath[];
   /** The wall clock of the look, milliseconds since 1970. */
   readonly wallMs: number;
 }

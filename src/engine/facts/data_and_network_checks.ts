@@ -7,12 +7,13 @@
 import type { BlockedPath } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
+import type { TestedPath } from "../../model/path_matrix.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { divergenceOf, type Fingerprints, provenEqual } from "../../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
-import { pathsBetween, withoutAlternatives, wrongEndpoints } from "./network_paths.ts";
+import { pathsBetween, resultsOf, withoutAlternatives, wrongEndpoints } from "./network_paths.ts";
 import type { View } from "./view.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
@@ -115,6 +116,7 @@ interface NetworkFindings extends Inspection {
   readonly all?: readonly BlockedPath[];
   /** Why the joiners must not get a vote. */
   readonly refusal?: Refusal;
+  readonly tested?: readonly TestedPath[];
 }
 
 /** Tests every port between any two of the voters and the joiners. `listen`: see `PathQuery`. */
@@ -148,6 +150,7 @@ export async function checkNetwork(
   const refusal = joinBlocked(all, joining, target.desired.map((n) => n.name));
   return {
     all,
+    tested: resultsOf(paths, result),
     ...(blocked.length > 0 && { blocked }),
     ...(notices.length > 0 && { notices }),
     ...(refusal && { refusal }),

@@ -7,7 +7,9 @@ import { endpointIn } from "../../model/endpoint.ts";
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
 import { type Member, type Observation, voters } from "../../model/observation.ts";
+import type { TestedPath } from "../../model/path_matrix.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
+import type { PathResult } from "./port_probe.ts";
 
 /** A voter, or a node that is about to join. */
 interface End {
@@ -51,6 +53,21 @@ function portsOf(
     }))
   );
 }
+
+export const isSamePath = (a: Path, b: Path): boolean =>
+  a.from === b.from && a.to === b.to && a.address === b.address && a.port === b.port;
+
+/** Each path with the result of its test. */
+export const resultsOf = (
+  paths: readonly Path[],
+  { blocked, closed = [], untested }: PathResult,
+): readonly TestedPath[] =>
+  paths.map((path) => {
+    const why = blocked.find((one) => isSamePath(one, path))?.why;
+    if (why !== undefined) return { ...path, state: "blocked", why };
+    if (closed.some((one) => isSamePath(one, path))) return { ...path, state: "closed" };
+    return { ...path, state: untested.includes(path.from) ? "unknown" : "open" };
+  });
 
 /** A member with several recorded hosts is reached if one of them is. */
 export function withoutAlternatives(

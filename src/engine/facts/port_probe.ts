@@ -21,10 +21,14 @@ export interface PathQuery {
   readonly listen: boolean;
   /** Joiners whose service may be running. It exits if it finds a listener on a port that it has not opened yet. */
   readonly running?: readonly string[];
+  /** Makes only the first attempt. No safety rule may use such a result. */
+  readonly once?: true;
 }
 
 export interface PathResult {
   readonly blocked: readonly BlockedPath[];
+  /** Paths to a port on which no process listens. */
+  readonly closed?: readonly Path[];
   /** Nodes that could not test all of their paths. */
   readonly untested: readonly string[];
   /** Joiners whose address is outside the subnet that all voters share. */
@@ -38,13 +42,7 @@ const TIMEOUT_MS = 15_000;
 
 /** Tests all paths at once. A path counts as blocked only if two attempts in a row fail. */
 export async function testPaths(fleet: Fleet, service: Service, query: PathQuery): Promise<PathResult> {
-  const ask = async (node: string, lines: readonly string[]): Promise<Asks> => {
-    const reply = await fleet.run(node, askScript(service, lines.join("\n")), {
-      timeoutMs: TIMEOUT_MS,
-      isRepeatable: true,
-    });
-    return (reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined) ?? {};
-  };
+  const ask = askerOf(fleet, service);
   const idle = query.joiners.filter(({ name }) => query.listen && !query.running?.includes(name));
   const listening = Promise.all(idle.map(async ({ name }) => {
     const ports = new Set(query.paths.filter((p) => p.to === name).map((p) => p.port));
@@ -56,10 +54,11 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
       listening.then(() => attempt(ask, query.paths, CONNECT_SECONDS[0])),
       outsideSubnet(ask, query),
     ]);
-    const { blocked } = first.blocked.length === 0
-      ? first
+    const second = first.blocked.length === 0 || query.once
+      ? undefined
       : await attempt(ask, first.blocked, CONNECT_SECONDS[1]);
-    return { blocked, untested: first.untested, outside };
+    const closed = [...first.closed ?? [], ...second?.closed ?? []];
+    return { blocked: (second ?? first).blocked, closed, untested: first.untested, outside };
   } finally {
     await Promise.all(
       (await listening).filter(({ pids }) => pids.length > 0)
@@ -69,6 +68,15 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
 }
 
 type Ask = (node: string, lines: readonly string[]) => Promise<Asks>;
+
+/** Runs lines of `ask` on a node. A node that does not answer has no results. */
+export const askerOf = (fleet: Fleet, service: Service): Ask => async (node, lines) => {
+  const reply = await fleet.run(node, askScript(service, lines.join("\n")), {
+    timeoutMs: TIMEOUT_MS,
+    isRepeatable: true,
+  });
+  return (reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined) ?? {};
+};
 
 async function attempt(
   ask: Ask,
@@ -95,16 +103,17 @@ async function attempt(
   );
   return {
     blocked: failed.filter((p) => p.why !== "refused" || accepts[refused.indexOf(p)] !== undefined),
+    closed: refused.filter((_, i) => accepts[i] === undefined),
     untested: [...new Set(paths.filter((_, i) => results[i] === undefined).map((p) => p.from))],
   };
 }
 
 /** Runs a command for each path on one of its ends. Returns each output, or undefined where the command failed. */
-async function onEach(
+export async function onEach<P extends Pick<Path, "from" | "to">>(
   ask: Ask,
-  paths: readonly Path[],
+  paths: readonly P[],
   end: "from" | "to",
-  command: (path: Path) => string,
+  command: (path: P) => string,
 ): Promise<readonly (string | undefined)[]> {
   const numbered = paths.map((path, i) => ({ node: path[end], line: `ask path.${i} 0 ${command(path)} &` }));
   const answers = await Promise.all(

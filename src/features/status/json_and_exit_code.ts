@@ -18,6 +18,7 @@ import {
   type Observation,
   type Target,
 } from "../../model/observation.ts";
+import type { PathMatrix } from "../../model/path_matrix.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
 import { needsPerson, type Refusal } from "../../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
@@ -43,6 +44,8 @@ export interface CheckedService {
   /** Undefined: it was not checked, because a member is unhealthy. */
   readonly readiness?: Readiness | undefined;
   readonly protections?: readonly Protection[];
+  /** Undefined: the service has fewer than two members. */
+  readonly paths?: PathMatrix | undefined;
   /** One for each member that is not healthy and whose host answers. */
   readonly diagnoses?: readonly Diagnosis[];
 }
@@ -66,6 +69,8 @@ export interface StatusDocument {
     readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
     /** Ports of voters that other voters cannot reach. Left out: none. */
     readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
+    /** The paths between all members, with small and with full-size packets. Left out: there is only one member. */
+    readonly paths?: PathMatrix;
     /** Left out: no backups are scheduled. Times are ISO 8601 in UTC, and null where there is no such backup yet. */
     readonly backups?: {
       readonly newest: string | null;
@@ -141,6 +146,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
       memory,
       uptimes,
       readiness,
+      paths,
       unsent = [],
       protections = [],
       diagnoses = [],
@@ -164,6 +170,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
     ...(seen.blocked === undefined
       ? {}
       : { blocked: seen.blocked.map(({ from, to, port }) => ({ from, to, port })) }),
+    ...(paths && { paths }),
     ...(seen.backups === undefined ? {} : {
       backups: {
         newest: timeOf(seen.backups.newestMs),

@@ -18,6 +18,7 @@ import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { noticeBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { bytes, stateOf, stateText, votersText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
+import { pathMatrixText } from "../../report/path_matrix.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "../../report/warnings.ts";
 import {
   type CheckedService,
@@ -121,6 +122,7 @@ export function statusText(checked: CheckedService, verbose = false): readonly L
     ...columns(members, "  "),
     blank,
     ...columns(nodes, "  "),
+    ...(verbose && checked.paths ? [blank, ...pathMatrixText(checked.paths)] : []),
     ...(last.length === 0 ? [] : [blank, ...last]),
   ];
 }

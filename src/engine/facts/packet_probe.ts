@@ -1,0 +1,71 @@
+/**
+ * Tests name resolution, routes and full-size packets between nodes, from the nodes themselves (`packets.sh`).
+ *
+ * @module
+ */
+import type { Fleet } from "../../model/fleet.ts";
+import type { Path } from "../../model/network.ts";
+import type { PathCell } from "../../model/path_matrix.ts";
+import packetsShell from "../../node/shell/packets.sh" with { type: "text" };
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { canonicalIp } from "../../playbook/formats/ip_address.ts";
+import { askerOf, onEach } from "./port_probe.ts";
+
+export type Pair = Pick<Path, "from" | "to" | "address">;
+export type ProbedPair = Omit<PathCell, "ports" | "expected">;
+
+/** The rounds in which only the small packet must be answered, after the first such round. */
+const CONFIRMING_ROUNDS = 2;
+
+/**
+ * A working path costs one packet. A loss is tested again with the size that TCP would use: it agrees on the lower MTU of the two
+ * ends, so different MTUs alone are no fault.
+ */
+export async function testPackets(
+  fleet: Fleet,
+  service: Service,
+  pairs: readonly Pair[],
+): Promise<readonly ProbedPair[]> {
+  const ask = askerOf(fleet, { ...service, shell: `${service.shell}\n${packetsShell}` });
+  const outputs = await onEach(
+    ask,
+    pairs,
+    "from",
+    ({ from, to, address }) =>
+      from === to ? `quorate_route ${quote(address)}` : `quorate_full_size ${quote(address)} 1`,
+  );
+  const first = pairs.map((pair, i) => readProbe(pair, outputs[i]));
+  const doubtful = first.filter(({ fullSize }) => fullSize.state === "lost").flatMap((pair) => {
+    const mtu = wordAfter("mtu", outputs[pairs.findIndex((p) => p.from === pair.to && p.to === pair.from)]);
+    return mtu === undefined ? [] : [{ ...pair, mtu: Number(mtu) }];
+  });
+  const again = await onEach(
+    ask,
+    doubtful,
+    "from",
+    ({ address, mtu }) => `quorate_full_size ${quote(address)} ${CONFIRMING_ROUNDS} ${mtu}`,
+  );
+  return first.map((pair) => {
+    if (pair.fullSize.state !== "lost") return pair;
+    const output = again[doubtful.findIndex((p) => p.from === pair.from && p.to === pair.to)];
+    return { ...pair, fullSize: readProbe(pair, output).fullSize };
+  });
+}
+
+/** The rest of the line that begins with this word. */
+const wordAfter = (word: string, output = ""): string | undefined =>
+  new RegExp(`^${word}\\b(.*)`, "m").exec(output)?.[1]?.trim();
+
+function readProbe({ from, to, address }: Pair, output: string | undefined): ProbedPair {
+  const ip = wordAfter("ip", output), noRoute = wordAfter("noroute", output);
+  const state = (["ok", "lost"] as const).find((word) => wordAfter(word, output) !== undefined);
+  return {
+    from,
+    to,
+    address,
+    ...(ip !== undefined && { resolved: ip === "" ? null : canonicalIp(ip) ?? ip }),
+    ...(noRoute !== undefined && { noRoute }),
+    fullSize: state === undefined ? { state: "unknown" } : { state, bytes: Number(wordAfter(state, output)) },
+  };
+}

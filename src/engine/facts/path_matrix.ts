@@ -1,0 +1,82 @@
+/**
+ * Measures the paths between all members, also those that are down. Only diagnoses and `status` need them.
+ *
+ * @module
+ */
+import type { Path } from "../../model/network.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { PathCell, PathMatrix, TestedPath } from "../../model/path_matrix.ts";
+import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
+import type { ServiceRun } from "../outside.ts";
+import { isSamePath, pathsBetween, resultsOf } from "./network_paths.ts";
+import { type ProbedPair, testPackets } from "./packet_probe.ts";
+
+/**
+ * Takes one round trip if all paths work, and about two seconds if one is silent. The connections in `known` are not tried again.
+ * Undefined: there are fewer than two members.
+ */
+export async function measurePaths(
+  { service, target, outside }: Pick<ServiceRun, "service" | "target" | "outside">,
+  seen: Observation,
+  known: readonly TestedPath[] = [],
+): Promise<PathMatrix | undefined> {
+  const ends = target.nodes.flatMap((node) => {
+    const member = memberOn(seen, node.name);
+    if (member !== undefined) return [{ node, member }];
+    return target.desired.some(({ name }) => name === node.name) ? [{ node }] : [];
+  });
+  if (ends.length < 2) return undefined;
+  // If the plugin declares no ports, the member list has them.
+  const paths = pathsBetween(service.ports ? service : { ports: () => [], claims: () => false }, ends);
+  const pairs = ends.flatMap(({ node: from }) =>
+    ends.map(({ node: to }) => ({
+      from: from.name,
+      to: to.name,
+      address: addressOf(to.name, paths, known) ?? to.address,
+    }))
+  );
+  const isAsked = ({ from }: Pick<Path, "from">): boolean => seen.nodes[from]?.reached === true;
+  const untried = paths.filter((path) => isAsked(path) && !known.some((one) => isSamePath(one, path)));
+  const [probed, tried] = await Promise.all([
+    testPackets(outside.fleet, service, pairs.filter(isAsked)),
+    untried.length === 0 ? [] : outside.checks
+      .paths(service, { paths: untried, joiners: [], listen: false, once: true })
+      .then((result) => resultsOf(untried, result)),
+  ]);
+  const cells = pairs.map((pair): PathCell => {
+    const isOfPair = ({ from, to, address }: ProbedPair | Path): boolean =>
+      from === pair.from && to === pair.to && address === pair.address;
+    const own = probed.find(isOfPair) ?? { ...pair, fullSize: { state: "unknown" } };
+    const expected = expectedAddress(own, probed, seen.nodes[pair.to]?.addresses?.all);
+    const ports = paths.filter(isOfPair).map((path) => {
+      const { state = "unknown", why } = [...known, ...tried].find((one) => isSamePath(one, path)) ?? {};
+      return { port: path.port, use: path.use, state, ...(why !== undefined && { why }) };
+    });
+    return { ...own, ...(expected !== undefined && { expected }), ports };
+  });
+  return { nodes: ends.map(({ node }) => node.name), cells };
+}
+
+/** Of a member's recorded hosts, the first one that is known to be reached, or else the first. */
+const addressOf = (node: string, paths: readonly Path[], known: readonly TestedPath[]): string | undefined =>
+  [...known.filter(({ state }) => state === "open"), ...paths].find(({ to }) => to === node)?.address;
+
+/**
+ * What the other nodes resolve a name to, if this node's answer is wrong. `own` are the addresses of the target's host. If no node
+ * resolves the name to one of them, as behind NAT, the majority decides.
+ */
+export function expectedAddress(
+  { from, to, address, resolved }: ProbedPair,
+  all: readonly ProbedPair[],
+  own: readonly string[] = [],
+): string | undefined {
+  if (!resolved || from === to || canonicalIp(address) !== undefined || own.includes(resolved)) {
+    return undefined;
+  }
+  const answers = all.flatMap((p) => p.to === to && p.resolved && !isLoopbackAddress(p.resolved) ? [p] : []);
+  const votes = (ip: string | null | undefined): number => answers.filter((p) => p.resolved === ip).length;
+  // Behind NAT, only the host itself resolves its name to its own address.
+  const right = answers.find((p) => p.from !== to && own.includes(p.resolved ?? "")) ??
+    answers.find((p) => votes(p.resolved) > votes(resolved));
+  return right?.resolved ?? undefined;
+}

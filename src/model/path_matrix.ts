@@ -1,0 +1,70 @@
+/**
+ * The network between the members of a service, as each member's host sees it. It explains faults; no safety rule reads it.
+ *
+ * @module
+ */
+import type { Path } from "./network.ts";
+
+/** The result of a TCP connection, which needs only small packets. */
+export interface PortResult {
+  readonly port: number;
+  readonly use: "peer" | "client";
+  /** `closed`: the host answers, but no process listens. That is no fault of the network. */
+  readonly state: "open" | "closed" | "blocked" | "unknown";
+  /** How a blocked attempt ended, such as `timed out`. */
+  readonly why?: string;
+}
+
+export type TestedPath = Path & PortResult;
+
+/** The result of the largest packets that TCP would send on a path. */
+export interface FullSizeResult {
+  /** `lost`: small packets are answered, and these never are. `unknown`: no probe was answered, or none could be sent. */
+  readonly state: "ok" | "lost" | "unknown";
+  /** The size of the IP packet. */
+  readonly bytes?: number;
+}
+
+/** The path from one node to another. Where `from` is `to`, it only shows how the node resolves its own name. */
+export interface PathCell {
+  readonly from: string;
+  readonly to: string;
+  /** The name or IP address at which the members connect to `to`. */
+  readonly address: string;
+  /** The IP address that `from` resolves it to. Null: the name does not resolve. Left out: unknown. */
+  readonly resolved?: string | null;
+  /** Set if `resolved` is not an address of `to`, and other nodes resolve the name to this one. */
+  readonly expected?: string;
+  /** Set if `from` has no usable route: the route that discards the packets, or the kernel's error. */
+  readonly noRoute?: string;
+  readonly ports: readonly PortResult[];
+  readonly fullSize: FullSizeResult;
+}
+
+/** One cell for each ordered pair of `nodes`. */
+export interface PathMatrix {
+  readonly nodes: readonly string[];
+  readonly cells: readonly PathCell[];
+}
+
+/** What is wrong with a path. An earlier one causes the later ones. */
+export const PATH_FAULTS = ["name", "route", "blocked", "size"] as const;
+export type PathFault = typeof PATH_FAULTS[number];
+
+/** The first fault of a path, if it has one. Many hosts resolve their own name to a loopback address, so that is none. */
+export function faultOf(
+  { from, to, resolved, expected, noRoute, ports, fullSize }: PathCell,
+): PathFault | undefined {
+  if (from === to) return undefined;
+  if (resolved === null || expected !== undefined) return "name";
+  if (noRoute !== undefined) return "route";
+  if (ports.some(({ state }) => state === "blocked")) return "blocked";
+  return fullSize.state === "lost" ? "size" : undefined;
+}
+
+/** Whether `from` has had an answer from `to`. */
+export const isAnswered = ({ ports, fullSize }: PathCell): boolean =>
+  fullSize.state !== "unknown" || ports.some(({ state }) => state === "open" || state === "closed");
+
+export const cellOf = ({ cells }: PathMatrix, from: string, to: string): PathCell | undefined =>
+  cells.find((cell) => cell.from === from && cell.to === to);

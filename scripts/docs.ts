@@ -5,6 +5,7 @@
  */
 import { advisoriesPage } from "./docs/advisories.ts";
 import { casesPage } from "./docs/cases.ts";
+import { commandsPage } from "./docs/commands.ts";
 import { configPage } from "./docs/config.ts";
 import { exportsPage } from "./docs/exports.ts";
 import { formatted } from "./docs/markdown.ts";
@@ -16,6 +17,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
   const [config, cases] = await Promise.all([configPage(), casesPage()]);
   return {
     "advisories.md": await formatted(advisoriesPage()),
+    "commands.md": await formatted(await commandsPage()),
     "config.md": await formatted(config),
     "cases.md": await formatted(cases),
     "exports.md": await formatted(exportsPage()),

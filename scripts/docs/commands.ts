@@ -1,0 +1,50 @@
+/**
+ * Writes docs/commands.md from the same texts and parsers as `--help` and the man page.
+ *
+ * @module
+ */
+import { groups } from "../../src/cli/help/groups.ts";
+import { type Row, usageLines } from "../../src/cli/help/layout.ts";
+import { allCommands, exits, files, variables } from "../../src/cli/help/manual_sections.ts";
+import { code, row } from "./markdown.ts";
+
+const list = (rows: readonly Row[]): string =>
+  rows.map(([name, meaning]) => `- ${code(name.trim())}: ${meaning}`).join("\n");
+
+const table = (heading: string, rows: readonly Row[]): string =>
+  [row(heading, "meaning"), row("-", "-"), ...rows.map(([name, meaning]) => row(code(name), meaning))].join(
+    "\n",
+  );
+
+/** The usage shows the formats, and the introduction explains the flag once. */
+const isPlainOutput = ([name, meaning]: Row): boolean =>
+  name.startsWith("-o,") && meaning === "The output format [default: text]";
+
+export async function commandsPage(): Promise<string> {
+  const commands = await allCommands();
+  const section = (wanted: string): readonly string[] =>
+    commands.filter(({ name }) => name === wanted).flatMap(({ name, brief, usage, own }) => [
+      `### ${name}`,
+      `${brief}.`,
+      ["```text", ...usageLines(name, usage, 100).map((line) => line.slice(2)), "```"].join("\n"),
+      list(own.filter((flag) => !isPlainOutput(flag))),
+    ]);
+  return [
+    "# Commands",
+    "<!-- Generated from src/cli/help by `deno task docs`. Do not edit. -->",
+    "`quorate COMMAND --help` and `quorate man` also show examples. `-o` or `--output` chooses the output format, which is " +
+    "`text` by default. Every command accepts these flags:",
+    list(commands[0]?.shared ?? []),
+    ...groups.flatMap(([heading, names]) => [
+      `## ${heading.charAt(0)}${heading.slice(1).toLowerCase()}`,
+      ...names.flatMap(section),
+    ]),
+    "## Exit codes",
+    "[`status --check`](on-call.md#read-the-status), [`audit`](audit.md) and [`drill`](drill.md) have their own rules.",
+    table("code", exits),
+    "## Environment",
+    table("variable", variables),
+    "## Files",
+    table("path", files),
+  ].join("\n\n");
+}

@@ -39,12 +39,6 @@ section { border: 1px solid var(--line); border-radius: 6px; margin: 1rem 0; pad
 dl { display: grid; grid-template-columns: minmax(4rem, max-content) 1fr; column-gap: .6rem; margin: .3rem 0; }
 dt, .dim { color: light-dark(#666, #aaa); }
 dd { margin: 0; overflow-wrap: anywhere; }
-.table { overflow-x: auto; margin-top: .8rem; }
-table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
-th { font-size: .75rem; text-align: left; }
-th, td { border-bottom: 1px solid var(--line); padding: .25rem 1.2rem .25rem 0; vertical-align: top; }
-th, td { white-space: nowrap; }
-.timeline td:last-child { white-space: normal; overflow-wrap: anywhere; min-width: 10rem; padding-right: 0; }
 .problem { border-left: 4px solid #d98e04; background: #d98e041a; margin: .6rem 0; padding: .2rem .7rem; }
 .progress { border-left-color: #3a9dc0; background: #3a9dc01a; }
 h3 { font-size: 1rem; margin: 1.4rem 0 0; }
@@ -57,10 +51,6 @@ code { font: .9em ui-monospace, monospace; }
   section { padding: .7rem; }
   .event { grid-template-columns: 1fr auto; }
   .event > div { grid-column: 1 / -1; }
-  .timeline tr { display: flex; flex-wrap: wrap; border-bottom: 1px solid var(--line); padding: .25rem 0; }
-  .timeline tr:first-child { display: none; }
-  .timeline td { border: 0; padding: 0 .6rem 0 0; }
-  .timeline td:last-child { flex-basis: 100%; }
 }
 .quorum, .bold { font-weight: 600; }
 .green { color: light-dark(#176f2c, #5dd07a); }
@@ -69,8 +59,8 @@ code { font: .9em ui-monospace, monospace; }
 .cyan { color: light-dark(#0a6480, #60c8e8); }
 `;
 
-/** `body` is HTML. With `refreshSeconds`, the browser loads the page again after that time. */
-export const htmlPage = (title: string, body: string, refreshSeconds?: number): string =>
+/** `body` is HTML, and `style` is further CSS. With `refreshSeconds`, the browser loads the page again after that time. */
+export const htmlPage = (title: string, body: string, refreshSeconds?: number, style = ""): string =>
   `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -82,6 +72,6 @@ ${
       : `<meta http-equiv="refresh" content="${Math.ceil(refreshSeconds)}">\n`
   }<link rel="icon" href="data:,">
 <title>${escaped(title)}</title>
-<style>${STYLE}</style>
+<style>${STYLE}${style}</style>
 ${body}</html>
 `;

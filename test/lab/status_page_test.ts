@@ -1,62 +1,130 @@
-/** The status page in Debian's Chromium. `QUORATE_SCREENSHOT=FILE.png` keeps a screenshot. */
+/** The status page in Debian's Chromium. `QUORATE_SCREENSHOTS=FOLDER` keeps a screenshot of each case. */
 import assert from "node:assert/strict";
+import type { Browser, Page } from "playwright-core";
 import { sh } from "../../lab/process.ts";
 import { statusPage } from "../../src/features/status/page.ts";
-import { hostilePage } from "../unit/report/fleet_samples.ts";
+import { fleetPage, troubledPage } from "../unit/features/status/page_samples.ts";
+import { HOSTILE } from "../unit/report/fleet_samples.ts";
 import { events } from "../unit/report/samples.ts";
 import { furtherTest } from "./scope.ts";
 
-/** Loads a page in a window of this width. Returns its document, and the paths that the browser has requested. */
-async function loaded(
-  html: string,
-  width: number,
-  screenshot?: string,
-): Promise<{ dom: string; requested: readonly string[] }> {
-  await sh(
-    "command -v chromium || DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends chromium",
-    [],
-    {
-      timeoutMs: 600_000,
-    },
-  );
-  const dir = await Deno.makeTempDir({ prefix: "quorate-page-" });
-  const requested: string[] = [];
-  await using server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, (request) => {
-    requested.push(new URL(request.url).pathname);
-    return new Response(html, { headers: { "content-type": "text/html" } });
-  });
-  try {
-    const dom = await sh(
-      `chromium --headless --no-sandbox --disable-gpu --disable-background-networking --no-proxy-server \\
-        --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.0.1' --user-data-dir="$1" \\
-        --window-size=${width},1650 --screenshot="$2" --dump-dom "$3" 2>/dev/null`,
-      [dir, screenshot ?? `${dir}/page.png`, `http://127.0.0.1:${server.addr.port}/`],
-      { timeoutMs: 120_000 },
+const CHROMIUM = "/usr/bin/chromium";
+
+async function launch(): Promise<Browser> {
+  if (!await Deno.stat(CHROMIUM).then(() => true, () => false)) {
+    console.log("Installing Debian's packages chromium and fonts-dejavu-core.");
+    await sh(
+      "apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends chromium fonts-dejavu-core",
+      [],
+      { timeoutMs: 600_000 },
     );
-    return { dom, requested };
-  } finally {
-    await Deno.remove(dir, { recursive: true });
+  }
+  const { chromium } = await import("playwright-core");
+  return await chromium.launch({
+    executablePath: CHROMIUM,
+    args: ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  });
+}
+
+/** Serves the page on loopback and opens it. Afterwards, the browser must have asked for nothing else, and reported nothing. */
+async function withPage(html: string, test: (page: Page) => Promise<void>): Promise<void> {
+  await using server = Deno.serve(
+    { port: 0, hostname: "127.0.0.1", onListen: () => {} },
+    () => new Response(html, { headers: { "content-type": "text/html" } }),
+  );
+  await using browser = await launch();
+  const page = await browser.newPage(), url = `http://127.0.0.1:${server.addr.port}/`;
+  const others: string[] = [];
+  page.on("request", (request) => request.url() === url || others.push(request.url()));
+  // What the page's own policy blocks is reported here.
+  page.on("console", (message) => others.push(message.text()));
+  await page.goto(url);
+  await test(page);
+  assert.deepEqual(others, []);
+}
+
+/** Runs in the browser. Lists visible text that leaves its section or its bar, and labels that cover each other. */
+const LAYOUT_FAULTS = `(() => {
+  const faults = [], root = document.documentElement;
+  if (root.scrollWidth > root.clientWidth) faults.push("the page scrolls sideways");
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = document.createRange();
+  while (walker.nextNode()) {
+    const text = walker.currentNode;
+    range.selectNode(text);
+    const own = range.getBoundingClientRect(), box = text.parentElement.closest(".bar, td, th, article, section, body");
+    const { left, right } = box.getBoundingClientRect();
+    if (own.width > 0 && text.data.trim() && (own.left < left - 1 || own.right > right + 1)) faults.push("cut off: " + text.data);
+  }
+  for (const track of document.querySelectorAll(".axis, .flags")) {
+    const labels = [...track.querySelectorAll(".tick, .flag")].map((one) => [one.textContent, one.getBoundingClientRect()]);
+    for (const [text, a] of labels) {
+      const covers = ([, b]) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+      if (labels.some(covers)) faults.push("covered: " + text);
+    }
+  }
+  for (const bar of document.querySelectorAll(".lost, .unhealthy, .unreachable, .band")) {
+    if (bar.checkVisibility() && bar.getBoundingClientRect().width < 3) faults.push("too thin: " + bar.title);
+  }
+  return faults;
+})()`;
+
+async function assertLayout(page: Page, name: string): Promise<void> {
+  const folder = Deno.env.get("QUORATE_SCREENSHOTS");
+  for (const width of [400, 800, 1000, 1280]) {
+    await page.setViewportSize({ width, height: 900 });
+    const papers = new Set<string>();
+    for (const colorScheme of ["light", "dark"] as const) {
+      await page.emulateMedia({ colorScheme });
+      papers.add(await page.evaluate("getComputedStyle(document.body).backgroundColor"));
+      if (folder && [400, 1280].includes(width)) {
+        await page.screenshot({ path: `${folder}/${name}-${width}-${colorScheme}.png`, fullPage: true });
+      }
+      assert.deepEqual(await page.evaluate(LAYOUT_FAULTS), [], `${name} at ${width} pixels`);
+    }
+    assert.equal(papers.size, 2);
   }
 }
 
-furtherTest("Chromium shows hostile text as text, and loads nothing but the page", async () => {
-  const { dom, requested } = await loaded(statusPage(hostilePage), 1100, Deno.env.get("QUORATE_SCREENSHOT"));
-  assert.match(dom, /<title>Quorate on mg<\/title>[^]*n3 is down[^]*&lt;script&gt;[^]*Timeline/);
-  assert.doesNotMatch(dom, /<script|<img/);
-  assert.deepEqual(requested, ["/"]);
-});
+furtherTest(
+  "the page of one service fits a phone and a desktop, and shows the times of a short outage",
+  () =>
+    withPage(statusPage(troubledPage()), async (page) => {
+      await assertLayout(page, "one");
+      assert.match(
+        await page.innerText(".incidents"),
+        /2026-01-02 01:40:10\s+52\.0 s\s+quorum lost for 47\.0 s/,
+      );
+      const band = await page.locator(".outage .band").boundingBox();
+      assert.ok(band !== null && band.width > 400, "the incident has a chart of its own");
+    }),
+);
 
-furtherTest("a long cause in the timeline needs no sideways scrolling", async () => {
-  const why = `the step failed: ${"--endpoints=http://10.0.0.11:2379,".repeat(6)}`;
+furtherTest(
+  "the page of 60 services fits too, and a quiet service stays open after a reload",
+  () =>
+    withPage(statusPage(fleetPage(60)), async (page) => {
+      await assertLayout(page, "sixty");
+      const names = await page.locator(".overview a").allInnerTexts();
+      assert.deepEqual([names.length, ...names.slice(0, 3)], [60, "locks", "service-7", "service-0"]);
+      const quiet = page.locator('[id*="long-name"]');
+      assert.equal(await quiet.isVisible(), false);
+      await page.click('a[href*="long-name"]');
+      await page.reload();
+      assert.equal(await quiet.isVisible(), true);
+      await assertLayout(page, "opened");
+    }),
+);
+
+furtherTest("text from hosts stays text, and long lines need no sideways scrolling", () => {
+  const why = `">${HOSTILE} ${"--endpoints=http://10.0.0.11:2379,".repeat(6)}${"x".repeat(200)}`;
   const end = { event: "runEnded", outcome: "failed", changed: 0, ms: 900, why } as const;
-  const page = statusPage({
-    ...hostilePage,
-    runs: [{ run: "r1", service: "locks", events: events("locks", [end]) }],
+  const runs = [{ run: "r1", service: "locks", events: events("locks", [end]) }];
+  return withPage(statusPage({ ...troubledPage(why), runs }), async (page) => {
+    assert.equal(await page.title(), "Quorate on mg");
+    assert.equal(await page.locator("script, img").count(), 0);
+    for (const part of [".diagnosis", ".incidents", ".incident .lines", ".runs"]) {
+      assert.ok((await page.innerText(part)).includes(HOSTILE), part);
+    }
+    await assertLayout(page, "hostile");
   });
-  // The page's own policy forbids the script that measures it.
-  const measured = page.replace(/<meta http-equiv="Content-Security-Policy".*/, "") +
-    "<script>const box = document.querySelector('.timeline .table'); document.title = `hidden ${box.scrollWidth - box.clientWidth}`</script>";
-  for (const width of [800, 1280]) {
-    assert.equal(/<title>(.*)</.exec((await loaded(measured, width)).dom)?.[1], "hidden 0");
-  }
 });

@@ -6,7 +6,7 @@
 import { outageOf } from "../../classify/outage.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
-import { hang, type Line, type Style } from "../../report/lines.ts";
+import { hang, type Line, type Span, type Style } from "../../report/lines.ts";
 import { isWarning, noticesOf } from "../../report/warnings.ts";
 import { type CheckedService, resolvesAutomatically } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
@@ -63,15 +63,21 @@ const urgencyOf = (result: StatusResult): Urgency => {
 export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
   URGENCY.flatMap((urgency) => services.filter((one) => urgencyOf(one) === urgency));
 
+export const nameOf = (one: StatusResult): string => "failed" in one ? one.service : one.seen.service;
+
+/** Such as "quorum lost", in its style. */
+export const urgencySpan = (one: StatusResult): Span => [style[urgencyOf(one)], urgencyOf(one)];
+
+/** One line says enough about it. A notice about a version is the same for a whole fleet, and `status SERVICE` shows it. */
+export const isUneventful = (one: StatusResult): boolean =>
+  "verdict" in one && urgencyOf(one) === "in sync" && !one.target.policy.paused && !one.unsent?.length &&
+  problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
+  noticesOf(one.seen, one.target.policy).filter(isWarning).every((n) => n.code === "version");
+
 /** All services. A single service gets no summary. `verbose` also shows the steady ones in full. */
 export function fleetText(services: readonly StatusResult[], verbose: boolean): readonly Line[] {
   const sorted = byUrgency(services);
-  // A notice about a version is the same for a whole fleet: it is counted, and `status SERVICE` shows it.
-  const brief = (one: StatusResult): boolean =>
-    !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
-    !one.target.policy.paused && !one.unsent?.length &&
-    problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
-    noticesOf(one.seen, one.target.policy).filter(isWarning).every((n) => n.code === "version");
+  const brief = (one: StatusResult): boolean => !verbose && services.length > 1 && isUneventful(one);
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
     ...("failed" in one ? failedText(one) : statusText(one, verbose)),
     [],

@@ -1,32 +1,26 @@
 /**
- * The status page.
+ * The status page. Import it only to render a page, because it loads a library for the time axis.
  *
  * @module
  */
-import { labelOf } from "../../report/headline.ts";
 import type { Audit } from "../../model/audit.ts";
-import { needsPerson, type Refusal } from "../../model/refusal.ts";
-import type { JournalRun } from "../../state/journal_reader.ts";
-import { byUrgency, type StatusResult, summary } from "./many_services.ts";
+import { checkedFact, escaped, factsHtml, htmlPage, lineHtml } from "../../report/html.ts";
 import { journalRows } from "../../report/journal_text.ts";
-import { auditSection } from "../audit/report_html.ts";
-import {
-  checkedFact,
-  escaped,
-  factsHtml,
-  htmlPage,
-  lineHtml,
-  spanHtml,
-  withCode,
-} from "../../report/html.ts";
 import type { Span } from "../../report/lines.ts";
-import { isWarning } from "../../report/warnings.ts";
-import { head, statusParts, type Table } from "./text.ts";
+import type { JournalRun } from "../../state/journal_reader.ts";
+import type { History } from "../history/types.ts";
+import { anchorOf, isQuiet, type Listed, overviewHtml } from "./html/overview.ts";
+import { serviceHtml } from "./html/service.ts";
+import { STYLE } from "./html/style.ts";
+import { tableHtml } from "./html/table.ts";
+import { byUrgency, nameOf, type StatusResult, summary } from "./many_services.ts";
+import { head } from "./text.ts";
 
 /** What the page shows. */
 export interface StatusPage {
   readonly services: readonly StatusResult[];
   readonly audits?: readonly Audit[];
+  readonly histories?: readonly History[];
   /** Runs from the journal, the oldest first. */
   readonly runs: readonly JournalRun[];
   /** The management node. */
@@ -39,60 +33,41 @@ export interface StatusPage {
   readonly refreshSeconds?: number;
 }
 
-function tableHtml([heading = [], ...rows]: Table): string {
-  const row = (tag: string, cells: readonly Span[]): string =>
-    `<tr>${cells.map((cell) => `<${tag}>${spanHtml(cell)}</${tag}>`).join("")}</tr>\n`;
-  return `<div class="table"><table>\n${row("th", heading)}${
-    rows.map((cells) => row("td", cells)).join("")
-  }</table></div>\n`;
-}
-
-const problemHtml = (evidence: string, fix?: string, rule?: string): string =>
-  `<div class="problem"><p>${withCode(evidence)}${rule === undefined ? "" : ` (${escaped(rule)})`}</p>${
-    fix === undefined ? "" : `<p><b>Fix:</b> ${fix.split("\n").map(withCode).join("<br>")}</p>`
-  }</div>\n`;
-
-/** A later run continues, so there is nothing to fix. */
-const progressHtml = ({ evidence, unblock }: Refusal): string =>
-  `<div class="problem progress"><p>${withCode(evidence)}</p><p>${withCode(unblock)}</p></div>\n`;
-
-function serviceHtml(result: StatusResult, audits: readonly Audit[]): string {
-  if ("failed" in result) {
-    return `<section><h2>${escaped(result.service)}</h2>\n${
-      problemHtml(`could not be checked: ${result.failed}`)
-    }</section>\n`;
-  }
-  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(result, false);
-  return [
-    `<section><h2>${escaped(result.seen.service)} ${spanHtml(["dim", result.plugin])}</h2>\n`,
-    `<p class="quorum">${lineHtml(quorum)}</p>\n`,
-    factsHtml([...facts, ...operation]),
-    ...refusals.map((r) => needsPerson(r) ? problemHtml(r.evidence, r.unblock, labelOf(r)) : progressHtml(r)),
-    ...notices.filter(isWarning).map((n) =>
-      problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)
-    ),
-    ...notices.filter((n) => !isWarning(n)).map((n) => `<p>${escaped(n.text)}</p>\n`),
-    tableHtml(members),
-    tableHtml(nodes),
-    // Without a quorum, every row would be unknown.
-    ...audits.filter(({ name, state }) => name === result.seen.service && state === "held").map(auditSection),
-    "</section>\n",
-  ].join("");
-}
+/** With more services, a quiet one opens only by its link. Unlike an open `details` element, that survives a reload. */
+const ALWAYS_OPEN = 3;
 
 /** Renders the page. Services that need an operator come first, and the newest run. */
 export function statusPage(
-  { services, audits = [], runs, host, time, facts = [], refreshSeconds }: StatusPage,
+  { services, audits = [], histories = [], runs, host, time, facts = [], refreshSeconds }: StatusPage,
 ): string {
+  const nowMs = Date.parse(time);
+  const sorted = byUrgency(services).map((result) => ({
+    result,
+    history: histories.find(({ service }) => service === nameOf(result)),
+  }));
+  const quiet = sorted.length > ALWAYS_OPEN ? sorted.filter((one) => isQuiet(one, nowMs)) : [];
+  const open = sorted.filter((one) => !quiet.includes(one));
+  const sectionHtml = (one: Listed): string =>
+    `<section id="${escaped(anchorOf(one.result))}"${quiet.includes(one) ? ' class="quiet"' : ""}>${
+      serviceHtml(one.result, one.history, audits)
+    }</section>\n`;
   const heading = head("TIME", "RUN", "SERVICE", "RESULT", "DURATION", "CHANGES AND CAUSE");
-  const timeline = runs.length === 0
-    ? "<p>The journal has no run that changed anything or found a problem.</p>\n"
-    : tableHtml([heading, ...journalRows(runs).toReversed()]);
   const body = [
     `<h1>${lineHtml(summary(services))}</h1>\n`,
     factsHtml([checkedFact(time, host), ...facts]),
-    ...byUrgency(services).map((one) => serviceHtml(one, audits)),
-    `<section class="timeline"><h2>Timeline</h2>\n${timeline}</section>\n`,
+    sorted.length > 1 && open.length > 0 ? `<section>${overviewHtml(open, nowMs)}</section>\n` : "",
+    ...open.map(sectionHtml),
+    quiet.length === 0
+      ? ""
+      : `<section class="others"><h2>In sync <small>choose a service for its details</small></h2>\n${
+        overviewHtml(quiet, nowMs)
+      }</section>\n`,
+    ...quiet.map(sectionHtml),
+    `<section><h2>Timeline of runs <small>newest first</small></h2>\n${
+      runs.length === 0
+        ? "<p>The journal has no run that changed anything or found a problem.</p>\n"
+        : tableHtml("runs", [heading, ...journalRows(runs).toReversed()])
+    }</section>\n`,
   ];
-  return htmlPage(`Quorate on ${host}`, body.join(""), refreshSeconds);
+  return htmlPage(`Quorate on ${host}`, body.join(""), refreshSeconds, STYLE);
 }

@@ -128,6 +128,7 @@ async function checkService(run: ServiceRun): Promise<CheckResult> {
     seen: notices.length === 0 ? seen : { ...seen, notices: [...notices, ...seen.notices ?? []] },
     memory,
     wallMs,
+    ...network?.tested && { testedPaths: network.tested },
     target: final.target,
     ...Object.keys(lacking).length > 0 && { lacking },
     verdict: verdict.kind === "refused"

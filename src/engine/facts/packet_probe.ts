@@ -36,9 +36,9 @@ export async function testPackets(
       from === to ? `quorate_route ${quote(address)}` : `quorate_full_size ${quote(address)} 1`,
   );
   const first = pairs.map((pair, i) => readProbe(pair, outputs[i]));
-  const doubtful = first.filter(({ fullSize }) => fullSize.state === "lost").flatMap((pair) => {
+  const doubtful = first.filter(({ fullSize }) => fullSize.state === "lost").map((pair) => {
     const mtu = wordAfter("mtu", outputs[pairs.findIndex((p) => p.from === pair.to && p.to === pair.from)]);
-    return mtu === undefined ? [] : [{ ...pair, mtu: Number(mtu) }];
+    return { ...pair, mtu: Number(mtu ?? 0) };
   });
   const again = await onEach(
     ask,

@@ -8,6 +8,7 @@ import { outageOf } from "../../classify/outage.ts";
 import { expiriesIn } from "../../rules/reports/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../../model/change.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
+import { memberOn } from "../../model/observation.ts";
 import { failuresIn, problemsIn } from "../../model/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
 import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
@@ -18,7 +19,7 @@ import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { noticeBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { bytes, stateOf, stateText, votersText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
-import { pathMatrixText } from "../../report/path_matrix.ts";
+import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "../../report/warnings.ts";
 import {
   type CheckedService,
@@ -65,6 +66,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
     facts: [
       ["state", verdictText(checked, first)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
+      ...networkFacts(checked),
       ...survivorFacts(checked),
       ...backupFacts(seen.backups, checked.wallMs ?? Date.now()),
       ...certificateFacts(seen, checked.wallMs ?? Date.now()),
@@ -167,6 +169,15 @@ function verdictText(checked: CheckedService, standing: readonly Refusal[]): Spa
     case "quorumLost":
       return ["red", "the quorum is lost"];
   }
+}
+
+/** Faults between healthy members. Blocked ports have their warning (S28), and an unhealthy member has its diagnosis. */
+function networkFacts({ paths, seen }: CheckedService): StatusParts["facts"] {
+  if (paths === undefined) return [];
+  const isHealthy = (node: string): boolean => memberOn(seen, node)?.health === "healthy";
+  const cells = paths.cells.filter(({ from, to }) => isHealthy(from) && isHealthy(to));
+  return pathFindings({ ...paths, cells }).filter(({ fault }) => fault !== "blocked")
+    .map(({ text }) => ["network", ["yellow", text]]);
 }
 
 /** After a lost quorum: the surviving logs, and what a recovery from the newest one may lose. */

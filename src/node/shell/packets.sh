@@ -27,11 +27,14 @@ quorate_route() {
 
 # HOST ROUNDS [BYTES]: the lines of quorate_route, then `ok BYTES` or `lost BYTES`, or neither if no probe is answered. With
 # BYTES, the packets are no larger than that, nor than those of the open TCP connections, whose size a router may have clamped.
+# BYTES is 0 if the MTU of the other end is unknown. Then only an open connection shows which size must arrive.
 quorate_full_size() {
 	quorate_route "$1"
 	[ -n "$quorate_mtu" ] || return 0
 	case $quorate_ip in *:*) quorate_header=40 ;; *) quorate_header=20 ;; esac
-	for quorate_one in 65000 ${3:+"$3" $(quorate_tcp_packet_bytes "$quorate_ip" "$quorate_header")}; do
+	quorate_limits=${3:+"$3 $(quorate_tcp_packet_bytes "$quorate_ip" "$quorate_header")"}
+	[ "$quorate_limits" != '0 ' ] || return 0
+	for quorate_one in 65000 ${quorate_limits#0 }; do
 		[ "$quorate_one" -ge "$quorate_mtu" ] || quorate_mtu=$quorate_one
 	done
 	# The headers of UDP and of ICMP both have 8 bytes.
@@ -42,7 +45,7 @@ quorate_full_size() {
 
 # ADDRESS HEADER_BYTES: prints the size of the largest packet that an open TCP connection to that address may send, if there is one.
 quorate_tcp_packet_bytes() {
-	timeout 1 ss -tin state established dst "[$1]" 2>/dev/null | {
+	timeout 1 ss -toin state established dst "[$1]" 2>/dev/null | {
 		quorate_most=0
 		while read -r quorate_line; do
 			case $quorate_line in *' mss:'*) ;; *) continue ;; esac
@@ -76,15 +79,16 @@ quorate_udp_probe() {
 
 # The same with ping, where a firewall drops UDP. The answer is as large as the request, so either direction may have lost it.
 quorate_ping_probe() {
-	quorate_round=0
+	quorate_round=0 quorate_wait=0.7
+	[ "$3" != 1 ] || quorate_wait=0.3
 	while [ "$quorate_round" -lt "$3" ]; do
-		quorate_said=$(LC_ALL=C timeout 0.3 ping -n -c 1 -M 'do' -s "$2" "$1" 2>&1)
+		quorate_said=$(LC_ALL=C timeout "$quorate_wait" ping -n -c 1 -M 'do' -s "$2" "$1" 2>&1)
 		case $?/$quorate_said in
 		0/*) echo ok && return ;;
 		124/*) ;;
 		*) return 1 ;;
 		esac
-		timeout 0.3 ping -n -c 1 "$1" >/dev/null 2>&1 || return
+		timeout "$quorate_wait" ping -n -c 1 "$1" >/dev/null 2>&1 || return
 		quorate_round=$((quorate_round + 1))
 	done
 	echo lost

@@ -6,7 +6,7 @@
 import type { Path } from "./network.ts";
 
 /** The result of a TCP connection, which needs only small packets. */
-export interface PortResult {
+interface PortResult {
   readonly port: number;
   readonly use: "peer" | "client";
   /** `closed`: the host answers, but no process listens. That is no fault of the network. */
@@ -18,7 +18,7 @@ export interface PortResult {
 export type TestedPath = Path & PortResult;
 
 /** The result of the largest packets that TCP would send on a path. */
-export interface FullSizeResult {
+interface FullSizeResult {
   /** `lost`: small packets are answered, and these never are. `unknown`: no probe was answered, or none could be sent. */
   readonly state: "ok" | "lost" | "unknown";
   /** The size of the IP packet. */

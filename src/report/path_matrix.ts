@@ -15,7 +15,7 @@ import {
 import { columns, type Line, type Span } from "./lines.ts";
 
 /** One fault, with all paths that have it. */
-export interface PathFinding {
+interface PathFinding {
   readonly fault: PathFault;
   readonly text: string;
 }
@@ -47,7 +47,7 @@ const blockedPorts = ({ ports }: PathCell): string =>
     .map(([why, same]) => `${same.map(({ port }) => port).join(", ")} ${why}`).join("; ");
 
 /** The matrix as a table. The first row is the heading, and each further row shows the paths from one node. */
-export const pathRows = (matrix: PathMatrix): readonly (readonly Span[])[] => [
+const pathRows = (matrix: PathMatrix): readonly (readonly Span[])[] => [
   ["PATH", ...matrix.nodes.map((to) => `TO ${to}`)].map((name): Span => ["dim", name]),
   ...matrix.nodes.map((from) => [
     `from ${from}`,

@@ -12,7 +12,7 @@ import { quote } from "../../playbook/dsl/render.ts";
 import { canonicalIp } from "../../playbook/formats/ip_address.ts";
 import { askerOf, onEach } from "./port_probe.ts";
 
-export type Pair = Pick<Path, "from" | "to" | "address">;
+type Pair = Pick<Path, "from" | "to" | "address">;
 export type ProbedPair = Omit<PathCell, "ports" | "expected">;
 
 /** The rounds in which only the small packet must be answered, after the first such round. */

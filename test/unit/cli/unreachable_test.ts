@@ -15,6 +15,7 @@ withConfig.test("status ends with 0 once it could look, and has the shape of the
     "members",
     "name",
     "nodes",
+    "paths",
     "plugin",
     "protections",
     "quorum",

@@ -18,6 +18,7 @@ const ENVIRONMENT = [
   "NO_COLOR",
   "QUORATE_*",
   "SSH_*",
+  "SUDO_USER",
   "TERM",
   "USER",
   "VISUAL",

@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
+import { operator } from "../features/history/origin.ts";
 import type { Requester } from "../features/requester.ts";
 import { compose, type Composition } from "../manager/compose.ts";
 import { requesterOf } from "../manager/requests.ts";
@@ -103,8 +104,7 @@ export function notOffered(cli: Cli, flags: GlobalFlags, { service }: Chosen, wh
 }
 
 /** "ops@mgmt" */
-export const operatorOf = ({ env }: Cli): string =>
-  `${env["SUDO_USER"] || env["USER"] || env["LOGNAME"] || `uid${Deno.uid()}`}@${Deno.hostname()}`;
+export const operatorOf = ({ env }: Cli): string => operator((name) => env[name]);
 
 export const newToken = (): string => crypto.getRandomValues(new Uint8Array(8)).toHex();
 

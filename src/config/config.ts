@@ -11,6 +11,7 @@ import type { Cases } from "../playbook/dsl/playbook.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
 import type { Publication } from "../model/endpoints.ts";
+import type { Written } from "./written.ts";
 
 export interface Config {
   /** The file, as it was found. */
@@ -24,6 +25,7 @@ export interface Config {
   readonly services: readonly ServiceConfig[];
   readonly metrics?: { readonly textfile: string };
   readonly alerts?: Alerts;
+  readonly written?: Written;
 }
 
 /** A service and the file that it is in. */

@@ -48,6 +48,7 @@ import { type Finding, limited, type Place, readSource, type Said, type Source }
 import { versionsTwice, withoutV, withSources } from "./versions_and_archives.ts";
 import { publishProblems } from "./publish.ts";
 import { nodeOptionProblems } from "./node_options.ts";
+import { Written } from "./written.ts";
 
 export interface Reading {
   /** Only where no problem is an error. */
@@ -247,6 +248,7 @@ function readValue(
     services,
     ...(top?.metrics === undefined ? {} : { metrics: top.metrics }),
     ...(top?.alerts === undefined ? {} : { alerts: alertsOf(top.alerts) }),
+    written: new Written(written),
   };
   const whole = entries(written.nodes).length === nodes.length &&
     entries(written.services).length === services.length &&

@@ -12,12 +12,12 @@ import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
 import { changeWatch } from "../state/file_stamp.ts";
-import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import type { EndedPass, JobPass, Work } from "../features/job.ts";
 import { besideRepairs, type Rounds } from "./beside_repairs.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
+import { runLog } from "./run_log.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
 
@@ -110,7 +110,6 @@ export class Manager {
   ): Promise<number> {
     const { dir, version, torn, onEvent, warn } = this.settings;
     const id = crypto.randomUUID();
-    const journal = fileJournal(dir);
     const options = { dir, host: Deno.hostname(), version, warn, torn };
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
@@ -127,7 +126,7 @@ export class Manager {
       await this.repair({ stop, parallel, only });
     };
     const runOne = async (run: Composition): Promise<number> => {
-      const record = recorder(journal);
+      const log = runLog(run, id, this.settings);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {
         const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
@@ -135,16 +134,8 @@ export class Manager {
         alerts?.onEvent(event);
         return event;
       };
-      const emit = (happening: Happening): void => {
-        const event = report(happening);
-        try {
-          record(event);
-        } catch (error) {
-          // Neither a full disk nor a missing permission may interrupt a change.
-          warn(`the journal in ${dir} could not be written: ${messageOf(error)}`);
-        }
-      };
-      emit({ event: "runStarted", config: run.configPath, version });
+      const emit = (happening: Happening): void => log.record(report(happening));
+      emit(log.started());
       // Lets a deadline fire that has passed while other services were handled.
       await clock.sleep(0);
       if (stop.aborted) {
@@ -154,7 +145,7 @@ export class Manager {
         return exitCodeOf.unfinished;
       }
       try {
-        return await checked(withoutPlannedJobs(run), emit);
+        return await checked(withoutPlannedJobs(log.run), emit);
       } catch (error) {
         const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
         emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });

@@ -1,5 +1,5 @@
 /**
- * The part of the node check that tasks need: their own commands, and the boot id.
+ * The part of the node check that reads the boot id, and runs the commands of tasks.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const BOOT =
 
 /** Surrounds a plugin's check. Each task runs beside it and has a deadline, so that it cannot delay a repair. */
 export function withTaskChecks(service: Service, node: HostNode, text: string): string {
-  if (!service.tasks?.length) return text;
+  if (!service.tasks?.length) return `${BOOT}${text}`;
   const asks = service.tasks.map(({ name, check }) => {
     const command = check?.(node);
     return command === undefined
@@ -29,6 +29,7 @@ export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks" | "
   const answers = Object.entries(asks).flatMap(([key, asked]) =>
     key.startsWith("task.") ? [{ name: key.slice("task.".length), ...asked }] : []
   );
+  if (answers.length === 0) return { boot: asks.boot.out };
   // Exit code 1 without a message is the "no" of `test` and `grep`.
   const failed = answers.filter(({ code, err }) => code !== 0 && (code !== 1 || err !== ""));
   return {

@@ -9,6 +9,7 @@ import type { Event } from "../model/event.ts";
 import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
 import { needsPerson } from "../model/refusal.ts";
+import { settingChangeText } from "../model/settings.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, type Line, type Span, widthOf } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
@@ -21,8 +22,20 @@ const timeOf = (event: Event): string => clock(event.time);
 /** The line above what a run of a service did. */
 export const runHeading = (first: Event): Line => [["bold", timeOf(first)], ["dim", `  run ${first.run}`]];
 
+/** Who started the run, and what had changed in the config. */
+function originLines(first: Event): readonly Line[] {
+  if (first.event !== "runStarted" || first.user === undefined) return [];
+  return [
+    [`${first.service}: started by ${first.user}: ${first.command}`],
+    ...(first.configChanges ?? []).map((one) => [`${first.service}: config: ${settingChangeText(one)}`]),
+  ];
+}
+
 /** As long as a run that has no end yet may be taken for one at work. */
 const UNENDED = "the run is still active, or it was killed";
+
+const isTimed = ({ event }: Event): boolean => event.startsWith("step") || event.startsWith("change");
+const timeSpan = ({ time }: Event): Span => ["dim", `  [${time.slice(11, 19)}]`];
 
 /** One run: when it was, then what it said. */
 export function journalText(events: readonly Event[], verbose: boolean): readonly Line[] {
@@ -31,7 +44,10 @@ export function journalText(events: readonly Event[], verbose: boolean): readonl
   const lines = plain({ quiet: false, verbose });
   return [
     runHeading(first),
-    ...events.flatMap(lines),
+    ...originLines(first),
+    ...events.flatMap((event) =>
+      lines(event).map((line, at) => at === 0 && isTimed(event) ? [...line, timeSpan(event)] : line)
+    ),
     ...(events.at(-1)?.event === "runEnded" ? [] : [[["yellow", `${first.service}: ${UNENDED}`]] as const]),
     blank,
   ];
@@ -45,7 +61,7 @@ export function gistOfRun(events: readonly Event[]): string | undefined {
   const end = events.at(-1);
   if (end?.event !== "runEnded") return undefined;
   if (isRoutineBackup(events)) return BACKUP;
-  return events.some((e) => e.event === "changeStarted")
+  return events.some((e) => e.event === "changeStarted" || (e.event === "runStarted" && e.configChanges))
     ? undefined
     : lasting(`${end.outcome} ${about(events)}`);
 }
@@ -118,6 +134,7 @@ function isWaiting(events: readonly Event[]): boolean {
 }
 
 function about(events: readonly Event[]): string {
+  const edited = events.flatMap((e) => e.event === "runStarted" ? e.configChanges ?? [] : []);
   const changes = events.flatMap((e) => e.event === "changeStarted" ? [changeTitle(e)] : []);
   const end = events.at(-1);
   const why = end?.event === "runEnded" ? end.why : undefined;
@@ -125,6 +142,9 @@ function about(events: readonly Event[]): string {
     e.event === "refused" ? e.refusals.map(labelOf) : e.event === "quorumLost" ? [e.refusal.rule] : []
   );
   const problem = [[...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(": ");
+  if (changes.length === 0 && problem === "" && edited.length > 0) {
+    return `the config was edited: ${edited.map(({ key }) => key).join(", ")}`;
+  }
   // A problem that follows completed changes must not read as theirs.
   const isCompleted =
     events.findLast((e) => e.event === "changeStarted" || e.event === "changeDone")?.event === "changeDone";

@@ -13,29 +13,31 @@ interface Journal {
   append(event: Event): void;
 }
 
-interface Rotation {
+export interface Rotation {
   readonly maxBytes: number;
   /** Former files that are kept beside the current one: `journal.jsonl.1` is the newest of them. */
   readonly keep: number;
 }
 const ROTATION: Rotation = { maxBytes: 10 * 1024 * 1024, keep: 5 };
 
-/**
- * The journal in a state directory. Each line is one write to a file opened for appending, so lines of processes side
- * by side never mix.
- */
+/** The journal in a state directory. */
 export function fileJournal(dir: string, rotation: Rotation = ROTATION): Journal {
   const path = statePaths(dir).journal;
-  return {
-    append(event) {
-      Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-      rotate(path, rotation);
-      using file = Deno.openSync(path, { read: true, append: true, create: true, mode: 0o600 });
-      const line = new TextEncoder().encode(`${endsOpen(file) ? "\n" : ""}${lineOf(event)}\n`);
-      const written = file.writeSync(line);
-      if (written < line.length) throw new Error(`${path}: a line could be written only partially`);
-    },
-  };
+  return { append: (event) => void appendLine(path, lineOf(event), rotation) };
+}
+
+/**
+ * Adds a line to a rotated file, and returns the number of bytes. It is one write to a file opened for appending, so lines of
+ * processes side by side never mix. Throws the file system's error.
+ */
+export function appendLine(path: string, text: string, rotation: Rotation): number {
+  Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  rotate(path, rotation);
+  using file = Deno.openSync(path, { read: true, append: true, create: true, mode: 0o600 });
+  const line = new TextEncoder().encode(`${endsOpen(file) ? "\n" : ""}${text}\n`);
+  const written = file.writeSync(line);
+  if (written < line.length) throw new Error(`${path}: a line could be written only partially`);
+  return written;
 }
 
 const lineOf = (event: Event): string =>
@@ -61,7 +63,8 @@ function rotate(path: string, { maxBytes, keep }: Rotation): void {
   }
 }
 
-function sizeOf(path: string): number {
+/** Zero for a missing file. */
+export function sizeOf(path: string): number {
   try {
     return Deno.statSync(path).size;
   } catch (error) {
@@ -83,7 +86,8 @@ export function recorder(journal: Journal): (event: Event) => void {
       if (news === seen) return;
       seen = news;
     }
-    const nothing = uneventful.includes(event.event) ||
+    const isEdit = event.event === "runStarted" && event.configChanges !== undefined;
+    const nothing = (uneventful.includes(event.event) && !isEdit) ||
       (event.event === "runEnded" && (event.outcome === "steady" || event.outcome === "yielded"));
     if (held !== undefined && nothing) {
       held.push(event);

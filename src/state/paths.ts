@@ -14,6 +14,7 @@ export const fileNameOf = (service: string): string => encodeURIComponent(servic
 export const statePaths = (dir: string) => ({
   /** Rotated files have a suffix, such as `.1`. */
   journal: join(dir, "journal.jsonl"),
+  histories: join(dir, "history"),
   /** The progress of `quorate reboot`, and of `policy.reboot`. */
   reboot: join(dir, "reboot.json"),
   rebootByPolicy: join(dir, "reboot-by-policy.json"),

@@ -1,5 +1,5 @@
 /**
- * `quorate journal` shows past runs.
+ * `quorate journal` shows incidents and past runs.
  *
  * @module
  */
@@ -11,12 +11,27 @@ import { gistOfRun, journalList, journalText, runHeading } from "../../report/jo
 import { blank, type Line } from "../../report/lines.ts";
 import { plain } from "../../report/run_log_lines.ts";
 import { count } from "../../report/format.ts";
-import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir, warningLine } from "../cli.ts";
+import { readHistory, recordedServices } from "../../features/history/read.ts";
+import { historyText, incidentMarkdown, incidentText } from "../../features/history/report.ts";
+import type { History } from "../../features/history/types.ts";
+import { StateError } from "../../state/state_error.ts";
+import {
+  type Cli,
+  EXIT,
+  Exit,
+  type GlobalFlags,
+  isVerbose,
+  print,
+  say,
+  stateDir,
+  UsageError,
+  warningLine,
+} from "../cli.ts";
 import { atLeastOne, oneArgument, oneService, output, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 type JournalFlags = GlobalFlags & {
-  readonly output: "text" | "json";
+  readonly output: "text" | "json" | "markdown";
   readonly number?: number;
   /** In milliseconds since 1970. */
   readonly since?: number;
@@ -25,54 +40,60 @@ type JournalFlags = GlobalFlags & {
 
 export default command<JournalFlags, [string | undefined]>("journal", journal, {
   flags: {
-    output: output(["text", "json"]),
+    output: output(["text", "json", "markdown"]),
     number: {
       kind: "parsed",
       parse: atLeastOne,
       optional: true,
       placeholder: "N",
-      brief: "Show the newest N runs [default: 10; with --since, all]",
+      brief: "Show the newest N incidents and N runs [default: 10; with --since, all]",
     },
     since: {
       kind: "parsed",
       parse: (text: string) => timeOf(text, Date.now()),
       optional: true,
       placeholder: "TIME",
-      brief:
-        "Show the runs of a period such as 7d, or since a date such as 2026-01-31 or '2026-01-31 14:00' (UTC)",
+      brief: "Show a period such as 7d, or since a date such as 2026-01-31 or '2026-01-31 14:00' (UTC)",
     },
     follow: toggle("Keep printing new events as they happen"),
   },
   aliases: { n: "number", f: "follow" },
   positional: oneArgument({
     ...oneService,
-    placeholder: "RUN|SERVICE",
-    brief: "A run id or its first characters, or the name of a service",
+    placeholder: "INCIDENT|RUN|SERVICE",
+    brief: "An incident id, a run id or its first characters, or the name of a service",
   }),
 });
 
 async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {
   const dir = stateDir(cli, flags);
+  if (flags.output === "markdown" || INCIDENT.test(what ?? "")) {
+    return await oneIncident(cli, flags, dir, what);
+  }
   const filter = what === undefined ? {} : await meant(dir, what);
   const isRun = filter.run !== undefined;
   const lists = flags.output === "text" && !isRun && !isVerbose(flags);
+  const most = flags.number ?? (flags.since === undefined ? 10 : ALL);
   const { runs, damaged } = await readJournal(dir, {
     ...filter,
-    runs: isRun ? ALL : flags.number ?? (flags.since === undefined ? 10 : ALL),
+    runs: isRun ? ALL : most,
     ...flags.since !== undefined && { sinceMs: flags.since },
     ...(lists ? { gist: gistOfRun } : {}),
   });
   const text = (run: JournalRun): readonly Line[] => journalText(run.events, isRun || isVerbose(flags));
   if (flags.follow && flags.since === undefined) return await follow(cli, flags, dir, filter);
+  const width = widthOf(cli);
+  const story = lists ? historyText(await readable(cli, flags, dir, filter.service), most, width) : [];
   if (flags.output === "json") {
     runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
   } else {
-    const width = cli.out.terminal ? cli.out.size().columns : Infinity;
+    const heading: readonly Line[] = [blank, [["bold", "Runs"], " (`quorate journal RUN` shows the steps)"]];
+    print(cli, flags, story.length > 0 && runs.length > 0 ? [...story, ...heading] : story);
     print(cli, flags, lists ? journalList(runs, width) : runs.flatMap(text));
   }
   if (flags.follow) return await follow(cli, flags, dir, filter);
   if (flags.quiet) return EXIT.ok;
-  if (runs.length === 0) {
+  if (runs.length === 0 && story.length === 0) {
     const lacks = flags.since !== undefined
       ? `has no run${what === undefined ? "" : ` of ${what}`} since ${
         new Date(flags.since).toISOString().slice(0, 19)
@@ -86,6 +107,53 @@ async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<nu
   if (damaged.length > NAMED) {
     say(cli, flags, [warningLine(`${count(damaged.length - NAMED, "more damaged line")} left out`)]);
   }
+  return EXIT.ok;
+}
+
+const widthOf = ({ out }: Cli): number => out.terminal ? out.size().columns : Infinity;
+
+const INCIDENT = /^\d{8}-\d{6}$/;
+
+/** The histories of one service, or of all. */
+async function histories(dir: string, service?: string, sinceMs?: number): Promise<readonly History[]> {
+  const nowMs = Date.now(), all: History[] = [];
+  for (const name of await recordedServices(dir)) {
+    if (name === (service ?? name)) all.push(await readHistory(dir, name, { sinceMs, nowMs }));
+  }
+  return all;
+}
+
+/** A history that cannot be read does not hide the runs. */
+const readable = (
+  cli: Cli,
+  flags: JournalFlags,
+  dir: string,
+  service?: string,
+): Promise<readonly History[]> =>
+  histories(dir, service, flags.since).catch((error) => {
+    if (!(error instanceof StateError)) throw error;
+    say(cli, flags, [warningLine(error.message)]);
+    return [];
+  });
+
+/** Prints the incident with this id, or else the newest one of this service or of all. Services on one host may share an id. */
+async function oneIncident(cli: Cli, flags: JournalFlags, dir: string, what?: string): Promise<number> {
+  if (flags.follow) throw new UsageError("--follow prints runs; leave out the incident and `-o markdown`");
+  const isId = INCIDENT.test(what ?? "");
+  const all = (await histories(dir, isId ? undefined : what, flags.since)).flatMap((one) => one.incidents)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+  const found = isId ? all.filter(({ id }) => id === what) : all.filter(({ planned }) => !planned).slice(-1);
+  if (found.length === 0) {
+    const which = what === undefined ? "" : isId ? ` ${what}` : ` of a service ${what}`;
+    throw new Exit(
+      EXIT.failed,
+      `the history in ${dir} has no incident${which}; \`quorate journal\` lists the incidents`,
+    );
+  }
+  if (flags.output === "text") {
+    print(cli, flags, found.flatMap((one) => [...incidentText(one, widthOf(cli)), blank]));
+  } else if (flags.output === "markdown") cli.out.write(found.map(incidentMarkdown).join("\n"));
+  else found.forEach((one) => cli.out.write(`${JSON.stringify(one)}\n`));
   return EXIT.ok;
 }
 

@@ -42,8 +42,8 @@ export interface QuorumSpan extends Period {
 export interface Mark {
   readonly atMs: number;
   /**
-   * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: a process of
-   * Quorate began to work on the service. `boot`: a host was found restarted.
+   * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: Quorate
+   * checks again after an unchecked time. `boot`: a host was found restarted.
    */
   readonly kind: "change" | "backup" | "refusal" | "config" | "command" | "boot";
   /** A whole statement, such as "replace n3 with n4: done in 12 s". */
@@ -93,13 +93,3 @@ export interface History extends Period {
   /** Every line of the timeline, in incidents and between them. */
   readonly entries: readonly Entry[];
 }
-
-/**
- * Reads the history of a service from the state directory `dir`. The period begins at `sinceMs`, or at the first record if that is
- * later, and ends at `nowMs`. Throws a StateError if the files cannot be read.
- */
-export type ReadHistory = (
-  dir: string,
-  service: string,
-  period: { readonly sinceMs?: number; readonly nowMs: number },
-) => Promise<History>;

@@ -50,7 +50,7 @@ withConfig.test("apply refuses, says so on stderr, and leaves one run in the jou
   const shown = (await run("journal", listed[1])).out;
   assert.match(
     shown,
-    /run [0-9a-f-]{36}\nmetadata: checking .*\nmetadata: observed [\s\S]*\nmetadata: no host can be reached\n/,
+    /run [0-9a-f-]{36}\nmetadata: started by \S+@\S+: quorate.*\nmetadata: checking .*\nmetadata: observed [\s\S]*\nmetadata: no host can be reached\n/,
   );
   assert.equal((await run("journal", listed[1].slice(0, 3))).out, shown, "the start of an id is enough");
   const other = await run("journal", "other");

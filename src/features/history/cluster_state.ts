@@ -1,0 +1,122 @@
+/**
+ * Reduces one check of a service to what the history keeps of it.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import { type Member, memberText, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { shortened } from "../../node/last_error.ts";
+import { dependableQuorum } from "../../rules/reports/dependable_quorum.ts";
+import type { ClusterState, MemberState } from "./record.ts";
+
+/** `outage`: the proof that the quorum is lost. `before` supplies what this check could not read. */
+export function clusterState(
+  seen: Observation,
+  outage: Refusal | undefined,
+  desired: number,
+  before: ClusterState | undefined,
+): ClusterState {
+  // Without proof, this may be an election, or members that Quorate cannot read (S24).
+  const isUnproven = seen.state === "lost" && outage === undefined && before?.state !== "lost";
+  const state = outage !== undefined ? "lost" : isUnproven ? "unknown" : seen.state;
+  const former = new Map(before?.members.map((m) => [m.name, m]));
+  const members = state === "held"
+    ? seen.members.map((m) => withQuorum(m, seen))
+    : namesOf(seen, before).map((name) => withoutQuorum(name, seen.nodes[name], state, former.get(name)));
+  const evidence = outage?.evidence ?? (state === "unknown" ? whyUnknown(seen) : undefined);
+  return {
+    state,
+    ...state === "held" && { quorum: dependableQuorum(seen) },
+    desired,
+    ...evidence !== undefined && { evidence: shortened(evidence) },
+    members: members.map((m) => withHost(m, seen.nodes[m.name], former.get(m.name))).toSorted((a, b) =>
+      a.name.localeCompare(b.name, "en", { numeric: true })
+    ),
+  };
+}
+
+/** Equal for two states that differ only in their evidence. */
+export const gistOfState = ({ state, quorum, desired, members }: ClusterState): string =>
+  JSON.stringify([
+    [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired],
+    members.map((m) => [m.name, m.health, m.role, m.version, m.boot, m.process, m.masked]),
+  ]);
+
+function withHost(
+  member: MemberState,
+  facts: NodeFacts | undefined,
+  before: MemberState | undefined,
+): MemberState {
+  const load = facts?.unit.load ?? "unknown";
+  const isMasked = load === "unknown" ? before?.masked : load === "masked" && facts?.fenced !== "yes";
+  return {
+    ...member,
+    version: member.version ?? before?.version,
+    boot: facts?.boot ?? before?.boot,
+    // A member that keeps crashing would add a record with every check.
+    process: (member.health === "healthy" ? facts?.activity?.run : undefined) ?? before?.process,
+    ...isMasked && { masked: true },
+  };
+}
+
+function withQuorum(member: Member, seen: Observation): MemberState {
+  const { role, leader, version, health, maintenance, diverged, writeFault, node } = member;
+  const known = { name: memberText(member), role: leader ? "leader" : role, version } as const;
+  if (maintenance) return { ...known, health: "maintenance" };
+  if (health === "healthy") return { ...known, health };
+  const facts = seen.nodes[node ?? ""];
+  const evidence = diverged
+    ? "its data differs from that of the majority"
+    : writeFault?.why ?? evidenceOf(facts);
+  return { ...known, health: facts?.reached === false ? "unreachable" : health, evidence };
+}
+
+function withoutQuorum(
+  name: string,
+  facts: NodeFacts | undefined,
+  state: ClusterState["state"],
+  before: MemberState | undefined,
+): MemberState {
+  const known = {
+    name,
+    role: before?.role === "leader" ? "voter" : before?.role,
+    version: facts?.view?.version,
+  };
+  if (facts?.reached === false) return { ...known, health: "unreachable", evidence: evidenceOf(facts) };
+  if (facts?.process === "no") return { ...known, health: "unhealthy", evidence: evidenceOf(facts) };
+  return { ...known, health: state === "lost" && facts?.process === "yes" ? "noQuorum" : "unknown" };
+}
+
+/** Without a quorum there is no member list to trust (S2). */
+function namesOf(
+  { state, members, nodes }: Observation,
+  before: ClusterState | undefined,
+): readonly string[] {
+  if (state === "never-formed") return [];
+  if (before?.members.length) return before.members.map(({ name }) => name);
+  const latched = Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  return [...new Set([...latched, ...members.map(memberText)])];
+}
+
+const whyUnknown = ({ nodes }: Observation): string =>
+  Object.values(nodes).some(({ reached }) => reached)
+    ? "no member answered a linearizable read, as during an election"
+    : "no host can be reached";
+
+function evidenceOf(facts: NodeFacts | undefined): string {
+  if (facts === undefined) return "it is on no node of the config";
+  const { reached, trouble, process, data, unit, lastError, activity, view } = facts;
+  const withDetail = (what: string, detail: string | undefined): string =>
+    shortened(detail ? `${what}: ${detail}` : what);
+  if (!reached) return withDetail("its host does not answer over SSH", trouble?.detail);
+  if (data.state === "damaged") return withDetail("its data may be damaged", data.why ?? lastError);
+  if (process === "no") {
+    const what = data.state === "empty" || data.state === "blank" ? " and has no data" : "";
+    return withDetail(`it is not running${what} (unit ${unit.active})`, lastError);
+  }
+  if (activity?.crashLoop) return withDetail("it keeps crashing", activity.crashLoop.line);
+  if (activity?.stopped) return "a signal has stopped its process";
+  const what = unit.active === "activating" ? "it is still starting" : "it does not serve requests";
+  return withDetail(what, activity?.error ?? view?.trouble);
+}

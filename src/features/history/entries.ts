@@ -1,0 +1,154 @@
+/**
+ * Puts the records of the history into words.
+ *
+ * @module
+ */
+import { duration } from "../../model/duration.ts";
+import { votersText } from "../../report/format.ts";
+import { originText } from "./origin.ts";
+import type { CheckRecord, HistoryRecord, MemberState } from "./record.ts";
+import type { Entry } from "./types.ts";
+
+type Untimed = Omit<Entry, "atMs">;
+
+/** "2026-01-31 14:05:02", in UTC. */
+export const timeText = (ms: number): string => new Date(ms).toISOString().slice(0, 19).replace("T", " ");
+
+/** Like `duration`, and in days if it is long. */
+export const lengthText = (ms: number): string =>
+  ms < 2 * 86_400_000 ? duration(ms) : `${Math.round(ms / 86_400_000)} days`;
+
+export const isFaulty = ({ health }: MemberState): boolean =>
+  health === "unhealthy" || health === "unreachable" || health === "maintenance";
+
+const HEALTH: Readonly<Record<MemberState["health"], string>> = {
+  healthy: "is healthy",
+  unhealthy: "is unhealthy",
+  unreachable: "is unreachable",
+  noQuorum: "runs without a quorum",
+  maintenance: "is in maintenance",
+  unknown: "is in an unknown state",
+};
+
+export const healthText = ({ name, health, evidence }: MemberState): string =>
+  `${name} ${HEALTH[health]}${evidence === undefined ? "" : `: ${evidence}`}`;
+
+export function entryOf(record: Exclude<HistoryRecord, CheckRecord>): Untimed {
+  if (record.kind === "diagnosis") {
+    return { kind: "member", member: record.member, text: `diagnosis of ${record.member}: ${record.text}` };
+  }
+  const { run } = record;
+  switch (record.kind) {
+    case "config": {
+      const savedMs = Date.parse(record.saved ?? ""), isEarlier = Date.parse(record.time) - savedMs > 5_000;
+      const when = isEarlier ? ` (the file was saved at ${timeText(savedMs)})` : "";
+      return { kind: "config", run, text: `the config was edited${when}: ${record.changes.join("; ")}` };
+    }
+    case "refusal":
+      return {
+        kind: "refusal",
+        run,
+        text: `Quorate ${record.waits ? "waits" : "did not act"}: ${record.text}`,
+      };
+    case "changeStarted": {
+      const { member, title } = record;
+      return { kind: "change", run, ...member && { member }, text: `${originText(record)} began: ${title}` };
+    }
+    case "changeEnded": {
+      const { member, title, problem, failed, ms, backup } = record;
+      const result = problem === undefined
+        ? `done in ${duration(ms)}`
+        : `${failed ? "failed" : "stopped"} after ${duration(ms)}: ${problem}`;
+      const text = `${title}: ${result}`;
+      return {
+        kind: backup ? "backup" : "change",
+        run,
+        ...member && { member },
+        ...failed && { failed },
+        text,
+      };
+    }
+  }
+}
+
+/**
+ * What differs between two checks. `leader`: the last one that was known. `isUntouched`: Quorate has begun no change on this member
+ * since it failed.
+ */
+export function differences(
+  before: CheckRecord | undefined,
+  now: CheckRecord,
+  leader: string | undefined,
+  isUntouched: (member: string) => boolean,
+): readonly Untimed[] {
+  const isFirst = before === undefined || before.members.length === 0;
+  const former = new Map(before?.members.map((m) => [m.name, m]));
+  const about = (member: string, text: string): Untimed => ({ kind: "member", member, text });
+  const members = now.members.flatMap((m): readonly Untimed[] => {
+    const was = former.get(m.name), { name } = m, entries: Untimed[] = [];
+    if (m.boot !== undefined && was?.boot !== undefined && m.boot !== was.boot) {
+      entries.push({ kind: "boot", member: name, text: `the host ${name} has rebooted` });
+    }
+    const texts = was !== undefined
+      ? changesOf(was, m, isUntouched(name))
+      : !isFirst
+      ? [`${name} has joined as ${roleOf(m) ?? "member"}`]
+      : isFaulty(m)
+      ? [healthText(m)]
+      : [];
+    if (!isFirst && m.role === "leader" && m.health === "healthy" && name !== leader) {
+      texts.push(`${name} is the leader`);
+    }
+    return [...entries, ...texts.map((text) => about(name, text))];
+  });
+  const left = [...former.keys()].filter((name) => now.members.every((m) => m.name !== name));
+  const quorum = isFirst && now.state === "held"
+    ? `first check of the cluster (${now.members.map(({ name }) => name).join(", ")}): ${quorumText(now)}`
+    : quorumChange(before, now);
+  return [
+    ...members,
+    ...left.map((name) => about(name, `${name} is no longer a member`)),
+    ...quorum === undefined
+      ? []
+      : [{ kind: "quorum", text: quorum, ...now.state === "lost" && { failed: true as const } } as const],
+  ];
+}
+
+const roleOf = ({ role }: MemberState): string | undefined => role === "leader" ? "voter" : role;
+
+function changesOf(was: MemberState, now: MemberState, isUntouched: boolean): string[] {
+  const { name, health, version } = now, texts: string[] = [];
+  if (now.masked !== was.masked) texts.push(`the unit on ${name} was ${now.masked ? "masked" : "unmasked"}`);
+  const isRestarted = was.process !== undefined && now.process !== was.process && now.boot === was.boot;
+  if (isRestarted && !isFaulty(was)) {
+    texts.push(`the process of ${name} has restarted since the check before`);
+  }
+  if (health !== was.health && isFaulty(now)) {
+    texts.push(healthText(was.role === "leader" ? { ...now, name: `${name}, the leader,` } : now));
+  } else if (health !== was.health && isFaulty(was) && was.role !== "learner") {
+    const byOthers = isUntouched && was.health !== "maintenance" && health !== "unknown";
+    texts.push(`${healthText(now)}${byOthers ? "; Quorate did not start or repair it" : ""}`);
+  }
+  if (roleOf(was) && roleOf(now) && roleOf(was) !== roleOf(now)) {
+    texts.push(`${name} is now a ${roleOf(now)}`);
+  }
+  if (was.version && version !== was.version) {
+    texts.push(`${name} runs version ${version}, before ${was.version}`);
+  }
+  return texts;
+}
+
+const quorumText = ({ quorum }: CheckRecord): string => quorum === undefined ? "" : votersText(quorum);
+
+function quorumChange(before: CheckRecord | undefined, now: CheckRecord): string | undefined {
+  const { state, evidence } = now;
+  if (state === "held") {
+    if (before?.state === "lost") return `the quorum is back: ${quorumText(now)}`;
+    return before && quorumText(before) === quorumText(now) ? undefined : `quorum held: ${quorumText(now)}`;
+  }
+  if (state === before?.state) return undefined;
+  if (state === "never-formed") return "no host has a cluster";
+  return `${state === "lost" ? "QUORUM LOST" : "quorum unknown"}${
+    evidence === undefined ? "" : `: ${evidence}`
+  }`;
+}

@@ -1,0 +1,135 @@
+/**
+ * Collects incidents while the history is replayed.
+ *
+ * @module
+ */
+import { healthText, isFaulty, timeText } from "./entries.ts";
+import type { CheckRecord } from "./record.ts";
+import type { Entry, Incident, QuorumSpan } from "./types.ts";
+
+type State = QuorumSpan["state"];
+
+interface Draft {
+  readonly fromMs: number;
+  readonly lastHealthyMs: number | undefined;
+  toMs: number;
+  ongoing: boolean;
+  planned: boolean;
+  /** By member: the first evidence of its fault. */
+  readonly causes: Map<string, string>;
+  readonly diagnoses: Map<string, string>;
+  readonly evidence: string | undefined;
+  readonly spent: Record<State, number>;
+  readonly entries: Entry[];
+}
+
+export class IncidentLog {
+  readonly #drafts: Draft[] = [];
+  #open: Draft | undefined;
+  /** Nothing is an incident before the cluster exists, and neither are the steps of its bootstrap. */
+  #phase: "unseen" | "forming" | "formed" = "unseen";
+  /** The start of the change that is in progress, and the incident that has ended during that change. */
+  #change: Entry | undefined;
+  #endedInChange: Draft | undefined;
+
+  constructor(readonly service: string) {}
+
+  /** Opens an incident if this check calls for one. `changed`: the nodes that a change in progress names. */
+  begin(
+    check: CheckRecord,
+    state: State,
+    atMs: number,
+    previousMs: number | undefined,
+    changed: readonly string[],
+  ): void {
+    if (this.#phase === "unseen" && check.state === "never-formed") this.#phase = "forming";
+    if (state === "full" || (this.#phase === "unseen" && state !== "unknown")) this.#phase = "formed";
+    if (state === "full" || this.#phase !== "formed" || this.#open !== undefined) return;
+    const planned = changed.length > 0;
+    this.#drafts.push(
+      this.#open = {
+        fromMs: atMs,
+        lastHealthyMs: previousMs,
+        toMs: atMs,
+        ongoing: true,
+        planned,
+        causes: new Map(),
+        diagnoses: new Map(),
+        evidence: check.state === "never-formed" ? "no host has the data of the cluster" : check.evidence,
+        spent: { full: 0, reduced: 0, lost: 0, unknown: 0 },
+        entries: planned && this.#change ? [this.#change] : [],
+      },
+    );
+    this.#endedInChange = undefined;
+  }
+
+  /** Notes the causes in this check, or ends the incident with it. */
+  checked(check: CheckRecord, state: State, atMs: number, changed: readonly string[]): void {
+    const open = this.#open;
+    if (open === undefined) return;
+    for (const member of check.members.filter((m) => isFaulty(m) && m.role !== "learner")) {
+      const isOwn = changed.includes(member.name);
+      if (open.causes.has(member.name) || (isOwn && !open.planned)) continue;
+      open.causes.set(member.name, healthText(member));
+      open.planned &&= isOwn;
+    }
+    if (state === "lost") open.planned = false;
+    if (state !== "full") return;
+    Object.assign(open, { toMs: atMs, ongoing: false });
+    this.#endedInChange = this.#change && open;
+    this.#open = undefined;
+  }
+
+  /** The cluster was in this state until `toMs`. */
+  passed(state: State, toMs: number): void {
+    if (this.#open === undefined) return;
+    this.#open.spent[state] += toMs - this.#open.toMs;
+    this.#open.toMs = toMs;
+  }
+
+  note(entry: Entry): void {
+    if (entry.kind !== "backup" || entry.failed) this.#open?.entries.push(entry);
+  }
+
+  /** The end of a repair belongs to its incident, although the members are healthy before it. */
+  onChange(entry: Entry, isStart: boolean): void {
+    if (entry.kind === "backup") return;
+    if (!isStart) this.#endedInChange?.entries.push(entry);
+    if (entry.failed && this.#open) this.#open.planned = false;
+    this.#change = isStart ? entry : undefined;
+    this.#endedInChange = undefined;
+  }
+
+  diagnosed(member: string, text: string): void {
+    this.#open?.diagnoses.getOrInsert(member, text);
+  }
+
+  all(toMs: number): readonly Incident[] {
+    return this.#drafts.map(({ fromMs, lastHealthyMs, ongoing, planned, spent, entries, ...draft }) => {
+      const causes = [...draft.causes].map(([member, text]) => {
+        const diagnosis = draft.diagnoses.get(member);
+        return diagnosis === undefined || text.includes(diagnosis)
+          ? text
+          : `${text} (diagnosis: ${diagnosis})`;
+      });
+      const start = entries.find(({ kind }) => kind === "change");
+      return {
+        id: timeText(fromMs).replaceAll(/[-:]/g, "").replace(" ", "-"),
+        service: this.service,
+        fromMs,
+        toMs: ongoing ? toMs : draft.toMs,
+        ongoing,
+        ...lastHealthyMs !== undefined && { lastHealthyMs },
+        cause: planned && start
+          ? start.text
+          : causes.join("; ") || (draft.evidence ?? "the cluster had fewer working voters than before"),
+        members: [...draft.causes.keys()],
+        planned,
+        reducedMs: spent.reduced,
+        lostMs: spent.lost,
+        unknownMs: spent.unknown,
+        entries: entries.toSorted((a, b) => a.atMs - b.atMs),
+      };
+    });
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Decides whether the time between two checks is an ordinary pause, or a time in which Quorate did not check.
+ *
+ * @module
+ */
+import type { LastCheck } from "./record.ts";
+
+/** A check of hosts that do not answer takes this long, and so does a step that nothing runs beside. */
+const SLACK_MS = 60_000;
+/** The default timer runs every minute. */
+const SHORTEST_MS = 60_000;
+/** Runs that are further apart say nothing about the time between them. */
+const LONGEST_MS = 3_600_000;
+/** `watch` needs this long to start, or to read its config again. */
+const RESTART_MS = 5_000;
+
+interface Watch {
+  readonly intervalMs: number;
+  readonly sinceMs: number;
+}
+
+export function wasUnchecked({ checkedMs, dueMs }: LastCheck, nowMs: number, watch?: Watch): boolean {
+  if (checkedMs === undefined || dueMs === undefined) return true;
+  return nowMs > dueMs || (watch !== undefined && watch.sinceMs > checkedMs + watch.intervalMs + RESTART_MS);
+}
+
+/** `watch` states its interval. That of a timer is the median of the last three pauses, whoever has installed it. */
+export function afterCheck(last: LastCheck, nowMs: number, isFirstOfRun: boolean, watch?: Watch): LastCheck {
+  const before = last.pausesMs ?? [];
+  const pausesMs = isFirstOfRun && last.checkedMs !== undefined
+    ? [...before, nowMs - last.checkedMs].slice(-3)
+    : before;
+  const usualMs = pausesMs.toSorted((a, b) => b - a)[1] ?? 0;
+  const allowedMs = watch?.intervalMs ?? 1.5 * Math.min(Math.max(usualMs, SHORTEST_MS), LONGEST_MS);
+  return { checkedMs: nowMs, dueMs: nowMs + allowedMs + SLACK_MS, pausesMs };
+}

@@ -1,0 +1,82 @@
+/**
+ * The stored format of the history; docs/history.md describes it. A reader skips kinds and fields that it does not know.
+ *
+ * @module
+ */
+import * as v from "valibot";
+
+const text = v.optional(v.string());
+const time = v.pipe(v.string(), v.check((one) => !Number.isNaN(Date.parse(one))));
+
+const member = v.object({
+  name: v.string(),
+  health: v.picklist(["healthy", "unhealthy", "unreachable", "noQuorum", "maintenance", "unknown"]),
+  role: v.optional(v.picklist(["leader", "voter", "learner", "observer"])),
+  version: text,
+  boot: text,
+  /** Changes with every start of its process. */
+  process: text,
+  /** An operator or another tool has masked its unit. */
+  masked: v.optional(v.literal(true)),
+  evidence: text,
+});
+
+const cluster = v.object({
+  state: v.picklist(["held", "lost", "unknown", "never-formed"]),
+  quorum: v.optional(
+    v.object({ voters: v.number(), healthy: v.number(), needed: v.number(), margin: v.number() }),
+  ),
+  /** The number of members in the config. */
+  desired: v.number(),
+  evidence: text,
+  members: v.array(member),
+});
+
+/** Who started the run, and with which command. */
+const ofRun = { time, run: v.string(), user: v.string(), command: v.string() };
+const change = { ...ofRun, title: v.string(), member: text };
+
+export const recordSchema = v.variant("kind", [
+  v.object({
+    kind: v.literal("check"),
+    time,
+    /** The check before this one, which found the state of the record before. */
+    previous: v.optional(time),
+    /** Nobody checked in between for longer than usual. These are the user and the command that check again. */
+    resumed: v.optional(v.object({ user: v.string(), command: v.string() })),
+    ...cluster.entries,
+  }),
+  v.object({ kind: v.literal("changeStarted"), ...change }),
+  v.object({
+    kind: v.literal("changeEnded"),
+    ...change,
+    ms: v.number(),
+    backup: v.optional(v.literal(true)),
+    /** Left out: it was completed. */
+    problem: text,
+    failed: v.optional(v.literal(true)),
+  }),
+  v.object({ kind: v.literal("refusal"), ...ofRun, text: v.string(), waits: v.optional(v.literal(true)) }),
+  v.object({ kind: v.literal("diagnosis"), time, member: v.string(), text: v.string() }),
+  v.object({ kind: v.literal("config"), ...ofRun, saved: v.optional(time), changes: v.array(v.string()) }),
+]);
+
+export const lastCheckSchema = v.object({
+  /** The size of the history when this was written. Another size means that `cluster` may not be its newest state. */
+  bytes: v.optional(v.number()),
+  cluster: v.optional(cluster),
+  checkedMs: v.optional(v.number()),
+  /** If the next check comes later than this, the time between the two counts as unchecked. */
+  dueMs: v.optional(v.number()),
+  /** The pauses before the last few runs. */
+  pausesMs: v.optional(v.array(v.number())),
+  config: v.optional(v.record(v.string(), v.string())),
+  /** The refusals and diagnoses that are recorded for this state of the cluster. */
+  reported: v.optional(v.array(v.string())),
+});
+
+export type MemberState = Readonly<v.InferOutput<typeof member>>;
+export type ClusterState = Readonly<v.InferOutput<typeof cluster>>;
+export type HistoryRecord = Readonly<v.InferOutput<typeof recordSchema>>;
+export type CheckRecord = Extract<HistoryRecord, { kind: "check" }>;
+export type LastCheck = Readonly<v.InferOutput<typeof lastCheckSchema>>;

@@ -1,0 +1,199 @@
+/**
+ * Records the history of a service from the checks and the events of one run. It only writes what is new.
+ *
+ * @module
+ */
+import type { Config } from "../../config/config.ts";
+import { changeTitle } from "../../model/change.ts";
+import type { Event } from "../../model/event.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { type SettingChange, settingChangeText } from "../../model/settings.ts";
+import { shortened } from "../../node/last_error.ts";
+import { BACKUP } from "../../playbook/standard/backup.ts";
+import { lasting } from "../../report/format.ts";
+import { labelOf } from "../../report/headline.ts";
+import { runningWatch } from "../../state/watch_presence.ts";
+import { clusterState, gistOfState } from "./cluster_state.ts";
+import { configChanges, configValues } from "./config_changes.ts";
+import { readLastCheck, type Update, updateHistory } from "./files.ts";
+import type { Origin } from "./origin.ts";
+import { afterCheck, wasUnchecked } from "./pauses.ts";
+import type { HistoryRecord, LastCheck } from "./record.ts";
+
+type EventOf<K> = Extract<Event, { readonly event: K }>;
+
+interface RecordedRun {
+  readonly target: Target;
+  readonly config: Config | undefined;
+  /** The state directory. */
+  readonly dir: string;
+  readonly id: string;
+  readonly origin: Origin;
+  wall(): number;
+  /** Gets what kept a record from being written. */
+  onError(error: unknown): void;
+}
+
+/** So many refusals and diagnoses are remembered, so that they are not repeated. */
+const REMEMBERED = 20;
+
+/** No method throws: neither a full disk nor a missing permission may interrupt a change. */
+export class HistoryRecorder {
+  #hasChecked = false;
+  /** The changes that have not ended. A member may be started beside another change. */
+  readonly #open = new Map<string, EventOf<"changeStarted">>();
+  #failure: string | undefined;
+
+  constructor(readonly run: RecordedRun) {}
+
+  /** Returns how the config differs from that of the run before. */
+  started(): readonly SettingChange[] {
+    const { config, target: { service, desired, spares = [] } } = this.run;
+    let changes: readonly SettingChange[] = [];
+    if (config === undefined) return changes;
+    this.#update((last) => {
+      const values = configValues(config, service, [...desired, ...spares].map(({ name }) => name));
+      if (last.config === undefined) return { last: { config: values } };
+      changes = configChanges(last.config, values);
+      if (changes.length === 0) return {};
+      const texts = changes.map((one) => shortened(settingChangeText(one)));
+      return {
+        records: [{ kind: "config", ...this.#ofRun(), saved: savedAt(config.path), changes: texts }],
+        last: { config: values },
+      };
+    });
+    return changes;
+  }
+
+  checked(seen: Observation, outage: Refusal | undefined): void {
+    const { dir, target: { service, desired }, origin } = this.run, isFirst = !this.#hasChecked;
+    this.#hasChecked = true;
+    this.#update((last, isCurrent) => {
+      const nowMs = this.run.wall(), watch = runningWatch(dir, service);
+      const times = afterCheck(last, nowMs, isFirst, watch), isResumed = wasUnchecked(last, nowMs, watch);
+      const cluster = clusterState(seen, outage, desired.length, last.cluster);
+      const isSame = last.cluster !== undefined && gistOfState(last.cluster) === gistOfState(cluster);
+      if (isSame && isCurrent && !isResumed) return { last: times };
+      const record: HistoryRecord = {
+        kind: "check",
+        time: iso(nowMs),
+        ...last.checkedMs !== undefined && { previous: iso(last.checkedMs) },
+        ...isResumed && { resumed: origin },
+        ...cluster,
+      };
+      return { records: [record], last: { ...times, cluster, ...!isSame && { reported: [] } } };
+    });
+  }
+
+  onEvent(event: Event): void {
+    switch (event.event) {
+      case "changeStarted":
+        if (event.latchOnly) return;
+        this.#open.set(changeTitle(event), event);
+        if (!isRoutine(event)) this.#append({ kind: "changeStarted", ...this.#about(event) });
+        return;
+      case "stepFailed": {
+        const { what, output } = event.failure;
+        this.#failure = [`${event.step.title}: ${what}`, output?.trim().split("\n").at(-1)].filter(Boolean)
+          .join(": ");
+        return;
+      }
+      case "changeDone":
+        return this.#end(changeTitle(event), {});
+      case "refused":
+        return event.refusals.forEach((one) => this.#refusal(one));
+      case "quorumLost":
+        return this.#refusal(event.refusal);
+      case "runEnded": {
+        const problem = shortened(this.#failure ?? event.why ?? `the run ended as ${event.outcome}`);
+        for (const title of [...this.#open.keys()]) {
+          this.#end(title, { problem, ...(this.#failure || event.outcome === "failed") && { failed: true } });
+        }
+        for (const { node, findings: [first] } of event.diagnoses ?? []) {
+          if (first) {
+            this.#once({ kind: "diagnosis", time: event.time, member: node, text: shortened(first.text) });
+          }
+        }
+      }
+    }
+  }
+
+  #end(title: string, result: { readonly problem?: string; readonly failed?: true }): void {
+    const begun = this.#open.get(title);
+    this.#open.delete(title);
+    if (begun === undefined || (isCopy(begun) && result.problem === undefined)) return;
+    this.#append({
+      kind: "changeEnded",
+      ...this.#about(begun),
+      ms: Math.max(0, this.run.wall() - Date.parse(begun.time)),
+      ...isRoutine(begun) && { backup: true },
+      ...result,
+    });
+  }
+
+  #about(change: EventOf<"changeStarted">) {
+    const words = change.subject.split(/[ ,→]/);
+    const named = this.run.target.nodes.filter(({ name }) => words.includes(name));
+    const title = changeTitle(change).replace("→", " with ");
+    return { ...this.#ofRun(), title, ...named.length === 1 && { member: named[0]?.name } };
+  }
+
+  #refusal(refusal: Refusal): void {
+    const { evidence, unblock } = refusal, waits = !needsPerson(refusal);
+    const isRepeated =
+      readLastCheck(this.run.dir, this.run.target.service).cluster?.evidence === shortened(evidence);
+    const why = waits
+      ? `${evidence}; ${unblock}`
+      : isRepeated
+      ? "an operator has to restore the quorum"
+      : evidence;
+    this.#once({
+      kind: "refusal",
+      ...this.#ofRun(),
+      text: `${why} (${labelOf(refusal)})`,
+      ...waits && { waits },
+    });
+  }
+
+  /** A timer repeats these with other counts and times. */
+  #once(record: Extract<HistoryRecord, { text: string }>): void {
+    const gist = shortened(lasting(`${"member" in record ? record.member : ""} ${record.text}`));
+    this.#update(({ reported = [] }) =>
+      reported.includes(gist)
+        ? {}
+        : { records: [record], last: { reported: [...reported, gist].slice(-REMEMBERED) } }
+    );
+  }
+
+  #ofRun(): Origin & { readonly time: string; readonly run: string } {
+    return { time: iso(this.run.wall()), run: this.run.id.slice(0, 8), ...this.run.origin };
+  }
+
+  #append(record: HistoryRecord): void {
+    this.#update(() => ({ records: [record] }));
+  }
+
+  #update(decide: (last: LastCheck, isCurrent: boolean) => Update): void {
+    try {
+      updateHistory(this.run.dir, this.run.target.service, decide);
+    } catch (error) {
+      this.run.onError(error);
+    }
+  }
+}
+
+const iso = (ms: number): string => new Date(ms).toISOString();
+
+const isCopy = (change: EventOf<"changeStarted">): boolean =>
+  change.case === "task" && change.subject.startsWith("copy to ");
+const isRoutine = (change: EventOf<"changeStarted">): boolean =>
+  isCopy(change) || (change.case === "task" && change.subject.startsWith(`${BACKUP} on `));
+
+function savedAt(path: string): string | undefined {
+  try {
+    return Deno.statSync(path).mtime?.toISOString();
+  } catch {
+    return undefined;
+  }
+}

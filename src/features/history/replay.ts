@@ -1,0 +1,195 @@
+/**
+ * Turns the records of a service into lanes, quorum spans, marks and incidents. Pure.
+ *
+ * @module
+ */
+import { quorumOf } from "../../model/quorum.ts";
+import { differences, entryOf, isFaulty, lengthText, timeText } from "./entries.ts";
+import { IncidentLog } from "./incidents.ts";
+import { originText } from "./origin.ts";
+import type { CheckRecord, HistoryRecord, LastCheck } from "./record.ts";
+import type { Entry, History, Mark, MemberSpan, Period, QuorumSpan } from "./types.ts";
+
+type Unended<T extends Period> = T & { toMs: number };
+
+export function replay(
+  service: string,
+  records: readonly HistoryRecord[],
+  last: Pick<LastCheck, "checkedMs" | "dueMs">,
+  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
+): History {
+  const all = new Replay(service);
+  for (const record of records) all.add(record);
+  const toMs = all.end(last, nowMs),
+    fromMs = Math.min(Math.max(sinceMs, all.quorum[0]?.fromMs ?? toMs), toMs);
+  const cut = <T extends Period>(spans: readonly T[]): readonly T[] =>
+    spans.filter((one) => one.toMs > fromMs && one.toMs > one.fromMs)
+      .map((one) => one.fromMs < fromMs ? { ...one, fromMs } : one);
+  const entries = all.entries.filter(({ atMs }) => atMs >= sinceMs);
+  return {
+    service,
+    fromMs,
+    toMs,
+    lanes: [...all.lanes].map(([member, spans]) => ({ member, spans: cut(spans) }))
+      .filter(({ spans }) => spans.length > 0),
+    quorum: cut(all.quorum),
+    marks: entries.filter((one): one is Mark => !NO_MARKS.includes(one.kind) && !all.completions.has(one)),
+    incidents: all.incidents.all(toMs).filter((one) => one.toMs >= fromMs),
+    entries,
+  };
+}
+const NO_MARKS: readonly Entry["kind"][] = ["member", "quorum", "unchecked"];
+
+class Replay {
+  readonly lanes = new Map<string, Unended<MemberSpan>[]>();
+  readonly quorum: Unended<QuorumSpan>[] = [];
+  readonly entries: Entry[] = [];
+  /** A change that was completed has one mark, at its start. */
+  readonly completions = new Set<Entry>();
+  readonly incidents: IncidentLog;
+  #check: CheckRecord | undefined;
+  /** The time of the last record. A clock that was set back does not reorder the history. */
+  #atMs = -Infinity;
+  /** Where the spans that are open begin, or have last been extended to. */
+  #checkedMs = -Infinity;
+  #leader: string | undefined;
+  /** The margin when all voters were last healthy. */
+  #fullMargin = 0;
+  /** The words of the changes that are in progress, which include their nodes, and the run that makes them. */
+  readonly #changes = new Map<string, string>();
+  /** The members that have failed, and that no change has named since. */
+  readonly #untouched = new Set<string>();
+
+  constructor(service: string) {
+    this.incidents = new IncidentLog(service);
+  }
+
+  add(record: HistoryRecord): void {
+    const atMs = this.#atMs = Math.max(this.#atMs, Date.parse(record.time));
+    if (record.kind === "check") return this.#checked(record, atMs);
+    const entry = { ...entryOf(record), atMs };
+    if (record.kind === "changeStarted") {
+      // A run that was killed has not ended its change.
+      for (const [title, run] of this.#changes) if (run !== record.run) this.#changes.delete(title);
+      this.#changes.set(record.title, record.run);
+      for (const word of wordsOf(record.title)) this.#untouched.delete(word);
+    } else if (record.kind === "changeEnded") {
+      if (this.#changes.delete(record.title) && record.problem === undefined) this.completions.add(entry);
+    } else if (record.kind === "diagnosis") this.incidents.diagnosed(record.member, record.text);
+    this.#note(entry);
+    if (record.kind === "changeStarted" || record.kind === "changeEnded") {
+      this.incidents.onChange(entry, record.kind === "changeStarted");
+    }
+  }
+
+  /** Returns the end of the history. */
+  end(
+    { checkedMs = -Infinity, dueMs = -Infinity }: Pick<LastCheck, "checkedMs" | "dueMs">,
+    nowMs: number,
+  ): number {
+    const toMs = Math.max(nowMs, this.#atMs);
+    if (this.#check === undefined) return toMs;
+    if (toMs <= dueMs) this.#extend(toMs);
+    else this.#unchecked(checkedMs, toMs, "Quorate has not checked the cluster since then");
+    return toMs;
+  }
+
+  #checked(check: CheckRecord, atMs: number): void {
+    const before = this.#check,
+      previousMs = check.previous === undefined ? undefined : Date.parse(check.previous);
+    if (before !== undefined && check.resumed !== undefined) {
+      this.#unchecked(
+        previousMs ?? -Infinity,
+        atMs,
+        `Quorate did not check the cluster until ${timeText(atMs)}`,
+      );
+      this.#changes.clear();
+      this.#note({ atMs, kind: "command", text: `${originText(check.resumed)} checks the cluster again` });
+    } else this.#extend(atMs);
+
+    const state = this.#stateOf(check), changed = [...this.#changes.keys()].flatMap(wordsOf);
+    this.incidents.begin(check, state, atMs, previousMs, changed);
+    for (const entry of differences(before, check, this.#leader, (name) => this.#untouched.has(name))) {
+      this.#note({ ...entry, atMs });
+    }
+    this.incidents.checked(check, state, atMs, changed);
+
+    const former = new Map(before?.members.map((m) => [m.name, m]));
+    for (const member of check.members) {
+      const { name, health, role, version, evidence } = member, was = former.get(name);
+      if (!isFaulty(member)) this.#untouched.delete(name);
+      else if (!(was && isFaulty(was)) && !changed.includes(name)) this.#untouched.add(name);
+      if (role === "leader" && health === "healthy") this.#leader = name;
+      const span = { health, ...role && { role }, ...version && { version }, ...evidence && { evidence } };
+      open(
+        this.lanes.getOrInsert(name, []),
+        { ...span, fromMs: atMs, toMs: atMs },
+        (one) =>
+          one.health === health && one.role === role && one.version === version && was?.boot === member.boot,
+      );
+    }
+    const { quorum } = check,
+      evidence = check.state === "never-formed" ? "no host has a cluster" : check.evidence;
+    open(
+      this.quorum,
+      { state, ...quorum && { quorum }, ...evidence && { evidence }, fromMs: atMs, toMs: atMs },
+      (one) =>
+        one.state === state && one.quorum?.healthy === quorum?.healthy &&
+        one.quorum?.voters === quorum?.voters &&
+        one.evidence !== UNCHECKED,
+    );
+    this.#check = check;
+    this.#checkedMs = atMs;
+  }
+
+  /** A cluster that has lost a member for good is not full while the config wants more and its margin is smaller than before. */
+  #stateOf({ state, quorum, desired }: CheckRecord): QuorumSpan["state"] {
+    if (state !== "held" || quorum === undefined) return state === "lost" ? "lost" : "unknown";
+    const { voters, margin, healthy } = quorum;
+    const isShort = voters < desired && margin < this.#fullMargin;
+    if (healthy < voters || margin < quorumOf(voters, voters).margin || isShort) return "reduced";
+    this.#fullMargin = margin;
+    return "full";
+  }
+
+  /** The state of the last check has lasted until `toMs`. */
+  #extend(toMs: number): void {
+    const lanes = this.#check?.members.map(({ name }) => this.lanes.get(name) ?? []) ?? [];
+    for (const span of [this.quorum, ...lanes].map((spans) => spans.at(-1))) if (span) span.toMs = toMs;
+    this.incidents.passed(this.quorum.at(-1)?.state ?? "unknown", toMs);
+  }
+
+  #unchecked(lastMs: number, toMs: number, text: string): void {
+    const fromMs = Math.min(Math.max(lastMs, this.#checkedMs), toMs);
+    this.#extend(fromMs);
+    const span = { fromMs, toMs, evidence: UNCHECKED };
+    this.quorum.push({ ...span, state: "unknown" });
+    for (const { name } of this.#check?.members ?? []) {
+      this.lanes.get(name)?.push({ ...span, health: "unknown" });
+    }
+    this.incidents.passed("unknown", toMs);
+    this.#note({
+      atMs: fromMs,
+      kind: "unchecked",
+      text: `${text} (${lengthText(toMs - fromMs)}); its state is unknown`,
+    });
+  }
+
+  #note(entry: Entry): void {
+    insert(this.entries, entry);
+    this.incidents.note(entry);
+  }
+}
+
+const UNCHECKED = "Quorate did not check";
+
+const wordsOf = (title: string): readonly string[] => title.split(/[ ,]/);
+
+function open<T extends Period>(spans: T[], span: T, isSame: (last: T) => boolean): void {
+  const last = spans.at(-1);
+  if (last === undefined || last.toMs !== span.fromMs || !isSame(last)) spans.push(span);
+}
+
+/** An unchecked time is only known at its end, when later entries may exist. */
+const insert = (entries: Entry[], entry: Entry): void =>
+  void entries.splice(entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1, 0, entry);

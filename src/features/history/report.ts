@@ -1,0 +1,146 @@
+/**
+ * The history as text for a terminal, and one incident as Markdown.
+ *
+ * @module
+ */
+import { count } from "../../report/format.ts";
+import { blank, type Line, type Style } from "../../report/lines.ts";
+import { wrap } from "../../report/wrap.ts";
+import { lengthText, timeText } from "./entries.ts";
+import type { Entry, History, Incident } from "./types.ts";
+
+/** In a list, a longer incident is shown with its first and its last entries. */
+const MOST_ENTRIES = 30;
+
+/** `to`, without its date if that is the date of `from`. */
+const after = (fromMs: number, toMs: number): string =>
+  timeText(toMs).slice(timeText(fromMs).slice(0, 10) === timeText(toMs).slice(0, 10) ? 11 : 0);
+
+const kindOf = ({ planned, lostMs, reducedMs, entries }: Incident): string =>
+  planned
+    ? "planned change"
+    : lostMs > 0 || entries.some(({ kind, failed }) => kind === "quorum" && failed)
+    ? "quorum lost"
+    : reducedMs > 0
+    ? "margin reduced"
+    : "quorum unknown";
+
+function factsOf(incident: Incident): readonly (readonly [string, string])[] {
+  const { fromMs, toMs, ongoing, lastHealthyMs, cause, reducedMs, lostMs, unknownMs } = incident;
+  const before = lastHealthyMs === undefined ? "" : `; last seen healthy at ${after(fromMs, lastHealthyMs)}`;
+  const impact = [
+    lostMs > 0
+      ? `quorum lost for ${lengthText(lostMs)}`
+      : unknownMs > 0
+      ? "no loss of quorum seen"
+      : "quorum held",
+    ...reducedMs > 0 ? [`margin reduced for ${lengthText(reducedMs)}`] : [],
+    ...unknownMs > 0 ? [`unknown for ${lengthText(unknownMs)}`] : [],
+  ];
+  return [
+    ["Began", `${timeText(fromMs)} UTC (first seen${before})`],
+    [
+      "Ended",
+      ongoing ? "not by the last check" : `${after(fromMs, toMs)}, after ${lengthText(toMs - fromMs)}`,
+    ],
+    ["Cause", cause],
+    ["Impact", impact.join(", ")],
+  ];
+}
+
+/** Wraps `text` behind `head`. A word that is longer than a line is broken. */
+function hanging(head: string, text: string, width: number, style?: Style): readonly Line[] {
+  const room = Math.max(width - head.length, 16);
+  const pieces = (line: string): readonly string[] =>
+    line.length <= room ? [line] : line.match(new RegExp(`.{1,${room}}`, "gu")) ?? [];
+  return wrap(text, room).flatMap(pieces).map((line, at) => [
+    at === 0 ? ["dim", head] : " ".repeat(head.length),
+    style === undefined ? line : [style, line],
+  ]);
+}
+
+const withRun = ({ text, run, kind }: Entry): string =>
+  run !== undefined && kind === "change" && text.startsWith("`") ? `${text} (run ${run})` : text;
+
+const styleOf = ({ failed }: Entry): Style | undefined => failed ? "red" : undefined;
+
+export function incidentText(incident: Incident, width: number, isWhole = true): readonly Line[] {
+  const { id, service, fromMs, entries } = incident, omitted = isWhole ? 0 : entries.length - MOST_ENTRIES;
+  const lines = (some: readonly Entry[]): readonly Line[] =>
+    some.flatMap((one) => hanging(`  ${after(fromMs, one.atMs)}  `, withRun(one), width, styleOf(one)));
+  return [
+    ...hanging("", `Incident ${id} of ${service}: ${kindOf(incident)}`, width, "bold"),
+    ...factsOf(incident).flatMap(([label, text]) => hanging(`  ${label.padEnd(10)}`, text, width)),
+    ...omitted <= 1 ? lines(entries) : [
+      ...lines(entries.slice(0, MOST_ENTRIES / 2)),
+      ...hanging("  …         ", `${omitted} more lines: \`quorate journal ${id}\``, width, "dim"),
+      ...lines(entries.slice(-MOST_ENTRIES / 2)),
+    ],
+  ];
+}
+
+/**
+ * The newest `most` incidents of the services, and twice as many other events, the oldest first. Planned changes are shown as events,
+ * and backups only if they failed. Empty if Quorate has never seen a cluster.
+ */
+export function historyText(histories: readonly History[], most: number, width: number): readonly Line[] {
+  const seen = histories.filter(({ lanes, incidents }) => lanes.length + incidents.length > 0);
+  const byTime = (a: Entry, b: Entry): number => a.atMs - b.atMs;
+  const incidents = seen.flatMap((one) => one.incidents).filter(({ planned }) => !planned)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+  const inIncidents = new Set(incidents.flatMap(({ entries }) => entries));
+  const events = seen.flatMap(({ service, entries }) =>
+    entries.filter((one) => !inIncidents.has(one) && (one.kind !== "backup" || one.failed))
+      .map((one) => seen.length > 1 ? { ...one, text: `${service}: ${withRun(one)}` } : one)
+  ).toSorted(byTime);
+  if (incidents.length + events.length === 0) return [];
+  const shown = [...incidents.slice(-most), ...events.slice(-2 * most)];
+  const timeOf = (one: Incident | Entry): number => "id" in one ? one.fromMs : one.atMs;
+  // An event at the start of an incident, such as the end of an unchecked time, comes before it.
+  const items = shown.toSorted((a, b) => timeOf(a) - timeOf(b) || Number("id" in a) - Number("id" in b));
+  const lostMs = incidents.reduce((sum, one) => sum + one.lostMs, 0);
+  const summary = `${count(incidents.length, "incident")} since ${
+    timeText(Math.min(...seen.map(({ fromMs }) => fromMs)))
+  }${lostMs > 0 ? `, ${lengthText(lostMs)} without a quorum` : ""}. Times are in UTC.${
+    shown.length < incidents.length + events.length
+      ? " Older entries are left out; --since or -n shows them."
+      : ""
+  }`;
+  return [
+    ...hanging("", summary, width),
+    ...items.flatMap((one, at) => {
+      if ("id" in one) return [blank, ...incidentText(one, width, false)];
+      const isAfterEvent = at > 0 && !("id" in (items[at - 1] ?? {}));
+      return [
+        ...isAfterEvent ? [] : [blank],
+        ...hanging(`${timeText(one.atMs)}  `, withRun(one), width, styleOf(one)),
+      ];
+    }),
+  ];
+}
+
+/** Text from hosts stays text: it can open no link, tag, code span or table cell. */
+const escaped = (text: string): string =>
+  text.replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, " ").replaceAll(/[\\`*_[\]<>|&~$@]/g, "\\$&");
+
+/** Only a command line of Quorate is set as code. */
+const markdown = (text: string): string =>
+  text.split(/(`quorate [\w ./=,:-]*`)/).map((part, at) => at % 2 === 1 ? part : escaped(part)).join("");
+
+export function incidentMarkdown(incident: Incident): string {
+  const { id, service, fromMs, entries } = incident;
+  return [
+    `# Incident ${id} of ${escaped(service)}: ${kindOf(incident)}`,
+    "",
+    ...factsOf(incident).map(([label, text]) => `- **${label}:** ${markdown(text)}`),
+    "",
+    "## Timeline",
+    "",
+    "| Time (UTC) | Event |",
+    "| --- | --- |",
+    ...entries.map((one) => `| ${after(fromMs, one.atMs)} | ${markdown(withRun(one))} |`),
+    "",
+    "Each time is that of the check that first saw the event. `quorate journal RUN` shows the steps of a run.",
+    "",
+  ].join("\n");
+}

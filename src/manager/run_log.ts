@@ -1,0 +1,54 @@
+/**
+ * Writes what one run leaves in the state directory: its events in the journal, and its checks in the history.
+ *
+ * @module
+ */
+import { origin } from "../features/history/origin.ts";
+import { HistoryRecorder } from "../features/history/recorder.ts";
+import type { JobPass } from "../features/job.ts";
+import type { Event, Happening } from "../model/event.ts";
+import { fileJournal, recorder } from "../state/journal.ts";
+import { messageOf, reasonOf } from "../state/state_error.ts";
+import { clock, type Composition } from "./compose.ts";
+
+interface RunLog {
+  /** The same run, which records each of its checks. */
+  readonly run: Composition;
+  /** The first event of the run. */
+  started(): Happening;
+  record(event: Event): void;
+}
+
+/** Neither a full disk nor a missing permission may interrupt a change, so both only cause a warning. */
+export function runLog(
+  run: Composition,
+  id: string,
+  { dir, version, warn }: Pick<JobPass, "dir" | "version" | "warn">,
+): RunLog {
+  const journal = recorder(fileJournal(dir)), starter = origin();
+  const history = new HistoryRecorder({
+    target: run.target,
+    config: run.config,
+    dir,
+    id,
+    origin: starter,
+    wall: clock.wall,
+    onError: (error) => warn(`the history in ${dir} could not be written: ${reasonOf(error)}`),
+  });
+  return {
+    run: { ...run, outside: { ...run.outside, onChecked: (seen, outage) => history.checked(seen, outage) } },
+    started() {
+      const configChanges = history.started();
+      const edits = configChanges.length > 0 && { configChanges };
+      return { event: "runStarted", config: run.configPath, version, ...starter, ...edits };
+    },
+    record(event) {
+      history.onEvent(event);
+      try {
+        journal(event);
+      } catch (error) {
+        warn(`the journal in ${dir} could not be written: ${messageOf(error)}`);
+      }
+    },
+  };
+}

@@ -54,10 +54,7 @@ export const advisoriesPage = (): string =>
     "`quorate status` reports the most serious known fault of the running version. If a fault makes membership changes unsafe, Quorate " +
     "refuses such changes until the service is upgraded. The other faults appear only in `status`, and send no alert.",
     ...partOf(etcdFaults),
-    "etcd is upgraded one minor version at a time, and one member at a time. An upgrade to 3.6 must start from 3.5.32 or later. " +
-    "An upgrade to 3.7 must start from 3.6.11 or later, and must install 3.7.4 or later. etcd 3.4 with authentication cannot be upgraded while it runs. `status` reports a member whose binary was " +
-    "replaced, but which has not been restarted yet. Quorate refuses a restart that would break these upgrade rules. " +
-    "If you set `version:` in the config, Quorate [upgrades all members](upgrades.md) according to these rules.",
+    "[Upgrades](etcd.md#upgrades) have further rules.",
     ...partOf(zookeeperFaults),
     "A distribution may have fixed a fault in its package without changing the version.",
   ].join("\n\n");

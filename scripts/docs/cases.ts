@@ -25,39 +25,41 @@ async function example(name: string): Promise<Bound> {
 
 export async function casesPage(): Promise<string> {
   const [usual, upgrading] = await Promise.all([example("quorate.yaml"), example("upgrade.yaml")]);
-  const steps = (kind: Case): string => {
+  const variantsOf = (kind: Case): readonly (readonly [label: string, steps: readonly PlannedStep[]])[] => {
     const { service, target } = kind === "upgrade" || kind === "downgrade" ? upgrading : usual;
     const spare = target.nodes.find((n) => !target.desired.includes(n))?.name;
     const samples = samplesOf(target, kind, kind === "add" ? spare : undefined);
-    const planned = (sample: Sample | undefined): string => {
+    const planned = (sample: Sample | undefined): readonly PlannedStep[] => {
       if (sample === undefined) throw new Error(`There is no sample of ${kind}`);
-      return table(planChange(service, target, sample.seen, sample.change, false).planned.steps);
+      return planChange(service, target, sample.seen, sample.change, false).planned.steps;
     };
-    if (kind === "task") return "The other steps depend on the [task](playbooks.md#recurring-tasks).";
-    if (kind !== "replace") return `The steps for etcd:\n\n${planned(samples[0])}`;
-    return [true, false].map((dead) =>
-      `The steps for etcd, if the old member is ${dead ? "dead" : "healthy"}:\n\n${
-        planned(samples.find(({ change }) => change.case === "replace" && change.dead === dead))
-      }`
-    ).join("\n\n");
+    if (kind === "task") return [];
+    if (kind !== "replace") return [["", planned(samples[0])]];
+    return [true, false].map((dead) => [
+      ` (${code(dead ? "dead" : "healthy")})`,
+      planned(samples.find(({ change }) => change.case === "replace" && change.dead === dead)),
+    ]);
   };
+  const steps = (kind: Case): readonly string[] =>
+    kind === "task"
+      ? ["The other steps depend on the [task](playbooks.md#recurring-tasks)."]
+      : variantsOf(kind).map(([label, all]) =>
+        `Steps for etcd${label}: ${code([...new Set(all.map(({ id }) => baseId(id)))].join(", "))}`
+      );
   return [
     "# The cases",
     "<!-- Made by `deno task docs` from src/cli/help/explain_cases.ts and the built-in playbooks. -->",
-    "Each run compares the members in the config with those of the service, and finds the next change. Each change belongs to one " +
-    "of the cases on this page. Quorate makes repairs first, then removes dead members, and then adds new members. After each change " +
-    "Quorate checks the nodes again.",
-    "A playbook lists the phases of each case. Phases in brackets run in parallel. `quorate playbook NAME` prints a playbook, " +
-    "which explains its phases and variants, and names the steps that Quorate adds or moves. You can [change a copy](playbooks.md#change-a-copy).",
-    "The steps below use `examples/quorate.yaml` with " +
-    "sample members. `upgrade` and `downgrade` use `examples/upgrade.yaml`. `quorate explain CASE` prints the steps and commands for your " +
-    "own config. `quorate plan -v` prints what would run now. The [safety rules](refusals.md) are checked before " +
-    "each step, and may refuse the step.",
+    "Each change belongs to one case. Quorate makes repairs first, then removes dead members, and then adds new ones. " +
+    "The lists show each [playbook's](playbooks.md#change-a-copy) phases; those in brackets run in parallel. " +
+    "The [steps](#steps) are those of `examples/quorate.yaml` and `examples/upgrade.yaml`. `quorate explain CASE` prints them " +
+    "for your config, with their nodes, guards and commands.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,
       `Quorate does this when ${when}. It ${does}.`,
-      ...isCase(name) ? [phases(name), steps(name)] : [],
+      ...isCase(name) ? [phases(name), ...steps(name)] : [],
     ]),
+    "## Steps",
+    table(Object.keys(cases).filter(isCase).flatMap(variantsOf).flatMap(([, all]) => all)),
   ].join("\n\n");
 }
 
@@ -77,22 +79,14 @@ function phases(kind: Case): string {
     .join("\n");
 }
 
-/** A step that runs on several nodes stands once. */
+/** Each step once, whatever its nodes. An id that does different things has a row for each. */
 function table(steps: readonly PlannedStep[]): string {
-  const byId = Map.groupBy(steps, (step) => baseId(step.id));
-  const lines = [...byId].map(([id, same]) => {
-    const [first] = same;
-    return first === undefined ? "" : row(
-      code(id),
-      same.map((step) => step.on).join(", "),
-      first.title,
-      [first.effect === "nothing" ? "" : first.effect, first.guard ?? ""].filter((t) => t !== "").join(", "),
-    );
-  });
-  return [
-    row("step", "on", "what", "effect, and when it is skipped"),
-    row("---", "---", "---", "---"),
-    ...lines,
-  ]
-    .join("\n");
+  const rows = steps.map(({ id, title, effect }) =>
+    row(
+      code(baseId(id)),
+      title.replaceAll(/\bn\d\b/g, "NODE").replaceAll(/\b[0-9a-f]{16}\b/g, "ID"),
+      effect === "nothing" ? "" : effect,
+    )
+  );
+  return [row("step", "what it does", "effect"), row("-", "-", "-"), ...new Set(rows.toSorted())].join("\n");
 }

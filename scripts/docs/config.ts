@@ -19,20 +19,17 @@ export async function configPage(): Promise<string> {
   return [
     "# The config",
     "<!-- Made by `deno task docs` from the schema in src/config. -->",
-    "The config is one YAML file, or a folder of them ([fleets](fleets.md)). \`quorate init\` writes a config with comments. " +
-    "\`quorate validate\` checks the config without connecting to any host. \`quorate explain KEY\` prints this page's entry for a " +
-    "key. \`quorate schema\` prints the JSON Schema for editors.",
+    "The config is one YAML file, or [a folder](fleets.md) of them. `quorate explain KEY` prints an entry of this page, and " +
+    "`quorate schema` the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
-    "`validate` prints what Quorate will do without an operator. It warns of settings that have no effect, and of files that are " +
-    "missing on this machine. A mistake that breaks only one feature, such as a mistyped age key, is an error for `validate` " +
-    "(exit code 78) and a warning for `plan` and `edit`. It does not keep `apply` from repairing the cluster.",
+    "`quorate validate` contacts no host. It prints what Quorate will do without an operator, and warns of settings without effect " +
+    "and of missing files. A mistake that breaks only one feature, such as a mistyped age key, is an error for `validate` " +
+    "(exit code 78) and a warning for `plan` and `edit`, and does not stop repairs. `--effective` prints all defaults, and hides " +
+    "the webhook's path, the arguments of programs, and values whose names end in a word such as `password`.",
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`, `7d`. A name consists of letters, digits, `.`, " +
-    "`_` and `-`, and starts with a letter or digit. Unknown keys are errors. Top-level keys that start with \`x-\` are allowed, so that you can keep YAML anchors there.",
-    `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. For a larger fleet, use a folder of config files. ` +
-    `Quorate reports the first ${MAX_PROBLEMS} errors of a file, and as many warnings.`,
-    "A version may start with `v`. Relative paths in \`archives\` are resolved from the folder that contains the config. \`quorate plan\` checks that each " +
-    "archive exists and matches its hash. A missing or damaged archive is an error (exit code " +
-    "78) if the plan needs it. Otherwise it is a warning.",
+    "`_` and `-`, and starts with a letter or digit. A version may start with `v`. Unknown keys are errors, except top-level " +
+    "keys that start with `x-`, for YAML anchors.",
+    `A file may have up to ${MAX_MIB} MiB, about 20,000 services. Quorate reports its first ${MAX_PROBLEMS} errors, and as many warnings.`,
     `\`\`\`yaml\n${example.trimEnd()}\n\`\`\``,
     "## The file",
     file,
@@ -52,10 +49,20 @@ export async function configPage(): Promise<string> {
   ].join("\n\n");
 }
 
-const table = ({ plugin, keys }: Part): string =>
-  [
+/** Options that are the same as an earlier plugin's are only named. */
+function table({ plugin, keys }: Part, index: number, parts: readonly Part[]): string {
+  const firstWith = (key: Part["keys"][number]): string | undefined =>
+    parts.slice(0, index).find((part) => part.keys.some((other) => line(other) === line(key)))?.plugin;
+  const { own = [], ...shared } = Object.groupBy(keys, (key) => firstWith(key) ?? "own");
+  return [
     ...(plugin === undefined ? [] : [`### options of ${plugin}\n`]),
     row("key", "value", "default", "meaning"),
     row("---", "---", "---", "---"),
-    ...keys.map((key) => row(code(key.name), key.value, key.default, key.about)),
+    ...own.map(line),
+    ...Object.entries(shared).map(([other, same = []]) =>
+      `\nAs for [${other}](#options-of-${other}): ${same.map(({ name }) => code(name)).join(", ")}.`
+    ),
   ].join("\n");
+}
+
+const line = (key: Part["keys"][number]): string => row(code(key.name), key.value, key.default, key.about);

@@ -73,6 +73,18 @@ export function resultOf(entries: readonly (Entry | undefined)[]): readonly [pas
   return [[pass, ...rest, ...failures].join("; "), figuresText(sumOf(passes.map(({ figures }) => figures)))];
 }
 
+/** The same for the page, which leaves commits and durations to the record. */
+function summaryOf(entries: readonly (Entry | undefined)[]): readonly [pass: string, figures: string] {
+  const dates = entries.flatMap((entry) => entry?.passed?.date.slice(0, 10) ?? []).toSorted();
+  const failed = entries.filter((entry) => entry?.failed !== undefined).length;
+  const pass = [
+    dates[0] ?? NONE,
+    ...dates.length > 0 && dates.length < entries.length ? [`some have ${NONE}`] : [],
+    ...failed > 0 ? [`**${failed} failed**`] : [],
+  ];
+  return [pass.join("; "), resultOf(entries)[1]];
+}
+
 /** The page as it should be with this record. */
 export function proofPage(entries: Entries): Promise<string> {
   const page = Deno.readTextFileSync(PAGE), jobs = jobsOf([], true);
@@ -84,15 +96,15 @@ export function proofPage(entries: Entries): Promise<string> {
   const table = [
     row("part", "what it tests", "last pass", "figures"),
     row("-", "-", "-", "-"),
-    row("default run", "each feature once, and samples of the rest", ...resultOf([entries[DEFAULT_RUN]])),
-    ...Object.entries(parts).map(([part, what]) => row(code(part), what, ...resultOf(ofPart(part)))),
+    row("default run", "each feature once, and samples of the rest", ...summaryOf([entries[DEFAULT_RUN]])),
+    ...Object.entries(parts).map(([part, what]) => row(code(part), what, ...summaryOf(ofPart(part)))),
     row(
       "campaign",
-      "a search with `deno task explore`, which ended at this commit",
-      ...resultOf([entries[CAMPAIGN]]),
+      "a search with `deno task explore`",
+      ...summaryOf([entries[CAMPAIGN]]),
     ),
     ...Object.keys(entries).filter((name) => isCampaign(name) && name !== CAMPAIGN)
-      .map((name) => row(name, "the same with one service", ...resultOf([entries[name]]))),
+      .map((name) => row(name, "the same with one service", ...summaryOf([entries[name]]))),
   ];
   return formatted(page.replace(GENERATED, () => `\n${table.join("\n")}\n\n`));
 }

@@ -84,7 +84,15 @@ Deno.test("the page follows the record", async () => {
   assert.match(await proofPage({}), /^\| `kubeadm` .*\| no recorded pass +\|/m);
   assert.match(
     await proofPage({ kubeadm: { passed: pass("aa", 1) } }),
-    /^\| `kubeadm` .*\| `aa`, .*\| 600 kills/m,
+    /^\| `kubeadm` .*\| 2026-01-01 +\| 600 kills/m,
   );
-  assert.match(await proofPage({ "campaign/x": { passed: pass("aa", 1) } }), /^\| campaign\/x .*\| `aa`, /m);
+  assert.match(
+    await proofPage({ "campaign/x": { passed: pass("aa", 1) } }),
+    /^\| campaign\/x .*\| 2026-01-01 /m,
+  );
+  const failed = { commit: "cc", date: pass("cc", 3).date };
+  assert.match(
+    await proofPage({ kubeadm: { passed: pass("aa", 1), failed } }),
+    /\| 2026-01-01; \*\*1 failed\*\* /,
+  );
 });

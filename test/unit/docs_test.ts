@@ -92,8 +92,16 @@ Deno.test("links between pages lead somewhere", () => {
   }
 });
 
-Deno.test("the signals that docs/timer.md shows are a config that is right", () => {
-  const [, yaml = ""] = /```yaml\n([\s\S]*?)```/.exec(read("docs/timer.md")) ?? [];
+Deno.test("the index lists every page", () => {
+  const index = read("docs/README.md");
+  const unlisted = ["", "design/"].flatMap((folder) =>
+    [...Deno.readDirSync(new URL(`docs/${folder}`, root))].map(({ name }) => folder + name)
+  ).filter((page) => page.endsWith(".md") && page !== "README.md" && !index.includes(`](${page})`));
+  assert.deepEqual(unlisted, [], "add these pages to docs/README.md");
+});
+
+Deno.test("the example of docs/alerts.md is a valid config", () => {
+  const [, yaml = ""] = /```yaml\n([\s\S]*?)```/.exec(read("docs/alerts.md")) ?? [];
   const { config, problems } = parseConfig(read("examples/quorate.yaml") + yaml, "q.yaml", configFormat);
   assert.deepEqual(problems, []);
   assert.equal(config?.alerts?.command?.[0], "/usr/local/bin/notify");

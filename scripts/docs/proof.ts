@@ -31,7 +31,7 @@ export const parts: Readonly<Record<string, string>> = {
   loss: "`recover` is killed at every step while lost hosts return",
   upgrades: "etcd 3.4 to 3.7 and back, ZooKeeper, Ceph; bad binaries",
   watch: "an hour of random faults under one `quorate watch`",
-  frozen: "two managers, one of which is frozen at random",
+  frozen: "one of two managers is frozen at random; no change may repeat or overlap",
   soak: "steady runs print nothing, and no file grows",
   unit: "unit, golden and property tests, with more draws",
   sim: "the simulator's tests, with more seeds and all planted bugs",

@@ -142,7 +142,7 @@ interface ProtocolRoot {
 const authorLibrary = (hasTypes: boolean): esbuild.Plugin => ({
   name: "author-library",
   setup(build) {
-    build.onLoad({ filter: /\/src\/author\/library\.ts$/ }, async () => {
+    build.onLoad({ filter: /\/src\/authoring\/types\/library\.ts$/ }, async () => {
       const body = hasTypes
         ? `(${JSON.stringify((await import("../../src/authoring/types/library.ts")).library())})`
         : '{ throw new Error("this bundle was built without types"); }';

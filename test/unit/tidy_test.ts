@@ -16,7 +16,7 @@ Deno.test("no files import each other in a cycle at run time", () => {
 });
 
 /** What playbooks and plugins import. */
-const isEntry = (file: string) => /^(mod|src\/testing\/mod|plugins\/[^/]+\/mod)\.ts$/.test(file);
+const isEntry = (file: string) => /^(mod|src\/authoring\/testing\/mod|plugins\/[^/]+\/mod)\.ts$/.test(file);
 
 Deno.test("every export is public, or named by a file that imports its module", () => {
   const all = [...files, ...["test", "lab", "scripts", "bench", "examples"].flatMap(filesIn)];

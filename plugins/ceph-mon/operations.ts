@@ -77,7 +77,8 @@ export const cephMonPhases = {
   ...q.upgradePhases(monitorUpgrade),
   ...q.recoveryPhases(layout, newStore),
   endRetries: (f: ChangeOf<"repairWiped">, c: Context) => endRetries(f.node, c),
-  checkQuorum: (f: ChangeOf<"repairWiped">) => [q.mustHaveQuorum(f.node)],
+  /** The check is part of this phase, so that no copy can lose it. */
+  rejoin: (f: ChangeOf<"repairWiped">, c: Context) => [q.mustHaveQuorum(f.node), ...standard.rejoin(f, c)],
   checkNoMember: ({ node: n }: ChangeOf<"retire">, c: Context) => [
     ...given(joinsAlone(n, c.seen), (first) => [startSecond(n, c, first)]),
     mustBeNoMember(n),

@@ -43,11 +43,11 @@ const {
   checkEmpty,        // checks that the data is still gone (`must-be-empty`)
   checkNoMember,     // checks that no monitor waits for this one (`start`, `must-be-no-member`)
   checkOthers,       // checks that the other monitors answer, if this one runs (`spare`)
-  checkQuorum,       // checks that the others hold the quorum (`must-be-served`)
   setAside,          // renames the data directory, or its remains (`set-aside`)
   setRemainsAside,   // renames those remains (`set-aside`)
-  rejoin,            // creates an empty store, and starts the monitor under its old name (`stage`,
-                     // `make`, `start-existing`, `wait-in-quorum`, `boot`)
+  rejoin,            // if the others hold the quorum (`must-be-served`), creates an empty store, and starts
+                     // the monitor under its old name (`stage`, `make`, `start-existing`,
+                     // `wait-in-quorum`, `boot`)
   latchIfMissing,    // records the member id, if the node has no latch (`latch`)
   prune,             // deletes the oldest data that was set aside (`prune`)
 
@@ -91,7 +91,7 @@ export default cephMonTable({
   // A wiped monitor has forgotten what it acknowledged. Together with a monitor that was behind, it would be a
   // majority that lacks writes: seen on 16.2 and later, and Ceph does not notice. So its new store gets the
   // monmap of a quorum that was formed without it, after its disk was seen empty.
-  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, endRetries, checkQuorum, rejoin, settle],
+  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, endRetries, rejoin, settle],
   // `repairWiped` follows.
   rebuild: [checkOthers, latchIfMissing, fence, setAside],
   // Quorate manages no settings of a monitor.

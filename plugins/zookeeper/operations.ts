@@ -61,9 +61,11 @@ export const zookeeperPhases = {
     ...stage(n, c, c.seen.nodes[n.name]?.data.state === "blank"),
     configureAgain(n, c),
   ],
-  checkQuorum: (f: ChangeOf<"repairWiped">) => [q.mustHaveQuorum(f.node)],
-  /** `db.autocreate=false` keeps the server from voting before it is in sync. */
-  startEmpty: (f: ChangeOf<"repairWiped">, c: Context) => [q.startExisting(f.node, layout(c))],
+  /** The check is part of this phase, so that no copy can lose it. `db.autocreate=false` keeps the server from voting before it is in sync. */
+  startEmpty: (
+    f: ChangeOf<"repairWiped">,
+    c: Context,
+  ) => [q.mustHaveQuorum(f.node), q.startExisting(f.node, layout(c))],
 
   restoreFiles: (f: ChangeOf<"repairCrashed">, c: Context) => restoreLostFiles(f.node, c),
   startOrRollBack: (f: ChangeOf<"repairCrashed">, c: Context) => startOrRollBack(f.node, c),

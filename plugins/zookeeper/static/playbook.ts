@@ -54,8 +54,7 @@ const {
   setAside,        // renames the data directory, or its remains (`set-aside`)
   setRemainsAside, // renames those remains (`set-aside`)
   restage,         // prepares the node, with its old id (`unit`, `stage`, `configure`)
-  checkQuorum,     // checks that the others hold the quorum (`must-be-served`)
-  startEmpty,      // starts the server, which votes only when it is in sync (`start-existing`)
+  startEmpty,      // starts the server if the others hold the quorum (`must-be-served`, `start-existing`)
   latchIfMissing,  // records the member id, if the node has no latch (`latch`)
   waitElection,    // waits until the others hold the quorum, if the server ran (`wait-quorum`)
   prune,           // deletes the oldest data that was set aside (`prune`)
@@ -121,7 +120,7 @@ export default staticTable({
   // A wiped server keeps its id. Started too early, it could win an election together with a server that is
   // behind, and acknowledged writes would be lost. Once a majority has served without it, every such write is
   // on that majority. So the quorum is checked after the disk was seen empty and the process was gone.
-  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, checkQuorum, startEmpty, settle],
+  repairWiped: [fenceRemains, checkEmpty, setRemainsAside, restage, startEmpty, settle],
   // To stop a leader causes an election, so its data is set aside only after that. `repairWiped` follows.
   rebuild: [prepareElection, latchIfMissing, fence, forceElection, waitElection, setAside],
   repairConfig: {

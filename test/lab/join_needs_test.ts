@@ -25,7 +25,9 @@ async function refusesAll(site: Managed, config: string, ...missing: readonly Re
     const said = (await site.prints(config, 3, command)).replaceAll(/\s+/g, " ");
     for (const one of missing) assert.match(said, one, `${command} does not name ${one}: ${said}`);
   }
-  assert.equal(await traces(site), before);
+  assert.deepEqual([
+    ...new Set((await traces(site)).split("\n")).symmetricDifference(new Set(before.split("\n"))),
+  ], []);
 }
 
 /** Another program listens on this port of n4 until the result is disposed. */

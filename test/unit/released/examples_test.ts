@@ -24,7 +24,12 @@ async function passesThroughEveryChange(subject: FakeFleetOptions): Promise<void
   assert.deepEqual(await changes("n1 n2 n5"), ["remove n4"]);
 }
 
-const releases = { "200c7f0": [], "1dabca14": ["playbook.ts"], "f6d9f70e": ["playbook.ts", "task.ts"] };
+const releases = {
+  "200c7f0": [],
+  "1dabca14": ["playbook.ts"],
+  "f6d9f70e": ["playbook.ts", "task.ts"],
+  "45282dd3": ["playbook.ts", "task.ts"],
+};
 
 /** A folder with the examples of a release, and a config for each playbook. */
 function unpacked(commit: string, playbooks: readonly string[]): Author {

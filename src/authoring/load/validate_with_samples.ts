@@ -15,6 +15,7 @@ import type { Cases } from "../../playbook/dsl/playbook.ts";
 import { baseId, type Step, step, wait } from "../../playbook/dsl/step.ts";
 import { BACKUP, backupStepIds } from "../../playbook/standard/backup.ts";
 import { rowOf } from "../../playbook/standard/table.ts";
+import { incomplete } from "../../rules/complete_steps.ts";
 import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
@@ -44,7 +45,8 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Probl
   const wrong = new Map<string, Problem>();
   for (const kind of caseNames) {
     const problem = misorderedList(rehearsal, kind, modules) ??
-      rehearseCase(service, target, kind, modules, path);
+      rehearseCase(service, target, kind, modules, path) ??
+      incompleteList(rehearsal, service, kind, modules);
     if (problem !== undefined) wrong.set(`${problem.path}:${problem.line}:${problem.message}`, problem);
   }
   const problems = [...wrong.values(), ...unknownIds(bindTo, target, modules, path)];
@@ -95,13 +97,35 @@ function misorderedList(
         path,
       );
       if (bad?.rule === undefined) continue;
-      const row = spotOf(text, new RegExp(`^\\s*(${kind}): [[{]`, "m"));
+      const row = spotOfRow(text, kind);
       const spot = row && (variant === "" ? row : spotOfKey(text, variant, row.line));
       const { hint } = bad.problem;
       return modules.problem(path, spot, { message: withRule(bad), hint });
     }
   }
   return undefined;
+}
+
+const spotOfRow = (text: string, kind: Case): ReturnType<typeof spotOf> =>
+  spotOf(text, new RegExp(`^\\s*(${kind}): [[{]`, "m"));
+
+/** Only for tables, whose phases an author deletes or moves without seeing their effects. */
+function incompleteList(
+  { playbook, target, path }: Rehearsal,
+  service: Service,
+  kind: Case,
+  modules: Modules,
+): Problem | undefined {
+  if (rowOf(playbook?.[kind]) === undefined) return undefined;
+  const context = contextOf(target, target.policy.backup !== false);
+  const [message] = samplesOf(target, kind).filter(({ change }) => !replacesItself(change))
+    .flatMap(({ seen, change }) =>
+      incomplete(change, seen, service.steps(change, { seen, ...context })) ?? []
+    );
+  const hint = "compare this case with the one that `quorate playbook` prints";
+  return message === undefined
+    ? undefined
+    : modules.problem(path, spotOfRow(modules.textOf(path), kind), { message, hint });
 }
 
 function rehearseCase(

@@ -183,7 +183,7 @@ function stepsOf(
   if (setUp?.fits(facts) === false) throw new TypeError(setUp.otherwise);
   const context = operations.context(facts);
   const ofPhase = (phase: AnyPhase): readonly Step[] => {
-    const steps = phase(withCase(facts, kind), context);
+    const steps = explained(phase, kind, () => phase(withCase(facts, kind), context));
     if (Array.isArray(steps)) return steps;
     throw new TypeError(`the phase ${phase.name || "without a name"}: ${noList(steps)}`);
   };
@@ -203,6 +203,18 @@ function stepsOf(
   const isRecovery = kind === "recover" || kind === "restore";
   const shared = context.nodes.filter((n) => !isRecovery && operations.sharesProcess?.(n, context));
   return sparing(shared, operations.transfer === undefined ? steps.map(withElection) : steps);
+}
+
+/** A phase in the wrong case lacks its facts. The error keeps its stack, which may point into the author's file. */
+function explained(phase: AnyPhase, kind: TableCase, steps: () => readonly Step[]): readonly Step[] {
+  try {
+    return steps();
+  } catch (error) {
+    if (error instanceof TypeError && phase.name !== "" && error.message.includes("of undefined")) {
+      error.message = `the phase ${phase.name} may not belong in ${kind}: ${error.message}`;
+    }
+    throw error;
+  }
 }
 
 /** A phase that already runs all its steps in lanes keeps them. */

@@ -81,6 +81,14 @@ Deno.test("an unsafe order is rejected with its rule, at its list", async () => 
     ],
     ["ceph-mon", "remove: [snapshot, leave, decommission", "remove: [snapshot, decommission, leave", "S15"],
     ["etcd-kubeadm", "retire: [fence, setAside", "retire: [setAside, fence", "S16"],
+    ["etcd", "remove: [snapshot, leave, ", "remove: [snapshot, ", "S7"],
+    ["etcd", "add: [preflight, [snapshot, stage], join, ", "add: [preflight, [snapshot, stage], ", "S8"],
+    [
+      "etcd",
+      "recover: [readdress, rehearse, fenceAll, prepareData, activate, startAlone",
+      "recover: [readdress, rehearse, fenceAll, prepareData, startAlone, activate",
+      "S19",
+    ],
     // No sample selects this variant.
     ["kafka-kraft", "broker: [preflight, snapshot, ", "broker: [preflight, ", "S18"],
   ] as const;
@@ -88,7 +96,7 @@ Deno.test("an unsafe order is rejected with its rule, at its list", async () => 
     const text = await changed(name, from, to), line = text.split(to)[0]?.split("\n").length;
     const { code, err } = await validated(text, name);
     assert.equal(code, 78, to);
-    assert.match(err, new RegExp(`^my.ts:${line}:\\d+: error: step .*\\(rule ${rule}\\)\n`), to);
+    assert.match(err, new RegExp(`^my.ts:${line}:\\d+: error: .*\\(rule ${rule}\\)\n`), to);
   }
 });
 
@@ -96,4 +104,25 @@ Deno.test("the copy for another set-up of the plugin is rejected", async () => {
   const { code, err } = await validated((await print("etcd")).out, "etcd-kubeadm");
   assert.equal(code, 78);
   assert.match(err, /^my.ts: error: .*has `options.manifest`: start from `quorate playbook etcd-kubeadm`\n/);
+});
+
+Deno.test("check rejects a healthy member's early removal, and names a phase in the wrong case", async () => {
+  const edits = [
+    [
+      "join, promote, waitJoined, leave,",
+      "leave, join, promote, waitJoined,",
+      /would leave before .*rule S7/,
+    ],
+    [
+      "join, promote, settle],\n  remove",
+      "join, promote, settle, latch],\n  remove",
+      /phase latch may not belong in add/,
+    ],
+  ] as const;
+  for (const [from, to, message] of edits) {
+    using author = new Author({ "my.ts": await changed("etcd", from, to) });
+    const { code, err } = await author.says(validate, author.write("q.yaml", configOf("./my.ts")));
+    assert.equal(code, 78);
+    assert.match(err, message);
+  }
 });

@@ -23,6 +23,7 @@ if (![seeds, jobs].every((n) => Number.isInteger(n) && n > 0)) {
 /** Bugs in a playbook have to be found by the simulator. */
 const MOST_SEEDS = 10_000;
 
+const before = readDetections();
 const began = performance.now();
 const playbooks = {
   etcd: playbookMutants,
@@ -35,7 +36,6 @@ const noticed = new Map([
   ...await each(ruleMutants.filter((m) => asked(m.rule)), byAnybody),
   ...await each(Object.entries(playbooks).flatMap(([name, bugs]) => asked(name) ? bugs : []), bySeeds),
 ]);
-const before = readDetections();
 const names = [...ruleMutants, ...Object.values(playbooks).flat()].map((m) => m.name);
 writeDetections(
   Object.fromEntries(names.map((name) => [name, noticed.has(name) ? noticed.get(name) : before[name]])),
@@ -70,13 +70,22 @@ async function each<T extends Mutant>(
 }
 
 async function bySeeds(copy: Copy, mutant: Mutant, most = MOST_SEEDS): Promise<Detection | undefined> {
-  const { seed, invariant = "" } = await copy.hunt(mutant, most);
+  const known = before[mutant.name];
+  const again = known?.by === "simulator" ? await copy.hunt(mutant, 1, known.seed) : undefined;
+  const { seed, invariant = "" } = again?.seed === undefined ? await copy.hunt(mutant, most) : again;
   return seed === undefined ? undefined : { by: "simulator", seed, finding: invariant };
 }
 
-/** Who notices first. */
+/** Tries first what caught the bug last time: all seeds cost a minute for each bug that the simulator does not catch. */
 async function byAnybody(copy: Copy, mutant: RuleMutant): Promise<Detection | undefined> {
-  return await bySeeds(copy, mutant, seeds) ?? (mutant.beyondPlanner ? undefined : await byPlanner(copy)) ??
+  const by = before[mutant.name]?.by;
+  const again = by === "planner"
+    ? await byPlanner(copy)
+    : by === "test"
+    ? await byTests(copy, mutant.tests)
+    : undefined;
+  return again ?? await bySeeds(copy, mutant, seeds) ??
+    (mutant.beyondPlanner ? undefined : await byPlanner(copy)) ??
     await byTests(copy, mutant.tests);
 }
 

@@ -1,6 +1,7 @@
-/** Alerts against Debian's Alertmanager on loopback, and the example rules against its promtool. Nothing is installed. */
+/** Alerts against Debian's Alertmanager on loopback, and the example rules and dashboard against its promtool. Nothing is installed. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
+import dashboard from "../../examples/prometheus/grafana-dashboard.json" with { type: "json" };
 import { debianPackages } from "../../lab/packages.ts";
 import { sh, until } from "../../lab/process.ts";
 import { metricsText, updated } from "../../src/alerts/metrics.ts";
@@ -163,4 +164,40 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
   const { groups }: { groups: { rules: { alert: string }[] }[] } = parse(await Deno.readTextFile(RULES));
   const tested = new Set([BACKUP, PROTECTION, NO_SPARE, ...cases.flatMap(([, firing]) => firing)]);
   assert.deepEqual(groups.flatMap(({ rules }) => rules).filter(({ alert }) => !tested.has(alert)), []);
+});
+
+furtherTest("Prometheus evaluates each query of the dashboard, and stale values are gaps", async () => {
+  await using files = await unpacked("prometheus");
+  const queries = new Map(dashboard.panels.map(({ title, targets }) => [
+    title,
+    targets.map(({ expr }) => expr.replaceAll("$service", ".+").replaceAll("$__rate_interval", "5m")),
+  ]));
+  const testOf = (
+    run: readonly Happening[],
+    stalled: boolean,
+    values: Readonly<Record<string, number | null>>,
+  ) => ({
+    interval: "1m",
+    input_series: seriesOf(run, stalled),
+    promql_expr_test: Object.entries(values).map(([title, value]) => ({
+      expr: `sum(${queries.get(title)?.[0]})`,
+      eval_time: "35m",
+      exp_samples: value === null ? [] : [{ labels: "{}", value }],
+    })),
+  });
+  const lost = { event: "observed", case: "steady", state: "lost", quorum: quorumOf(3, 1), ms: 1 } as const;
+  const tests = [
+    testOf(runs.steady, false, { "Quorum lost": 0, "Blocked services": 0, "Oldest run": 0, Quorum: 1 }),
+    testOf(runs.steady, true, { "Oldest run": 35 * 60, Quorum: null, "Failures tolerated": null }),
+    testOf(hostDown, false, { "Unhealthy voters": 1, "Blocked services": 1, "Failures tolerated": 0 }),
+    testOf([lost, ...runs.quorumLost.slice(-1)], false, {
+      "Quorum lost": 1,
+      Quorum: 0,
+      "Failures tolerated": -1,
+    }),
+  ];
+  const rules = [...queries.values()].flat().map((expr, i) => ({ record: `query${i}`, expr }));
+  await Deno.writeTextFile(`${files.dir}/queries.yml`, stringify({ groups: [{ name: "dashboard", rules }] }));
+  await Deno.writeTextFile(`${files.dir}/tests.yml`, stringify({ rule_files: ["queries.yml"], tests }));
+  await sh('"$1/usr/bin/promtool" test rules "$1/tests.yml" >&2', [files.dir], MS);
 });

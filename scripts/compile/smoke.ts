@@ -53,6 +53,8 @@ export async function smoke(path: string, version: string): Promise<string | und
     [["types", `${home}/author`], 0, /^/, /^/],
     // Nobody answers there: the whole way to SSH and back.
     [["status", "-c", config, "-o", "json"], 0, /"reachable": false/, /^/],
+    // The page loads the library for its time axis.
+    [["status", "-c", config, "-o", "html"], 0, /^<!doctype html>/, /^/],
     // The library that asks an etcd for leases, and its protocol, are in it.
     [["apply", "-c", `${home}/locked.yaml`, "--state", `${home}/state`], 3, /^$/, / S20 .*ECONNREFUSED/],
     [["plan", "--no-such-flag"], 64, /^$/, /no-such-flag/],

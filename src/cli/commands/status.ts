@@ -27,7 +27,7 @@ import {
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { output, services, toggle } from "../flags.ts";
-import { checkStatus, renderStatusPage } from "../status_facts.ts";
+import { checkStatus } from "../status_facts.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -58,6 +58,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   } else if (flags.output === "html") {
     const { PageAudits } = await import("../auditor.ts");
     const audits = await new PageAudits(dir, false).of(runs, results);
+    const { renderStatusPage } = await import("../status_page.ts");
     cli.out.write(await renderStatusPage(results, dir, { audits }));
   } else {
     await printDocument(cli, flags, statusDocument(checked), () => []);

@@ -24,7 +24,7 @@ import type { RunFlags } from "../reporter.ts";
 import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
-import { checkStatus, renderStatusPage } from "../status_facts.ts";
+import { checkStatus } from "../status_facts.ts";
 import { statePaths } from "../../state/paths.ts";
 
 type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
@@ -156,6 +156,7 @@ function listen(address: Address, state: Served): AsyncDisposable | Error {
     const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
     auditor ??= new (await import("../auditor.ts")).PageAudits(state.dir, true);
     const audits = await auditor.of(runs, results);
+    const { renderStatusPage } = await import("../status_page.ts");
     return await renderStatusPage(results, state.dir, { audits, refreshSeconds: PAGE_SECONDS });
   };
   const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });

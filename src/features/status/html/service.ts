@@ -34,7 +34,7 @@ export function serviceHtml(
   const name = nameOf(result);
   if ("failed" in result) {
     return `<h2>${escaped(name)}</h2>\n${problemHtml(`could not be checked: ${result.failed}`)}${
-      history === undefined ? "" : historyHtml(history) + timelineHtml(history)
+      historyHtml(history) + timelineHtml(history)
     }`;
   }
   const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(result, false);

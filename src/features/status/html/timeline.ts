@@ -42,7 +42,8 @@ function impactHtml({ lostMs, reducedMs, unknownMs }: Incident): string {
 
 /** The chart of the whole period, and one row for each incident. */
 export function historyHtml(history: History | undefined): string {
-  if (history === undefined || history.quorum.length === 0) {
+  if (history === undefined) return "";
+  if (history.quorum.length === 0) {
     return `<h3>History</h3>\n<p class="dim">${
       withCode("Nothing is recorded yet. `quorate apply` and `quorate watch` record the history.")
     }</p>\n`;

@@ -1,0 +1,43 @@
+/**
+ * Reads what the status page shows of the past. Commands import it only to render a page.
+ *
+ * @module
+ */
+import { readHistory } from "../features/history/read.ts";
+import { nameOf, type StatusResult } from "../features/status/many_services.ts";
+import { type StatusPage, statusPage } from "../features/status/page.ts";
+import { schedulerFacts } from "../features/status/protections.ts";
+import { gistOfRun } from "../report/journal_text.ts";
+import { readJournal } from "../state/journal_reader.ts";
+import { StateError } from "../state/state_error.ts";
+
+const TIMELINE_RUNS = 50;
+/** Covers a long weekend. `quorate journal` has the rest. */
+const HISTORY_MS = 7 * 86_400_000;
+
+/** The status page for these services, with their histories and the newest runs from the state directory `dir`. */
+export async function renderStatusPage(
+  services: readonly StatusResult[],
+  dir: string,
+  more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
+): Promise<string> {
+  const facts = [...schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]))];
+  const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
+  const names = services.map(nameOf), nowMs = Date.parse(page.time);
+  const [only] = names.length === 1 ? names : [];
+  /** A file that cannot be read must not hide the present state. */
+  const reported = (label: string) => (error: unknown): readonly never[] => {
+    if (!(error instanceof StateError)) throw error;
+    facts.push([label, ["red", error.message]]);
+    return [];
+  };
+  const filter = { runs: TIMELINE_RUNS, gist: gistOfRun, ...(only === undefined ? {} : { service: only }) };
+  const runs = await readJournal(dir, filter)
+    .then((journal) => journal.runs.filter((run) => names.includes(run.service)), reported("journal"));
+  const histories = await Promise.all(
+    names.map((name) =>
+      readHistory(dir, name, { sinceMs: nowMs - HISTORY_MS, nowMs }).catch(reported("history"))
+    ),
+  );
+  return statusPage({ ...page, facts, runs, histories: histories.flat() });
+}

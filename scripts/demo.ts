@@ -1,9 +1,8 @@
 /**
- * The main job on real hosts of this machine: containers with systemd, sshd and etcd, of which Quorate makes a cluster
- * of three, lets it grow, repairs it, replaces a dead host and lets it shrink, while a client writes. Where real hosts
- * cannot be had it says why and shows the same on simulated ones.
+ * The demo: on test hosts with systemd, sshd and the real service, Quorate creates a cluster, grows it, repairs it, replaces a
+ * dead host and shrinks it, while a client writes. If the hosts cannot start, the demo says why and uses simulated hosts.
  *
- * `deno task demo [--simulated] [--service zookeeper | ceph-mon] [--etcd 3.7]`; the newest etcd that a Debian has unless told
+ * `deno task demo [--simulated] [--service zookeeper | ceph-mon] [--etcd VERSION]`
  *
  * @module
  */
@@ -36,12 +35,10 @@ const kind = kinds.find((one) => one === service);
 if (unknown !== undefined || kind === undefined || etcd === undefined) {
   console.error(
     unknown !== undefined
-      ? `demo: there is no ${unknown}; it takes --simulated, --service ${
-        kinds.join(" or ")
-      }, --etcd VERSION, or nothing`
+      ? `demo: unknown flag ${unknown}; use --simulated, --service ${kinds.join("|")} or --etcd VERSION`
       : etcd === undefined
-      ? `demo: there is no etcd ${version}; it is 3.4, 3.5, 3.6, 3.7, or exactly one from 3.5.0 on`
-      : `demo: there is no service ${service}; it is ${kinds.join(" or ")}`,
+      ? `demo: unknown etcd version ${version}; use 3.4, 3.5, 3.6, 3.7, or a release from 3.5.0 on`
+      : `demo: unknown service ${service}; use ${kinds.join(" or ")}`,
   );
   Deno.exit(64);
 }
@@ -49,7 +46,7 @@ if (unknown !== undefined || kind === undefined || etcd === undefined) {
 const [shown, its] = [kind, etcd];
 async function real(): Promise<Stage | undefined> {
   print([
-    ["Six real hosts in network namespaces of their own; what is missing is installed from Debian first …"],
+    ["Starting six test hosts in network namespaces. Missing Debian packages are installed first …"],
   ]);
   try {
     await warm();
@@ -68,9 +65,9 @@ function simulated(): Stage {
   print([
     [
       ["bold", "SIMULATED HOSTS"],
-      ": the engine, the rules and the playbook are the real ones; the hosts, their",
+      ": the engine, the rules and the playbook are real. The hosts, the network,",
     ],
-    ["network, their service, the client and the time exist only in memory."],
+    ["the service, the client and the clock exist only in memory."],
   ]);
   const screen = { write, size: () => Deno.consoleSize(), colour };
   return simulatedStage(HOSTS, shown, print, terminal ? screen : undefined);
@@ -78,3 +75,9 @@ function simulated(): Stage {
 
 await using stage = Deno.args.includes("--simulated") ? simulated() : await real() ?? simulated();
 await play(stage, print);
+
+// Outside the hosts' folder, which is deleted with them. The demo runs as root, and a browser does not.
+const html = await stage.page();
+const page = await Deno.makeTempFile({ prefix: "quorate-demo-", suffix: ".html" });
+await Deno.writeTextFile(page, html, { mode: 0o644 });
+print([[], ["Open the status page of this run in a browser: ", ["bold", page]]]);

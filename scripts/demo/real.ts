@@ -22,7 +22,7 @@ import { type Kind, serviceOf, type Stage, wordsOf } from "./stage.ts";
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 const ETCDCTL = "ETCDCTL_API=3 etcdctl";
 
-/** A unit that is started again after a signal is so at most five times in ten seconds. */
+/** systemd restarts a killed unit at most five times in ten seconds. */
 const killOf = (unit: string): string => `
   pids=
   for try in $(seq 200); do
@@ -34,7 +34,7 @@ const killOf = (unit: string): string => `
   systemctl is-failed ${unit} >&2
   echo $pids`;
 
-/** Boots the hosts; throws with what is missing where they cannot be had. */
+/** Boots the hosts; throws with the cause if they cannot start. */
 export async function realStage(
   hosts: number,
   kind: Kind,
@@ -87,13 +87,14 @@ abstract class Real {
 
   async #quorate(command: string): Promise<void> {
     const code = await this.lab.attached(this.#argv(command));
-    if (code !== 0) throw new Error(`quorate ${command} ended with ${code}`);
+    if (code !== 0) throw new Error(`quorate ${command} exited with ${code}`);
   }
 
-  async plan(): ReturnType<Stage["plan"]> {
-    const { code, stdout, stderr } = await this.lab.exec(this.#argv("plan", "-o", "json"));
-    if (code !== 0) throw new Error(`quorate plan ended with ${code}\n${stderr}`);
-    return JSON.parse(stdout);
+  plan(): Promise<void> {
+    return this.#quorate("plan");
+  }
+  page(): Promise<string> {
+    return this.lab.mustExec(this.#argv("status", "-o", "html"));
   }
   apply(): Promise<void> {
     return this.#quorate("apply");
@@ -101,7 +102,7 @@ abstract class Real {
   async rest(): Promise<void> {
     const { code, stdout, stderr } = await this.lab.exec(this.#argv("apply"));
     if (code !== 0 || stdout + stderr !== "") {
-      throw new Error(`quorate apply ended with ${code}\n${stdout}${stderr}`);
+      throw new Error(`quorate apply exited with ${code}\n${stdout}${stderr}`);
     }
   }
   status(): Promise<void> {
@@ -128,11 +129,12 @@ abstract class Real {
 }
 
 const writesTo = (hosts: readonly string[]): string =>
-  `From here on a client writes to ${hosts[0]}, and when a write fails to the next of ${hosts.join(", ")}.`;
-const again = (whose: string, pids: readonly string[]): string =>
-  `${whose} unit starts it again by itself after that (Restart=on-abnormal): nothing to do for Quorate. So\n` +
-  `the next processes got it as well (pids ${pids.join(", ")}), until systemd gave up:\n` +
-  "the unit is failed, and stays so.";
+  `From now on, a client writes to ${hosts[0]}. After a failed write, it uses the next of ${
+    hosts.join(", ")
+  }.`;
+const killedRepeatedly = (pids: readonly string[]): string =>
+  `systemd restarts it (Restart=on-abnormal), so the demo kills it ${pids.length} times, until systemd gives up.\n` +
+  "The unit has now failed, and stays down.";
 
 class RealEtcd extends Real implements Stage {
   readonly words = wordsOf("etcd");
@@ -148,7 +150,7 @@ class RealEtcd extends Real implements Stage {
     await this.#writes?.goesOn("where a quorum is held");
   }
   async kill(host: string): Promise<string> {
-    return again("Debian's", await this.killed(host, "etcd"));
+    return killedRepeatedly(await this.killed(host, "etcd"));
   }
   wipe(host: string): Promise<void> {
     return this.wiped(host, "etcd", "/var/lib/etcd/default");
@@ -188,7 +190,7 @@ class RealZooKeeper extends Real implements Stage {
     await this.#writes?.goesOn("where a quorum is held");
   }
   async kill(host: string): Promise<string> {
-    return again("Its", await this.killed(host, "zookeeper"));
+    return killedRepeatedly(await this.killed(host, "zookeeper"));
   }
   wipe(host: string): Promise<void> {
     return this.wiped(host, "zookeeper", "/var/lib/zookeeper/data");
@@ -211,7 +213,7 @@ class RealMonitors extends Real implements Stage {
 
   async write(hosts: readonly string[]): Promise<string> {
     this.#writes = await MonitorWrites.start(this.lab, undefined, hosts, 20);
-    return "From here on a client writes to the monitors, over a session with one of them.";
+    return "From now on, a client writes to the monitors, over a session with one of them.";
   }
   async goesOn(): Promise<void> {
     await this.#writes?.goesOn("where a quorum is held");
@@ -219,7 +221,7 @@ class RealMonitors extends Real implements Stage {
   async kill(host: string): Promise<string> {
     const unit = `ceph-mon@${host}`;
     await this.lab.must(host, `systemctl kill -s KILL ${unit}; systemctl stop ${unit}`);
-    return "Its unit would start it again after 10 s, so that is stopped, too.";
+    return "systemd would restart it after 10 s, so the demo also stops the unit.";
   }
   wipe(host: string): Promise<void> {
     return this.wiped(host, `ceph-mon@${host}`, dataOf(host));

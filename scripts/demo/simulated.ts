@@ -19,7 +19,9 @@ import type { Service } from "../../src/playbook/contract/plugin.ts";
 import type { Line } from "../../src/report/lines.ts";
 import { liveList } from "../../src/report/run_checklist.ts";
 import { plain } from "../../src/report/run_log_lines.ts";
-import { planDocument } from "../../src/report/plan_json.ts";
+import { withImpacts } from "../../src/report/impact.ts";
+import { planSummary, planText } from "../../src/report/plan_text.ts";
+import { renderStatusPage } from "../../src/cli/status_facts.ts";
 import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";
@@ -125,9 +127,11 @@ class Simulated implements Stage {
     return await settled;
   }
 
-  async plan(): ReturnType<Stage["plan"]> {
+  async plan(): Promise<void> {
     const { service, target } = this.#bound;
-    return planDocument([planService(service, target, await this.#passing(checkReadOnly(this.#run())))]);
+    const checked = await this.#passing(checkReadOnly(this.#run()));
+    const plan = withImpacts(planService(service, target, checked), service, target);
+    this.print([...planText(plan), [], planSummary([plan], false)]);
   }
 
   async apply(): Promise<void> {
@@ -155,9 +159,23 @@ class Simulated implements Stage {
     if (outcome !== "steady") throw new Error(`apply ended ${outcome}`);
   }
 
-  async status(): Promise<void> {
+  async #checked() {
     const { service: { plugin }, target } = this.#bound;
-    this.print(statusText({ plugin, target, ...await this.#passing(checkReadOnly(this.#run())) }));
+    return { plugin, target, ...await this.#passing(checkReadOnly(this.#run())) };
+  }
+
+  async status(): Promise<void> {
+    this.print(statusText(await this.#checked()));
+  }
+
+  /** Simulated runs write no journal, so the page shows only the final state. */
+  async page(): Promise<string> {
+    const state = await Deno.makeTempDir({ prefix: "quorate-demo-" });
+    try {
+      return await renderStatusPage([await this.#checked()], state);
+    } finally {
+      await Deno.remove(state, { recursive: true });
+    }
   }
 
   /** The simulated client asks any member that runs. */
@@ -178,7 +196,7 @@ class Simulated implements Stage {
     };
     world.time.after(0, again);
     await this.goesOn();
-    return "From here on a client writes to the members, to another one each time.";
+    return "From now on, a client writes to the members in turn.";
   }
   async goesOn(): Promise<void> {
     const { time, writes } = this.#world;
@@ -192,7 +210,7 @@ class Simulated implements Stage {
     const h = this.#world.host(host);
     h.unit.restart = "no";
     this.#world.end(h, "signal");
-    return Promise.resolve(`Its unit does not start it again: it is ${h.unit.active} and stays so.`);
+    return Promise.resolve(`systemd does not restart it: the unit is ${h.unit.active}, and stays down.`);
   }
   wipe(host: string): Promise<void> {
     const h = this.#world.host(host);
@@ -215,7 +233,7 @@ class Simulated implements Stage {
     const members = this.#world.record() ?? [];
     return Promise.resolve(
       [
-        "The record of the simulated cluster's leader:",
+        "The member list of the simulated leader:",
         ...members.map((m) => `${m.id}, ${m.name}, ${m.peerUrls.join(" ")}, ${m.role}`),
       ].join("\n"),
     );

@@ -4,7 +4,6 @@
  * @module
  */
 import type { Judged } from "../../lab/mod.ts";
-import type { PlanDocument } from "../../src/report/plan_json.ts";
 
 /** What the config names. */
 export interface Wish {
@@ -19,27 +18,29 @@ export interface Stage extends AsyncDisposable {
   readonly words: { readonly join: string; readonly wiped: string; readonly failed: string };
   /** Writes the config. */
   desire(wish: Wish): void;
-  /** `quorate plan -o json`. */
-  plan(): Promise<PlanDocument>;
-  /** `quorate apply`, which tells its steps itself; throws unless it ends with 0. */
+  /** `quorate plan`, which prints the plan. */
+  plan(): Promise<void>;
+  /** `quorate apply`, which prints its steps; throws unless it exits with 0. */
   apply(): Promise<void>;
-  /** `quorate apply` as a timer runs it; throws unless it does nothing and says nothing. */
+  /** `quorate apply` as a timer runs it; throws unless it changes nothing and prints nothing. */
   rest(): Promise<void>;
   /** `quorate status`, which prints its tables itself. */
   status(): Promise<void>;
+  /** The output of `quorate status -o html`. */
+  page(): Promise<string>;
   /** From now on a client writes to one of these hosts, to the next one when a write fails; says what it does. */
   write(hosts: readonly string[]): Promise<string>;
   /** Waits until the client's writes are acknowledged, if there is one. */
   goesOn(): Promise<void>;
   /** Kills the member's process until it stays down; says how that went. */
   kill(host: string): Promise<string>;
-  /** The member's process ends, and its data is gone. */
+  /** The member's process exits, and its data is gone. */
   wipe(host: string): Promise<void>;
   /** The host loses its power and its network, for good. */
   powerOff(host: string): Promise<void>;
   /** A witness of the members that is not Quorate. */
   witness(host: string): Promise<string>;
-  /** Ends the client, reads on this host what it was told to be safe, and judges it. */
+  /** Stops the client, and checks that this host has every acknowledged write. */
   judge(host: string): Promise<Judged>;
 }
 
@@ -57,18 +58,18 @@ export const serviceOf = (kind: Kind, options: object = {}): object =>
 
 const etcdWords: Stage["words"] = {
   join: "a learner",
-  wiped: "its member has to leave, and to join again under a new id",
-  failed: "and were tried again at the next host",
+  wiped: "Its member must be removed, and then rejoin with a new id",
+  failed: "retried on the next host",
 };
 const zookeeperWords: Stage["words"] = {
   join: "an observer",
-  wiped: "its server gets its id back, and all of its data from the others",
-  failed: "their answers were lost, and nothing was said of them",
+  wiped: "Its server keeps its id, and copies all data from the others",
+  failed: "no reply arrived, so their result is unknown",
 };
 const cephWords: Stage["words"] = {
   join: "a monitor that copies the data first",
-  wiped: "its monitor gets the newest map and the key from the others, and then all of their data",
-  failed: "and were tried again",
+  wiped: "Its monitor gets the current map and the key from the others, and then copies their data",
+  failed: "retried",
 };
 export const wordsOf = (kind: Kind): Stage["words"] =>
   ({ "etcd": etcdWords, "zookeeper": zookeeperWords, "ceph-mon": cephWords })[kind];

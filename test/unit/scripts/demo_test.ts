@@ -16,8 +16,19 @@ for (const service of ["etcd", "zookeeper", "ceph-mon"]) {
     const { code, out, err } = await demo("--simulated", "--service", service);
     assert.equal(code, 0, err);
     assert.match(out, /^SIMULATED HOSTS: /);
-    const cases = ["bootstrap", "add n5", "repairCrashed n1", "repairWiped n2", "replace n6", "remove n5"];
-    for (const one of cases) assert.match(out, new RegExp(`^ {2}\\d\\. ${one}, then `, "m"), one);
+    const page = /status page .*: (\S+\.html)\n$/.exec(out)?.[1] ?? assert.fail(out.slice(-300));
+    const html = await Deno.readTextFile(page).finally(() => Deno.remove(page));
+    assert.match(html, /3 of 3 voters healthy[^]*n6/);
+    const changes = [
+      "bootstrap n1,n2,n3",
+      "add n5",
+      "restart stopped member n1",
+      "rejoin n2 after data loss",
+      "replace n3→n6",
+      "remove n5",
+    ];
+    for (const one of changes) assert.match(out, new RegExp(`^ +[-+~/]+ ${one}$`, "m"), one);
+    assert.doesNotMatch(out, /repairCrashed|repairWiped|margin \d/);
     assert.equal(out.match(/converged after/g)?.length, 6);
     const [, acknowledged] = /^The client: (\d+) writes acknowledged, .*, 0 lost; /m.exec(out) ?? [];
     assert.ok(Number(acknowledged) > 100, out.slice(-300));
@@ -27,6 +38,6 @@ for (const service of ["etcd", "zookeeper", "ceph-mon"]) {
 Deno.test("the demo names what it does not know", async () => {
   const { code, out, err } = await demo("--simulate");
   assert.deepEqual([code, out], [64, ""]);
-  assert.match(err, /there is no --simulate/);
-  assert.match((await demo("--etcd", "4")).err, /there is no etcd 4; it is 3\.4/);
+  assert.match(err, /unknown flag --simulate/);
+  assert.match((await demo("--etcd", "4")).err, /unknown etcd version 4; use 3\.4/);
 });

@@ -229,8 +229,8 @@ export class Lab extends Faults implements AsyncDisposable {
   }
 
   /** Runs a program on the management side with the terminal, or whatever streams, of this process; its exit code. */
-  attached(argv: readonly string[]): Promise<number> {
-    return attached(this.#managed(argv), { stdin: "null" });
+  attached(argv: readonly string[], stdin: "inherit" | "null" = "null"): Promise<number> {
+    return attached(this.#managed(argv), { stdin });
   }
 
   /** Runs a command over OpenSSH from the management side, e.g. to "ops@n1", with the host's key verified. */

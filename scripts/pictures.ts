@@ -84,6 +84,8 @@ async function repair(): Promise<string> {
 async function replacement(): Promise<string> {
   await lab.kill("n3");
   await lab.awaits("n1", "etcdctl get key");
+  // A refused run, as a timer would start it before the operator edits the config.
+  await run("quorate apply || [ $? = 3 ]");
   configure(["n1", "n2", "n4"]);
   const plan: PlanDocument = JSON.parse(await run("quorate plan -o json"));
   const change = plan.services[0]?.changes[0];

@@ -40,7 +40,12 @@ const WRITING = [
   "wait",
   "watch",
 ];
-if (!Deno.args.some((word) => WRITING.includes(word))) Deno.permissions.revokeSync({ name: "write" });
+/** `explain` connects only for a node. For a case it runs the config's playbook, which has no reason to write. */
+const explainsNode = Deno.args.includes("explain") &&
+  !Deno.args.some((await import("./model/change.ts")).isCase);
+if (!explainsNode && !Deno.args.some((word) => WRITING.includes(word))) {
+  Deno.permissions.revokeSync({ name: "write" });
+}
 
 if (Deno.args[0] === "--version") console.log(versionText());
 else {

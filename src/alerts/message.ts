@@ -4,6 +4,7 @@
  * @module
  */
 import { changeTitle } from "../model/change.ts";
+import { type Diagnosis, summaryOf } from "../model/diagnosis.ts";
 import type { Failure, Outcome } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { duration } from "../model/duration.ts";
@@ -44,6 +45,8 @@ export interface Message {
   readonly changes: RunSummary["changes"];
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure;
+  /** The first findings about each member that is not healthy. Only in an alert about a problem. */
+  readonly diagnoses?: readonly Diagnosis[];
   /** Only in a `recovery` that reports a returned quorum while the incident continues: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
   /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
@@ -68,8 +71,10 @@ export function messageOf(
   const { service, run, time, changes, failure, end } = summary;
   const refusals = [...summary.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
+  const diagnoses = kind === "change" || kind === "recovery" ? undefined : summary.diagnoses;
   const sentences = [
     ...sentencesOf(kind, summary, refusals, more).filter((one) => one !== undefined),
+    ...(diagnoses ?? []).map((one) => `Evidence on ${one.node}: ${summaryOf(one).join("; ")}.`),
     ...(summary.unplanned ?? []).map((text) => `Warning: ${text}.`),
   ];
   const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
@@ -85,6 +90,7 @@ export function messageOf(
     changes,
     refusals,
     ...(failure === undefined ? {} : { failure }),
+    ...diagnoses && { diagnoses },
     ...summary.outage?.until !== undefined && { outage: summary.outage },
   };
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { type NamedChange, nameIn } from "../model/change.ts";
+import type { Diagnosis } from "../model/diagnosis.ts";
 import { type Event, type Failure, outageAfter, type Outcome } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -29,6 +30,8 @@ export interface RunSummary {
   /** The refusals with which the run ended, including that of a lost quorum. */
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure & { readonly step: string };
+  /** About the members that the run has left unhealthy. */
+  readonly diagnoses?: readonly Diagnosis[];
   /** The result of the newest check. */
   readonly seen?: {
     readonly state: string;
@@ -94,8 +97,12 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
     case "quorumLost":
       return { ...withLoss(now), refusals: [event.refusal] };
     case "runEnded": {
-      const { outcome, changed, ms, why } = event;
-      return { ...now, end: { outcome, changed, ms, ...(why === undefined ? {} : { why }) } };
+      const { outcome, changed, ms, why, diagnoses } = event;
+      return {
+        ...now,
+        ...diagnoses && { diagnoses },
+        end: { outcome, changed, ms, ...(why === undefined ? {} : { why }) },
+      };
     }
     default:
       return now;

@@ -12,13 +12,11 @@ import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
 import { protectionsOf } from "../manager/protections.ts";
 import type { Machine, ProtectedRun } from "../features/protection_sources.ts";
-import { schedulerFacts } from "../features/status/protections.ts";
 import type { StatusResult } from "../features/status/many_services.ts";
-import { gistOfRun } from "../report/journal_text.ts";
-import { type StatusPage, statusPage } from "../features/status/page.ts";
-import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
+import { withKeyStoreExpiry } from "../features/diagnosis/key_stores.ts";
+import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
 import { measurePaths } from "../engine/facts/path_matrix.ts";
 
 /**
@@ -33,16 +31,20 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   try {
     const checked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, paths, { record: { unsent } }] = await Promise.all([
-      withDiagnostics(run, checked.seen),
+    const [seen, uptimes, readiness, paths, found, { record: { unsent } }] = await Promise.all([
+      withDiagnostics(run, checked.seen).then((one) =>
+        results === "stored" ? one : withKeyStoreExpiry(run, one)
+      ),
       uptimesOf(run, checked.seen),
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
       measurePaths(run, checked.seen, checked.testedPaths),
+      diagnosesOf(run, checked.seen, dir),
       openSentRecord(dir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    return { plugin, target, ...checked, seen, uptimes, readiness, paths, unsent, protections };
+    const diagnoses = withPaths(found, paths, seen);
+    return { plugin, target, ...checked, seen, uptimes, readiness, paths, diagnoses, unsent, protections };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };
@@ -73,26 +75,4 @@ async function uptimesOf(
     }),
   );
   return Object.fromEntries(found.flat());
-}
-
-const TIMELINE_RUNS = 50;
-
-/** The status page for these services, with the newest runs from the journal in the state directory `dir`. */
-export async function renderStatusPage(
-  services: readonly StatusResult[],
-  dir: string,
-  more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
-): Promise<string> {
-  const facts = schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]));
-  const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
-  const names = services.map((one) => "failed" in one ? one.service : one.seen.service);
-  const [only] = names.length === 1 ? names : [];
-  try {
-    const filter = { runs: TIMELINE_RUNS, gist: gistOfRun, ...(only === undefined ? {} : { service: only }) };
-    const { runs } = await readJournal(dir, filter);
-    return statusPage({ ...page, facts, runs: runs.filter((run) => names.includes(run.service)) });
-  } catch (error) {
-    if (!(error instanceof StateError)) throw error;
-    return statusPage({ ...page, facts: [...facts, ["journal", ["red", error.message]]], runs: [] });
-  }
 }

@@ -22,6 +22,8 @@ export interface Job {
   beforeChanges?(run: ConfiguredRun): Apply | undefined;
   /** Work at the end of each service's run. Returns the work of the run with it. */
   afterRun?(work: Work, pass: JobPass): Work;
+  /** `afterRun` also follows an operator's command, such as `restart`. */
+  readonly followsCommands?: true;
   /** Long work when all services have been applied. Returns an exit code. */
   afterPass?(pass: EndedPass): Promise<number>;
   /** Work on whole hosts, which needs all services of the configs. */

@@ -7,6 +7,7 @@ import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import { backupJob } from "../features/backup/job.ts";
 import { certificateJob } from "../features/certs/job.ts";
+import { diagnosisJob } from "../features/diagnosis/job.ts";
 import { drillJob } from "../features/drill/job.ts";
 import type { ConfiguredRun, Job } from "../features/job.ts";
 import { rebootJob } from "../features/maintenance/job.ts";
@@ -14,7 +15,14 @@ import { readinessJob } from "../features/readiness/job.ts";
 import type { Happening } from "../model/event.ts";
 
 /** In the order in which they run. A drill tests the newest backup. */
-export const jobs: readonly Job[] = [certificateJob, readinessJob, backupJob, drillJob, rebootJob];
+export const jobs: readonly Job[] = [
+  certificateJob,
+  readinessJob,
+  diagnosisJob,
+  backupJob,
+  drillJob,
+  rebootJob,
+];
 
 /** Applies a service, including the work that must precede its changes. Only one job may have such work for a service. */
 export function applyWithJobs(

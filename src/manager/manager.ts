@@ -56,7 +56,8 @@ export class Manager {
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const forJobs: JobPass = { ...this.settings, clock, stop };
-    const whole = isCommand ? work : jobs.reduce((all, job) => job.afterRun?.(all, forJobs) ?? all, work);
+    const whole = jobs.filter((job) => !isCommand || job.followsCommands)
+      .reduce((all, job) => job.afterRun?.(all, forJobs) ?? all, work);
     const noting: Work = (run, emit) =>
       whole(run, (h) => {
         if (h.event === "observed") {

@@ -29,7 +29,7 @@ export interface Diagnosis {
   readonly gaps: readonly string[];
 }
 
-const SUMMARY_LINES = 3;
+export const SUMMARY_LINES = 3;
 
 /** The lines that `status`, a failed step and an alert show. */
 export const summaryOf = ({ findings }: Diagnosis): readonly string[] =>

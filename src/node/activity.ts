@@ -50,7 +50,7 @@ export function readActivity(
 }
 
 /** Errors and then warnings, as zap, capnslog, log4j, Java and Ceph write them. */
-const LEVELS: readonly RegExp[] = [
+export const LEVELS: readonly RegExp[] = [
   /"level":"(error|fatal|panic)"|\b(ERROR|FATAL|SEVERE)\b| [CE] \| | -1 |^(Caused by: )?[\w.$]{1,200}(Exception|Error)\b/,
   /"level":"warn"|\bWARN(ING)?\b| W \| |\[WRN\]/,
 ];
@@ -71,7 +71,7 @@ export function repeatedError(log: string): string | undefined {
 }
 
 /** The message and the error of a JSON line; any other line without its time. */
-function withoutPrefix(line: string): string {
+export function withoutPrefix(line: string): string {
   const field = (name: string) => new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)"`).exec(line)?.[1];
   return line.startsWith("{") && field("msg") !== undefined
     ? [field("msg"), field("error")].filter((one) => one !== undefined).join(": ")

@@ -168,7 +168,7 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           panels.delete(e.service);
           courses.delete(e.service);
           const sign = signs.marks[resultOf(e, course)];
-          return said.map((line) => [sign, " ", ...line]);
+          return said.map((line, at) => at === said.length - 1 ? [sign, " ", ...line] : line);
         }
         case "refused":
           courses.set(e.service, { ...course, refusals: e.refusals });

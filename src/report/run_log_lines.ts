@@ -6,6 +6,7 @@
  */
 import { changeTitle, type NamedChange } from "../model/change.ts";
 import type { Event, StepName } from "../model/event.ts";
+import { diagnosisSummary } from "./diagnosis_text.ts";
 import { headlineOf, isRecovery } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
 import { problemText } from "./top_problems.ts";
@@ -161,7 +162,9 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         }
         if (e.outcome === "steady") return loud(line);
         if (e.outcome === "yielded") return now.told ? [] : loud(line);
-        return e.outcome === "converged" && !now.course.recovered ? normal(line) : [line];
+        return e.outcome === "converged" && !now.course.recovered
+          ? normal(line)
+          : [...(e.diagnoses ?? []).flatMap(diagnosisSummary), line];
       }
       default: // of a newer version, in a journal
         return [];

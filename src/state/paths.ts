@@ -52,6 +52,8 @@ export function servicePaths(dir: string, service: string) {
     lastCheck: join(dir, "history", "last", `${name}.json`),
     /** The last results of the readiness checks. */
     readiness: join(dir, "readiness", `${name}.json`),
+    /** The last healthy state of each member's host. */
+    healthy: join(dir, "healthy", name),
     lastDrill: join(dir, "drills", "last", `${name}.json`),
     drillReports: join(dir, "drills", "reports", name),
     /** One record for each certificate of `certs client`. */

@@ -1,5 +1,5 @@
 /**
- * `quorate explain` explains a rule, a config key, a case or a term.
+ * `quorate explain` explains a node's fault, a rule, a config key, a case or a term.
  *
  * @module
  */
@@ -10,19 +10,33 @@ import { refusalBlock } from "../../report/refusal_text.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
 import { cases } from "../help/explain_cases.ts";
 import { type Cli, EXIT, print, UsageError } from "../cli.ts";
-import { noSuch, selectService } from "../config.ts";
+import { loadFiles, noSuch, selectService } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind } from "../../manager/registry.ts";
 import { keyText, noTopic, ruleText, termText } from "../help/explain_topics.ts";
-import { oneNode, oneService, output } from "../flags.ts";
+import { anyText, oneNode, oneService, output } from "../flags.ts";
+import type { FromFlags } from "../from_hosts.ts";
 import { command } from "../command.ts";
 
-type ExplainFlags = PrintedPlan & { readonly node?: string };
+type ExplainFlags = PrintedPlan & FromFlags & { readonly node?: string };
 
 export default command<ExplainFlags, [string, string | undefined]>("explain", explain, {
   flags: {
     output: output(["text", "json", "yaml", "sh"]),
     node: { ...oneNode, brief: "When explaining a case: the node to change" },
+    from: {
+      ...anyText,
+      variadic: true,
+      placeholder: "HOST",
+      brief: "Explain a node of the cluster that runs on HOST, given as [user@]host[:port], without a config",
+    },
+    option: {
+      ...anyText,
+      variadic: true,
+      placeholder: "NAME=VALUE",
+      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
+    },
+    service: { ...anyText, placeholder: "PLUGIN", brief: "With --from: the service, if several run there" },
   },
   positional: {
     kind: "tuple",
@@ -30,18 +44,27 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
       {
         parse: String,
         placeholder: "TOPIC",
-        brief: "A safety rule, a key of the config, a kind of change, a term, or `glossary`",
+        brief: "A node, a safety rule, a key of the config, a kind of change, a term, or `glossary`",
         proposeCompletions: async () => (await import("../help/explain_topics.ts")).topics(),
       },
-      { ...oneService, brief: "A service of the config [default: the first]" },
+      { ...oneService, brief: "A service of the config [default: all for a node, otherwise the first]" },
     ],
   },
 });
 
 export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?: string): Promise<number> {
+  if ((flags.from ?? []).length > 0) {
+    if (name !== undefined || flags.config !== undefined) {
+      throw new UsageError("--from reads no config, so it takes neither --config nor a SERVICE");
+    }
+    return await (await forNodes(flags)).explainFrom(cli, flags, kind);
+  }
+  if ((flags.option ?? []).length > 0 || flags.service !== undefined) {
+    throw new UsageError("--option and --service need --from");
+  }
   if (!isCase(kind)) {
     const said = ruleText(kind) ?? keyText(kind) ?? termText(kind);
-    if (said === undefined) throw new UsageError(noTopic(kind));
+    if (said === undefined) return await explainOther(cli, flags, kind, name);
     print(cli, flags, said);
     return EXIT.ok;
   }
@@ -75,4 +98,22 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     ...refusalBlock(plan.refusals),
   ]);
   return EXIT.ok;
+}
+
+function forNodes({ output }: ExplainFlags): Promise<typeof import("../explain_node.ts")> {
+  if (output === "sh") throw new UsageError("-o sh is for a case; a node is explained as text, json or yaml");
+  return import("../explain_node.ts");
+}
+
+/** A word that is no topic may be a node. A config with errors is reported, because the node may be in it. */
+async function explainOther(cli: Cli, flags: ExplainFlags, word: string, service?: string): Promise<number> {
+  const { files } = await loadFiles(cli, flags);
+  const nodes = files.flatMap(({ config }) => config?.nodes ?? []);
+  const isNode = nodes.some(({ name, host, address }) => [name, host, address].includes(word)) ||
+    files.some(({ config, text }) => config === undefined && text.includes(word));
+  if (isNode) return await (await forNodes(flags)).explainNode(cli, flags, word, service);
+  const hint = nodes.length === 0
+    ? "To explain a node without a config, add --from HOST"
+    : `The config's nodes are ${[...new Set(nodes.map(({ name }) => name))].join(", ")}`;
+  throw new UsageError(`${noTopic(word)}\n${hint}`);
 }

@@ -242,9 +242,11 @@ export const manual = {
     ],
   },
   explain: {
-    usage: "RULE|KEY|CASE|TERM [--node NODE] [-o text|json|yaml|sh] [SERVICE]",
-    brief: "Explain a safety rule, a config key, a case or a term",
+    usage: "NODE|RULE|KEY|CASE|TERM [--from HOST] [--node NODE] [-o text|json|yaml|sh] [SERVICE]",
+    brief: "Diagnose a node, or explain a rule, a key, a case or a term",
     examples: [
+      ["explain n3", "what differs on n3, and what its member logs"],
+      ["explain 10.0.0.13 --from 10.0.0.11", "the same without a config"],
       ["explain S19", "a rule named in a refusal, and what to do"],
       ["explain policy.joinTimeout", "a key of the config, with its default"],
       ["explain add --node n4", "the steps that would add n4"],

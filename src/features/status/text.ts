@@ -17,6 +17,7 @@ import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
 import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { noticeBlock, refusalBlock } from "../../report/refusal_text.ts";
+import { diagnosisSummary } from "../../report/diagnosis_text.ts";
 import { bytes, stateOf, stateText, votersText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
@@ -120,6 +121,9 @@ export function statusText(checked: CheckedService, verbose = false): readonly L
     [["bold", `${checked.seen.service} (${checked.plugin}): `], ...quorum],
     ...facts.map(labelled),
     ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
+    ...(checked.diagnoses ?? []).map(diagnosisSummary).flatMap((lines) =>
+      lines.length === 0 ? [] : [blank, ...lines]
+    ),
     blank,
     ...columns(members, "  "),
     blank,

@@ -1,0 +1,137 @@
+/**
+ * `quorate explain NODE` prints the whole diagnosis of a member, from a config or with `--from`.
+ *
+ * @module
+ */
+import { measurePaths } from "../engine/facts/path_matrix.ts";
+import { viewOf } from "../engine/facts/view.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { adopt, type Adopting } from "../features/adopt/adopt.ts";
+import { withoutCache } from "../features/audit/tool_cache.ts";
+import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
+import { compose } from "../manager/compose.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
+import type { ServicePlan } from "../model/plan.ts";
+import { diagnosisText } from "../report/diagnosis_text.ts";
+import { blank, type Line } from "../report/lines.ts";
+import { pathMatrixText } from "../report/path_matrix.ts";
+import { type Cli, errorLine, EXIT, printDocument, say, stateDir, UsageError, viaSsh } from "./cli.ts";
+import { selectServices } from "./config.ts";
+import { connectionsOf, type FromFlags, refusalCodes, remarkLines, searchOf } from "./from_hosts.ts";
+
+type NodeFlags = FromFlags & { readonly output: string };
+
+const nodeIn = ({ target }: ServiceRun, name: string): HostNode | undefined =>
+  target.nodes.find((node) => node.name === name) ??
+    target.nodes.find(({ host, address }) => host === name || address === name);
+
+/** Explains the node for the named service, or else for each service that has or wants a member there. */
+export async function explainNode(
+  cli: Cli,
+  flags: NodeFlags,
+  name: string,
+  service?: string,
+): Promise<number> {
+  const read = await selectServices(cli, flags, service === undefined ? [] : [service], false);
+  const dir = stateDir(cli, flags);
+  await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+  const checked = await Promise.all(
+    composed.runs().map(async (run) => {
+      const node = nodeIn(run, name);
+      return node === undefined ? [] : [{ run, node, seen: await viewOf(run).observe() }];
+    }),
+  );
+  const members = checked.flat().filter(({ run, node, seen }) =>
+    memberOn(seen, node.name) !== undefined || run.target.desired.some((one) => one.name === node.name)
+  );
+  const chosen = members.length > 0 ? members : checked.flat();
+  if (chosen.length === 0) throw new UsageError(`the config of ${service} has no node ${name}`);
+  return await report(
+    cli,
+    flags,
+    await Promise.all(chosen.map((one) => explanationOf(one.run, one.seen, one.node, dir))),
+  );
+}
+
+/** A cluster that cannot be adopted, as without a quorum, is explained with the last config that was tried for it. */
+export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Promise<number> {
+  await using connections = connectionsOf(cli, flags);
+  await using hosts = withoutCache(connections.fleet);
+  const search = await searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
+  const tried: ServicePlan[] = [];
+  const plan: Adopting["plan"] = async (text) => {
+    const result = await search.outside.plan(text);
+    if ("seen" in result) tried.unshift(result);
+    return result;
+  };
+  const found = await adopt(
+    { ...search.outside, plan, readiness: () => Promise.resolve(undefined) },
+    search.from,
+    search.wishes,
+  );
+  for (const one of found.kind === "config" ? [found.plan] : tried) {
+    const { run } = search.checked(one), node = nodeIn(run, name);
+    if (node !== undefined) {
+      return await report(cli, flags, [await explanationOf(run, one.seen, node, undefined)]);
+    }
+  }
+  if (found.kind === "config") {
+    throw new UsageError(
+      `this cluster has no node ${name}; its nodes are ${Object.keys(found.plan.seen.nodes).join(", ")}`,
+    );
+  }
+  say(cli, flags, [
+    errorLine(`the cluster of ${name} was not found; pass a host whose member runs as --from`),
+    ...found.remarks.flatMap(remarkLines),
+  ]);
+  return refusalCodes[found.kind];
+}
+
+async function explanationOf(run: ServiceRun, seen: Observation, node: HostNode, dir: string | undefined) {
+  const [diagnoses, paths] = await Promise.all([
+    diagnosesOf(run, seen, dir, [node]),
+    measurePaths(run, seen),
+  ]);
+  const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = withPaths(
+    diagnoses,
+    paths,
+    seen,
+  );
+  const { name, plugin } = run.service;
+  return {
+    name,
+    plugin,
+    health: memberOn(seen, node.name)?.health ?? null,
+    diagnosis,
+    ...paths && { paths },
+  };
+}
+
+const HEALTH = {
+  healthy: ["green", "is healthy"],
+  unhealthy: ["red", "is unhealthy"],
+  unknown: ["yellow", "is of unknown health"],
+} as const;
+
+async function report(
+  cli: Cli,
+  flags: NodeFlags,
+  services: readonly Awaited<ReturnType<typeof explanationOf>>[],
+): Promise<number> {
+  const text = () =>
+    services.flatMap(({ name, plugin, health, diagnosis, paths }, at): readonly Line[] => [
+      ...at === 0 ? [] : [blank],
+      [
+        ["bold", `${name} (${plugin}): `],
+        `${diagnosis.node} `,
+        health === null ? "is in no member list that could be read" : HEALTH[health],
+      ],
+      ...diagnosisText(diagnosis),
+      ...paths === undefined ? [] : [blank, ...pathMatrixText(paths)],
+    ]);
+  await printDocument(cli, flags, { schemaVersion: 1, checked: new Date().toISOString(), services }, text);
+  return services.some(({ diagnosis: { findings, gaps } }) => findings.length === 0 && gaps.length > 0)
+    ? EXIT.failed
+    : EXIT.ok;
+}

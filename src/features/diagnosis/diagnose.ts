@@ -1,0 +1,138 @@
+/**
+ * Diagnoses members, and records the state of healthy ones. Both only read the hosts.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Diagnosis, Finding } from "../../model/diagnosis.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import { differencesOf, type Ranked } from "./differences.ts";
+import { changesOf, stateOf } from "./events.ts";
+import { type HostState, isoTime, withoutSecret } from "./fact.ts";
+import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
+import { hostStateOf, ownNamesOf } from "./host_state.ts";
+import { quotesOf } from "./logs.ts";
+import { healthyRecord, type HealthyState } from "./record.ts";
+import { Secrets } from "./secrets.ts";
+
+/** Two peers show what differs by design. More would only cost time. */
+const MOST_PEERS = 2;
+
+const secretsFor = ({ service, target }: ServiceRun, hosts: readonly Gathered[]): Secrets =>
+  new Secrets([
+    ...[service.name, service.plugin, service.process],
+    ...target.nodes.flatMap(({ name, host, address }) => [name, host, address]),
+    ...hosts.flatMap((host) => [...ownNamesOf(host), ...host.asks.state?.out.match(/(?<=^User=).+/m) ?? []]),
+  ]);
+
+/** One diagnosis for each of these nodes. `dir` is the state directory; without it, hosts are only compared with their peers. */
+export async function diagnose(
+  run: ServiceRun,
+  seen: Observation,
+  nodes: readonly HostNode[],
+  dir: string | undefined,
+): Promise<readonly Diagnosis[]> {
+  const ask = (node: HostNode, paths: readonly string[] = []) => {
+    const facts = seen.nodes[node.name];
+    return facts?.reached ? gather(run, node, facts, ALL_PARTS, paths) : undefined;
+  };
+  const healthy = run.target.nodes.filter((node) =>
+    !nodes.includes(node) && seen.nodes[node.name]?.reached && memberOn(seen, node.name)?.health === "healthy"
+  );
+  const asking = Promise.all(healthy.slice(0, MOST_PEERS).map((node) => ask(node)))
+    .then((all) => all.flatMap((one) => one ?? []));
+  return await Promise.all(nodes.map(async (node) => {
+    const before = dir === undefined
+      ? undefined
+      : healthyRecord(dir, run.service.name, node.name).read().value;
+    // A member that is down no longer shows which files it uses. Its record does, or else its peers do.
+    const paths = before !== undefined || seen.nodes[node.name]?.process === "yes"
+      ? pathsIn(before)
+      : sharedPaths((await asking).map((peer) => hostStateOf(peer, secretsFor(run, [peer]))));
+    const [host, peers] = await Promise.all([ask(node, paths), asking]);
+    if (host !== undefined) return diagnosisOf(run, seen, host, peers, before);
+    const why = seen.nodes[node.name]?.trouble?.detail ?? "it gave no answer in time";
+    return { node: node.name, findings: [], peers: [], gaps: [`the host could not be read: ${why}`] };
+  }));
+}
+
+const pathsIn = (state: HostState | undefined): readonly string[] =>
+  state?.facts.filter(({ topic, name, value }) =>
+    topic === "file" && name.startsWith("/") && value !== "missing"
+  )
+    .map(({ name }) => name) ?? [];
+
+const sharedPaths = (states: readonly HostState[]): readonly string[] =>
+  pathsIn(states[0]).filter((path) =>
+    states.every((state) =>
+      pathsIn(state).includes(path) && !state.ownNames.some((name) => path.includes(name))
+    )
+  );
+
+/** The diagnosis from the answers of the hosts. */
+function diagnosisOf(
+  run: ServiceRun,
+  seen: Observation,
+  host: Gathered,
+  peers: readonly Gathered[],
+  healthy: HealthyState | undefined,
+): Diagnosis {
+  const secrets = secretsFor(run, [host, ...peers]), node = host.node.name;
+  const own = hostStateOf(host, secrets), states = peers.map((peer) => hostStateOf(peer, secrets));
+  const says = [...stateOf(host, secrets), ...quotesOf(host, peers, run.service, secrets)];
+  const errors = says.filter(({ topic }) => topic !== "state").map(({ text }) => text).join("\n");
+  // A node that has not joined yet has no data, and that explains nothing.
+  const isExpected = ({ topic, text }: Finding): boolean =>
+    seen.nodes[node]?.latch === "none" && topic === "file" && text.startsWith(host.dataDir) &&
+    text.includes(" missing");
+  const differs = [
+    ...differencesOf({ own, peers: states, healthy, errors, nowMs: host.nowMs }),
+    ...changesOf(host, peers, healthy?.atMs),
+  ].filter((one) => !isExpected(one));
+  const unread = ["settings", ...ALL_PARTS].filter((part) => host.asks[part] === undefined);
+  return {
+    node,
+    findings: inOrder(differs, says),
+    peers: peers.map((peer) => peer.node.name),
+    ...healthy && { healthyAt: isoTime(healthy.atMs) },
+    gaps: [
+      ...unread.length === 0
+        ? []
+        : [`no answer in time about: ${unread.join(", ")}; a disk or a mount may hang`],
+      ...host.asks.filters?.out.includes("# unread") ? ["the packet filter's rules could not be read"] : [],
+      ...host.facts.notRoot ? ["the login has no root rights, so some files and logs are hidden"] : [],
+    ],
+  };
+}
+
+/** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
+function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly Finding[] {
+  const byScore = (some: readonly Ranked[]) => some.toSorted((a, b) => b.score - a.score);
+  const [difference] = byScore(differs), [statement] = byScore(says);
+  const isLikely = difference !== undefined && difference.score >= LIKELY;
+  const first = [isLikely ? difference : undefined, statement].flatMap((one) => one ?? []);
+  return [...first, ...byScore([...differs, ...says].filter((one) => !first.includes(one)))]
+    .map(({ score: _, ...finding }) => finding);
+}
+
+/** A difference with a lower score does not displace what the member says. */
+const LIKELY = 45;
+
+/** Records the state of a healthy member's host, unless that gives no answer. Throws the file system's error. */
+export async function recordHealthy(
+  run: ServiceRun,
+  seen: Observation,
+  node: HostNode,
+  dir: string,
+): Promise<void> {
+  const facts = seen.nodes[node.name], host = facts && await gather(run, node, facts, STATE_PARTS);
+  if (host === undefined) return;
+  const state = hostStateOf(host, secretsFor(run, [host]));
+  await healthyRecord(dir, run.service.name, node.name).write({
+    ...state,
+    facts: state.facts.map(withoutSecret).map(({ changedMs: _, isAbnormal: __, ...fact }) => fact),
+    atMs: host.nowMs,
+    startedMs: host.nowMs - (host.facts.activity?.ageMs ?? 0),
+  });
+}

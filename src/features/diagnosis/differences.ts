@@ -1,0 +1,237 @@
+/**
+ * Compares a host with its healthy peers and with its own last healthy state. It knows no fault, and no service.
+ *
+ * @module
+ */
+import type { Finding } from "../../model/diagnosis.ts";
+import { type Fact, type HostState, isoTime, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import { HIDDEN } from "./secrets.ts";
+
+export interface Ranked extends Finding {
+  /** Higher is more likely the cause. */
+  readonly score: number;
+}
+
+interface Comparison {
+  readonly own: HostState;
+  readonly peers: readonly HostState[];
+  readonly healthy?: (HostState & { readonly atMs: number; readonly startedMs: number }) | undefined;
+  /** The member's own errors. A difference that they name ranks higher. */
+  readonly errors: string;
+  readonly nowMs: number;
+}
+
+const SELF = "<own host>";
+const RECENT_MS = 86_400_000;
+const MOST_PER_TOPIC = 5;
+
+/** A host's facts under names that are the same on all hosts. */
+function indexOf(state: HostState) {
+  const names = state.ownNames.toSorted((a, b) => b.length - a.length).map((name) => RegExp.escape(name));
+  const pattern = new RegExp(`(?<![A-Za-z0-9])(${names.join("|")})(?![A-Za-z0-9])`, "g");
+  const neutral = (text: string): string => names.length === 0 ? text : text.replaceAll(pattern, SELF);
+  const exact = new Map(state.facts.map((fact) => [`${fact.topic} ${fact.name}`, fact]));
+  const byNeutral = new Map(state.facts.map((fact) => [`${fact.topic} ${neutral(fact.name)}`, fact]));
+  return { ...state, neutral, exact, byNeutral };
+}
+type Index = ReturnType<typeof indexOf>;
+
+/** A fact on one host; `fact` is undefined if it is not set there. */
+interface Side {
+  readonly host: Index;
+  readonly fact: Fact | undefined;
+}
+
+/** The counterpart of a fact of `from` on `host`. None if that host was not asked for it. */
+function sideOf(host: Index, fact: Fact, from: Index): readonly Side[] {
+  const { topic, name, isOptional } = fact;
+  const exact = host.exact.get(`${topic} ${name}`),
+    neutral = host.byNeutral.get(`${topic} ${from.neutral(name)}`);
+  // A path with a host's name is that host's own file. A name or a route is about the host that it names.
+  const found = topic === "name" || topic === "route"
+    ? exact
+    : isOptional
+    ? neutral ?? exact
+    : exact ?? neutral;
+  return found !== undefined || (!isOptional && host.topics.includes(topic)) ? [{ host, fact: found }] : [];
+}
+
+/** A list of all members is equal as it is, and a member's own address is equal without its host's names. */
+const isSame = (a: Side, b: Side): boolean =>
+  a.fact === undefined || b.fact === undefined ? a.fact === b.fact : a.fact.value === b.fact.value ||
+    (a.fact.topic !== "name" && a.host.neutral(a.fact.value) === b.host.neutral(b.fact.value));
+
+interface Difference {
+  /** The host's own fact, or the one that it lacks. */
+  readonly about: Fact;
+  readonly fact: Fact | undefined;
+  /** What it is compared with, such as `n1, n2: 1500`. */
+  readonly others: readonly string[];
+  readonly score: number;
+}
+
+export function differencesOf(comparison: Comparison): readonly Ranked[] {
+  const own = indexOf(comparison.own), peers = comparison.peers.map(indexOf);
+  const before = comparison.healthy && indexOf(comparison.healthy);
+  const lacking = [...before ? [before] : [], ...peers].flatMap((host) =>
+    host.facts.filter((fact) => sideOf(own, fact, host).some((side) => side.fact === undefined))
+      .map((about) =>
+        [`${about.topic} ${host.neutral(about.name)}`, { about, from: host, fact: undefined }] as const
+      )
+  );
+  const candidates = [
+    ...own.facts.map((fact) => ({ about: fact, from: own, fact })),
+    ...new Map(lacking).values(),
+  ];
+  const found = candidates.flatMap(({ about, from, fact }) =>
+    judge(
+      comparison,
+      about,
+      { host: own, fact },
+      peers.flatMap((host) => sideOf(host, about, from)),
+      before && sideOf(before, about, from)[0],
+    ) ?? []
+  );
+  // A process has the settings of its start. If the host's files have the same, those are compared instead.
+  const isAsConfigured = ({ about, fact }: Difference): boolean =>
+    about.topic === "process" && !/^[a-z]/.test(about.name) &&
+    own.exact.get(`setting ${about.name}`)?.value === fact?.value;
+  return grouped(found.filter((one) => !isRepeated(one, found) && !isAsConfigured(one)));
+}
+
+function judge(
+  { healthy, errors, nowMs }: Comparison,
+  about: Fact,
+  own: Side,
+  peers: readonly Side[],
+  before: Side | undefined,
+): Difference | undefined {
+  const { fact } = own, [peer] = peers, changedMs = fact?.changedMs;
+  const isOdd = peer !== undefined && peers.every((one) => isSame(one, peer)) &&
+    peers.some((one) => !isSame(one, own));
+  // Secrets are not stored, so only its time shows that such a file has changed. The data changes all the time.
+  const isRewritten = fact?.isSecret === true && fact.topic === "content" &&
+    /^\/(etc|opt|usr)\//.test(fact.name) &&
+    (changedMs ?? 0) > (healthy?.atMs ?? Infinity);
+  const isUnknown = before?.fact?.value === HIDDEN && fact !== undefined;
+  const isChanged = before !== undefined &&
+    (isRewritten || (!isUnknown && (fact && withoutSecret(fact))?.value !== before.fact?.value));
+  const isUnmatched = peers.length === 0 && before === undefined && fact?.value === "missing";
+  const isNamed = errors.toLowerCase().includes(about.name.replace(/^-+D?/, "").toLowerCase()) &&
+    about.name.length > 4;
+  if (!isOdd && !isChanged && !fact?.isAbnormal && !(isUnmatched && isNamed)) return undefined;
+  // An edit takes effect at the next start, so a healthy process proves nothing about what was changed while it ran.
+  const isTried = before !== undefined && !isChanged && (changedMs ?? 0) <= (healthy?.startedMs ?? 0);
+  const score = WEIGHTS[about.topic] + (isChanged ? 20 : 0) + (isOdd ? 0 : -15) +
+    (fact?.isAbnormal ? 30 : 0) +
+    (isTried ? -45 : 0) + (isNamed ? 20 : 0) + (fact === undefined ? -10 : fact.value === "" ? 5 : 0) +
+    (changedMs !== undefined && nowMs - changedMs < RECENT_MS ? 5 : 0) +
+    (about.isSecret && about.topic === "content" ? -25 : 0);
+  const names = peers.map(({ host }) => host.node).join(", ");
+  // Peers that agree only by their own names have no value in common.
+  const isLiteral = peers.every((one) => one.fact?.value === peer?.fact?.value);
+  const usual = peer &&
+    (isLiteral ? valueText(about, peer.fact) : peer.host.neutral(valueText(about, peer.fact)));
+  const others = [
+    ...isOdd
+      ? [
+        fact?.isSecret && peer.fact?.shown === fact.shown ? `differs from ${names}` : `${names}: ${usual}`,
+      ]
+      : peer !== undefined && peers.every((one) => isSame(one, own))
+      ? [`the same on ${names}`]
+      : [],
+    ...isRewritten
+      ? ["written since it was last healthy"]
+      : isChanged
+      ? [`when last healthy: ${valueText(about, before.fact)}`]
+      : isTried && !fact?.isSecret
+      ? ["the same when last healthy"]
+      : [],
+  ];
+
+  const isAgreed = others[0] === `${names}: ${usual}` && others[1] === `when last healthy: ${usual}`;
+  return { about, fact, others: isAgreed ? [`${names}, and when last healthy: ${usual}`] : others, score };
+}
+
+const valueText = (about: Fact, fact: Fact | undefined): string =>
+  fact !== undefined
+    ? fact.shown ?? (fact.value || "present")
+    : about.topic === "holder"
+    ? "no other process"
+    : about.value === ""
+    ? "absent"
+    : "not set";
+
+/** A setting is also in the process that has read it, and it changes the checksum of its file. */
+const isRepeated = ({ about }: Difference, all: readonly Difference[]): boolean =>
+  all.some(({ about: other }) =>
+    (about.topic === "process" && other.topic === "setting" && other.name === about.name) ||
+    (about.topic === "content" && other.source === about.name)
+  );
+
+const LABELS: Readonly<Record<Topic, string>> = {
+  holder: "",
+  unit: "unit setting ",
+  route: "route ",
+  filter: "packet filter rule ",
+  disk: "",
+  certificate: "certificate ",
+  name: "the name ",
+  dependency: "the dependency ",
+  setting: "setting ",
+  link: "network: ",
+  account: "the user ",
+  file: "",
+  content: "",
+  clock: "",
+  process: "the process's ",
+  limit: "unit setting ",
+  sysctl: "sysctl ",
+  host: "",
+};
+
+/** One line for all files with the same difference, and only the first few of each topic. */
+function grouped(all: readonly Difference[]): readonly Ranked[] {
+  const groups = Map.groupBy(
+    all.toSorted((a, b) => b.score - a.score || a.about.name.length - b.about.name.length),
+    ({ about, fact }) =>
+      about.topic === "file" || about.topic === "holder" || (fact === undefined && about.topic === "setting")
+        ? `${about.topic} ${valueText(about, fact).replace(/, mode.*/, "")}`
+        : `${about.topic} ${about.name}`,
+  );
+  const ranked = [...groups.values()].flatMap(([first, ...more]) =>
+    first === undefined ? [] : [findingOf(first, more.length)]
+  );
+  return [...Map.groupBy(ranked, ({ topic }) => topic)].flatMap(([topic, some]): readonly Ranked[] => [
+    // A second difference of one class says less than the first of another.
+    ...some.slice(0, MOST_PER_TOPIC).map((one, at) => ({ ...one, score: one.score - 4 * at })),
+    ...some.length > MOST_PER_TOPIC
+      ? [
+        {
+          kind: "differs",
+          topic,
+          text: `${some.length - MOST_PER_TOPIC} more differences of the class "${topic}"`,
+          score: -100,
+        } as const,
+      ]
+      : [],
+  ]);
+}
+
+function findingOf({ about, fact, others, score }: Difference, more: number): Ranked {
+  const { topic, name } = about, value = valueText(about, fact);
+  const subject = `${LABELS[topic]}${
+    about.value === "" && topic !== "setting" && topic !== "unit" ? `"${name}"` : name
+  }`;
+  const statement = topic === "content" && name.startsWith("/")
+    ? `${name} has ${value === HIDDEN ? "other content" : value}`
+    : `${subject}${more === 0 ? " is" : ` and ${more} more are`} ${value}`;
+  const source = fact?.source === undefined ? "" : ` in ${fact.source}`;
+  return {
+    kind: "differs",
+    topic,
+    text: `${statement}${source}${others.length === 0 ? "" : ` (${others.join("; ")})`}`,
+    ...fact?.changedMs !== undefined && { time: isoTime(fact.changedMs) },
+    score,
+  };
+}

@@ -1,0 +1,100 @@
+/**
+ * What has happened on the host of a member: how it exited, where its start hangs, a boot, and changes of packages.
+ *
+ * @module
+ */
+import { duration } from "../../model/duration.ts";
+import { exitText } from "../../supervisors/systemd/exit.ts";
+import type { Ranked } from "./differences.ts";
+import { isoTime } from "./fact.ts";
+import { type Gathered, linesOf, propertiesOf } from "./gather.ts";
+import { processesOf } from "./processes.ts";
+import type { Secrets } from "./secrets.ts";
+
+/** What the supervisor says about the member. */
+export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
+  const state = propertiesOf(linesOf(host.asks.state?.out));
+  const { ActiveState = "", SubState = "", Result = "success", NRestarts = "0" } = state;
+  const sinceMs = Date.parse(state.StateChangeTimestamp ?? "");
+  const says = (text: string, score: number): readonly Ranked[] => [
+    { kind: "says", topic: "state", text, ...sinceMs > 0 && { time: isoTime(sinceMs) }, score },
+  ];
+  const exit = exitText(Number(state.ExecMainCode), Number(state.ExecMainStatus), Result);
+  const restarts = NRestarts === "0"
+    ? ""
+    : `; systemd has restarted it ${NRestarts === "1" ? "once" : `${NRestarts} times`}`;
+  if (/^(de)?activating$/.test(ActiveState) && /^(start|stop|condition|final)/.test(SubState)) {
+    const processes = processesOf(host, "unit", secrets).map(({ text }) => text).slice(0, 3).join(", ");
+    const age = sinceMs > 0 ? ` for ${duration(Math.max(0, host.nowMs - sinceMs))}` : "";
+    // In `start`, the service itself runs, and its log says more.
+    return says(
+      `${host.unit} has been in the phase ${SubState}${age}, running ${processes || "nothing"}${restarts}`,
+      SubState === "start" ? 45 : 85,
+    );
+  }
+  if (state.Job) return says(`${host.unit} has a queued job that waits for another unit`, 80);
+  if (Result !== "success" || SubState === "auto-restart") {
+    return says(
+      `${host.unit} has failed: ${exit ?? Result}${restarts}`,
+      exit?.startsWith("killed") ? 72 : 48,
+    );
+  }
+  if (ActiveState === "inactive") {
+    const unmet = ["Condition", "Assert"].find((kind) =>
+      state[`${kind}Result`] === "no" && state[`${kind}Timestamp`]
+    );
+    return unmet === undefined
+      ? says(`${host.unit} is stopped, and has not failed`, 65)
+      : says(`${host.unit} was not started, because one of its ${unmet}… settings is not met`, 70);
+  }
+  if (host.pid === undefined) {
+    return says(`${host.unit} is ${ActiveState || "in an unknown state"}, and has no process`, 48);
+  }
+  return restarts === "" ? [] : says(`${host.unit} runs${restarts}`, 30);
+}
+
+const DAY_MS = 86_400_000;
+const MOST_PACKAGES = 4;
+
+/** A boot and changes of packages since the member was last healthy, or else in the last day. */
+export function changesOf(
+  host: Gathered,
+  peers: readonly Gathered[],
+  healthyMs: number | undefined,
+): readonly Ranked[] {
+  const sinceMs = healthyMs ?? host.nowMs - DAY_MS;
+  const bootOf = ({ asks }: Gathered) => Number(/^btime (\d+)/m.exec(asks.system?.out ?? "")?.[1]) * 1000;
+  const packagesOf = ({ asks }: Gathered) =>
+    linesOf(asks.packages?.out).map((line) => line.split(" ")).map((
+      [seconds, action, name, ...versions],
+    ) => ({
+      ms: Number(seconds) * 1000,
+      text: `${action} ${name} ${versions.filter((one) => one !== "<none>").join(" → ")}`,
+    }));
+  const shared = new Set(peers.flatMap(packagesOf).map(({ text }) => text));
+  const packages = packagesOf(host).filter(({ ms, text }) =>
+    ms > sinceMs && (healthyMs !== undefined || !shared.has(text))
+  );
+  const more = packages.length > MOST_PACKAGES ? `, and ${packages.length - MOST_PACKAGES} more` : "";
+  const differs = (topic: string, text: string, ms: number): Ranked => ({
+    kind: "differs",
+    topic,
+    text,
+    time: isoTime(ms),
+    score: 38,
+  });
+  const bootMs = bootOf(host),
+    isOwnBoot = healthyMs !== undefined || peers.every((peer) => bootOf(peer) < bootMs - 600_000);
+  return [
+    ...bootMs > sinceMs && isOwnBoot
+      ? [differs("boot", `the host was booted ${duration(host.nowMs - bootMs)} ago`, bootMs)]
+      : [],
+    ...packages.slice(-1).map(({ ms }) =>
+      differs(
+        "package",
+        `packages have changed: ${packages.slice(-MOST_PACKAGES).map(({ text }) => text).join(", ")}${more}`,
+        ms,
+      )
+    ),
+  ];
+}

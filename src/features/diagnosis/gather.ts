@@ -1,0 +1,100 @@
+/**
+ * Asks one host for the classes of facts in gather.sh.
+ *
+ * @module
+ */
+import { askOn } from "../../engine/facts/node_checks.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
+import { quote, terse } from "../../playbook/dsl/render.ts";
+import functions from "./gather.sh" with { type: "text" };
+
+/** What a host is like. The record of a healthy state needs no more. */
+export const STATE_PARTS = [
+  "files",
+  "checksums",
+  "disks",
+  "certificates",
+  "network",
+  "names",
+  "filters",
+  "system",
+  "process",
+  "dependencies",
+] as const;
+/** With what has happened there. */
+export const ALL_PARTS = [...STATE_PARTS, "holders", "logs", "packages"] as const;
+type Part = typeof ALL_PARTS[number];
+
+/** How long a host waits for one round of parts. */
+const PATIENCE_SECONDS = 5;
+const TIMEOUT_MS = 12_000;
+
+/** The answers of one host. They contain secrets, so they stay in this folder. */
+export interface Gathered {
+  readonly node: HostNode;
+  readonly facts: NodeFacts;
+  readonly asks: Asks;
+  readonly unit: string;
+  readonly dataDir: string;
+  readonly pid: string | undefined;
+  /** The host's own clock, in milliseconds since 1970. */
+  readonly nowMs: number;
+}
+
+/** `paths`: further files to examine, such as those that the member used while it ran. Undefined if the host gives no answer. */
+export async function gather(
+  { service, target, outside }: ServiceRun,
+  node: HostNode,
+  facts: NodeFacts,
+  parts: readonly Part[],
+  paths: readonly string[] = [],
+): Promise<Gathered | undefined> {
+  const { unit, dataDir, logDir, supervisor, certificates } = placedOn(service, node);
+  const pid = /^\d+(?=@)/.exec(facts.activity?.run ?? "")?.[0];
+  const hosts = new Set([...target.desired, node].map(({ address }) => address).concat("localhost"));
+  const leaves = certificates?.leaves.flatMap(({ cert, key, ca }) => [cert, key, ca]) ?? [];
+  const variables = {
+    own_pid: pid ?? "",
+    has_unit: supervisor?.capabilities?.systemdUnit === false ? "" : "yes",
+    log_dir: logDir ?? "",
+    ports: (service.ports?.(node) ?? []).map(({ port }) => port).join(" "),
+    hosts: [...hosts].join(" "),
+    named: [...new Set([...leaves, ...paths])].filter((path) => /^\/[\w.@+/-]+$/.test(path)).join(" "),
+    patience: String(PATIENCE_SECONDS),
+  };
+  const text = `${terse(functions)}export LC_ALL=C
+${Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}`).join(" ")}
+ask now 0 date +%s
+ask hostname 0 cat /proc/sys/kernel/hostname
+diagnosis_definition
+diagnosis_run settings
+diagnosis_run ${parts.join(" ")}
+`;
+  const asks = await askOn(outside.fleet, service, node, text, TIMEOUT_MS);
+  const nowMs = Number(asks?.now?.out) * 1000;
+  return asks === undefined || !(nowMs > 0) ? undefined : { node, facts, asks, unit, dataDir, pid, nowMs };
+}
+
+export const linesOf = (text = ""): readonly string[] =>
+  text.split(/\r?\n/).filter((line) => line.trim() !== "");
+
+/** The lines of an answer, by the line `@@ NAME` above them. */
+export const sectionsOf = (asks: Asks, part: Part | "settings"): ReadonlyMap<string, readonly string[]> =>
+  new Map(
+    (asks[part]?.out ?? "").split(/^@@ /m).slice(1).map((section) => {
+      const [name = "", ...lines] = linesOf(section);
+      return [name, lines];
+    }),
+  );
+
+/** Lines of `NAME=VALUE`, as `systemctl show` prints them. */
+export const propertiesOf = (lines: readonly string[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    lines.flatMap((line) => {
+      const at = line.indexOf("=");
+      return at < 1 ? [] : [[line.slice(0, at).trim(), line.slice(at + 1).trim()]];
+    }),
+  );

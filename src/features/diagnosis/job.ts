@@ -1,0 +1,104 @@
+/**
+ * At the end of a run, diagnoses the members that it leaves unhealthy, or records the state of healthy ones if that is due. The
+ * repairs are over and the locks are free by then, and nothing here changes the result of the run.
+ *
+ * @module
+ */
+import { viewOf } from "../../engine/facts/view.ts";
+import { type Diagnosis, SUMMARY_LINES } from "../../model/diagnosis.ts";
+import type { Failure, Happening } from "../../model/event.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
+import { healthyIndex } from "./record.ts";
+import { diagnosesOf, inTime, unhealthyNodes } from "./unhealthy.ts";
+
+const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => async (run, emit) => {
+  let seen: Observation | undefined, isStale = false, failure: Failure | undefined;
+  let end: Extract<Happening, { event: "runEnded" }> | undefined;
+  const onObserved = (one: Observation): void => {
+    seen = one;
+    isStale = false;
+    run.outside.onObserved?.(one);
+  };
+  const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
+    if (h.event === "stepStarted") isStale = true;
+    if (h.event === "stepFailed") failure = h.failure;
+    // An operator's command may consist of several runs. Only the end of one that went wrong has to wait.
+    const isHeld = h.event === "runEnded" && h.outcome !== "yielded" &&
+      (configs.length > 0 || h.outcome === "failed");
+    if (end !== undefined) emit(end);
+    end = isHeld ? h : undefined;
+    if (!isHeld) emit(h);
+  });
+  if (end === undefined) return code;
+  const isInSync = end.outcome === "steady" || end.outcome === "converged";
+  const follow = async (last: Observation): Promise<readonly Diagnosis[]> => {
+    if (isInSync && unhealthyNodes(run, last).length === 0) {
+      return await recordIfDue(run, last, dir).then(() => []);
+    }
+    return await diagnoseLeft(run, isStale ? await viewOf(run).observe() : last, dir, failure);
+  };
+  const diagnoses = seen === undefined || stop.aborted || run.outside.ask === undefined
+    ? []
+    : await inTime(follow(seen).catch(() => []), stop) ?? [];
+  emit(diagnoses.length === 0 ? end : { ...end, diagnoses });
+  return code;
+};
+
+export const diagnosisJob: Job = { afterRun: withDiagnoses, followsCommands: true };
+
+/** `watch` may check a broken service every few seconds. */
+const REUSE_MS = 60_000;
+const recent = new Map<
+  string,
+  { readonly stamp: string; readonly atMs: number; readonly diagnoses: readonly Diagnosis[] }
+>();
+
+async function diagnoseLeft(
+  run: ConfiguredRun,
+  seen: Observation,
+  dir: string,
+  failure: Failure | undefined,
+): Promise<readonly Diagnosis[]> {
+  const unhealthy = unhealthyNodes(run, seen);
+  // A node whose service failed to join is no member. Other failures of a step say nothing about the service on its node.
+  const joiner = failure?.cause === "serviceEnded" && memberOn(seen, failure.on) === undefined
+    ? failure.on
+    : undefined;
+  const nodes = run.target.nodes.filter((node) => unhealthy.includes(node) || node.name === joiner);
+  const stamp = JSON.stringify(
+    nodes.map(({ name }) => [name, seen.nodes[name]?.unit.active, seen.nodes[name]?.activity?.run]),
+  );
+  const key = `${dir} ${run.service.name}`, last = recent.get(key), atMs = run.outside.clock.now();
+  if (failure === undefined && last?.stamp === stamp && atMs - last.atMs < REUSE_MS) return last.diagnoses;
+  const diagnoses = (await diagnosesOf(run, seen, dir, nodes)).filter(({ findings }) => findings.length > 0)
+    .map((one) => ({ ...one, findings: one.findings.slice(0, SUMMARY_LINES) }));
+  recent.set(key, { stamp, atMs, diagnoses });
+  return diagnoses;
+}
+
+const DAY_MS = 86_400_000;
+/** A younger process has not proven much, so it does not replace a recorded state. */
+const PROVEN_MS = 300_000;
+
+async function recordIfDue(run: ConfiguredRun, seen: Observation, dir: string): Promise<void> {
+  const index = healthyIndex(dir, run.service.name),
+    known = index.read().value ?? {},
+    atMs = run.outside.clock.wall();
+  const due = run.target.nodes.flatMap((node) => {
+    const activity = seen.nodes[node.name]?.activity, last = known[node.name];
+    if (activity === undefined || memberOn(seen, node.name)?.health !== "healthy") return [];
+    const isDue = last === undefined ||
+      ((activity.ageMs ?? 0) >= PROVEN_MS &&
+        (last.run !== activity.run || Math.abs(atMs - last.atMs) >= DAY_MS));
+    return isDue ? [{ node, run: activity.run }] : [];
+  });
+  if (due.length === 0) return;
+  // The index comes first: a host or a disk that fails must not be tried again by every run.
+  await index.write({
+    ...known,
+    ...Object.fromEntries(due.map(({ node, run }) => [node.name, { run, atMs }])),
+  });
+  const { recordHealthy } = await import("./diagnose.ts");
+  await Promise.all(due.map(({ node }) => recordHealthy(run, seen, node, dir)));
+}

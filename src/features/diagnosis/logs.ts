@@ -1,0 +1,131 @@
+/**
+ * Chooses the lines to quote from the logs of a member, its supervisor and the kernel.
+ *
+ * @module
+ */
+import { LEVELS, withoutPrefix } from "../../node/activity.ts";
+import { shortened } from "../../node/last_error.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import type { Ranked } from "./differences.ts";
+import { isoTime } from "./fact.ts";
+import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
+import type { Secrets } from "./secrets.ts";
+
+interface Entry {
+  readonly from: "log" | "supervisor" | "kernel";
+  readonly text: string;
+  /** Only the journal's times have a known zone. */
+  readonly timeMs?: number;
+}
+
+/** Lines that are older than this, counted from the end of their log, are about another incident. */
+const WINDOW_MS = 600_000;
+/** The score of a warning. One that a healthy peer logs too is not quoted. */
+const WARNING = 50;
+const MOST = { log: 4, supervisor: 2, kernel: 2 } as const;
+const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG|TRACE)\b| [IDN] \| |\[(INF|DBG)\]/;
+const STACK_FRAME = /^\s+(at |\.\.\. \d|\/|\d+: )|^goroutine \d|^\S+\(.*\)$/;
+const TROUBLE =
+  /\b(error|fail(ed|ure|s)?|fatal|panic|cannot|can't|could not|unable|denied|refused|invalid|no such|not found|no space|too (many|large|small)|killed|timed out|exceeded|corrupt\w*|unrecognized|skipped)\b/i;
+/** The checks of Quorate connect over loopback, and a member that is out complains about each of them. */
+const OWN_REQUEST = /quorate|127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1/i;
+
+/** `isWhole`: also the lines of earlier starts and incidents. */
+function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
+  const windowMs = isWhole ? Infinity : WINDOW_MS;
+  return [...sectionsOf(asks, "logs")].flatMap(([source, lines]) => {
+    if (source !== "journal" && source !== "kernel") {
+      const times = lines.map((line) =>
+        Date.parse(/^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/.exec(line)?.[1] ?? "")
+      );
+      const end = times.findLast((ms) => ms > 0) ?? 0;
+      return lines.slice(Math.max(0, times.findIndex((ms) => ms > end - windowMs)))
+        .map((text): Entry => ({ from: "log", text }));
+    }
+    const all = lines.flatMap((line) => {
+      const [, seconds, writer = "", text = ""] = /^(\d+\.\d+) \S+ (\S+): (.*)/.exec(line) ?? [];
+      const from = source === "kernel" ? source : /^(systemd\[|\()/.test(writer) ? "supervisor" : "log";
+      return seconds === undefined ? [] : [{ from, text, timeMs: Number(seconds) * 1000 } as const];
+    });
+    const recent = all.filter(({ timeMs }) => timeMs > (all.at(-1)?.timeMs ?? 0) - windowMs);
+    if (source === "kernel" || isWhole) return recent;
+    // In a crash loop, the last start may not have failed yet, so the one before it counts too.
+    const isLooping = /^NRestarts=[1-9]/m.test(asks.state?.out ?? "");
+    const [starting = [], started = []] = ["Starting ", "Started "].map((word) =>
+      recent.flatMap(({ from, text }, at) => from === "supervisor" && text.startsWith(word) ? at : [])
+    );
+    return recent.slice((starting.length > 0 ? starting : started).at(isLooping ? -2 : -1) ?? 0);
+  });
+}
+
+/** Lines that differ only in numbers are the same. */
+const shapeOf = (text: string): string =>
+  withoutPrefix(text).replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0").slice(0, 160);
+
+function scoreOf({ from, text }: Entry, process: string): number {
+  if (from === "kernel") return text.includes(process) ? 80 : TROUBLE.test(text) ? 45 : 0;
+  if (from === "supervisor") {
+    // The state of the unit says the same.
+    if (/Failed with result|Failed to start|Main process exited|repeated too quickly/.test(text)) return 0;
+    return TROUBLE.test(text) ? 75 : text.includes("status=") ? 55 : 0;
+  }
+  if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
+  const [error, warning] = LEVELS;
+  const level = error?.test(text) ? 70 : warning?.test(text) ? WARNING : TROUBLE.test(text) ? 60 : 0;
+  return level === 0 ? 0 : level + (text.startsWith("Caused by") ? 5 : 0) - (OWN_REQUEST.test(text) ? 35 : 0);
+}
+
+const LABELS = { log: "it logs", supervisor: "systemd logs", kernel: "the kernel logs" } as const;
+
+/** Errors before warnings, and lines that no healthy peer logs before the others. A routine line is never quoted. */
+export function quotesOf(
+  own: Gathered,
+  peers: readonly Gathered[],
+  service: Pick<Service, "process" | "fatalLine">,
+  secrets: Secrets,
+): readonly Ranked[] {
+  const usual = new Set(
+    peers.flatMap((peer) => entriesOf(peer, true)).map(({ text }) => shapeOf(secrets.scrub(text))),
+  );
+  const entries = entriesOf(own).map((entry) => ({ ...entry, text: secrets.scrub(entry.text) }));
+  const log = entries.filter(({ from }) => from === "log");
+  const fatal = own.pid === undefined
+    ? service.fatalLine?.(log.map(({ text }) => text).join("\n"))?.line
+    : undefined;
+  const quote = ({ from, timeMs }: Omit<Entry, "text">, line: string, score: number): Ranked => ({
+    kind: "says",
+    topic: from,
+    text: `${LABELS[from]}: ${shortened(line)}`,
+    ...timeMs !== undefined && { time: isoTime(timeMs) },
+    score,
+  });
+  const quotes = [...Map.groupBy(entries, ({ text }) => shapeOf(text))].flatMap(([shape, same]) => {
+    const last = same.at(-1), score = last === undefined ? 0 : scoreOf(last, service.process);
+    if (last === undefined || score === 0 || (usual.has(shape) && score <= WARNING)) return [];
+    const recency = entries.lastIndexOf(last) / entries.length;
+    return [
+      quote(
+        last,
+        withoutPrefix(last.text).replaceAll('\\"', '"'),
+        score + recency + Math.min(same.length, 4) - (usual.has(shape) ? 30 : 0),
+      ),
+    ];
+  });
+  // A plugin falls back on the last line, which may be routine.
+  const isFatal = fatal !== undefined && quotes.some(({ topic }) => topic === "log") &&
+    !log.some(({ text }) => ROUTINE.test(text) && text.includes(fatal.slice(0, 40)));
+  // A member that was stopped complains about its lost connections.
+  const { ActiveState, Result } = propertiesOf(linesOf(own.asks.state?.out));
+  const all = ActiveState === "inactive" && Result === "success"
+    ? quotes.map((one) => one.topic === "log" ? { ...one, score: one.score - 30 } : one)
+    : isFatal
+    ? [
+      quote(log.at(-1) ?? { from: "log" }, fatal, 78),
+      ...quotes.filter(({ text }) => !text.includes(shortened(fatal).slice(-60))),
+    ]
+    : quotes;
+  const sorted = all.toSorted((a, b) => b.score - a.score);
+  return Object.entries(MOST).flatMap(([from, most]) =>
+    sorted.filter(({ topic }) => topic === from).slice(0, most)
+  );
+}

@@ -1,0 +1,79 @@
+/**
+ * The facts of a host's network: addresses, links, routes, neighbours, packet filters and name resolution.
+ *
+ * @module
+ */
+import type { Fact, Topic } from "./fact.ts";
+import { type Gathered, linesOf, sectionsOf } from "./gather.ts";
+
+const present = (topic: Topic, name: string): Fact => ({ topic, name, value: "" });
+const tidy = (line: string): string => line.replaceAll(/[\s\\]+/g, " ").trim();
+/** Each container and pod has its own interface. */
+const PER_CONTAINER = /\b(veth|cali|lxc|docker|br-|cni|flannel|podman|tunl|kube-)/;
+
+export function networkFacts({ asks, node }: Gathered): readonly Fact[] {
+  const sections = sectionsOf(asks, "network");
+  const of = (name: string) =>
+    (sections.get(name) ?? []).map(tidy).filter((line) => !PER_CONTAINER.test(line));
+  const names = linesOf(asks.names?.out).map((line) => {
+    const [host = "", found = "", route = ""] = line.split("|");
+    return { host, found: found.trim().split(" ").sort().join(", "), route: tidy(route) };
+  });
+  const own = names.find(({ host }) => host === node.address)?.found.split(", ") ?? [];
+  const peers = names.filter(({ host }) => host !== node.address && host !== "localhost");
+  const addresses = of("addr").flatMap((line) => {
+    const [, device, address = "", prefix] = /^\d+: (\S+) inet6? ([^/ ]+)\/(\d+)/.exec(line) ?? [];
+    return own.includes(address) ? [`on ${device} with prefix /${prefix}`] : [];
+  });
+  return [
+    ...of("addr").length === 0 ? [] : [
+      {
+        topic: "link",
+        name: "the member's address",
+        value: addresses.join(", ") || "on no interface",
+        isOptional: true,
+      } as const,
+    ],
+    ...of("link").flatMap((line): readonly Fact[] => {
+      const [, device, flags = "", mtu = ""] = /^\d+: ([^:@]+)\S* <(\S*)> mtu (\d+)/.exec(line) ?? [];
+      return device === undefined ? [] : [
+        { topic: "link", name: `MTU of ${device}`, value: mtu, isOptional: true },
+        { topic: "link", name: device, value: flags.includes("LOWER_UP") ? "up" : "down", isOptional: true },
+      ];
+    }),
+    ...of("qdisc").filter((line) => !/^qdisc (noqueue|mq|fq_codel|pfifo_fast) /.test(line))
+      .map((line) => present("link", line.replaceAll(/ ([\da-f]+:|refcnt \d+|seed \d+)(?= |$)/g, ""))),
+    ...of("route").map((line) =>
+      present("route", line.replaceAll(/ (src|metric|expires|pref|proto) \S+/g, ""))
+    ),
+    ...of("rule").map((line) => present("route", `rule ${line}`)),
+    ...of("neigh").filter((line) => line.includes("PERMANENT")).map((line) =>
+      present("route", `neighbour ${line}`)
+    ),
+    ...peers.filter(({ route }) => route !== "").map(({ host, route }): Fact => {
+      const way = /(^local|via \S+)? ?(\S+ )?(dev \S+)/.exec(route);
+      const value = way === null
+        ? `unusable: ${route.replace("RTNETLINK answers: ", "")}`
+        : tidy(`${way[1] ?? ""} ${way[3]}`);
+      return { topic: "route", name: `to ${host}`, value, isOptional: true };
+    }),
+    ...names.filter(({ host, found }) => host !== found).map(({ host, found }): Fact => ({
+      topic: "name",
+      name: host,
+      value: found ? `resolved to ${found}` : "not resolved",
+      isOptional: true,
+      ...found === "" && { isAbnormal: true },
+    })),
+    ...of("resolver").map((line) => present("host", `resolver ${line}`)),
+    ...linesOf(asks.filters?.out).filter((line) =>
+      !/^#|^\*|COMMIT|^\S*: (table |chain |\}$)|policy accept|ACCEPT \[/.test(line)
+    )
+      .map((line) =>
+        line.replaceAll(
+          /(-m comment --)?comment ("[^"]*"|\S+)|counter( packets \d+ bytes \d+)?|\[\d+:\d+\]/g,
+          "",
+        )
+      )
+      .map((line) => present("filter", tidy(line))),
+  ];
+}

@@ -1,0 +1,47 @@
+/**
+ * The last healthy state of each member's host in the state directory. It has no secrets, and only a diagnosis reads it. A small
+ * index says when each state was recorded, so that a steady run reads nothing else.
+ *
+ * @module
+ */
+import { join } from "node:path";
+import * as v from "valibot";
+import { fileNameOf, servicePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
+import { type HostState, type Topic, WEIGHTS } from "./fact.ts";
+
+export interface HealthyState extends HostState {
+  /** By the host's clock: when it was recorded, and when the healthy process had started. */
+  readonly atMs: number;
+  readonly startedMs: number;
+}
+
+const stateSchema = v.object({
+  node: v.string(),
+  atMs: v.number(),
+  startedMs: v.number(),
+  ownNames: v.array(v.string()),
+  topics: v.array(v.string()),
+  facts: v.array(v.object({
+    topic: v.picklist(Object.keys(WEIGHTS) as Topic[]),
+    name: v.string(),
+    value: v.string(),
+    shown: v.exactOptional(v.string()),
+    isSecret: v.exactOptional(v.literal(true)),
+    source: v.exactOptional(v.string()),
+    isOptional: v.exactOptional(v.literal(true)),
+  })),
+});
+
+/** `dir` is the state directory. */
+export const healthyRecord = (dir: string, service: string, node: string) =>
+  storedRecord<HealthyState>(
+    join(servicePaths(dir, service).healthy, "nodes", `${fileNameOf(node)}.json`),
+    stateSchema,
+  );
+
+const indexSchema = v.record(v.string(), v.object({ run: v.string(), atMs: v.number() }));
+
+/** By node: the process whose state was last asked for, and the manager's clock at that time. */
+export const healthyIndex = (dir: string, service: string) =>
+  storedRecord(join(servicePaths(dir, service).healthy, "index.json"), indexSchema);

@@ -1,0 +1,72 @@
+/**
+ * Keeps secrets out of a diagnosis. A list of suspicious names would miss some, so a free-form value is shown only if its form is
+ * harmless: a number, a switch, a path, an address. Every hidden value is also removed from quoted log lines.
+ *
+ * @module
+ */
+import { isSecret, SECRET_WORD } from "../../model/settings.ts";
+
+export const HIDDEN = "(hidden)";
+
+const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|jaas|(^|[._-])(pass|pwd?|pin|key|auth)$`, "i");
+const PATH = /^(\/[\w.@*-]+)+\/?$/;
+const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
+const WORD =
+  /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
+/** Shorter values would match ordinary words of a log. */
+const SHORTEST = { named: 4, other: 8 } as const;
+const ASSIGNED = new RegExp(
+  `((?:${SECRET_WORD}|credentials?)["']? ?[=:] ?|--[\\w-]*(?:${SECRET_WORD}) |\\b(?:Bearer|Basic) )("[^"]*"|'[^']*'|[^\\s,;]+)`,
+  "gi",
+);
+
+/** Decides what may be shown of the hosts of one diagnosis, and remembers what it has hidden. */
+export class Secrets {
+  readonly #hidden = new Set<string>();
+  readonly #names: ReadonlySet<string>;
+
+  /** `names`: those of the service, its user and its nodes, which are harmless. */
+  constructor(names: Iterable<string>) {
+    this.#names = new Set(names);
+  }
+
+  /** The value of a setting, or {@linkcode HIDDEN}. */
+  value(name: string, value: string): string {
+    const isNamed = SECRET_NAME.test(name) || isSecret(name, value);
+    if (value === "" || (isNamed ? /^(true|false)$/.test(value) : this.#isHarmless(value))) return value;
+    // A log may repeat only the secret part, such as the password of a login.
+    const parts = isNamed ? value.split(/[\s:=@"',;]+/).filter((part) => !this.#isHarmless(part)) : [];
+    for (const one of [value, ...parts]) {
+      if (one.length >= SHORTEST[isNamed ? "named" : "other"] && !one.startsWith("//")) this.#hidden.add(one);
+    }
+    return HIDDEN;
+  }
+
+  /** A command line with its program, the names of its flags, and its harmless values. */
+  command(words: readonly string[]): string {
+    return words.map((word, at) => {
+      if (at === 0 && /^[-+!@:]*[\w./@-]+$/.test(word)) return word;
+      const [, flag, value] = /^(--?[a-zA-Z][\w.-]*=|-XX:\w+=)(.*)$/s.exec(word) ?? [];
+      if (flag !== undefined) return `${flag}${this.value(flag.slice(0, -1), value ?? "")}`;
+      if (
+        /^(--[a-z][a-z-]*|-[a-zA-Z]|-cp|-jar|-XX:[+-]\w+|-X[a-z]+\d+[kmgKMG]?|\$\{?[A-Z_]+\}?)$/.test(word)
+      ) return word;
+      return this.value(/^-[\w-]+$/.exec(words[at - 1] ?? "")?.[0] ?? "", word);
+    }).join(" ");
+  }
+
+  /** Text that a host has written. Call it after all settings have been read, and before the text is shortened. */
+  scrub(text: string): string {
+    return [...this.#hidden].sort((a, b) => b.length - a.length)
+      .reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text)
+      .replaceAll(ASSIGNED, `$1${HIDDEN}`)
+      .replaceAll(/(:\/\/)[^\s/]*@/g, `$1${HIDDEN}@`)
+      .replaceAll(/(:\/\/[^\s?"']*\?)[^\s"']+/g, `$1${HIDDEN}`);
+  }
+
+  #isHarmless(value: string): boolean {
+    if (value.split(":").every((one) => PATH.test(one)) || JAVA_CLASS.test(value)) return true;
+    return value.replaceAll(/\[[\da-f]*:[\da-f:]*\]/gi, "").split(/[\s,;=:@/[\]]+/)
+      .every((word) => word === "" || WORD.test(word) || this.#names.has(word));
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Diagnoses the members that are not healthy, within a time limit. A healthy service does not even load the diagnosis.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { PathMatrix } from "../../model/path_matrix.ts";
+import { pathFindings } from "../../report/path_matrix.ts";
+import { messageOf } from "../../state/state_error.ts";
+
+/** Without a quorum there may be no member list, so a node with a latch counts too. A member in maintenance is down on purpose. */
+export const unhealthyNodes = ({ target }: ServiceRun, seen: Observation): readonly HostNode[] =>
+  target.nodes.filter(({ name }) => {
+    const facts = seen.nodes[name], member = memberOn(seen, name);
+    if (!facts?.reached || facts.hold !== undefined || facts.fenced === "yes") return false;
+    return member === undefined
+      ? seen.state !== "held" && typeof facts.latch !== "string"
+      : member.health !== "healthy" && !member.maintenance;
+  });
+
+const LIMIT_MS = 10_000;
+
+/** The result of `work`, or undefined after the limit or a stop. */
+export async function inTime<T>(work: Promise<T>, stop?: AbortSignal): Promise<T | undefined> {
+  const { promise, resolve } = Promise.withResolvers<undefined>(), giveUp = () => resolve(undefined);
+  const timer = setTimeout(giveUp, LIMIT_MS);
+  stop?.addEventListener("abort", giveUp);
+  try {
+    return await Promise.race([work, promise]);
+  } finally {
+    clearTimeout(timer);
+    stop?.removeEventListener("abort", giveUp);
+  }
+}
+
+/** Never throws: a diagnosis that fails or takes too long says so in its gaps. */
+export async function diagnosesOf(
+  run: ServiceRun,
+  seen: Observation,
+  dir: string | undefined,
+  nodes: readonly HostNode[] = unhealthyNodes(run, seen),
+): Promise<readonly Diagnosis[]> {
+  if (nodes.length === 0) return [];
+  const without = (why: string): readonly Diagnosis[] =>
+    nodes.map(({ name }) => ({ node: name, findings: [], peers: [], gaps: [why] }));
+  const work = import("./diagnose.ts").then(({ diagnose }) => diagnose(run, seen, nodes, dir))
+    .catch((error) => without(`the diagnosis has failed: ${messageOf(error)}`));
+  return await inTime(work) ?? without(`the hosts gave no answer within ${LIMIT_MS / 1000} s`);
+}
+
+/** Puts the measured faults of each node's network paths first, or after a first line that may name their cause. */
+export const withPaths = (
+  diagnoses: readonly Diagnosis[],
+  paths: PathMatrix | undefined,
+  seen: Observation,
+): readonly Diagnosis[] =>
+  diagnoses.map((one) => {
+    if (paths === undefined || !seen.nodes[one.node]?.reached) return one;
+    const faults = pathFindings(paths, one.node).map(({ text }) =>
+      ({ kind: "differs", topic: "path", text }) as const
+    );
+    const at = ["route", "filter", "name", "link"].includes(one.findings[0]?.topic ?? "") ? 1 : 0;
+    return { ...one, findings: one.findings.toSpliced(at, 0, ...faults) };
+  });

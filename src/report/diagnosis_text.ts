@@ -1,0 +1,40 @@
+/**
+ * A diagnosis as text: its first lines for `status` and for runs, and all of it for `explain`.
+ *
+ * @module
+ */
+import { type Diagnosis, type Finding, SUMMARY_LINES } from "../model/diagnosis.ts";
+import { blank, type Line } from "./lines.ts";
+
+const findingLine = (indent: string) => ({ kind, text, time }: Finding): Line => [
+  ["dim", `${indent}${kind.padEnd(8)} `],
+  text,
+  ["dim", time === undefined ? "" : ` [${kind === "differs" ? "changed " : ""}${time}]`],
+];
+
+/** Nothing for a diagnosis without findings. */
+export const diagnosisSummary = ({ node, findings }: Diagnosis): readonly Line[] =>
+  findings.length === 0 ? [] : [
+    [["yellow", `  evidence on ${node}`], [
+      "dim",
+      ` (the order is a guess; all of it: quorate explain ${node})`,
+    ]],
+    ...findings.slice(0, SUMMARY_LINES).map(findingLine("    ")),
+  ];
+
+export function diagnosisText({ findings, peers, healthyAt, gaps }: Diagnosis): readonly Line[] {
+  const compared = [
+    ...peers.length === 0 ? [] : [`the healthy ${peers.length === 1 ? "peer" : "peers"} ${peers.join(", ")}`],
+    ...healthyAt === undefined ? [] : [`its own healthy state of ${healthyAt}`],
+  ];
+  const basis = compared.length === 0
+    ? "There is no healthy peer and no recorded healthy state to compare it with."
+    : `Compared with ${compared.join(", and with ")}.`;
+  return [
+    ...findings.map(findingLine("  ")),
+    ...findings.length === 0 && gaps.length === 0 ? [["  no difference and no error was found"]] : [],
+    ...gaps.map((gap): Line => [["dim", "  unknown  "], ["yellow", gap]]),
+    blank,
+    [["dim", `  ${basis}${findings.length > 1 ? " Each line is a fact; their order is a guess." : ""}`]],
+  ];
+}

@@ -1,0 +1,86 @@
+/** Host faults that have no detector, and secrets that must not leave the diagnosis. */
+import assert from "node:assert/strict";
+import { DATA, Site } from "./kit.ts";
+import { editConfig, THREE } from "./managed.ts";
+import { furtherTest } from "./scope.ts";
+
+const DROP_INS = "/etc/systemd/system/etcd.service.d";
+const PLANTED = /planted/i;
+
+/** Every host has other secrets. The last command of the unit writes them to the journal, as a careless wrapper would. */
+const plant = (host: string): string =>
+  `mkdir -p ${DROP_INS}; cat >${DROP_INS}/secrets.conf <<'END'
+[Service]
+Environment=DB_PASSWORD=planted-a-${host} "NEUTRAL=planted-b-${host}" API_TOKEN=/planted-c-${host}
+SetCredential=login:planted-d-${host}
+ExecStartPre=/bin/true --password planted-e-${host} -pplanted-f-${host} planted-g-${host}
+ExecStart=
+ExecStart=/usr/bin/etcd --discovery-proxy=http://me:planted-h-${host}@proxy.invalid
+END
+printf '%s\\n' SITE_SECRET=planted-i-${host} 'SITE_NOTE="planted-j-${host}"' >>/etc/default/etcd
+systemctl daemon-reload; systemctl restart etcd`;
+
+furtherTest("status, a failed step, the alert and explain name a fault's cause, and no secret", async (t) => {
+  await using site = await Site.up("diagnosis", { hosts: 3 });
+  const { lab } = site, alerts = `${lab.dir}/alerts`;
+  await site.formed(THREE);
+  for (const host of THREE) await lab.must(host, plant(host));
+  site.forget();
+  const config = editConfig(
+    site.config(THREE),
+    (_, all) => Object.assign(all, { alerts: { command: ["/usr/bin/tee", "-a", alerts] } }),
+  );
+  await site.apply(config);
+  const shown: string[] = [];
+  const prints = async (code: number, line: string): Promise<string> => {
+    const text = await site.prints(config, code, line);
+    shown.push(text);
+    return text;
+  };
+
+  await t.step("a healthy member has no diagnosis in status", async () => {
+    assert.doesNotMatch(await prints(0, "status"), /evidence on/);
+    assert.match(await prints(0, "explain n3"), /n3 is healthy[^]*its own healthy state of/);
+  });
+
+  await t.step("a limit in a drop-in", async () => {
+    await lab.must(
+      "n3",
+      `systemctl stop etcd; printf '[Service]\\nLimitNOFILE=12\\n' >${DROP_INS}/site.conf
+      systemctl daemon-reload; ! systemctl start etcd`,
+    );
+    const cause = /LimitNOFILE is 12 in \S+site\.conf \(n1, n2, and when last healthy: 65536\)/;
+    assert.match(await prints(0, "status"), new RegExp(`evidence on n3.*\\n.*${cause.source}`));
+    assert.match(await prints(1, "apply"), cause);
+    assert.match(Deno.readTextFileSync(alerts), new RegExp(`Evidence on n3: [^"]*${cause.source}`));
+    assert.match(
+      JSON.parse(await prints(0, "explain n3 -o json")).services[0].diagnosis.findings[0].text,
+      cause,
+    );
+    await lab.must("n3", `rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
+  });
+
+  await t.step("a start that hangs, logs its secrets, and has its data held by another process", async () => {
+    await lab.must(
+      "n3",
+      `printf '#!/bin/sh\\nenv | sed "s/.*=/ERROR: cannot use /" | grep -e -[abij]-\\nsleep 999\\n' >/usr/local/bin/hang
+      chmod +x /usr/local/bin/hang; printf '[Service]\\nExecStartPre=/usr/local/bin/hang planted-k\\n' >${DROP_INS}/site.conf
+      systemd-run -q -u holder flock ${DATA}/member/snap/db sh -c 'sleep 999; : planted-l'
+      systemctl daemon-reload; systemctl reset-failed etcd; systemctl start --no-block etcd
+      until journalctl -u etcd | grep -q 'cannot use planted'; do sleep 0.2; done`,
+    );
+    const text = await prints(0, "explain n3");
+    assert.match(text, /snap\/db is held by `\S*flock .*holder\.service/);
+    assert.match(text, /in the phase start-pre .*\/usr\/local\/bin\/hang/);
+    assert.match(text, /it logs: ERROR: cannot use \(hidden\)/);
+    await prints(0, "status -o json");
+  });
+
+  await t.step("no output and no stored file has a secret", async () => {
+    const stored = await lab.exec(["grep", "-rh", "", site.state, alerts]);
+    assert.match(stored.stdout, /"name":"DB_PASSWORD","value":"\(hidden\)"/);
+    for (const text of [...shown, stored.stdout]) {
+      assert.equal(PLANTED.exec(text) && text.match(/.{0,80}planted.{0,20}/i)?.[0], null);
+    }
+  });
+});

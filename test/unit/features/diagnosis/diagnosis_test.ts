@@ -1,0 +1,121 @@
+/** The comparison, the choice of log lines, and the handling of secrets, on the answers of invented hosts. */
+import assert from "node:assert/strict";
+import { differencesOf } from "../../../../src/features/diagnosis/differences.ts";
+import { withoutSecret } from "../../../../src/features/diagnosis/fact.ts";
+import type { Gathered } from "../../../../src/features/diagnosis/gather.ts";
+import { hostStateOf } from "../../../../src/features/diagnosis/host_state.ts";
+import { quotesOf } from "../../../../src/features/diagnosis/logs.ts";
+import { Secrets } from "../../../../src/features/diagnosis/secrets.ts";
+import { unreached } from "../../../../src/node/parse.ts";
+
+const NOW_MS = 1_800_000_000_000;
+type Answers = Readonly<Record<string, string>>;
+
+function host(number: number, answers: Answers): Gathered {
+  const node = { name: `n${number}`, host: `10.0.0.${number}`, address: `10.0.0.${number}`, labels: {} };
+  return {
+    node,
+    facts: unreached(node, { kind: "lost", detail: "" }),
+    asks: Object.fromEntries(Object.entries(answers).map(([name, out]) => [name, { code: 0, out, err: "" }])),
+    unit: "kv.service",
+    dataDir: "/srv/kv",
+    pid: undefined,
+    nowMs: NOW_MS,
+  };
+}
+
+/** The differences of n3. `before`: its answers when it was healthy. */
+function differences(own: Answers, peer?: (number: number) => Answers, before?: Answers): readonly string[] {
+  const secrets = new Secrets(["n1", "n2", "n3"]),
+    stateOf = (n: number, answers: Answers) => hostStateOf(host(n, answers), secrets);
+  const healthy = before && stateOf(3, before);
+  return differencesOf({
+    own: stateOf(3, own),
+    peers: peer === undefined ? [] : [1, 2].map((n) => stateOf(n, peer(n))),
+    healthy: healthy &&
+      { ...healthy, facts: healthy.facts.map(withoutSecret), atMs: NOW_MS, startedMs: NOW_MS },
+    errors: "",
+    nowMs: NOW_MS,
+  }).toSorted((a, b) => b.score - a.score).map(({ text }) => text);
+}
+
+const settings = (...lines: readonly string[]): Answers => ({
+  settings: ["@@ /etc/kv.conf", ...lines].join("\n"),
+});
+const usual = (n: number, ...more: readonly string[]): Answers =>
+  settings(`id=${n}`, `listen=10.0.0.${n}:7000`, "peers=n1,n2,n3", "tick=100", ...more);
+
+Deno.test("what differs between healthy peers by design is left out", () => {
+  assert.deepEqual(differences(usual(3), usual), []);
+  assert.deepEqual(differences(usual(3, "listen=10.0.0.1:7000"), usual), [
+    "setting listen is 10.0.0.1:7000 in /etc/kv.conf (n1, n2: <own host>:7000)",
+  ]);
+});
+
+Deno.test("without peers, a host is compared with its last healthy state", () => {
+  assert.deepEqual(differences(usual(3, "id=4"), undefined, usual(3)), [
+    "setting id is 4 in /etc/kv.conf (when last healthy: 3)",
+  ]);
+});
+
+Deno.test("a difference that the healthy process had too comes after a new one", () => {
+  const [first, second] = differences(usual(3, "a=1", "tick=5"), usual, usual(3, "a=1"));
+  assert.equal(first, "setting tick is 5 in /etc/kv.conf (n1, n2, and when last healthy: 100)");
+  assert.match(second ?? "", /^setting a is 1 .*the same when last healthy/);
+});
+
+Deno.test("a host that gave no answer about a class lacks nothing of it", () => {
+  assert.deepEqual(differences({}, usual), []);
+  assert.match(differences(settings(), usual).join(), /not set/);
+});
+
+Deno.test("a packet filter's rule is a difference, and its counters and comments are none", () => {
+  const rules = (packets: number) =>
+    `input: tcp dport 22 counter packets ${packets} bytes 9 accept comment "a${packets}"\n`;
+  assert.deepEqual(
+    differences({ filters: `${rules(3)}input: tcp dport 7000 drop` }, (n) => ({ filters: rules(n) })),
+    [
+      'packet filter rule "input: tcp dport 7000 drop" is present (n1, n2: absent)',
+    ],
+  );
+});
+
+Deno.test("a differing secret is reported only as differing, and is not stored", () => {
+  const secret = (word: string): Answers => ({
+    ...settings(`store.password=${word}`, `note: ${word}-b`, `url=https://me:${word}@example.org`),
+    definition: `# /etc/systemd/system/kv.service\nEnvironment="A=${word}-c" "OPTS=-Dpin=${word} -x ${word}"
+ExecStart=/bin/kv --token ${word} -p${word} --name=${word}\nSetCredential=a:${word}`,
+    process: `@@ environ\nB=${word}\n@@ cmdline\n/bin/kv\n--key=${word}\n`,
+  });
+  const found = differences(secret("hunter2"), () => secret("swordfish"));
+  assert.ok(
+    found.includes("setting url is (hidden) in /etc/kv.conf (differs from n1, n2)"),
+    found.join("\n"),
+  );
+  assert.doesNotMatch(found.join(), /hunter2|swordfish/);
+  const stored = hostStateOf(host(3, secret("hunter2")), new Secrets([])).facts.map(withoutSecret);
+  assert.doesNotMatch(JSON.stringify(stored), /hunter2/);
+});
+
+const journal = (...lines: readonly string[]): Answers => ({
+  logs: ["@@ journal", ...lines.map((line, at) => `${NOW_MS / 1000 + at}.0 host ${line}`)].join("\n"),
+});
+
+Deno.test("the quoted line is an error of the last start that the peers do not log, without secrets", () => {
+  const common = ["kv[7]: ERROR metrics are off", "kv[7]: WARN an old flag"], secrets = new Secrets([]);
+  secrets.value("password", "hunter2");
+  const own = journal(
+    "kv[5]: ERROR of an earlier start",
+    "systemd[1]: Starting kv.service...",
+    "kv[7]: ERROR login with hunter2 is refused",
+    ...common,
+    "kv[7]: ERROR closing the session of 127.0.0.1:4000",
+    "kv[7]: INFO the request has failed",
+  );
+  const quotes = quotesOf(host(3, own), [host(1, journal(...common))], { process: "kv" }, secrets);
+  assert.deepEqual(quotes.map(({ text }) => text), [
+    "it logs: ERROR login with (hidden) is refused",
+    "it logs: ERROR metrics are off",
+    "it logs: ERROR closing the session of 127.0.0.1:4000",
+  ]);
+});

@@ -35,8 +35,14 @@ export function diagnosisHtml({ node, findings, peers, healthyAt, gaps }: Diagno
   }</code></p></div>\n`;
 }
 
-export function pathFaultsHtml(matrix: PathMatrix): string {
-  const lines = pathFindings(matrix).map(({ text }) => `<p>${escaped(text)}</p>\n`);
+/** The faults that no diagnosis on the page names. Healthy members can have them too. */
+export function pathFaultsHtml(matrix: PathMatrix, diagnoses: readonly Diagnosis[]): string {
+  const named = new Set(
+    diagnoses.flatMap(({ findings }) => findings.slice(0, FINDINGS).map(({ text }) => text)),
+  );
+  const lines = pathFindings(matrix).filter(({ text }) => !named.has(text)).map(({ text }) =>
+    `<p>${escaped(text)}</p>\n`
+  );
   return lines.length === 0 ? "" : `<div class="diagnosis"><h4>Network</h4>\n${lines.join("")}</div>\n`;
 }
 

@@ -39,12 +39,12 @@ export function serviceHtml(
   }
   const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(result, false);
   return [
-    `<h2>${escaped(name)} ${spanHtml(["dim", result.plugin])}</h2>\n`,
+    `<h2>${escaped(name)} ${result.plugin === name ? "" : spanHtml(["dim", result.plugin])}</h2>\n`,
     `<p class="quorum">${lineHtml(quorum)}</p>\n`,
     factsHtml([...facts, ...operation]),
     ...refusals.map((r) => needsPerson(r) ? problemHtml(r.evidence, r.unblock, labelOf(r)) : progressHtml(r)),
     ...(result.diagnoses ?? []).map(diagnosisHtml),
-    result.paths === undefined ? "" : pathFaultsHtml(result.paths),
+    result.paths === undefined ? "" : pathFaultsHtml(result.paths, result.diagnoses ?? []),
     ...notices.filter(isWarning).map((n) =>
       problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)
     ),

@@ -60,7 +60,7 @@ th, td { border-bottom: 1px solid var(--line); padding: .3rem 1.2rem .3rem 0; ve
 .overview td:nth-child(4) { width: 20%; }
 .overview td:last-child { white-space: nowrap; width: 8%; }
 .pair { align-items: start; column-gap: 2.5rem; display: flex; flex-wrap: wrap; }
-.matrix { table-layout: fixed; width: min(100%, calc(7rem + var(--nodes) * 11rem)); }
+.matrix { table-layout: fixed; width: min(100%, calc((var(--nodes) + 1) * 14rem)); }
 .matrix :is(th, td) { border: 1px solid var(--line); padding: .3rem .5rem; }
 .matrix th { color: inherit; font-size: inherit; }
 .matrix small { display: block; }

@@ -125,7 +125,7 @@ const NARROW = `
   .rows, .rows tbody { display: block; }
   .rows thead, .rows td:empty { display: none; }
   .rows tr { border-bottom: 1px solid var(--line); display: flex; flex-wrap: wrap; gap: 0 .8rem; padding: .4rem 0; }
-  table.rows tr td { border: 0; padding: 0; width: auto; }
+  .rows td { border: 0; padding: 0; width: auto !important; }
   .members td:first-child { flex-basis: 100%; font-weight: 600; }
   .members td:not(:first-child)::before { color: var(--dim); content: attr(data-label) " "; font-size: .68rem; }
   .incidents td:nth-child(n+4), .runs td:last-child, .overview td:nth-child(3) { flex-basis: 100%; }

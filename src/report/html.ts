@@ -14,11 +14,14 @@ export const spanHtml = (span: Span): string =>
 export const lineHtml = (line: Line): string => line.map(spanHtml).join("");
 
 /** Text in which commands stand between backticks. */
-export const withCode = (text: string): string => escaped(text).replaceAll(/`([^`]+)`/g, "<code>$1</code>");
+export const withCode = (text: string): string => commandsIn(escaped(text));
+const commandsIn = (html: string): string => html.replaceAll(/`([^`]+)`/g, "<code>$1</code>");
 
 export const factsHtml = (facts: readonly (readonly [string, Span])[]): string =>
   `<dl>${
-    facts.map(([label, value]) => `<dt>${escaped(label)}</dt><dd>${spanHtml(value)}</dd>`).join("")
+    facts.map(([label, value]) => `<dt>${escaped(label)}</dt><dd>${commandsIn(spanHtml(value))}</dd>`).join(
+      "",
+    )
   }</dl>\n`;
 
 /** `time` is ISO 8601 in UTC. */

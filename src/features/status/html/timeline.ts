@@ -122,9 +122,7 @@ function incidentHtml(history: History, incident: Incident, number: number): str
       linesHtml(entries.slice(-half)),
     ].join(""),
     `<p class="dim note">${
-      lastHealthyMs === undefined
-        ? ""
-        : `Times are those of checks; the last one before it was at ${timeOf(lastHealthyMs)}. `
+      lastHealthyMs === undefined ? "" : `It began after the check at ${timeOf(lastHealthyMs)}. `
     }Full report: <code>${escaped(command)}</code></p>\n</article>\n`,
   ].join("");
 }

@@ -46,6 +46,7 @@ const benches: Readonly<Record<string, Bench>> = {
   "download": async ({ rounds }) => await (await import("../bench/download.ts")).download(rounds),
   "backup": async ({ rounds, megabytes }) =>
     await (await import("../bench/backup.ts")).backup(rounds, megabytes),
+  "history": async ({ rounds }) => await (await import("../bench/history.ts")).history(rounds),
   "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),
 };

@@ -5,6 +5,7 @@
  * @module
  */
 import { cpuUsage } from "node:process";
+import { readHistory } from "../src/features/history/read.ts";
 import { historyText } from "../src/features/history/report.ts";
 import { historyHtml, timelineHtml } from "../src/features/status/html/timeline.ts";
 import { ink } from "../src/report/lines.ts";
@@ -49,7 +50,10 @@ export async function history(rounds = 5): Promise<readonly Row[]> {
       { what: `${what}: CPU`, unit: "ms", ours: cpu },
     ];
   };
-  const text = async (): Promise<string> => ink(historyText([await night.history()], Infinity, 100), true);
+  const text = async (): Promise<string> => {
+    const year = await readHistory(dir.path, "kv", { nowMs: night.nowMs, withoutBackups: true });
+    return ink(historyText([year], Infinity, 100), true);
+  };
   const page = async (): Promise<string> => {
     const year = await night.history();
     return historyHtml(year) + timelineHtml(year);

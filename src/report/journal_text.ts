@@ -22,7 +22,7 @@ const timeOf = (event: Event): string => clock(event.time);
 /** The line above what a run of a service did. */
 export const runHeading = (first: Event): Line => [["bold", timeOf(first)], ["dim", `  run ${first.run}`]];
 
-/** Who started the run, and what had changed in the config. */
+/** The user and the command of the run, and what had changed in the config. */
 function originLines(first: Event): readonly Line[] {
   if (first.event !== "runStarted" || first.user === undefined) return [];
   return [

@@ -118,7 +118,9 @@ const INCIDENT = /^\d{8}-\d{6}$/;
 async function histories(dir: string, service?: string, sinceMs?: number): Promise<readonly History[]> {
   const nowMs = Date.now(), all: History[] = [];
   for (const name of await recordedServices(dir)) {
-    if (name === (service ?? name)) all.push(await readHistory(dir, name, { sinceMs, nowMs }));
+    if (name === (service ?? name)) {
+      all.push(await readHistory(dir, name, { sinceMs, nowMs, withoutBackups: true }));
+    }
   }
   return all;
 }

@@ -1,5 +1,5 @@
 /**
- * Who started this process, and with which command.
+ * The user who started this process, and the command.
  *
  * @module
  */

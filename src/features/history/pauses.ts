@@ -24,7 +24,7 @@ export function wasUnchecked({ checkedMs, dueMs }: LastCheck, nowMs: number, wat
   return nowMs > dueMs || (watch !== undefined && watch.sinceMs > checkedMs + watch.intervalMs + RESTART_MS);
 }
 
-/** `watch` states its interval. That of a timer is the median of the last three pauses, whoever has installed it. */
+/** `watch` states its interval. That of a timer is the median of the last three pauses, however it was installed. */
 export function afterCheck(last: LastCheck, nowMs: number, isFirstOfRun: boolean, watch?: Watch): LastCheck {
   const before = last.pausesMs ?? [];
   const pausesMs = isFirstOfRun && last.checkedMs !== undefined

@@ -11,6 +11,13 @@ import { type HistoryRecord, recordSchema } from "./record.ts";
 import { replay } from "./replay.ts";
 import type { History } from "./types.ts";
 
+interface Wanted {
+  readonly sinceMs?: number | undefined;
+  readonly nowMs: number;
+  /** Leaves out the backups that succeeded, which are most of the records. */
+  readonly withoutBackups?: true;
+}
+
 /**
  * The period begins at `sinceMs`, or at the first record if that is later, and ends at `nowMs`. Damaged lines are skipped. Throws a
  * StateError if the files cannot be read.
@@ -18,7 +25,7 @@ import type { History } from "./types.ts";
 export async function readHistory(
   dir: string,
   service: string,
-  { sinceMs = -Infinity, nowMs }: { readonly sinceMs?: number | undefined; readonly nowMs: number },
+  { sinceMs = -Infinity, nowMs, withoutBackups }: Wanted,
 ): Promise<History> {
   const base = servicePaths(dir, service).history, last = readLastCheck(dir, service);
   let records: readonly HistoryRecord[] = [];
@@ -29,7 +36,10 @@ export async function readHistory(
   for (let age = 0; age <= ROTATION.keep && !records.some(isQuietBefore); age++) {
     const path = age === 0 ? base : `${base}.${age}`;
     const text = await Deno.readTextFile(path).catch((error) => ifMissing(path, error, ""));
-    records = [...text.split("\n").flatMap(recordsIn), ...records];
+    records = [
+      ...text.split("\n").flatMap((line) => recordsIn(line, withoutBackups ? Infinity : sinceMs)),
+      ...records,
+    ];
   }
   return replay(service, records, last, { sinceMs, nowMs });
 }
@@ -49,9 +59,12 @@ function ifMissing<T>(path: string, error: unknown, empty: T): T {
   throw new StateError(`Cannot read the history ${path}: ${reasonOf(error, "read")}`);
 }
 
-function recordsIn(line: string): readonly HistoryRecord[] {
+function recordsIn(line: string, backupsSinceMs: number): readonly HistoryRecord[] {
   try {
-    return line === "" ? [] : [v.parse(recordSchema, JSON.parse(line))];
+    const value = JSON.parse(line);
+    // Validation costs more than parsing, so an unwanted backup is dropped first.
+    const isUnwanted = value.backup && !value.failed && Date.parse(value.time) < backupsSinceMs;
+    return isUnwanted ? [] : [v.parse(recordSchema, value)];
   } catch {
     return [];
   }

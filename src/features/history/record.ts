@@ -32,7 +32,7 @@ const cluster = v.object({
   members: v.array(member),
 });
 
-/** Who started the run, and with which command. */
+/** The user who started the run, and the command. */
 const ofRun = { time, run: v.string(), user: v.string(), command: v.string() };
 const change = { ...ofRun, title: v.string(), member: text };
 

@@ -80,7 +80,7 @@ export function incidentText(incident: Incident, width: number, isWhole = true):
 }
 
 /**
- * The newest `most` incidents of the services, and twice as many other events, the oldest first. Planned changes are shown as events,
+ * The newest `most` incidents of the services, and five times as many other events, the oldest first. Planned changes are shown as events,
  * and backups only if they failed. Empty if Quorate has never seen a cluster.
  */
 export function historyText(histories: readonly History[], most: number, width: number): readonly Line[] {
@@ -94,7 +94,7 @@ export function historyText(histories: readonly History[], most: number, width: 
       .map((one) => seen.length > 1 ? { ...one, text: `${service}: ${withRun(one)}` } : one)
   ).toSorted(byTime);
   if (incidents.length + events.length === 0) return [];
-  const shown = [...incidents.slice(-most), ...events.slice(-2 * most)];
+  const shown = [...incidents.slice(-most), ...events.slice(-5 * most)];
   const timeOf = (one: Incident | Entry): number => "id" in one ? one.fromMs : one.atMs;
   // An event at the start of an incident, such as the end of an unchecked time, comes before it.
   const items = shown.toSorted((a, b) => timeOf(a) - timeOf(b) || Number("id" in a) - Number("id" in b));

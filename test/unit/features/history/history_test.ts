@@ -96,6 +96,18 @@ test("a stop by Quorate is planned, unless another member fails or the change do
   );
 });
 
+test("a backup has one mark, and a copy only if it fails", async (night) => {
+  const run = night.check(0);
+  for (const subject of ["backup on n2", "copy to /a", "backup on n3"]) night.change(run, "task", subject);
+  night.emit(run, 0, { event: "changeStarted", case: "task", subject: "copy to /b", steps: [] });
+  night.emit(run, 1, { event: "runEnded", outcome: "failed", changed: 1, ms: 0, why: "no room" });
+  const marks = async (sinceMs: number) =>
+    (await night.history(sinceMs)).marks.map((m) => `${m.kind} ${m.text}`);
+  const later = ["backup backup on n3: done in 1.0 s", "backup copy to /b: failed after 1.0 s: no room"];
+  assert.deepEqual(await marks(START_MS), ["backup backup on n2: done in 1.0 s", ...later]);
+  assert.deepEqual(await marks(START_MS + 2000), later);
+});
+
 test("a quorum that is not proven lost is unknown", async (night) => {
   night.check(0);
   night.check(60, cluster({ n2: { reached: false }, n3: { reached: false } }));

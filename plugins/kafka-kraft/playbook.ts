@@ -15,7 +15,8 @@
  * - It moves `snapshot` to the end of `repairWiped`, and of an `add` to two or more voters that tolerate no
  *   failure, unless your own steps follow it. A dead member's `replace` may reuse a recent snapshot.
  * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
- *   `stopMember`, it records the maintenance (`mark`).
+ *   the stop of `stopMember`, it waits for a write (`wait-write`), and starts the member again if none
+ *   commits. It then records the maintenance (`mark`).
  * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
  *
  * @module

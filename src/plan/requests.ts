@@ -21,6 +21,7 @@ import { node } from "../playbook/dsl/where.ts";
 import { withDamageTests } from "./damage_tests.ts";
 import { withRestartPreflights } from "./restart_preflight.ts";
 import { withStopChecks } from "./stop_check.ts";
+import { withStopConfirmation } from "./stop_confirmation.ts";
 
 export function stepsFor(
   service: Service,
@@ -87,11 +88,13 @@ function requestedSteps(
     unit,
     transfers ? {} : { elects: true },
   );
+  const steps = own.length > 0 ? own : [usual];
   // The mark comes last. If the run is killed before it, the next run starts the member again.
   return [
     ...transfer.slice(0, -1),
-    ...(own.length > 0 ? own : [usual]),
-    ...(requested.do === "restart" ? [settled] : marks),
+    ...(requested.do === "restart"
+      ? [...steps, settled]
+      : [...withStopConfirmation(steps, service, task.node, context), ...marks]),
   ];
 }
 

@@ -196,7 +196,7 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
   return async (words, env) => {
     // Only the effect says what such a command does to the member.
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
-    if (words[0] === "quorate_note_dependents") return ok;
+    if (words[0] === "quorate_note_dependents" || words[0] === "quorate_start_dependents") return ok;
     if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(w, h, ["stop"]);
     if (effect?.does === "pauses" || effect?.does === "reboots" || effect?.does === "maintains") {
       return await declared(w, h, by, effect);

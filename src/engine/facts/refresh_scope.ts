@@ -49,6 +49,7 @@ export function whomToAsk(probe: Probe, seen: Observation): Whom {
       // A running service tells some of them, and changes those without a step that writes.
       return { ...anyReader, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
     case "quorum":
+      return probe.writes ? "all" : anyReader;
     case "command":
       return anyReader;
     case "settled":

@@ -86,9 +86,12 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
       tried.push(...begun);
       continue;
     }
+    const open = tried.filter(({ undo }) => !tried.some(({ id }) => id === undo?.until));
     if (broken.kind === "failed") {
-      const all = [...tried, ...failed];
+      const all = [...open, ...failed];
       await undo(execution, broken.failure.stalled ? all.filter(rollsBack) : all);
+    } else if (broken.kind === "outdated" || broken.kind === "interrupted") {
+      await undo(execution, open.filter(({ undo }) => undo?.until !== undefined));
     }
     // A rule that refuses because of a new fault must not end the run that can repair that fault.
     const end = (broken.kind === "refused" && outdated(execution)) || broken;

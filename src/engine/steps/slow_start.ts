@@ -18,7 +18,7 @@ const PAUSE_MS = 300;
 /** As often in a row may the connection be lost before the start is left to the next run. */
 const LOST_TRIES = 3;
 
-const goesOn = (reply: Reply): boolean => reply.kind === "exited" && reply.code === GOES_ON;
+export const goesOn = (reply: Reply): boolean => reply.kind === "exited" && reply.code === GOES_ON;
 
 interface Sent {
   readonly on: string;

@@ -8,6 +8,7 @@ import { probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./command_step.ts";
+import { goesOn } from "./slow_start.ts";
 import { type Execution, filledIn, leaseForbids, script, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 
@@ -48,7 +49,8 @@ async function takeBack(execution: Execution, step: Step, how: Undo): Promise<En
       notAfterMs: NOT_AFTER_MS,
     });
     execution.view.invalidate();
-    return { ok: reply.kind === "exited" && reply.code === 0, detail };
+    const isStarting = how.effect.does === "starts" && goesOn(reply);
+    return { ok: isStarting || (reply.kind === "exited" && reply.code === 0), detail };
   }
 }
 

@@ -47,7 +47,8 @@ export function evaluate(
       return known((settings[probe.key] ?? Reflect.get(details, probe.key)) === probe.is);
     }
     case "quorum":
-      return seen.state === "held" ? "yes" : seen.state === "unknown" ? "unknown" : "no";
+      if (seen.state !== "held") return seen.state === "unknown" ? "unknown" : "no";
+      return known(!probe.writes || seen.quorum.healthy >= seen.quorum.needed);
     case "settled":
       return allTri([
         ...probe.well.flatMap((of) => [factOf("voter", of, seen), factOf("healthy", of, seen)]),

@@ -33,7 +33,8 @@ export type Probe =
   /** A value of the service's configuration on a node. */
   | { readonly ask: "setting"; readonly node: string; readonly key: string; readonly is: string }
   /** The service holds its quorum. */
-  | { readonly ask: "quorum" }
+  /** `writes`: a majority of the voters is also healthy, which each proves with a write (S5). */
+  | { readonly ask: "quorum"; readonly writes?: true }
   /** Every `well` is a healthy voter, there is a leader, and none of `before` (ids) got worse, unless it is gone. */
   | { readonly ask: "settled"; readonly well: readonly Subject[]; readonly before: readonly string[] }
   /** Exit code 0 is yes, 1 is no, anything else (a time-out, a lost connection) is unknown. */
@@ -71,6 +72,7 @@ export const markedStarted = fact("markedStarted");
 export const enabled = fact("enabled");
 export const fenced = fact("fenced");
 export const quorumHeld: Probe = { ask: "quorum" };
+export const writeCommits: Probe = { ask: "quorum", writes: true };
 export const setting = (n: { readonly name: string }, key: string, is: string): Probe => ({
   ask: "setting",
   node: n.name,
@@ -95,7 +97,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
     case "setting":
       return `${probe.key} on ${probe.node} is ${probe.is}`;
     case "quorum":
-      return "the quorum is held";
+      return probe.writes ? "a write commits" : "the quorum is held";
     case "settled":
       return probe.well.length === 0
         ? "no other member became unhealthy"
@@ -132,7 +134,7 @@ function negatedText(probe: Probe, members: readonly NamedMember[]): string {
     case "setting":
       return `${probe.key} on ${probe.node} is not ${probe.is}`;
     case "quorum":
-      return "the quorum is not held";
+      return probe.writes ? "no write commits" : "the quorum is not held";
     case "not":
       return probeText(probe.probe, members);
     case "all":

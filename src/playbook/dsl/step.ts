@@ -138,7 +138,13 @@ export interface Step<Id extends string = string> {
   readonly onlyIf?: Probe;
   readonly idempotent?: true;
   readonly verify?: Probe;
-  readonly undo?: { readonly command: Command; readonly if: Probe; readonly effect: Effect };
+  readonly undo?: {
+    readonly command: Command;
+    readonly if: Probe;
+    readonly effect: Effect;
+    /** The id of the step that confirms this one. Before that step is done, an interruption also runs the undo; after it, nothing does. */
+    readonly until?: string;
+  };
   readonly retry?: Retry;
   /** The step was written in the operator's playbook, not in the plugin. Set by the loader. */
   readonly custom?: true;

@@ -1,0 +1,43 @@
+/**
+ * Makes a planned stop undo itself. The rules allow a stop by what the other members have shown so far; only a write after the
+ * stop proves that they can do without the member.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import { memberOn, voters } from "../model/observation.ts";
+import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
+import type { Service, StepContext } from "../playbook/contract/plugin.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { not, running, writeCommits } from "../playbook/dsl/probe.ts";
+import { type Step, step, wait } from "../playbook/dsl/step.ts";
+
+/** The wait comes right after the stop, so the operator's own steps and the maintenance begin only after it. */
+export function withStopConfirmation(
+  steps: readonly Step[],
+  service: Service,
+  n: HostNode,
+  context: StepContext,
+): readonly Step[] {
+  const { seen } = context, member = memberOn(seen, n.name);
+  const at = steps.findLastIndex(({ effect }) => effect.does === "pauses" && effect.node === n.name);
+  const stop = steps[at];
+  // The stop of one voter of two, or of the only one, ends the writes by design.
+  if (stop === undefined || member?.role !== "voter" || voters(seen).length <= seen.quorum.needed) {
+    return steps;
+  }
+  const start = service.steps({ case: "repairCrashed", member, node: n }, context)
+    .find(({ effect }) => effect.does === "starts" && effect.as === "itself");
+  if (start?.action.do !== "run") return steps;
+  const confirmation = step("wait-write", wait(writeCommits), {
+    title: `wait until a write commits without ${n.name}; otherwise start ${n.name} again`,
+    timeoutMs: ELECTION_GRACE_MS,
+  });
+  const undo = {
+    command: sh`${start.action.command} && quorate_start_dependents ${service.name}`,
+    if: not(running(n)),
+    effect: start.effect,
+    until: confirmation.id,
+  };
+  return steps.toSpliced(at, 1, { undo, ...stop }, confirmation);
+}

@@ -86,10 +86,10 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
       tried.push(...begun);
       continue;
     }
-    const open = tried.filter(({ undo }) => !tried.some(({ id }) => id === undo?.until));
+    const all = [...tried, ...failed];
+    const open = all.filter(({ undo }) => !tried.some(({ id }) => id === undo?.until));
     if (broken.kind === "failed") {
-      const all = [...open, ...failed];
-      await undo(execution, broken.failure.stalled ? all.filter(rollsBack) : all);
+      await undo(execution, broken.failure.stalled ? open.filter(rollsBack) : open);
     } else if (broken.kind === "outdated" || broken.kind === "interrupted") {
       await undo(execution, open.filter(({ undo }) => undo?.until !== undefined));
     }

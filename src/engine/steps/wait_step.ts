@@ -98,8 +98,9 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
         cause: "notTrueInTime",
         what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
         ...waiting.lastSeen !== "" && { output: waiting.lastSeen },
-        next:
-          "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
+        next: until.ask === "quorum" && until.writes
+          ? "the other members need this one, so Quorate starts it again. `quorate status -v` shows their health and the paths between them"
+          : "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
       },
     };
   };

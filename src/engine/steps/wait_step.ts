@@ -60,7 +60,8 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   const { service, target, outside: { clock } } = execution.run;
   const began = clock.now(), waiting = new Waiting(execution, name, `until ${probeText(until)}`);
   const loopingIn = crashLoops();
-  let runningAt = began;
+  const confirmsStop = until.ask === "quorum" && until.writes === true;
+  let runningAt = began, judgedAt = began;
   const exited = (on: string, { nodes }: Observation): StepEnd => {
     const output = nodes[on]?.lastError;
     const logs = service.supervisor?.logs ?? `journalctl -u ${placedAt(service, target.nodes, on).unit}`;
@@ -86,7 +87,9 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
     const limitMs = onlyStarts(until, seen)
       ? Math.max(step.timeoutMs, target.policy.joinTimeoutMs)
       : step.timeoutMs;
-    const isOver = clock.now() - began > limitMs;
+    // A slow check may report the state during an election, so only one that began after the limit undoes a stop.
+    const isOver = (confirmsStop ? judgedAt : clock.now()) - began > limitMs;
+    judgedAt = clock.now();
     const isFinal = looping !== undefined || seen.nodes[ended ?? ""]?.data.state === "damaged" ||
       clock.now() - runningAt > ENDED_MS || isOver || early !== undefined;
     if (ended !== undefined && isFinal) return exited(ended, seen);
@@ -98,7 +101,7 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
         cause: "notTrueInTime",
         what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
         ...waiting.lastSeen !== "" && { output: waiting.lastSeen },
-        next: until.ask === "quorum" && until.writes
+        next: confirmsStop
           ? "the other members need this one, so Quorate starts it again. `quorate status -v` shows their health and the paths between them"
           : "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
       },

@@ -7,6 +7,7 @@ import type { Diagnosis, Finding } from "../../../model/diagnosis.ts";
 import { cellOf, faultOf, isAnswered, type PathMatrix } from "../../../model/path_matrix.ts";
 import { escaped, spanHtml } from "../../../report/html.ts";
 import { pathCellText, pathFindings } from "../../../report/path_matrix.ts";
+import type { CheckedService } from "../json_and_exit_code.ts";
 
 const FINDINGS = 6;
 const plainTime = (iso: string): string => iso.replace("T", " ").replace(/(\.\d+)?Z$/, "");
@@ -35,12 +36,17 @@ export function diagnosisHtml({ node, findings, peers, healthyAt, gaps }: Diagno
   }</code></p></div>\n`;
 }
 
-/** The faults that no diagnosis on the page names. Healthy members can have them too. */
-export function pathFaultsHtml(matrix: PathMatrix, diagnoses: readonly Diagnosis[]): string {
+/**
+ * The faults that no diagnosis on the page names; healthy members can have them too. A host that does not answer over SSH either is
+ * down, which is no fault of the network.
+ */
+export function pathFaultsHtml({ paths, seen, diagnoses = [] }: CheckedService): string {
+  if (paths === undefined) return "";
+  const cells = paths.cells.filter((cell) => seen.nodes[cell.to]?.reached || faultOf(cell) !== "blocked");
   const named = new Set(
     diagnoses.flatMap(({ findings }) => findings.slice(0, FINDINGS).map(({ text }) => text)),
   );
-  const lines = pathFindings(matrix).filter(({ text }) => !named.has(text)).map(({ text }) =>
+  const lines = pathFindings({ ...paths, cells }).filter(({ text }) => !named.has(text)).map(({ text }) =>
     `<p>${escaped(text)}</p>\n`
   );
   return lines.length === 0 ? "" : `<div class="diagnosis"><h4>Network</h4>\n${lines.join("")}</div>\n`;

@@ -44,7 +44,7 @@ export function serviceHtml(
     factsHtml([...facts, ...operation]),
     ...refusals.map((r) => needsPerson(r) ? problemHtml(r.evidence, r.unblock, labelOf(r)) : progressHtml(r)),
     ...(result.diagnoses ?? []).map(diagnosisHtml),
-    result.paths === undefined ? "" : pathFaultsHtml(result.paths, result.diagnoses ?? []),
+    pathFaultsHtml(result),
     ...notices.filter(isWarning).map((n) =>
       problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)
     ),

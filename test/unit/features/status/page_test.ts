@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Entry, History } from "../../../../src/features/history/types.ts";
 import { chartHtml } from "../../../../src/features/status/html/chart.ts";
-import { pathsHtml } from "../../../../src/features/status/html/evidence.ts";
+import { pathFaultsHtml, pathsHtml } from "../../../../src/features/status/html/evidence.ts";
 import { historyHtml, timelineHtml } from "../../../../src/features/status/html/timeline.ts";
 import { statusPage } from "../../../../src/features/status/page.ts";
 import { HOSTILE } from "../../report/fleet_samples.ts";
@@ -91,4 +91,20 @@ Deno.test("text in a history or a diagnosis cannot leave its element or its attr
   const html = statusPage(troubledPage(`" onclick="x">${HOSTILE}`));
   assert.doesNotMatch(html, /<script|<img|" onclick/);
   assert.match(html, /title="unhealthy[^"]*&#34; onclick/);
+});
+
+Deno.test("a host that is down is not reported as a fault of the network", () => {
+  const [one] = troubledPage().services;
+  assert.ok(one && "paths" in one && one.paths);
+  const ports = [{ port: 2380, use: "peer", state: "blocked", why: "timed out" }] as const;
+  const paths = {
+    ...one.paths,
+    cells: one.paths.cells.map((cell) => cell.to === "n3" ? { ...cell, ports } : cell),
+  };
+  assert.match(pathFaultsHtml({ ...one, paths }), /cannot connect to n3/);
+  const n3 = { ...one.seen.nodes["n3"] ?? assert.fail(), reached: false };
+  assert.equal(
+    pathFaultsHtml({ ...one, paths, seen: { ...one.seen, nodes: { ...one.seen.nodes, n3 } } }),
+    "",
+  );
 });

@@ -40,7 +40,7 @@ const SIGNS = {
   change: ["◆", "change"],
   config: ["■", "config edit"],
   boot: ["▲", "host restart"],
-  refusal: ["⊘", "refusal"],
+  refusal: ["⊘", "wait or refusal"],
   backup: ["●", "backup"],
   failed: ["✕", "failed"],
 } as const;

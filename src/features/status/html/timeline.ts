@@ -40,6 +40,9 @@ function impactHtml({ lostMs, reducedMs, unknownMs }: Incident): string {
   return `<span class="impact">${parts.filter((part) => part !== "").join(", ")}</span>`;
 }
 
+const PRECISION =
+  `<p class="dim note">Times are those of checks. A fault may have begun or ended at any time since the check before.</p>\n`;
+
 /** The chart of the whole period, and one row for each incident. */
 export function historyHtml(history: History | undefined): string {
   if (history === undefined) return "";
@@ -63,7 +66,7 @@ export function historyHtml(history: History | undefined): string {
     legendHtml(history, period),
     rows.length === 0
       ? `<p class="dim">No incident was recorded in this period.</p>\n`
-      : gridHtml("incidents", ["", "BEGAN", "LASTED", "EFFECT", "CAUSE"], rows),
+      : gridHtml("incidents", ["", "BEGAN", "LASTED", "EFFECT", "CAUSE"], rows) + PRECISION,
     earlier === 0 ? "" : omittedHtml(`${count(earlier, "earlier incident")}`, "quorate journal"),
   ].join("");
 }

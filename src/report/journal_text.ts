@@ -133,11 +133,17 @@ function isWaiting(events: readonly Event[]): boolean {
     !refusals.some(needsPerson);
 }
 
+/** An exit code alone does not say why a step has failed. */
+function whyOf({ why, outcome, diagnoses = [] }: Extract<Event, { event: "runEnded" }>): string {
+  const causes = diagnoses.flatMap(({ node, findings: [first] }) => first ? `${node}: ${first.text}` : []);
+  return [why ?? [], outcome === "failed" ? causes : []].flat().join("; ");
+}
+
 function about(events: readonly Event[]): string {
   const edited = events.flatMap((e) => e.event === "runStarted" ? e.configChanges ?? [] : []);
   const changes = events.flatMap((e) => e.event === "changeStarted" ? [changeTitle(e)] : []);
   const end = events.at(-1);
-  const why = end?.event === "runEnded" ? end.why : undefined;
+  const why = end?.event === "runEnded" ? whyOf(end) : undefined;
   const rules = events.flatMap((e) =>
     e.event === "refused" ? e.refusals.map(labelOf) : e.event === "quorumLost" ? [e.refusal.rule] : []
   );

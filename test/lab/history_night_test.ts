@@ -4,7 +4,7 @@ import { cpSync } from "node:fs";
 import { type Running, until } from "../../lab/mod.ts";
 import { readHistory } from "../../src/features/history/read.ts";
 import type { History, Incident } from "../../src/features/history/types.ts";
-import { servicePaths } from "../../src/state/paths.ts";
+import { servicePaths, statePaths } from "../../src/state/paths.ts";
 import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -162,3 +162,31 @@ furtherTest("the incidents of a night match what was done to the cluster", async
     }
   }
 });
+
+furtherTest(
+  "a failed start is in its incident, and a history that cannot be written stops no repair",
+  async () => {
+    await using site = await Site.up("history", { hosts: 3 });
+    const config = await site.formed(THREE), dropIn = "/etc/systemd/system/etcd.service.d/limit.conf";
+    await site.lab.must(
+      "n2",
+      `mkdir -p "$(dirname ${dropIn})" && printf '[Service]\\nLimitNOFILE=20\\n' >${dropIn} && systemctl daemon-reload && systemctl stop etcd`,
+    );
+    await site.apply(config, 1);
+    const text = await site.prints(config, 0, "journal");
+    assert.match(
+      text,
+      /Ended +not by the last check\n +Cause +n2 [^\n]*\(diagnosis: [^\n]*(LimitNOFILE|file descriptor)/,
+    );
+    assert.match(text, /n2 has failed: file descriptor limit[^]*member n2: failed after /);
+    assert.match(text, / failed .* member n2: [^\n]*LimitNOFILE is 20/, "also in the list of runs");
+
+    await site.lab.must("n2", `rm ${dropIn} && systemctl daemon-reload`);
+    const folder = statePaths(site.state).histories;
+    Deno.removeSync(folder, { recursive: true });
+    Deno.writeTextFileSync(folder, "");
+    const repair = await site.prints(config, 0, "apply --retry");
+    assert.equal(repair.match(/the history in \S+ could not be written/g)?.length, 1);
+    await site.mustBe(...THREE);
+  },
+);

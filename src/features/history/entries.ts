@@ -37,6 +37,9 @@ export function entryOf(record: Exclude<HistoryRecord, CheckRecord>): Untimed {
   if (record.kind === "diagnosis") {
     return { kind: "member", member: record.member, text: `diagnosis of ${record.member}: ${record.text}` };
   }
+  if (record.kind === "error") {
+    return { kind: "member", member: record.member, text: `${record.member} has failed: ${record.text}` };
+  }
   const { run } = record;
   switch (record.kind) {
     case "config": {

@@ -58,6 +58,7 @@ export const recordSchema = v.variant("kind", [
   }),
   v.object({ kind: v.literal("refusal"), ...ofRun, text: v.string(), waits: v.optional(v.literal(true)) }),
   v.object({ kind: v.literal("diagnosis"), time, member: v.string(), text: v.string() }),
+  v.object({ kind: v.literal("error"), time, member: v.string(), text: v.string() }),
   v.object({ kind: v.literal("config"), ...ofRun, saved: v.optional(time), changes: v.array(v.string()) }),
 ]);
 

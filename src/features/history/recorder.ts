@@ -19,7 +19,7 @@ import { configChanges, configValues } from "./config_changes.ts";
 import { readLastCheck, type Update, updateHistory } from "./files.ts";
 import type { Origin } from "./origin.ts";
 import { afterCheck, wasUnchecked } from "./pauses.ts";
-import type { HistoryRecord, LastCheck } from "./record.ts";
+import type { ClusterState, HistoryRecord, LastCheck } from "./record.ts";
 
 type EventOf<K> = Extract<Event, { readonly event: K }>;
 
@@ -43,7 +43,7 @@ export class HistoryRecorder {
   #hasChecked = false;
   /** The changes that have not ended. A member may be started beside another change. */
   readonly #open = new Map<string, EventOf<"changeStarted">>();
-  #failure: string | undefined;
+  #failed: EventOf<"stepFailed"> | undefined;
 
   constructor(readonly run: RecordedRun) {}
 
@@ -68,12 +68,14 @@ export class HistoryRecorder {
 
   checked(seen: Observation, outage: Refusal | undefined): void {
     const { dir, target: { service, desired }, origin } = this.run, isFirst = !this.#hasChecked;
+    let unchanged: ClusterState | undefined;
     this.#hasChecked = true;
     this.#update((last, isCurrent) => {
       const nowMs = this.run.wall(), watch = runningWatch(dir, service);
       const times = afterCheck(last, nowMs, isFirst, watch), isResumed = wasUnchecked(last, nowMs, watch);
       const cluster = clusterState(seen, outage, desired.length, last.cluster);
       const isSame = last.cluster !== undefined && gistOfState(last.cluster) === gistOfState(cluster);
+      unchanged = isSame ? last.cluster : undefined;
       if (isSame && isCurrent && !isResumed) return { last: times };
       const record: HistoryRecord = {
         kind: "check",
@@ -84,6 +86,7 @@ export class HistoryRecorder {
       };
       return { records: [record], last: { ...times, cluster, ...!isSame && { reported: [] } } };
     });
+    if (unchanged !== undefined) this.#noteErrors(seen, unchanged);
   }
 
   onEvent(event: Event): void {
@@ -93,29 +96,45 @@ export class HistoryRecorder {
         this.#open.set(changeTitle(event), event);
         if (!isRoutine(event)) this.#append({ kind: "changeStarted", ...this.#about(event) });
         return;
-      case "stepFailed": {
-        const { what, output } = event.failure;
-        this.#failure = [`${event.step.title}: ${what}`, output?.trim().split("\n").at(-1)].filter(Boolean)
-          .join(": ");
+      case "stepFailed":
+        this.#failed = event;
         return;
-      }
       case "changeDone":
         return this.#end(changeTitle(event), {});
       case "refused":
         return event.refusals.forEach((one) => this.#refusal(one));
       case "quorumLost":
         return this.#refusal(event.refusal);
-      case "runEnded": {
-        const problem = shortened(this.#failure ?? event.why ?? `the run ended as ${event.outcome}`);
-        for (const title of [...this.#open.keys()]) {
-          this.#end(title, { problem, ...(this.#failure || event.outcome === "failed") && { failed: true } });
-        }
-        for (const { node, findings: [first] } of event.diagnoses ?? []) {
-          if (first) {
-            this.#once({ kind: "diagnosis", time: event.time, member: node, text: shortened(first.text) });
-          }
-        }
-      }
+      case "runEnded":
+        return this.#ended(event);
+    }
+  }
+
+  #ended({ time, outcome, why, diagnoses = [] }: EventOf<"runEnded">): void {
+    const { step, failure } = this.#failed ?? {};
+    // The last line of a start is only a pointer to the log, which the diagnosis has read.
+    const output = diagnoses.some(({ node }) => node === failure?.on) ? undefined : failure?.output;
+    const failedStep = [step?.title, failure?.what, output?.trim().split("\n").at(-1)].filter(Boolean).join(
+      ": ",
+    );
+    const problem = shortened(failedStep || (why ?? `the run ended as ${outcome}`));
+    for (const title of [...this.#open.keys()]) {
+      this.#end(title, { problem, ...(failure || outcome === "failed") && { failed: true } });
+    }
+    for (const { node, findings: [first] } of diagnoses) {
+      if (first) this.#once({ kind: "diagnosis", time, member: node, text: shortened(first.text) });
+    }
+  }
+
+  /** A start that fails leaves the member's state as it was, and only changes its last error. */
+  #noteErrors({ nodes }: Observation, { members }: ClusterState): void {
+    for (const { name, health, evidence } of members) {
+      const text = nodes[name]?.lastError;
+      if (
+        health !== "unhealthy" || text === undefined ||
+        lasting(evidence ?? "").endsWith(lasting(text).slice(-60))
+      ) continue;
+      this.#once({ kind: "error", time: iso(this.run.wall()), member: name, text });
     }
   }
 
@@ -156,11 +175,11 @@ export class HistoryRecorder {
     });
   }
 
-  /** A timer repeats these with other counts and times. */
+  /** A timer repeats these with other counts and times. Errors that differ each time are limited. */
   #once(record: Extract<HistoryRecord, { text: string }>): void {
     const gist = shortened(lasting(`${"member" in record ? record.member : ""} ${record.text}`));
     this.#update(({ reported = [] }) =>
-      reported.includes(gist)
+      reported.includes(gist) || (record.kind === "error" && reported.length >= REMEMBERED / 2)
         ? {}
         : { records: [record], last: { reported: [...reported, gist].slice(-REMEMBERED) } }
     );

@@ -91,7 +91,7 @@ test("a stop by Quorate is planned, unless another member fails or the change do
   assert.match(incidents[2]?.cause ?? "", /\(diagnosis: unknown flag\)$/);
   assert.ok(
     texts({ entries: incidents[2]?.entries ?? [] }).includes(
-      "reconfigure n3: failed after 2.0 s: start: it exited: bad flag",
+      "reconfigure n3: failed after 2.0 s: start: it exited",
     ),
   );
 });
@@ -148,6 +148,15 @@ test("a steady cluster adds nothing, nor does a refusal that is repeated", (nigh
     });
   }
   assert.equal(stored(night).trim().split("\n").length, 3);
+});
+
+test("a new error of a stopped member is recorded once, and only so many are", async (night) => {
+  night.check(0);
+  for (const lastError of ["panic: boom", "no room", "no room", ..."abcdefghijklmnop"]) {
+    night.check(60, cluster({ n2: { ...CRASHED, lastError } }));
+  }
+  const errors = texts(await night.history()).filter((text) => text.includes("has failed"));
+  assert.deepEqual([errors.slice(0, 2), errors.length], [["n2 has failed: no room", "n2 has failed: a"], 10]);
 });
 
 test("the time without checks is unknown, also at the end, and a slow timer is learned", async (night) => {

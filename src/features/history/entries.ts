@@ -4,7 +4,7 @@
  * @module
  */
 import { duration } from "../../model/duration.ts";
-import { votersText } from "../../report/format.ts";
+import { stateText, votersText } from "../../report/format.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, MemberState } from "./record.ts";
 import type { Entry } from "./types.ts";
@@ -17,6 +17,9 @@ export const timeText = (ms: number): string => new Date(ms).toISOString().slice
 /** Like `duration`, and in days if it is long. */
 export const lengthText = (ms: number): string =>
   ms < 2 * 86_400_000 ? duration(ms) : `${Math.round(ms / 86_400_000)} days`;
+
+/** The evidence of the spans in which Quorate did not check. */
+export const UNCHECKED = "Quorate did not check";
 
 export const isFaulty = ({ health }: MemberState): boolean =>
   health === "unhealthy" || health === "unreachable" || health === "maintenance";
@@ -109,8 +112,8 @@ export function differences(
     ? `first check of the cluster (${now.members.map(({ name }) => name).join(", ")}): ${quorumText(now)}`
     : quorumChange(before, now);
   return [
-    ...members,
     ...left.map((name) => about(name, `${name} is no longer a member`)),
+    ...members,
     ...quorum === undefined
       ? []
       : [{ kind: "quorum", text: quorum, ...now.state === "lost" && { failed: true as const } } as const],
@@ -141,7 +144,8 @@ function changesOf(was: MemberState, now: MemberState, isUntouched: boolean): st
   return texts;
 }
 
-const quorumText = ({ quorum }: CheckRecord): string => quorum === undefined ? "" : votersText(quorum);
+export const quorumText = ({ state, quorum }: CheckRecord): string =>
+  quorum === undefined ? stateText(state) : votersText(quorum);
 
 function quorumChange(before: CheckRecord | undefined, now: CheckRecord): string | undefined {
   const { state, evidence } = now;

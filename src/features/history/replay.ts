@@ -4,7 +4,7 @@
  * @module
  */
 import { quorumOf } from "../../model/quorum.ts";
-import { differences, entryOf, isFaulty, lengthText, timeText } from "./entries.ts";
+import { differences, entryOf, isFaulty, lengthText, quorumText, timeText, UNCHECKED } from "./entries.ts";
 import { IncidentLog } from "./incidents.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, LastCheck } from "./record.ts";
@@ -36,6 +36,12 @@ export function replay(
     marks: entries.filter((one): one is Mark => !NO_MARKS.includes(one.kind) && !all.completions.has(one)),
     incidents: all.incidents.all(toMs).filter((one) => one.toMs >= fromMs),
     entries,
+    ...all.check && {
+      lastCheck: {
+        atMs: Math.max(last.checkedMs ?? 0, Date.parse(all.check.time)),
+        text: quorumText(all.check),
+      },
+    },
   };
 }
 const NO_MARKS: readonly Entry["kind"][] = ["member", "quorum", "unchecked"];
@@ -47,7 +53,7 @@ class Replay {
   /** A change that was completed has one mark, at its start. */
   readonly completions = new Set<Entry>();
   readonly incidents: IncidentLog;
-  #check: CheckRecord | undefined;
+  check: CheckRecord | undefined;
   /** The time of the last record. A clock that was set back does not reorder the history. */
   #atMs = -Infinity;
   /** Where the spans that are open begin, or have last been extended to. */
@@ -88,14 +94,14 @@ class Replay {
     nowMs: number,
   ): number {
     const toMs = Math.max(nowMs, this.#atMs);
-    if (this.#check === undefined) return toMs;
+    if (this.check === undefined) return toMs;
     if (toMs <= dueMs) this.#extend(toMs);
     else this.#unchecked(checkedMs, toMs, "Quorate has not checked the cluster since then");
     return toMs;
   }
 
   #checked(check: CheckRecord, atMs: number): void {
-    const before = this.#check,
+    const before = this.check,
       previousMs = check.previous === undefined ? undefined : Date.parse(check.previous);
     if (before !== undefined && check.resumed !== undefined) {
       this.#unchecked(
@@ -138,7 +144,7 @@ class Replay {
         one.quorum?.voters === quorum?.voters &&
         one.evidence !== UNCHECKED,
     );
-    this.#check = check;
+    this.check = check;
     this.#checkedMs = atMs;
   }
 
@@ -154,7 +160,7 @@ class Replay {
 
   /** The state of the last check has lasted until `toMs`. */
   #extend(toMs: number): void {
-    const lanes = this.#check?.members.map(({ name }) => this.lanes.get(name) ?? []) ?? [];
+    const lanes = this.check?.members.map(({ name }) => this.lanes.get(name) ?? []) ?? [];
     for (const span of [this.quorum, ...lanes].map((spans) => spans.at(-1))) if (span) span.toMs = toMs;
     this.incidents.passed(this.quorum.at(-1)?.state ?? "unknown", toMs);
   }
@@ -164,7 +170,7 @@ class Replay {
     this.#extend(fromMs);
     const span = { fromMs, toMs, evidence: UNCHECKED };
     this.quorum.push({ ...span, state: "unknown" });
-    for (const { name } of this.#check?.members ?? []) {
+    for (const { name } of this.check?.members ?? []) {
       this.lanes.get(name)?.push({ ...span, health: "unknown" });
     }
     this.incidents.passed("unknown", toMs);
@@ -180,8 +186,6 @@ class Replay {
     this.incidents.note(entry);
   }
 }
-
-const UNCHECKED = "Quorate did not check";
 
 const wordsOf = (title: string): readonly string[] => title.split(/[ ,]/);
 

@@ -6,8 +6,8 @@
 import { count } from "../../report/format.ts";
 import { blank, type Line, type Style } from "../../report/lines.ts";
 import { wrap } from "../../report/wrap.ts";
-import { lengthText, timeText } from "./entries.ts";
-import type { Entry, History, Incident } from "./types.ts";
+import { lengthText, timeText, UNCHECKED } from "./entries.ts";
+import type { Entry, History, Incident, Period } from "./types.ts";
 
 /** In a list, a longer incident is shown with its first and its last entries. */
 const MOST_ENTRIES = 30;
@@ -69,7 +69,7 @@ export function incidentText(incident: Incident, width: number, isWhole = true):
   const lines = (some: readonly Entry[]): readonly Line[] =>
     some.flatMap((one) => hanging(`  ${after(fromMs, one.atMs)}  `, withRun(one), width, styleOf(one)));
   return [
-    ...hanging("", `Incident ${id} of ${service}: ${kindOf(incident)}`, width, "bold"),
+    ...hanging("", `Incident ${id} of service ${service}: ${kindOf(incident)}`, width, "bold"),
     ...factsOf(incident).flatMap(([label, text]) => hanging(`  ${label.padEnd(10)}`, text, width)),
     ...omitted <= 1 ? lines(entries) : [
       ...lines(entries.slice(0, MOST_ENTRIES / 2)),
@@ -98,16 +98,11 @@ export function historyText(histories: readonly History[], most: number, width: 
   const timeOf = (one: Incident | Entry): number => "id" in one ? one.fromMs : one.atMs;
   // An event at the start of an incident, such as the end of an unchecked time, comes before it.
   const items = shown.toSorted((a, b) => timeOf(a) - timeOf(b) || Number("id" in a) - Number("id" in b));
-  const lostMs = incidents.reduce((sum, one) => sum + one.lostMs, 0);
-  const summary = `${count(incidents.length, "incident")} since ${
-    timeText(Math.min(...seen.map(({ fromMs }) => fromMs)))
-  }${lostMs > 0 ? `, ${lengthText(lostMs)} without a quorum` : ""}. Times are in UTC.${
-    shown.length < incidents.length + events.length
-      ? " Older entries are left out; --since or -n shows them."
-      : ""
-  }`;
+  const omission = shown.length < incidents.length + events.length
+    ? " Older entries are left out; --since or -n shows them."
+    : "";
   return [
-    ...hanging("", summary, width),
+    ...hanging("", summaryOf(seen, incidents) + omission, width),
     ...items.flatMap((one, at) => {
       if ("id" in one) return [blank, ...incidentText(one, width, false)];
       const isAfterEvent = at > 0 && !("id" in (items[at - 1] ?? {}));
@@ -116,7 +111,32 @@ export function historyText(histories: readonly History[], most: number, width: 
         ...hanging(`${timeText(one.atMs)}  `, withRun(one), width, styleOf(one)),
       ];
     }),
+    blank,
+    ...seen.flatMap(({ service, lastCheck }) =>
+      lastCheck === undefined
+        ? []
+        : hanging(`${timeText(lastCheck.atMs)}  `, `last check of ${service}: ${lastCheck.text}`, width)
+    ),
   ];
+}
+
+function summaryOf(histories: readonly History[], incidents: readonly Incident[]): string {
+  const total = (spans: (history: History) => readonly Period[]): number =>
+    histories.flatMap(spans).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+  const lostMs = total(({ quorum }) => quorum.filter(({ state }) => state === "lost"));
+  const uncheckedMs = total(({ quorum }) => quorum.filter(({ evidence }) => evidence === UNCHECKED));
+  const boots = histories.flatMap(({ marks }) => marks).filter(({ kind }) => kind === "boot").length;
+  const facts = [
+    count(incidents.length, "incident"),
+    ...lostMs > 0 ? [`about ${lengthText(lostMs)} without a quorum`] : [],
+    ...boots > 0 ? [count(boots, "host reboot")] : [],
+    ...uncheckedMs > 0 ? [`${lengthText(uncheckedMs)} unchecked`] : [],
+  ];
+  const since = timeText(Math.min(...histories.map(({ fromMs }) => fromMs)));
+  const scope = histories.length > 1 ? `, summed over ${histories.length} services` : "";
+  return `Since ${since}${scope}: ${
+    facts.join(", ")
+  }. Times are in UTC; an event may be earlier than the check that saw it.`;
 }
 
 /** Text from hosts stays text: it can open no link, tag, code span or table cell. */
@@ -130,7 +150,7 @@ const markdown = (text: string): string =>
 export function incidentMarkdown(incident: Incident): string {
   const { id, service, fromMs, entries } = incident;
   return [
-    `# Incident ${id} of ${escaped(service)}: ${kindOf(incident)}`,
+    `# Incident ${id} of service ${escaped(service)}: ${kindOf(incident)}`,
     "",
     ...factsOf(incident).map(([label, text]) => `- **${label}:** ${markdown(text)}`),
     "",

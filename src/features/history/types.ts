@@ -92,4 +92,6 @@ export interface History extends Period {
   readonly incidents: readonly Incident[];
   /** Every line of the timeline, in incidents and between them. */
   readonly entries: readonly Entry[];
+  /** The newest check, and the quorum that it found. Left out: nothing is recorded. */
+  readonly lastCheck?: { readonly atMs: number; readonly text: string };
 }

@@ -1,7 +1,7 @@
 /**
  * Enters a result that the runner did not see into the record, where it is marked as entered:
  *
- * `deno run -A scripts/test/enter.ts campaign COMMIT SECONDS scenarios=300 "faults in the first hundred=7"`
+ * `deno run -A scripts/test/enter.ts campaign COMMIT SECONDS scenarios=300 "faults found=11"`
  *
  * `campaign` is a summary of `deno task explore`, and `default` is a default run that passed on another machine.
  *

@@ -122,11 +122,12 @@ function judge(
   if (!isOdd && !isChanged && !fact?.isAbnormal && !(isUnmatched && isNamed)) return undefined;
   // An edit takes effect at the next start, so a healthy process proves nothing about what was changed while it ran.
   const isTried = before !== undefined && !isChanged && (changedMs ?? 0) <= (healthy?.startedMs ?? 0);
+  const isNew = changedMs !== undefined && changedMs > (healthy?.startedMs ?? nowMs - RECENT_MS);
   const score = WEIGHTS[about.topic] + (isChanged ? 20 : 0) + (isOdd ? 0 : -15) +
     (fact?.isAbnormal ? 30 : 0) +
     (isTried ? -45 : 0) + (isNamed ? 20 : 0) + (fact === undefined ? -10 : fact.value === "" ? 5 : 0) +
-    (changedMs !== undefined && nowMs - changedMs < RECENT_MS ? 5 : 0) +
-    (about.isSecret && about.topic === "content" ? -25 : 0);
+    (isNew ? 5 : 0) +
+    (about.isSecret && about.topic === "content" ? (isOdd && isNew ? 10 : -25) : 0);
   const names = peers.map(({ host }) => host.node).join(", ");
   // Peers that agree only by their own names have no value in common.
   const isLiteral = peers.every((one) => one.fact?.value === peer?.fact?.value);

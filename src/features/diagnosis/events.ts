@@ -84,7 +84,10 @@ export function changesOf(
     score: 38,
   });
   const bootMs = bootOf(host),
-    isOwnBoot = healthyMs !== undefined || peers.every((peer) => bootOf(peer) < bootMs - 600_000);
+    isOwnBoot = healthyMs !== undefined ||
+      (peers.length === 0
+        ? host.nowMs - bootMs < 3_600_000
+        : peers.every((peer) => bootOf(peer) < bootMs - 600_000));
   return [
     ...bootMs > sinceMs && isOwnBoot
       ? [differs("boot", `the host was booted ${duration(host.nowMs - bootMs)} ago`, bootMs)]

@@ -41,7 +41,10 @@ const unnumbered = (path: string): string =>
 export function fileFacts(host: Gathered): readonly Fact[] {
   const fact = (name: string, stats: readonly Stat[]): Fact => {
     const changedMs = Math.max(0, ...stats.map((one) => one.changedMs ?? 0));
-    const value = [...new Set(stats.map(({ access }) => access ?? "missing"))].sort().join(" and ");
+    // A numbered file comes and goes: it may be new and empty, and its mode depends on the tool that made it.
+    const accessOf = ({ access = "missing" }: Stat): string =>
+      name.includes("*") ? access.replace(/, mode [67].*/, "") : access;
+    const value = [...new Set(stats.map(accessOf))].sort().join(" and ");
     return { topic: "file", name, value, isOptional: true, ...changedMs > 0 && { changedMs } };
   };
   const named = statsOf(host, "named"), data = statsOf(host, "data");

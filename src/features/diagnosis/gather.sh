@@ -240,6 +240,8 @@ diagnosis_dependencies() {
 
 diagnosis_logs() {
 	if [ -n "$has_unit" ]; then
+		echo '@@ urgent'
+		timeout 2 journalctl -q -n 30 -p err --no-pager -o short-unix -u "$unit" | cut -d ' ' -f 1
 		echo '@@ journal'
 		timeout 3 journalctl -q -n 300 --no-pager -o short-unix -u "$unit" | cut -c 1-1500 | tail -c 120000
 	else

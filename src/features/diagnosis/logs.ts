@@ -9,6 +9,7 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Ranked } from "./differences.ts";
 import { isoTime } from "./fact.ts";
 import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
+import { ownNamesOf } from "./host_state.ts";
 import type { Secrets } from "./secrets.ts";
 
 interface Entry {
@@ -16,24 +17,34 @@ interface Entry {
   readonly text: string;
   /** Only the journal's times have a known zone. */
   readonly timeMs?: number;
+  /** The journal has it as an error. A service that writes to the journal directly puts no level into its text. */
+  readonly isUrgent?: boolean;
 }
 
 /** Lines that are older than this, counted from the end of their log, are about another incident. */
 const WINDOW_MS = 600_000;
-/** The score of a warning. One that a healthy peer logs too is not quoted. */
-const WARNING = 50;
+/** The score of an error. A lesser line that a healthy peer logs too is not quoted. */
+const ERROR = 70;
 const MOST = { log: 4, supervisor: 2, kernel: 2 } as const;
 const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG|TRACE)\b| [IDN] \| |\[(INF|DBG)\]/;
 const STACK_FRAME = /^\s+(at |\.\.\. \d|\/|\d+: )|^goroutine \d|^\S+\(.*\)$/;
 const TROUBLE =
   /\b(error|fail(ed|ure|s)?|fatal|panic|cannot|can't|could not|unable|denied|refused|invalid|no such|not found|no space|too (many|large|small)|killed|timed out|exceeded|corrupt\w*|unrecognized|skipped)\b/i;
-/** The checks of Quorate connect over loopback, and a member that is out complains about each of them. */
-const OWN_REQUEST = /quorate|127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1/i;
+/** The checks of Quorate connect over loopback, from an ephemeral port. A member that is out complains about each of them. */
+const OWN_REQUEST = /(127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1\]?):[3-6]\d{4}\b/;
+
+/** Java prints the exception of an entry on the next line. */
+const withoutOwnRequests = (entries: readonly Entry[]): readonly Entry[] =>
+  entries.filter(({ text }, at) =>
+    !OWN_REQUEST.test(text) &&
+    !(/^[\w.$]+Exception\b/.test(text) && OWN_REQUEST.test(entries[at - 1]?.text ?? ""))
+  );
 
 /** `isWhole`: also the lines of earlier starts and incidents. */
 function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
   const windowMs = isWhole ? Infinity : WINDOW_MS;
-  return [...sectionsOf(asks, "logs")].flatMap(([source, lines]) => {
+  const sections = sectionsOf(asks, "logs"), urgent = new Set(sections.get("urgent"));
+  return [...sections].filter(([source]) => source !== "urgent").flatMap(([source, lines]) => {
     if (source !== "journal" && source !== "kernel") {
       const times = lines.map((line) =>
         Date.parse(/^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/.exec(line)?.[1] ?? "")
@@ -45,7 +56,9 @@ function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
     const all = lines.flatMap((line) => {
       const [, seconds, writer = "", text = ""] = /^(\d+\.\d+) \S+ (\S+): (.*)/.exec(line) ?? [];
       const from = source === "kernel" ? source : /^(systemd\[|\()/.test(writer) ? "supervisor" : "log";
-      return seconds === undefined ? [] : [{ from, text, timeMs: Number(seconds) * 1000 } as const];
+      return seconds === undefined
+        ? []
+        : [{ from, text, timeMs: Number(seconds) * 1000, isUrgent: urgent.has(seconds) } as const];
     });
     const recent = all.filter(({ timeMs }) => timeMs > (all.at(-1)?.timeMs ?? 0) - windowMs);
     if (source === "kernel" || isWhole) return recent;
@@ -58,11 +71,7 @@ function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
   });
 }
 
-/** Lines that differ only in numbers are the same. */
-const shapeOf = (text: string): string =>
-  withoutPrefix(text).replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0").slice(0, 160);
-
-function scoreOf({ from, text }: Entry, process: string): number {
+function scoreOf({ from, text, isUrgent }: Entry, process: string): number {
   if (from === "kernel") return text.includes(process) ? 80 : TROUBLE.test(text) ? 45 : 0;
   if (from === "supervisor") {
     // The state of the unit says the same.
@@ -71,8 +80,16 @@ function scoreOf({ from, text }: Entry, process: string): number {
   }
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
   const [error, warning] = LEVELS;
-  const level = error?.test(text) ? 70 : warning?.test(text) ? WARNING : TROUBLE.test(text) ? 60 : 0;
-  return level === 0 ? 0 : level + (text.startsWith("Caused by") ? 5 : 0) - (OWN_REQUEST.test(text) ? 35 : 0);
+  const level = isUrgent
+    ? 80
+    : error?.test(text)
+    ? ERROR
+    : warning?.test(text)
+    ? 50
+    : TROUBLE.test(text)
+    ? 60
+    : 0;
+  return level === 0 ? 0 : level + (text.startsWith("Caused by") ? 5 : 0);
 }
 
 const LABELS = { log: "it logs", supervisor: "systemd logs", kernel: "the kernel logs" } as const;
@@ -84,10 +101,20 @@ export function quotesOf(
   service: Pick<Service, "process" | "fatalLine">,
   secrets: Secrets,
 ): readonly Ranked[] {
+  const names = [own, ...peers].flatMap(ownNamesOf).sort((a, b) => b.length - a.length).map((name) =>
+    RegExp.escape(name)
+  );
+  const anyHost = new RegExp(`\\b(${names.join("|")})\\b`, "g");
+  // Lines that differ only in hosts and numbers are the same.
+  const shapeOf = (text: string): string =>
+    withoutPrefix(text).replaceAll(anyHost, "0").replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0").slice(0, 160);
   const usual = new Set(
     peers.flatMap((peer) => entriesOf(peer, true)).map(({ text }) => shapeOf(secrets.scrub(text))),
   );
-  const entries = entriesOf(own).map((entry) => ({ ...entry, text: secrets.scrub(entry.text) }));
+  const entries = withoutOwnRequests(entriesOf(own)).map((entry) => ({
+    ...entry,
+    text: secrets.scrub(entry.text),
+  }));
   const log = entries.filter(({ from }) => from === "log");
   const fatal = own.pid === undefined
     ? service.fatalLine?.(log.map(({ text }) => text).join("\n"))?.line
@@ -101,7 +128,7 @@ export function quotesOf(
   });
   const quotes = [...Map.groupBy(entries, ({ text }) => shapeOf(text))].flatMap(([shape, same]) => {
     const last = same.at(-1), score = last === undefined ? 0 : scoreOf(last, service.process);
-    if (last === undefined || score === 0 || (usual.has(shape) && score <= WARNING)) return [];
+    if (last === undefined || score === 0 || (usual.has(shape) && score < ERROR)) return [];
     const recency = entries.lastIndexOf(last) / entries.length;
     return [
       quote(
@@ -112,7 +139,8 @@ export function quotesOf(
     ];
   });
   // A plugin falls back on the last line, which may be routine.
-  const isFatal = fatal !== undefined && quotes.some(({ topic }) => topic === "log") &&
+  const isFatal = fatal !== undefined && !usual.has(shapeOf(fatal)) &&
+    quotes.some(({ topic }) => topic === "log") &&
     !log.some(({ text }) => ROUTINE.test(text) && text.includes(fatal.slice(0, 40)));
   // A member that was stopped complains about its lost connections.
   const { ActiveState, Result } = propertiesOf(linesOf(own.asks.state?.out));

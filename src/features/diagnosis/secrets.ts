@@ -12,7 +12,7 @@ const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|jaas|(^|[._-])(pass|pw
 const PATH = /^(\/[\w.@*-]+)+\/?$/;
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const WORD =
-  /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
+  /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|run|start|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
 /** Shorter values would match ordinary words of a log. */
 const SHORTEST = { named: 4, other: 8 } as const;
 const ASSIGNED = new RegExp(
@@ -65,7 +65,9 @@ export class Secrets {
   }
 
   #isHarmless(value: string): boolean {
-    if (value.split(":").every((one) => PATH.test(one)) || JAVA_CLASS.test(value)) return true;
+    if (value.split(":").every((one) => PATH.test(one) || /^r[ow]$/.test(one)) || JAVA_CLASS.test(value)) {
+      return true;
+    }
     return value.replaceAll(/\[[\da-f]*:[\da-f:]*\]/gi, "").split(/[\s,;=:@/[\]]+/)
       .every((word) => word === "" || WORD.test(word) || this.#names.has(word));
   }

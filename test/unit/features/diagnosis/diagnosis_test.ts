@@ -109,13 +109,13 @@ Deno.test("the quoted line is an error of the last start that the peers do not l
     "systemd[1]: Starting kv.service...",
     "kv[7]: ERROR login with hunter2 is refused",
     ...common,
-    "kv[7]: ERROR closing the session of 127.0.0.1:4000",
+    "kv[7]: ERROR closing the session of 127.0.0.1:40000",
+    "kv[7]: java.io.IOException: not running",
     "kv[7]: INFO the request has failed",
   );
   const quotes = quotesOf(host(3, own), [host(1, journal(...common))], { process: "kv" }, secrets);
   assert.deepEqual(quotes.map(({ text }) => text), [
     "it logs: ERROR login with (hidden) is refused",
     "it logs: ERROR metrics are off",
-    "it logs: ERROR closing the session of 127.0.0.1:4000",
   ]);
 });

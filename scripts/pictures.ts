@@ -105,7 +105,7 @@ async function statusPage(): Promise<void> {
     `cd "$1"
     chromium --headless --no-sandbox --disable-gpu --disable-background-networking --hide-scrollbars \\
       --run-all-compositor-stages-before-draw --virtual-time-budget=5000 \\
-      --host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir=browser --window-size=1000,900 --screenshot=page.png status.html
+      --host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir=browser --window-size=1000,812 --screenshot=page.png status.html
     pngquant --force --strip --output "$2" 64 page.png`,
     [home, `${PICTURES}/status.png`],
   );

@@ -38,7 +38,7 @@ function lineSvg(line: xterm.IBufferLine | undefined): string {
   }).join("");
 }
 
-/** Where animation is off or unsupported, the picture shows the last screen. */
+/** The loop begins with the last screen, which sums up the run. Without animation, the picture shows only that screen. */
 export async function recordingSvg(title: string, outputs: readonly Output[]): Promise<string> {
   const terminal = new xterm.Terminal({ cols: COLUMNS, rows: ROWS, allowProposedApi: true });
   const ids = new Map<string, number>();
@@ -73,6 +73,7 @@ export async function recordingSvg(title: string, outputs: readonly Output[]): P
       `text{font:14px "DejaVu Sans Mono",Menlo,Consolas,monospace;fill:${COLOURS[7]};white-space:pre}`,
       ...COLOURS.map((colour, i) => `.c${i}{fill:${colour}}`),
       `#strip{${shift(frames.length - 1)};animation:play ${Math.round(totalMs)}ms step-end infinite}`,
+      `#strip{animation-delay:${-Math.ceil(frames.at(-1)?.fromMs ?? 0) - 10}ms}`,
       `@keyframes play{${jumps.join("")}}`,
       "@media(prefers-reduced-motion){#strip{animation:none}}",
     ].join(""),

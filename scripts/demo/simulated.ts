@@ -21,7 +21,7 @@ import { liveList } from "../../src/report/run_checklist.ts";
 import { plain } from "../../src/report/run_log_lines.ts";
 import { withImpacts } from "../../src/report/impact.ts";
 import { planSummary, planText } from "../../src/report/plan_text.ts";
-import { renderStatusPage } from "../../src/cli/status_facts.ts";
+import { renderStatusPage } from "../../src/cli/status_page.ts";
 import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Tri } from "../../model/tri.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
@@ -61,10 +62,7 @@ async function judge(
   how: Undo,
 ): Promise<{ readonly on: string; readonly text: string } | Ended | undefined> {
   const alive = await execution.locks.alive();
-  // One look answers whether it still is what it was, and what the command is: between two it may have become a voter.
-  execution.view.invalidate();
-  await execution.view.see("all");
-  const still = await execution.view.ask(how.if);
+  const still = await isStillDue(execution, how);
   // While the members' lists differ, one that lacks the learner does not prove that it is gone.
   const isDisputed = step.effect.does === "registersLearner" &&
     execution.view.newest.conflicts.some((r) => r.rule === "S2");
@@ -78,4 +76,16 @@ async function judge(
   return stop !== undefined || on === undefined || text === undefined
     ? { ok: false, detail: stop?.evidence ?? "there is no node to run the step on" }
     : { on, text };
+}
+
+/**
+ * One check answers whether the undo is still due, and what its command is: between two, a learner may have become a voter.
+ * The undo of a planned stop follows a wait that has just checked. Each further check would prolong the outage, and to start a
+ * running unit changes nothing.
+ */
+async function isStillDue({ view }: Execution, how: Undo): Promise<Tri> {
+  if (how.until !== undefined && how.effect.does === "starts") return "yes";
+  view.invalidate();
+  await view.see("all");
+  return await view.ask(how.if);
 }

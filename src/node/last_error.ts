@@ -3,13 +3,14 @@
  *
  * @module
  */
+import { scrubbed } from "../model/scrub.ts";
 import type { FatalLine, Service } from "../playbook/contract/plugin.ts";
 
 const LONGEST = 240;
 
-/** One line of at most 240 characters, without control characters. The end stays, because it usually names the cause. */
+/** One line of at most 240 characters, without control characters and secrets. The end stays, because it usually names the cause. */
 export function shortened(text: string): string {
-  const line = text.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
+  const line = scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
   return line.length <= LONGEST
     ? line
     : `${line.slice(0, LONGEST / 2 - 2)} … ${line.slice(-(LONGEST / 2 - 1))}`;

@@ -5,7 +5,7 @@
  */
 import type { Finding } from "../../model/diagnosis.ts";
 import { type Fact, type HostState, isoTime, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
-import { HIDDEN } from "./secrets.ts";
+import { HIDDEN } from "../../model/scrub.ts";
 
 export interface Ranked extends Finding {
   /** Higher is more likely the cause. */

@@ -7,7 +7,7 @@ import { type Fields, fieldsIn } from "../../playbook/formats/certificate_fields
 import { bytes } from "../../report/format.ts";
 import { type Fact, isoTime } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf } from "./gather.ts";
-import { HIDDEN } from "./secrets.ts";
+import { HIDDEN } from "../../model/scrub.ts";
 
 interface Stat {
   readonly path: string;

@@ -4,9 +4,8 @@
  *
  * @module
  */
+import { HIDDEN, scrubbed } from "../../model/scrub.ts";
 import { isSecret, SECRET_WORD } from "../../model/settings.ts";
-
-export const HIDDEN = "(hidden)";
 
 const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|jaas|(^|[._-])(pass|pwd?|pin|key|auth)$`, "i");
 const PATH = /^(\/[\w.@*-]+)+\/?$/;
@@ -15,10 +14,6 @@ const WORD =
   /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|run|start|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
 /** Shorter values would match ordinary words of a log. */
 const SHORTEST = { named: 4, other: 8 } as const;
-const ASSIGNED = new RegExp(
-  `((?:${SECRET_WORD}|credentials?)["']? ?[=:] ?|--[\\w-]*(?:${SECRET_WORD}) |\\b(?:Bearer|Basic) )("[^"]*"|'[^']*'|[^\\s,;]+)`,
-  "gi",
-);
 
 /** Decides what may be shown of the hosts of one diagnosis, and remembers what it has hidden. */
 export class Secrets {
@@ -57,11 +52,8 @@ export class Secrets {
 
   /** Text that a host has written. Call it after all settings have been read, and before the text is shortened. */
   scrub(text: string): string {
-    return [...this.#hidden].sort((a, b) => b.length - a.length)
-      .reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text)
-      .replaceAll(ASSIGNED, `$1${HIDDEN}`)
-      .replaceAll(/(:\/\/)[^\s/]*@/g, `$1${HIDDEN}@`)
-      .replaceAll(/(:\/\/[^\s?"']*\?)[^\s"']+/g, `$1${HIDDEN}`);
+    const longestFirst = [...this.#hidden].sort((a, b) => b.length - a.length);
+    return scrubbed(longestFirst.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text));
   }
 
   #isHarmless(value: string): boolean {

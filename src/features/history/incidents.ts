@@ -70,7 +70,7 @@ export class IncidentLog {
     for (const member of check.members.filter((m) => isFaulty(m) && m.role !== "learner")) {
       const isOwn = changed.includes(member.name);
       if (open.causes.has(member.name) || (isOwn && !open.planned)) continue;
-      open.causes.set(member.name, healthText(member));
+      open.causes.set(member.name, `${isOwn ? "during a change by Quorate, " : ""}${healthText(member)}`);
       open.planned &&= isOwn;
     }
     if (state === "lost") open.planned = false;

@@ -8,6 +8,7 @@ import { changeTitle } from "../../model/change.ts";
 import type { Event } from "../../model/event.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { scrubbed } from "../../model/scrub.ts";
 import { type SettingChange, settingChangeText } from "../../model/settings.ts";
 import { shortened } from "../../node/last_error.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
@@ -43,6 +44,7 @@ export class HistoryRecorder {
   #hasChecked = false;
   /** The changes that have not ended. A member may be started beside another change. */
   readonly #open = new Map<string, EventOf<"changeStarted">>();
+  readonly #undone: string[] = [];
   #failed: EventOf<"stepFailed"> | undefined;
 
   constructor(readonly run: RecordedRun) {}
@@ -99,6 +101,9 @@ export class HistoryRecorder {
       case "stepFailed":
         this.#failed = event;
         return;
+      case "undone":
+        this.#undone.push(`${event.ok ? "Quorate undid" : "Quorate could not undo"} the step ${event.step}`);
+        return;
       case "changeDone":
         return this.#end(changeTitle(event), {});
       case "refused":
@@ -117,7 +122,9 @@ export class HistoryRecorder {
     const failedStep = [step?.title, failure?.what, output?.trim().split("\n").at(-1)].filter(Boolean).join(
       ": ",
     );
-    const problem = shortened(failedStep || (why ?? `the run ended as ${outcome}`));
+    const problem = [shortened(failedStep || (why ?? `the run ended as ${outcome}`)), ...this.#undone].join(
+      "; ",
+    );
     for (const title of [...this.#open.keys()]) {
       this.#end(title, { problem, ...(failure || outcome === "failed") && { failed: true } });
     }
@@ -134,7 +141,7 @@ export class HistoryRecorder {
         health !== "unhealthy" || text === undefined ||
         lasting(evidence ?? "").endsWith(lasting(text).slice(-60))
       ) continue;
-      this.#once({ kind: "error", time: iso(this.run.wall()), member: name, text });
+      this.#once({ kind: "error", time: iso(this.run.wall()), member: name, text: shortened(text) });
     }
   }
 
@@ -154,7 +161,7 @@ export class HistoryRecorder {
   #about(change: EventOf<"changeStarted">) {
     const words = change.subject.split(/[ ,→]/);
     const named = this.run.target.nodes.filter(({ name }) => words.includes(name));
-    const title = changeTitle(change).replace("→", " with ");
+    const title = scrubbed(changeTitle(change)).replace("→", " with ");
     return { ...this.#ofRun(), title, ...named.length === 1 && { member: named[0]?.name } };
   }
 
@@ -170,7 +177,7 @@ export class HistoryRecorder {
     this.#once({
       kind: "refusal",
       ...this.#ofRun(),
-      text: `${why} (${labelOf(refusal)})`,
+      text: `${scrubbed(why)} (${labelOf(refusal)})`,
       ...waits && { waits },
     });
   }

@@ -80,6 +80,7 @@ test("a stop by Quorate is planned, unless another member fails or the change do
     ms: 0,
     failure,
   });
+  night.emit(run, 0, { event: "undone", step: "stop:n3", ok: true, detail: "" });
   const findings = [{ kind: "says", topic: "log", text: "unknown flag" }] as const;
   const diagnoses = [{ node: "n3", findings, peers: [], gaps: [] }];
   night.emit(run, 0, { event: "runEnded", outcome: "failed", changed: 0, ms: 0, diagnoses });
@@ -88,10 +89,10 @@ test("a stop by Quorate is planned, unless another member fails or the change do
     false,
     false,
   ], [false, true]]);
-  assert.match(incidents[2]?.cause ?? "", /\(diagnosis: unknown flag\)$/);
+  assert.match(incidents[2]?.cause ?? "", /^during a change by Quorate, n3 .*\(diagnosis: unknown flag\)$/);
   assert.ok(
     texts({ entries: incidents[2]?.entries ?? [] }).includes(
-      "reconfigure n3: failed after 2.0 s: start: it exited",
+      "reconfigure n3: failed after 2.0 s: start: it exited; Quorate undid the step stop:n3",
     ),
   );
 });
@@ -197,6 +198,24 @@ test("an edit of the config is recorded once, without its secrets", (night) => {
     stored(night) + Deno.readTextFileSync(servicePaths(night.dir, "kv").lastCheck),
     /hunter/,
   );
+});
+
+test("a secret that a host quotes is not recorded", (night) => {
+  const quoted = `bad URL htp://mon:hunter@0.0.0.0:2381 ${"x".repeat(300)} password=hunter`;
+  const run = night.check(0, cluster({ n2: { ...CRASHED, lastError: quoted } }));
+  night.check(1, cluster({ n2: { ...CRASHED, lastError: "token=hunter is invalid" } }));
+  night.emit(run, 0, { event: "changeStarted", case: "repairCrashed", subject: "n2", steps: [] });
+  const failure = { on: "n2", what: "it exited", output: quoted, next: "" };
+  night.emit(run, 0, {
+    event: "stepFailed",
+    step: { id: "", title: "", index: 1, total: 1 },
+    ms: 0,
+    failure,
+  });
+  night.emit(run, 0, { event: "refused", refusals: [{ rule: "S8", evidence: quoted, unblock: "" }] });
+  night.emit(run, 0, { event: "runEnded", outcome: "failed", changed: 0, ms: 0 });
+  assert.equal(stored(night).match(/\(hidden\)/g)?.length, 7);
+  assert.doesNotMatch(stored(night), /hunter/);
 });
 
 Deno.test("a command line keeps no secret", () => {

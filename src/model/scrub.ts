@@ -1,0 +1,19 @@
+/**
+ * Removes the secrets that their form reveals from text that a host has written.
+ *
+ * @module
+ */
+import { SECRET_WORD } from "./settings.ts";
+
+export const HIDDEN = "(hidden)";
+
+const ASSIGNED = new RegExp(
+  `((?:${SECRET_WORD}|credentials?)["']? ?[=:] ?|--[\\w-]*(?:${SECRET_WORD}) |\\b(?:Bearer|Basic) )("[^"]*"|'[^']*'|[^\\s,;]+)`,
+  "gi",
+);
+
+/** Hides values that are assigned to the name of a secret, and the login and the query of a URL. */
+export const scrubbed = (text: string): string =>
+  text.replaceAll(ASSIGNED, `$1${HIDDEN}`)
+    .replaceAll(/(:\/\/)[^\s/]*@/g, `$1${HIDDEN}@`)
+    .replaceAll(/(:\/\/[^\s?"']*\?)[^\s"']+/g, `$1${HIDDEN}`);

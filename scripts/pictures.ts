@@ -5,9 +5,10 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
 import { labUp, until } from "../lab/mod.ts";
 import { operatorShell } from "../lab/operator_shell.ts";
-import { sh, within } from "../lab/process.ts";
+import { must, within } from "../lab/process.ts";
 import { provide } from "../lab/setup.ts";
 import type { PlanDocument } from "../src/report/plan_json.ts";
 import { configText } from "./demo/config.ts";
@@ -17,6 +18,7 @@ import { replacementSvg } from "./pictures/replacement.ts";
 import { warm } from "./warm.ts";
 
 const PICTURES = fileURLToPath(new URL("../docs/pictures", import.meta.url));
+const PAGE_WIDTH = 1_000;
 const FRAME_MS = 300, MOST_FRAMES = 40, TYPING_MS = 700, READING_MS = 2_500;
 
 await warm();
@@ -100,15 +102,30 @@ async function statusPage(): Promise<void> {
   configure(["n1", "n2", "n4"], ["n1", "n2", "n4"]);
   await lab.each(["n1", "n4"], "systemctl stop etcd");
   await until("the quorum is lost", async () => (await lab.exec(shell("quorate status --check"))).code === 4);
-  await run("quorate apply; quorate status -o html >status.html");
-  await sh(
-    `cd "$1"
-    chromium --headless --no-sandbox --disable-gpu --disable-background-networking --hide-scrollbars \\
-      --run-all-compositor-stages-before-draw --virtual-time-budget=5000 \\
-      --host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir=browser --window-size=1000,812 --screenshot=page.png status.html
-    pngquant --force --strip --output "$2" 64 page.png`,
-    [home, `${PICTURES}/status.png`],
-  );
+  await run("quorate apply");
+  const html = await run("quorate status -o html");
+  await using browser = await chromium.launch({
+    executablePath: "/usr/bin/chromium",
+    args: ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND"],
+  });
+  const page = await browser.newPage({ viewport: { width: PAGE_WIDTH, height: 2_000 } });
+  await page.setContent(html);
+  // The picture ends below the list of incidents.
+  const next = await page.getByRole("heading", { name: "Members and nodes" }).boundingBox();
+  if (next === null) throw new Error("The status page does not show its members");
+  await page.screenshot({
+    path: `${home}/page.png`,
+    clip: { x: 0, y: 0, width: PAGE_WIDTH, height: next.y - 4 },
+  });
+  await must([
+    "pngquant",
+    "--force",
+    "--strip",
+    "--output",
+    `${PICTURES}/status.png`,
+    "64",
+    `${home}/page.png`,
+  ]);
 }
 
 configure(["n1", "n2", "n3"]);

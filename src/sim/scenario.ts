@@ -285,6 +285,7 @@ class Played {
       // Its start is ended first, and that alone takes nothing back.
       undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));
       stalled ||= h.event === "stepFailed" && h.failure.stalled === true;
+      if (h.event === "stepDone") this.#judgeSync(h.step.id);
       if (h.event === "stepFailed") failedOn = h.failure.on;
       if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
       run.follow(h);
@@ -310,6 +311,14 @@ class Played {
     const isSmooth = isOutOfTime || ["steady", "converged", "yielded"].includes(end.outcome);
     if (!this.#faulty && args === APPLY && !isSmooth) {
       this.#judgeSmooth(manager, end.outcome, failedOn);
+    }
+  }
+
+  /** S8 would still hold the promotion back, so only the end of the wait itself shows that a playbook does not wait. */
+  #judgeSync(step: string): void {
+    const [id, name = ""] = step.split(":"), host = this.#world.hosts.get(name);
+    if (id === "wait-in-sync" && host?.broken !== undefined && (host.peer ?? host.own.disk) === undefined) {
+      this.#world.violate("a join waits for its learner", `${name} has never started`);
     }
   }
 

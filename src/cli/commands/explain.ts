@@ -115,5 +115,5 @@ async function explainOther(cli: Cli, flags: ExplainFlags, word: string, service
   const hint = nodes.length === 0
     ? "To explain a node without a config, add --from HOST"
     : `The config's nodes are ${[...new Set(nodes.map(({ name }) => name))].join(", ")}`;
-  throw new UsageError(`${noTopic(word)}\n${hint}`);
+  throw new UsageError(`${noTopic(word).replace(/[^?]$/, "$&.")} ${hint}`);
 }

@@ -81,7 +81,9 @@ function diagnosisOf(
   const secrets = secretsFor(run, [host, ...peers]), node = host.node.name;
   const own = hostStateOf(host, secrets), states = peers.map((peer) => hostStateOf(peer, secrets));
   const says = [...stateOf(host, secrets), ...quotesOf(host, peers, run.service, secrets)];
-  const errors = says.filter(({ topic }) => topic !== "state").map(({ text }) => text).join("\n");
+  const errors = says.filter(({ topic, score }) => topic !== "state" && score >= ABOVE_WARNINGS).map((
+    { text },
+  ) => text).join("\n");
   // A node that has not joined yet has no data, and that explains nothing.
   const isExpected = ({ topic, text }: Finding): boolean =>
     seen.nodes[node]?.latch === "none" && topic === "file" && text.startsWith(host.dataDir) &&
@@ -115,6 +117,9 @@ function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly 
   return [...first, ...byScore([...differs, ...says].filter((one) => !first.includes(one)))]
     .map(({ score: _, ...finding }) => finding);
 }
+
+/** A warning may name a harmless setting, such as an unknown variable. */
+const ABOVE_WARNINGS = 60;
 
 /** A difference with a lower score does not displace what the member says. */
 const LIKELY = 45;

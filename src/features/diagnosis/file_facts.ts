@@ -7,6 +7,7 @@ import { type Fields, fieldsIn } from "../../playbook/formats/certificate_fields
 import { bytes } from "../../report/format.ts";
 import { type Fact, isoTime } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf } from "./gather.ts";
+import { isPath } from "./secrets.ts";
 import { HIDDEN } from "../../model/scrub.ts";
 
 interface Stat {
@@ -47,7 +48,9 @@ export function fileFacts(host: Gathered): readonly Fact[] {
     const value = [...new Set(stats.map(accessOf))].sort().join(" and ");
     return { topic: "file", name, value, isOptional: true, ...changedMs > 0 && { changedMs } };
   };
-  const named = statsOf(host, "named"), data = statsOf(host, "data");
+  // What only resembles a path may be a secret.
+  const named = statsOf(host, "named").filter(({ path, access }) => access !== undefined || isPath(path));
+  const data = statsOf(host, "data");
   const attributes = (sectionsOf(host.asks, "files").get("attributes") ?? []).map((line): Fact => {
     const [flags = "", path] = line.split(" ");
     const value = flags.includes("i") ? "immutable (chattr +i)" : "append-only (chattr +a)";

@@ -7,13 +7,17 @@
 import { HIDDEN, scrubbed } from "../../model/scrub.ts";
 import { isSecret, SECRET_WORD } from "../../model/settings.ts";
 
-const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|jaas|(^|[._-])(pass|pwd?|pin|key|auth)$`, "i");
-const PATH = /^(\/[\w.@*-]+)+\/?$/;
+const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|salt|jaas|(^|[._-])(pass|pwd?|pin|key|auth)$`, "i");
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const WORD =
   /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|run|start|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
 /** Shorter values would match ordinary words of a log. */
 const SHORTEST = { named: 4, other: 8 } as const;
+
+/** One base64 secret in 64 begins with a slash. So a path needs a usual first directory, or no capital letter. */
+export const isPath = (text: string): boolean =>
+  /^(\/[\w.@*-]+)+\/?$/.test(text) &&
+  /^\/(etc|var|usr|opt|srv|run|home|root|mnt|data|tmp|lib)\/|^[^A-Z]*$/.test(text);
 
 /** Decides what may be shown of the hosts of one diagnosis, and remembers what it has hidden. */
 export class Secrets {
@@ -57,7 +61,7 @@ export class Secrets {
   }
 
   #isHarmless(value: string): boolean {
-    if (value.split(":").every((one) => PATH.test(one) || /^r[ow]$/.test(one)) || JAVA_CLASS.test(value)) {
+    if (value.split(":").every((one) => isPath(one) || /^r[ow]$/.test(one)) || JAVA_CLASS.test(value)) {
       return true;
     }
     return value.replaceAll(/\[[\da-f]*:[\da-f:]*\]/gi, "").split(/[\s,;=:@/[\]]+/)

@@ -97,6 +97,16 @@ ExecStart=/bin/kv --token ${word} -p${word} --name=${word}\nSetCredential=a:${wo
   assert.doesNotMatch(JSON.stringify(stored), /hunter2/);
 });
 
+Deno.test("a secret that begins with a slash is not taken for a path", () => {
+  const answers = {
+    ...settings("a=/S3cr3t/xy", "b=/var/lib/Kv"),
+    files: "@@ named\n/S3cr3t/xy|missing\n/S3cr3t|missing",
+  };
+  const stored = JSON.stringify(hostStateOf(host(3, answers), new Secrets([])).facts.map(withoutSecret));
+  assert.doesNotMatch(stored, /S3cr3t/);
+  assert.match(stored, /\/var\/lib\/Kv/);
+});
+
 const journal = (...lines: readonly string[]): Answers => ({
   logs: ["@@ journal", ...lines.map((line, at) => `${NOW_MS / 1000 + at}.0 host ${line}`)].join("\n"),
 });

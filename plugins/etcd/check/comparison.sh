@@ -10,6 +10,8 @@ etcd_compare() {
 		read -r etcd_read <get.out
 	fi
 	[ "$3" != 0 ] || return 0
+	# etcdctl retries a refused connection until its timeout. A member with default settings listens only on localhost.
+	[ -n "$etcd_read" ] || { quorate_endpoint "$1" && [ "$(quorate_connect "$quorate_host" "$quorate_port" 3)" != refused ]; } || return 0
 	# For the revision of its last compaction, etcd answers with an error or from a cache that a restart empties. It always
 	# computes the hash of its current revision.
 	if etcd_is_at "$3" "$etcd_read"; then

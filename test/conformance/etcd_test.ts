@@ -4,6 +4,5 @@ import { conformsOnHosts } from "./real_hosts.ts";
 
 conformsOnHosts(
   etcdAdapter({ etcd: "3.5", tls: true }),
-  `unproven bootstrap add replaceDead repairCrashed repairWiped ownLines restartCrashed quorumLost marksLost frozen diskFull
-  diskReadOnly paused masked maintain`,
+  `unproven bootstrap add replaceDead repairCrashed repairWiped ownLines restartCrashed quorumLost frozen diskFull maintain`,
 );

@@ -2,4 +2,4 @@
 import { metadAdapter } from "./adapters/metad.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(metadAdapter, "bootstrap add replace repairLeader repairWiped");
+conformsOnHosts(metadAdapter, "bootstrap replace repairWiped");

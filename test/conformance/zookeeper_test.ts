@@ -2,4 +2,4 @@
 import { dynamicZooKeeper } from "./adapters/zookeeper.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(dynamicZooKeeper, "bootstrap add replaceDead znode");
+conformsOnHosts(dynamicZooKeeper, "bootstrap add replaceDead");

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
 
 const page = await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url));
 const typed = (heading: string): string => {
@@ -10,7 +11,7 @@ const typed = (heading: string): string => {
   return `set -e\n${found.text}`;
 };
 
-Deno.test("the page on recovery leads from a lost majority to three healthy members", async () => {
+furtherTest("the page on recovery leads from a lost majority to three healthy members", async () => {
   await using site = await Site.up("recovery", { hosts: 3 });
   const { lab } = site;
   const one = site.config(["n1"]), three = site.config(["n1", "n2", "n3"]);

@@ -22,7 +22,7 @@ async function isRebuilt(
   await site.exits(config, 0, "rebuild coordination", host);
 }
 
-Deno.test("a ZooKeeper server with damaged or diverged data gets the data of the others", async (t) => {
+furtherTest("a ZooKeeper server with damaged or diverged data gets the data of the others", async (t) => {
   await using site = await Ensemble.up("zfdata", 3, "dynamic", "3.8", OPTIONS);
   const { lab } = site;
   const config = await site.formed(THREE);

@@ -21,7 +21,7 @@ const DISK = `disk() {
 gone() { umount $2; losetup -j $1 -n -O NAME | xargs -r losetup -d; rm -f $1; }
 `;
 
-for (const [membership, test] of variants(["dynamic"] as const, ["static"] as const)) {
+for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
   test(`a ${membership} ensemble has its log on a disk of its own, and loses either disk alone`, async (t) => {
     await provide({ e2fsprogs: "ext4 on disks of the hosts" });
     await using site = await Ensemble.up(`zklog-${membership}`, long ? 4 : 3, membership);

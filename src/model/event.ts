@@ -28,7 +28,7 @@ export type Happening =
     readonly event: "runStarted";
     readonly config: string;
     readonly version: string;
-    /** Who started the process, such as `alice@mgmt`, and its command line without secrets. Left out by earlier releases. */
+    /** The user of the process, such as `alice@mgmt`, and its command line without secrets. Left out by earlier releases. */
     readonly user?: string;
     readonly command?: string;
     /** How the service's config differs from that of the run before. Left out: it does not. */

@@ -143,6 +143,8 @@ async function byCron(lab: Lab): Promise<void> {
   assert.match(await on(install), /^\+\* \* \* \* \* root /m);
   assert.equal(await on(install), "");
   await on("systemctl stop cron");
+  // A run that cron has just started outlives cron, and would repair the member with the usual state directory.
+  await lab.awaits(CRON, "! grep -qsaE '[q]uorate.*[a]pply' /proc/[0-9]*/cmdline", 120_000);
   await fullDisk(lab);
   await on("systemctl start cron");
   await kill(lab, "n4");

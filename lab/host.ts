@@ -315,7 +315,7 @@ export class Host {
 
   /** What to put before a program for it to run as root inside the host. */
   async enter(): Promise<string[]> {
-    const env = ["env", "-i", `PATH=${PATH}`, "HOME=/root", "LANG=C.UTF-8", "TERM=xterm"];
+    const env = ["/usr/bin/env", "-i", `PATH=${PATH}`, "HOME=/root", "LANG=C.UTF-8", "TERM=xterm"];
     return ["nsenter", "-t", `${await this.#leader()}`, "-m", "-u", "-i", "-n", "-p", "--", ...env];
   }
 

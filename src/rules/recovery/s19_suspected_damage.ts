@@ -7,6 +7,7 @@
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Remedy } from "../../model/remedy.ts";
+import { divergedOnDisk } from "../s27_stored_histories.ts";
 import { cannotRun } from "./s19_member_can_start.ts";
 
 /** The observation as if the data on this node were intact, unless its damage is proven. */
@@ -23,10 +24,15 @@ export function toTestByStart(seen: Observation, former: readonly string[] = [])
     cannotRun(withoutSuspicion(seen, node), { name: node }) === undefined;
   // A running server with unknown data could win the election, and overwrite the last copy.
   if (all.some((f) => f.reached && f.process !== "no" && !hasOwnData(f))) return [];
-  return all.filter((f) =>
+  const suspects = all.filter((f) =>
     f.data.suspected && f.fenced === "no" && hasOwnData(f) &&
     typeof f.data.identity === "object" && !former.includes(f.data.identity.clusterId)
   );
+  // Members with different histories must not run together (S27).
+  const running = all.filter((f) => f.process !== "no");
+  const agree = (some: readonly NodeFacts[]): boolean =>
+    divergedOnDisk(seen, [...new Set([...running, ...some])].map(({ node }) => node)) === undefined;
+  return agree(suspects) ? suspects : suspects.filter((f) => agree([f])).slice(0, 1);
 }
 
 export function testByStartText(facts: readonly NodeFacts[]): string {

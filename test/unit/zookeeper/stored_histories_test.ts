@@ -6,6 +6,7 @@ import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { unreceivedWrites } from "../../../src/report/recovery_prompt.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
+import { toTestByStart } from "../../../src/rules/recovery/s19_suspected_damage.ts";
 import { cluster, clusterId, holds, input, latch, masked, target } from "../core_samples.ts";
 import { answered, Host } from "../node/host.ts";
 import { nodes, options, recorded } from "./options.ts";
@@ -74,6 +75,17 @@ Deno.test("recover does not choose between histories, and accepts the operator's
   };
   assert.equal(judged({}), "S27");
   assert.match(String(judged({ from: "n1" })), /^ALL WRITES .* diverged from that of n1$/);
+});
+
+Deno.test("disks with different histories are not tested by a start together", () => {
+  const tested = (...disks: readonly Partial<NodeFacts>[]) =>
+    toTestByStart(down(...disks.map((disk, i): Partial<NodeFacts> => ({
+      ...disk,
+      fenced: "no",
+      unit: { ...masked.unit!, load: "loaded", enabled: "enabled" },
+      data: { ...holds({ clusterId, memberId: `a${i + 1}` }).data!, state: "damaged", suspected: true },
+    })))).map(({ node }) => node);
+  assert.deepEqual([tested(one, one), tested(one, other)], [["n1", "n2"], ["n1"]]);
 });
 
 Deno.test("a static record is read beside the empty /zookeeper/config of standalone data, but not from half an answer", async () => {

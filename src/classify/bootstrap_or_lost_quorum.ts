@@ -6,6 +6,7 @@
  */
 import { causesIn } from "../model/causes.ts";
 import type { Verdict } from "../model/change.ts";
+import { failedChanges } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
@@ -14,6 +15,7 @@ import { distinct, type Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_bootstrap.ts";
 import { serves } from "../rules/s02_member_list.ts";
+import { startOrder } from "../rules/s27_start_order.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
 import { cannotRun, hasMoved, isMute, movedText } from "../rules/recovery/s19_member_can_start.ts";
 import { furtherVoters } from "../rules/recovery/s19_further_voters.ts";
@@ -120,8 +122,18 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     reason: { kind: "quorumLost", missing: lost, needed: majority, voters },
   };
   if (late.length === 0 && up.length + down.length < needed) return { kind: "quorumLost", lost, refusal };
-  const nodes = [...down, ...late.filter((j) => j.is === "down")].map((j) => j.n);
-  if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes } };
+  const stopped = [...down, ...late.filter((j) => j.is === "down")].map((j) => j.n);
+  const order = startOrder(judged.flatMap((j) => i.seen.nodes[j.n.name] ?? []), needed, {
+    startable: stopped.map((n) => n.name),
+    tried: failedChanges(i.memory).flatMap((one) => one.case === "restart" ? one.nodes : []),
+  });
+  const later = stopped.filter((n) => order?.later.includes(n.name));
+  const nodes = stopped.filter((n) => !later.includes(n));
+  if (order !== undefined && (able - later.length < needed || (nodes.length === 0 && !i.patient))) {
+    const evidence = [order.refusal.evidence, ...out.map(({ why }) => why)].join("; ");
+    return { kind: "quorumLost", lost: [...lost, ...order.later], refusal: { ...order.refusal, evidence } };
+  }
+  if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes, ...order && { later } } };
   if (up.length < needed) return { kind: "quorumLost", lost, refusal };
   if (i.patient) {
     return {

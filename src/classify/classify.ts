@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Change, Verdict } from "../model/change.ts";
+import { type Change, stoppedIn, type Verdict } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import type { Member } from "../model/observation.ts";
 import { distinct, eachOf, keyOf, plain, preconditionsOf, type Refusal } from "../model/refusal.ts";
@@ -104,7 +104,7 @@ function permitted(i: Input): Verdict {
   const [first] = picked.kind === "refused" ? picked.refusals : [];
   if (verdict.change.case !== "restart" || first?.reason?.kind !== "notAllowed") return picked;
   // The service is down until an operator approves the start, so this must be as urgent as any lost quorum.
-  return { kind: "quorumLost", lost: verdict.change.nodes.map(({ name }) => name), refusal: first };
+  return { kind: "quorumLost", lost: stoppedIn(verdict.change), refusal: first };
 }
 
 function judged(i: Input): Verdict {

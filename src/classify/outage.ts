@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Verdict } from "../model/change.ts";
+import { stoppedIn, type Verdict } from "../model/change.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
@@ -16,14 +16,16 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
   if (verdict.kind === "wait") return verdict.refusals.find((r) => r.reason?.kind === "quorumLost");
   if (seen.state !== "lost" || verdict.kind === "steady") return undefined;
   const facts = Object.values(seen.nodes);
-  const starts = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
+  const starts = verdict.kind === "change" && verdict.change.case === "restart"
+    ? stoppedIn(verdict.change)
+    : [];
   const latched = facts.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
   const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0) ||
     (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1"));
   if (mayBeForeign) return undefined;
   const names = new Set([
     ...latched,
-    ...starts.map((n) => n.name),
+    ...starts,
     ...seen.members.flatMap((m) => m.node ?? []),
   ]);
   const members = facts.filter((f) => names.has(f.node) || f.process === "yes");
@@ -38,9 +40,7 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
       ...missing.map((f) => `${f.node} ${f.reached ? "is not running" : "cannot be reached"}`),
       ...starting.map((f) => `${f.node} is still starting`),
     ].join("; "),
-    unblock: starts.length === 0
-      ? "see `quorate status`"
-      : `\`quorate apply\` starts ${starts.map((n) => n.name).join(", ")}`,
+    unblock: starts.length === 0 ? "see `quorate status`" : `\`quorate apply\` starts ${starts.join(", ")}`,
     reason: { kind: "quorumLost", missing: missing.map((f) => f.node), needed, voters },
   };
 }

@@ -12,8 +12,8 @@ import type { RequestedWork } from "./request.ts";
 export interface Changes {
   /** Never formed, or an unfinished bootstrap of ours; `token` is fresh, or that of the intent that was found. */
   readonly bootstrap: { readonly nodes: readonly HostNode[]; readonly token: string };
-  /** Formed, no quorum, own data in place, processes down. */
-  readonly restart: { readonly nodes: readonly HostNode[] };
+  /** Formed, no quorum, own data in place, processes down. `later`: further stopped members, which wait for the election (S27). */
+  readonly restart: { readonly nodes: readonly HostNode[]; readonly later?: readonly HostNode[] };
   readonly add: { readonly node: HostNode };
   /** `why`: the config still asks for its node, which joins again afterwards. */
   readonly remove: { readonly member: Member; readonly node?: HostNode; readonly why?: string };
@@ -144,6 +144,10 @@ interface CaseTraits {
   /** A healthy voter on the node proves that earlier failures are over. */
   readonly provenByHealth: boolean;
 }
+
+/** The names of the members that a restart has found stopped, including those that wait for the election. */
+export const stoppedIn = ({ nodes, later = [] }: Changes["restart"]): readonly string[] =>
+  [...nodes, ...later].map(({ name }) => name);
 
 const TRAITS = {
   bootstrap: { required: true, disturbs: true, renewsData: false, provenByHealth: true },

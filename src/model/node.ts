@@ -348,6 +348,8 @@ export interface NodeFacts {
   readonly logEnd?: LogEnd;
   /** Read from the disk of a member that does not serve. A difference prevents a start without a quorum, so each must be exact (S27). */
   readonly storedFingerprints?: readonly Fingerprint[];
+  /** The first position in its newest log file, and the last position on its disk. They order the starts (S27). */
+  readonly newestLog?: { readonly first: bigint; readonly last: bigint };
   /** The member list on its disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
   readonly storedMembers?: readonly RecordedMember[];
   /** Keys of the service's own configuration as they stand on the node, for `repairConfig`. */

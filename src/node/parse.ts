@@ -92,6 +92,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     lock: lockOf(asks.lock, document.begunMs),
     view: asks.exited === undefined ? sight.view : sight.view && ofExited(sight.view),
     ...sight.storedFingerprints && { storedFingerprints: sight.storedFingerprints },
+    ...sight.newestLog && { newestLog: sight.newestLog },
     ...sight.logEnd && { logEnd: sight.logEnd },
     ...sight.storedMembers && { storedMembers: sight.storedMembers },
     settings: sight.settings,

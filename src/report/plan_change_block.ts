@@ -48,7 +48,12 @@ function whyOf(change: Change): string {
     case "bootstrap":
       return "no cluster has been formed on these hosts yet";
     case "restart":
-      return "the members are stopped, and still have their data";
+      return "the members are stopped, and still have their data" +
+        (change.later === undefined
+          ? ""
+          : `; ${
+            change.later.map((n) => n.name).join(", ")
+          } must wait for the election, so that it includes the newest log`);
     case "add":
       return `the config asks for ${change.node.name}, which is not a voter yet`;
     case "remove":

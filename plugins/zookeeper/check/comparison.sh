@@ -87,3 +87,22 @@ zk_log_heads() (
 		}'
 	done
 )
+
+# DIR: prints the first and the last zxid of the newest log, and that of the newest snapshot, in decimal. A scan from the beginning
+# could take seconds. The space that ZooKeeper allocates ahead is a hole, so the last records are where the used blocks end. 1: they
+# are not there, as on a file system that compresses.
+zk_log_range() (
+	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit
+	snapshot=$(zk_zxid "$(zk_newest snapshot | head -n 1)") || snapshot=0
+	cd -- "$logs/version-2" || exit
+	file=$(zk_newest log | head -n 1) window=262144
+	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
+	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
+	! od -An -tx8 -j "$((from + window - 4096))" -N 65536 -- "$file" 2>/dev/null | grep -q '[1-9a-f]' || exit 1
+	if [ "$from" = 0 ]; then
+		last=$(zk_log_scan "$file" | cut -d ' ' -f 2)
+	else
+		last=$(zk_last_record_after "$file" "$from" "$window")
+	fi
+	[ -n "$last" ] && echo "$(zk_zxid "$file") $((0x$last)) $snapshot"
+)

@@ -14,6 +14,7 @@ import {
   type Asks,
   type Comparison,
   type Fingerprint,
+  type NodeReading,
   type Observation,
   outputOf,
   quote,
@@ -65,6 +66,15 @@ export const transactionsIn = (asks: Asks): readonly Fingerprint[] =>
       at: `zxid 0x${BigInt(`0x${zxid}`).toString(16)}`,
       is: `written ${new Date(Number(`0x${time}`)).toISOString()} by session 0x${session}`,
     }));
+
+/** What `zk_log_range` has read. A standalone server begins a log with its first write. */
+export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
+  const [first, last, snapshot] =
+    /^(\d+) (\d+) (\d+)\n$/.exec(outputOf(asks["log-range"]) ?? "")?.slice(1).map(BigInt) ?? [];
+  if (first === undefined || last === undefined || snapshot === undefined || last < first) return {};
+  // A leader's snapshot advances the data without an entry in the log.
+  return { newestLog: { first, last: snapshot > last ? snapshot : last } };
+}
 
 export const zookeeperComparison = (o: ZooKeeperOptions): Comparison => ({
   ask(node, seen) {

@@ -19,7 +19,7 @@ import {
   upgradeMarksIn,
 } from "quorate";
 import { hostIn } from "../address.ts";
-import { fingerprintsOf, transactionsIn } from "./comparison.ts";
+import { fingerprintsOf, newestLogIn, transactionsIn } from "./comparison.ts";
 import { failureOf } from "./damage.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
@@ -73,6 +73,7 @@ export function readZooKeeper(
     view,
     disk,
     ...(stored.length === 0 ? {} : { storedFingerprints: stored }),
+    ...(isStandalone(asks) ? {} : newestLogIn(asks)),
     ...failureOf(asks),
     ...(stale === undefined ? {} : { staleAddress: stale }),
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,

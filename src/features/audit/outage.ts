@@ -12,7 +12,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { survey } from "../../engine/recovery_proposal.ts";
 import type { DataCopy, Outage, WayBack } from "../../model/audit.ts";
-import type { Verdict } from "../../model/change.ts";
+import { stoppedIn, type Verdict } from "../../model/change.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
@@ -81,7 +81,7 @@ export function problemsIn(
   verdict: Verdict,
 ): readonly string[] {
   if (verdict.kind === "change" && verdict.change.case === "restart") {
-    const started = verdict.change.nodes.map(({ name }) => name);
+    const started = stoppedIn(verdict.change);
     const states = Map.groupBy(started, (node) => ownErrorOf(seen.nodes[node]) ? "has failed" : "is stopped");
     return [
       [

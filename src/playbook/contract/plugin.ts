@@ -11,6 +11,7 @@ import type {
   HostNode,
   Identity,
   LogEnd,
+  NodeFacts,
   Notice,
   RecordedMember,
   ServiceView,
@@ -91,6 +92,8 @@ export interface NodeReading {
   readonly logEnd?: LogEnd | undefined;
   /** As in `NodeFacts`. Leave out whatever is torn or unreadable. */
   readonly storedFingerprints?: readonly Fingerprint[] | undefined;
+  /** As in `NodeFacts`. It is only needed if a misconfigured member can accept writes alone. */
+  readonly newestLog?: NodeFacts["newestLog"];
   /** As in `NodeFacts`. It is only needed of a member that has no leader, and whose view has no `members`. */
   readonly storedMembers?: readonly RecordedMember[] | undefined;
   /** The latch names other data than the member has. It is written again while the member is healthy. */

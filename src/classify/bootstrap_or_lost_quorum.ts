@@ -103,6 +103,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   if (split !== undefined) return { kind: "quorumLost", lost, refusal: split };
   const started = up.map((j) => j.n.name).filter((name) => i.startedInVain?.includes(name));
   const causes = able < needed ? undefined : causesIn(i.seen);
+  const reason = { kind: "quorumLost", missing: lost, needed: majority, voters } as const;
   const refusal: Refusal = {
     rule: "S19",
     evidence: [
@@ -119,7 +120,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     ].join("; "),
     // `way_out` replaces this with what the rules permit.
     unblock: "bring members back with their data",
-    reason: { kind: "quorumLost", missing: lost, needed: majority, voters },
+    reason,
   };
   if (late.length === 0 && up.length + down.length < needed) return { kind: "quorumLost", lost, refusal };
   const stopped = [...down, ...late.filter((j) => j.is === "down")].map((j) => j.n);
@@ -139,7 +140,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     return {
       kind: "wait",
       why: "the members are running and are electing a leader",
-      refusals: [unread ?? refusal],
+      refusals: [order ? { ...order.refusal, reason } : unread ?? refusal],
     };
   }
   return unread === undefined

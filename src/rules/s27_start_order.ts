@@ -29,28 +29,36 @@ export function startOrder(
 ): StartOrder | undefined {
   const usable = voters.filter(({ data }) => data.state === "present" || data.suspected);
   const behind = usable.filter((f) => usable.some((other) => lacksLogOf(other, f)));
-  const room = needed - 1 - behind.filter((f) => f.process !== "no").length;
+  const running = behind.filter((f) => f.process !== "no"), room = needed - 1 - running.length;
   const doubts = (f: NodeFacts): number => 2 * Number(tried.includes(f.node)) + Number(hasFailed(f));
   const waiting = behind.filter((f) => f.process === "no" && startable.includes(f.node))
     .sort((a, b) => doubts(a) - doubts(b)).slice(Math.max(room, 0));
   const newest = usable.find((f) => !behind.includes(f) && waiting.some((one) => lacksLogOf(f, one)));
   if (newest === undefined) return undefined;
-  const { node } = newest, others = behind.map((f) => f.node);
+  const { node } = newest, others = behind.map((f) => f.node), later = waiting.map((f) => f.node);
   return {
-    later: waiting.map((f) => f.node),
+    later,
     refusal: {
       rule: "S27",
       evidence: `the cluster has no quorum, and ${node} has writes that ${others.join(", ")} lack. ` +
         "It may have accepted them alone, and an election without it would discard them",
       unblock:
-        `${node} must take part in the election. Unless it is still loading its data, ${findCause(node)}, ` +
-        `fix it, and run \`quorate apply\` again. To give up those writes instead, copy the data of ${node}, and run ` +
-        `${systemctl("start", ...behind.map((f) => f.unit))} on ${others.join(", ")}`,
+        `${node} must take part in the election, so ${
+          later.join(", ")
+        } must wait. Unless ${node} is still loading its data, ` +
+        `${findCause(node)}, fix it, and run \`quorate apply\` again. ${ifPeerIsBroken(running)}` +
+        `If ${node} cannot be repaired, see \`quorate explain S27\``,
       reason: { kind: "diverged", groups: [others, [node]], minority: [] },
       preconditions: [{ kind: "serviceWorks", node }],
     },
   };
 }
+
+const ifPeerIsBroken = (running: readonly NodeFacts[]): string =>
+  running.length === 0 ? "" : `The fault may also be on ${running.map((f) => f.node).join(" or ")}: ` +
+    `after ${
+      systemctl("disable --now", ...running.map((f) => f.unit))
+    } there, \`apply\` starts another member instead. `;
 
 const clusterOf = ({ data: { identity } }: NodeFacts): string | undefined =>
   typeof identity === "string" ? undefined : identity.clusterId;

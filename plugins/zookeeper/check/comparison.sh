@@ -96,6 +96,8 @@ zk_log_range() (
 	snapshot=$(zk_zxid "$(zk_newest snapshot | head -n 1)") || snapshot=0
 	cd -- "$logs/version-2" || exit
 	file=$(zk_newest log | head -n 1) window=262144
+	# Without a log, the snapshot is its whole history.
+	[ -n "$file" ] || { [ -r . ] && echo "0 0 $snapshot"; exit; }
 	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
 	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
 	! od -An -tx8 -j "$((from + window - 4096))" -N 65536 -- "$file" 2>/dev/null | grep -q '[1-9a-f]' || exit 1

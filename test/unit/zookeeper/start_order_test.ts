@@ -25,6 +25,8 @@ function starts(disks: readonly Partial<NodeFacts>[], patient = true): string {
     ? v.change.nodes.map((n) => n.name).join(" ")
     : v.kind === "quorumLost"
     ? v.refusal.rule
+    : v.kind === "wait"
+    ? `wait ${v.refusals[0]?.rule}`
     : v.kind;
 }
 
@@ -41,7 +43,7 @@ Deno.test("all start at once if a majority has reached the newest log, or a log 
 
 Deno.test("only an operator gives up the newest log", () => {
   const electing = [{ ...shared, ...running }, shared, { ...alone, ...running }];
-  assert.deepEqual([starts(electing), starts(electing, false)], ["wait", "S27"]);
+  assert.deepEqual([starts(electing), starts(electing, false)], ["wait S27", "S27"]);
   assert.equal(starts([shared, shared, { ...alone, ...masked, fenced: "no" }]), "S27");
 });
 
@@ -66,7 +68,7 @@ Deno.test("the end of a log is found before the space that is allocated ahead", 
     newestLogIn({
       "log-range": answered((await host.sh(`${zookeeperShell}\nzk_log_range ${host.root}`)).out),
     });
-  assert.deepEqual(await read(), {});
+  assert.deepEqual(await read(), { newestLog: { first: 0n, last: 0n } }, "no client has ever connected");
   for (const count of [1, 3, 50_000]) {
     const view = new DataView(new ArrayBuffer(16 + 45 * count));
     for (let i = 0, at = 16; i < count; i++, at += 45) {

@@ -11,7 +11,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
 import { hasFailed } from "./recovery/s19_member_can_start.ts";
 
-export interface StartOrder {
+interface StartOrder {
   /** The stopped voters that must wait for the first election. */
   readonly later: readonly string[];
   /** What to report if the other voters elect no leader. */

@@ -239,8 +239,11 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     f !== undefined && intentOf(f).length > 0 && (f.started === "none" || f.data.state === "present")
   ).map(({ n }) => n);
   const { needed } = quorumOf(facts.length, 0);
-  if (startable.length >= needed) return { startable, token: tokens[0], refusals: [] };
-  const wiped = target.desired.filter((n) => !startable.includes(n)).map((n) => n.name);
+  // Data that only a logged error calls damaged may be intact. `trace` refuses because of it, and advises a start.
+  const wiped = facts.filter(({ n, f }) => !startable.includes(n) && !f?.data.suspected).map(({ n }) =>
+    n.name
+  );
+  if (facts.length - wiped.length >= needed) return { startable, token: tokens[0], refusals: [] };
   return refuse(s1(
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started the service on ${

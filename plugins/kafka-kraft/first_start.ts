@@ -15,7 +15,7 @@ import { hasBrokerData, markBroker, topicDirs, unlessStarted } from "./broker/st
 import { type Context, layout } from "./context.ts";
 import { detailsOf } from "./details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
-import { findsLeader, SERVERS } from "./settings/bootstrap_servers.ts";
+import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
 import { type Cluster, listenersLikePeers, lostWithFile } from "./settings/like_peers.ts";
 
 /** Java exits with 143 when it is stopped. After a fatal error Kafka exits with 1, which is left to `repairCrashed`. */
@@ -100,7 +100,7 @@ export function propertiesToJoin(n: HostNode, c: Cluster): q.Settings {
 
 const properties = (n: HostNode, c: Context, bootstrapServers: string | q.Late): readonly Arg[] => [
   ...Object.entries(propertiesToJoin(n, c)).map(([key, value]) => `${key}=${value}`),
-  ...findsLeader(n, c) ? [] : [text`${SERVERS}=${bootstrapServers}`],
+  ...joinsWithOwnList(n, c) ? [] : [text`${SERVERS}=${bootstrapServers}`],
 ];
 
 export const format = (
@@ -118,7 +118,7 @@ const dirs = (action: "check" | "format", n: HostNode, c: Context, cluster: Arg)
   topicDirs(action, n, nodeIdOf(n, c), cluster, c);
 
 export const FORMAT_MS = 180_000;
-const clusterId = q.derived("clusterId"), voterEndpoints = q.derived("endpoints");
+const clusterId = q.derived("clusterId"), voterEndpoints = q.derived("healthyEndpoints");
 
 /** A joining controller is an observer with a new directory id, so it cannot cast the vote of a disk that was lost. */
 export const preflight = (n: HostNode, c: Context) =>

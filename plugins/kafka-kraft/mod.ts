@@ -122,5 +122,9 @@ export const kafkaKraft = definePlugin({
 
 function derivedValue(key: string, seen: Observation): string | undefined {
   if (key === "leader") return seen.members.find((m) => m.leader)?.peerUrls[0];
+  if (key === "healthyEndpoints") {
+    return voters(seen).filter((m) => m.health === "healthy").flatMap((m) => m.peerUrls).join(",") ||
+      undefined;
+  }
   return key === "endpoints" ? voters(seen).flatMap((m) => m.peerUrls).join(",") : undefined;
 }

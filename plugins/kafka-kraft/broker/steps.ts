@@ -9,7 +9,7 @@
 import * as q from "quorate";
 import { type Arg, type Command, type HostNode, node, type Observation, run, sh, step } from "quorate";
 import { advertising } from "../advertised.ts";
-import { findsLeader } from "../settings/bootstrap_servers.ts";
+import { joinsWithOwnList } from "../settings/bootstrap_servers.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpointOf } from "../options.ts";
@@ -99,9 +99,9 @@ export const dropOwnVote = ({ options: o }: Context): Command =>
 
 /** The mark makes an observer a learner. A stopped one may know none of the present voters. */
 export function markBroker(n: HostNode, c: Context) {
-  const servers = findsLeader(n, c)
+  const servers = joinsWithOwnList(n, c)
     ? sh``
-    : sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("endpoints")} && `;
+    : sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("healthyEndpoints")} && `;
   const mark = sh`kafka_mark_joining ${c.service} ${c.options.dataDir}`;
   const facts = c.seen.nodes[n.name];
   const lines = isCombined(facts?.settings) ? advertising(endpointOf(n, c.options), facts, c.options) : [];

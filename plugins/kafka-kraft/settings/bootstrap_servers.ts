@@ -26,10 +26,23 @@ const serves = (seen: Observation, name: string): boolean =>
   memberOn(seen, name)?.role === "voter" && memberOn(seen, name)?.health === "healthy";
 
 /** The node's own list names all other voters that serve and stay. An observer of 3.9 may ask no others (KAFKA-19354). */
-export function findsLeader(n: HostNode, c: Context): boolean {
+function findsLeader(n: HostNode, c: Context): boolean {
   const listed = listedOn(n, c);
   const others = c.desired.filter(({ name }) => name !== n.name && serves(c.seen, name));
   return others.length > 0 && others.every(({ name }) => listed.includes(name));
+}
+
+/**
+ * Whether a node can join with its own list. A controller of 3.9 that is cut off from the voters keeps raising its epoch. An observer
+ * that asks it first stores that epoch, and then never accepts the real leader.
+ */
+export function joinsWithOwnList(n: HostNode, c: Context): boolean {
+  const mayMislead = (name: string | undefined): boolean => {
+    if (name === undefined || name === n.name || serves(c.seen, name)) return false;
+    const facts = c.seen.nodes[name];
+    return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
+  };
+  return findsLeader(n, c) && !listedOn(n, c).some(mayMislead);
 }
 
 /** Whether a latch of this node leaves its list as it is. */

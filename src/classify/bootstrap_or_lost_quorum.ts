@@ -140,7 +140,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     return {
       kind: "wait",
       why: "the members are running and are electing a leader",
-      refusals: [order ? { ...order.refusal, reason } : unread ?? refusal],
+      refusals: [unread ?? (order ? { ...order.refusal, reason } : refusal)],
     };
   }
   return unread === undefined

@@ -38,15 +38,19 @@ function findsLeader(n: HostNode, c: Context): boolean {
  */
 export function joinsWithOwnList(n: HostNode, c: Context): boolean {
   const mayMislead = (name: string | undefined): boolean => {
-    if (name === undefined || name === n.name || serves(c.seen, name)) return false;
+    if (name === undefined) return true;
+    if (name === n.name || serves(c.seen, name)) return false;
     const facts = c.seen.nodes[name];
     return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
   };
-  return findsLeader(n, c) && !listedOn(n, c).some(mayMislead);
+  const hasPreVote = c.seen.members.every((m) => m.health !== "healthy" || parseInt(m.version ?? "") >= 4);
+  return findsLeader(n, c) && (hasPreVote || !listedOn(n, c).some(mayMislead));
 }
 
 /** Whether a latch of this node leaves its list as it is. */
 export function keepsList(n: HostNode, c: Context): boolean {
+  // The facts are from before this node's join, which has shortened the list.
+  if (!serves(c.seen, n.name) && findsLeader(n, c) && !joinsWithOwnList(n, c)) return false;
   const facts = c.seen.nodes[n.name], listed = listedOn(n, c), desired = c.desired.map(({ name }) => name);
   const isDesired = (names: readonly (string | undefined)[]): boolean =>
     names.length === desired.length && desired.every((name) => names.includes(name));

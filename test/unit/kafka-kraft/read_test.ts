@@ -5,6 +5,12 @@ import { brokerListeners } from "../../../plugins/kafka-kraft/broker/broker.ts";
 import { answersIn } from "../../../plugins/kafka-kraft/check/answers.ts";
 import { detailsOf } from "../../../plugins/kafka-kraft/details.ts";
 import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
+import type { Context } from "../../../plugins/kafka-kraft/context.ts";
+import {
+  joinsWithOwnList,
+  keepsList,
+  SERVERS,
+} from "../../../plugins/kafka-kraft/settings/bootstrap_servers.ts";
 import { replacementLimit } from "../../../src/classify/way_out/member.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { document } from "../node/document.ts";
@@ -267,6 +273,25 @@ Deno.test("a node takes over the node.id of a dead voter after that voter's remo
   assert.equal(replacing(dead, "3003"), undefined);
   assert.ok(!replacing(alive, "3001")?.needsRemovalFirst);
   assert.ok(!replacing(alive, "3003")?.needsRemovalFirst);
+});
+
+Deno.test("on 3.9, a joining node lists no controller that may be cut off, until its latch", () => {
+  const kept = (version: string, process: NodeFacts["process"], third = "n3") => {
+    const { members, nodes, ...rest } = observed(), all = [n1, n2, n3, n4];
+    const settings = { [SERVERS]: ["n1", "n2", third, "n4"].map((name) => `${name}:9093`).join() };
+    const seen = {
+      ...rest,
+      members: members.map((m) => ({ ...m, version })),
+      nodes: { ...nodes, n3: { ...nodes.n3, process }, n4: { ...nodes.n4, settings } },
+    };
+    const c = { seen, nodes: all, desired: all, options: { port: 9093 } } as unknown as Context;
+    return [joinsWithOwnList(n4, c), keepsList(n4, c)];
+  };
+  assert.deepEqual(kept("3.9.1", "yes"), [false, false]);
+  assert.deepEqual(kept("3.9.1", "unknown"), [false, false]);
+  assert.deepEqual(kept("3.9.1", "no", "stranger"), [false, false]);
+  assert.deepEqual(kept("3.9.1", "no"), [true, true]);
+  assert.deepEqual(kept("4.4.0", "yes"), [true, true]);
 });
 
 Deno.test("broker.id stands for a missing node.id", () => {

@@ -47,6 +47,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["worst", 149350448, "a former server stays counted, because the others cannot be restarted"],
   ["ceph-mon", 149350137, "a monitor that has just left is ignored for longer than policy.restartAfter"],
   ["etcd", 1248320103, "a member logs damage because of its host during the bootstrap"],
+  ["etcd", 1248320380, "a node with 3.7 is to join during a downgrade to 3.5"],
   ["ceph-mon", 149350363, "the config lists only a monitor that has never finished its join"],
 ];
 

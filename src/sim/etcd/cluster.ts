@@ -53,6 +53,9 @@ export class Etcd extends RaftCluster {
     const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
       .map((p) => this.programs.of(p));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
+    if (own === undefined && others.some((version) => minorOf(next) > minorOf(version) + 1)) {
+      return "etcd does not support a member that is two minor versions ahead";
+    }
     return this.passwords && usersDiffer(next, others)
       ? "members would come to differ in their users"
       : endsOn(

@@ -244,16 +244,22 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     n.name
   );
   if (facts.length - wiped.length >= needed) return { startable, token: tokens[0], refusals: [] };
+  const holders = facts.filter(({ f }) => isStarted(f) && f?.data.state === "present").map(({ n }) => n.name);
+  // If members were removed since, fewer are enough than the intent says.
+  const orStart = holders.length === 0
+    ? ""
+    : `. Otherwise keep the data on ${holders.join(", ")}, and start the service only there: ` +
+      "that restores the quorum if they are a majority of the remaining members";
   return refuse(s1(
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started the service on ${
       wiped.join(", ")
-    }, but there is no data now. Either the service exited before it wrote any, or the data has been lost, ` +
-      "and starting again could lose acknowledged writes",
+    }, but there is no usable data now. The service exited before it wrote any, the data has been lost, ` +
+      "or the member was removed. Starting again could lose acknowledged writes",
     `if nothing was written yet, ${
       movingDataAside("each node")
     }, and also /var/lib/quorate/${target.service}. ` +
-      "Then run the command again",
+      `Then run the command again${orStart}`,
   ));
 }
 

@@ -48,6 +48,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 149350137, "a monitor that has just left is ignored for longer than policy.restartAfter"],
   ["etcd", 1248320103, "a member logs damage because of its host during the bootstrap"],
   ["etcd", 1248320380, "a node with 3.7 is to join during a downgrade to 3.5"],
+  ["ceph-mon", 1248320109, "an operator removes a monitor during the bootstrap"],
   ["ceph-mon", 149350363, "the config lists only a monitor that has never finished its join"],
 ];
 

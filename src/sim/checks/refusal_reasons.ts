@@ -224,7 +224,7 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         );
     case "bootstrapLostData":
       return reason.nodes.length > 0 &&
-        reason.nodes.every((node) => disk(at(node)) === undefined || disk(at(node))?.damage !== undefined);
+        reason.nodes.map(at).every((h) => h === undefined || isEmpty(t, h) || disk(h)?.damage !== undefined);
     case "unreadable":
       return reason.what === "data" && isUnproven(t, at(reason.node));
     case "dataMissing":

@@ -19,7 +19,7 @@ export const TLS_CLASSES = [
 ].map((name) => `/usr/share/java/${name}.jar`).join(":");
 
 const shellWith = (flags: string): string =>
-  `java -Xmx64m ${SMALL_JVM} ${flags} -cp ${TLS_CLASSES} org.apache.zookeeper.ZooKeeperMain`;
+  `/usr/bin/java -Xmx64m ${SMALL_JVM} ${flags} -cp ${TLS_CLASSES} org.apache.zookeeper.ZooKeeperMain`;
 /** Writes have to go on within this where a quorum is held: an election and a machine that is busy are in it. */
 const GOES_ON_MS = 30_000;
 

@@ -22,17 +22,17 @@ const BUILD =
   exec 9>/run/lock/quorate-lab-client >&2; flock 9
   if [ -e $to ]; then exit 0; fi
   rm -rf $to.part; mkdir -p $to.part/data; cd $to.part
-  java -m jdk.compiler/com.sun.tools.javac.Main -nowarn -cp $3 -d . $2
+  /usr/bin/java -m jdk.compiler/com.sun.tools.javac.Main -nowarn -cp $3 -d . $2
   echo 1 >data/myid
   printf '%s\\n' dataDir=$PWD/data clientPort=2181 initLimit=5 syncLimit=5 admin.enableServer=false standaloneEnabled=false \
     server.1=127.0.0.1:2888:3888 >zoo.cfg
   unshare -n bash -c 'ip link set lo up
-    timeout 120 java -XX:DumpLoadedClassList=server.list -cp $0 org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg &
+    timeout 120 /usr/bin/java -XX:DumpLoadedClassList=server.list -cp $0 org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg &
     until echo 1 dynamic 127.0.0.1 | cat - <(sleep $((2 + SECONDS / 2))) |
-      java -XX:DumpLoadedClassList=client.list -cp .:$0 Client 2181 answer | grep Mode; do kill -0 $! || exit; done
+      /usr/bin/java -XX:DumpLoadedClassList=client.list -cp .:$0 Client 2181 answer | grep Mode; do kill -0 $! || exit; done
     kill $!; wait' $3
   cat /usr/lib/jvm/default-java/lib/classlist *.list | awk '!seen[$0]++' >all
-  java -Xshare:dump -XX:+UseSerialGC -XX:SharedClassListFile=all -XX:SharedArchiveFile=classes.jsa >/dev/null
+  /usr/bin/java -Xshare:dump -XX:+UseSerialGC -XX:SharedClassListFile=all -XX:SharedArchiveFile=classes.jsa >/dev/null
   mv $to.part $to`;
 
 const built = (): Promise<string> =>
@@ -41,7 +41,7 @@ const built = (): Promise<string> =>
 /** The command that starts Client.java with these flags of Java. */
 export async function javaClient(flags: readonly string[]): Promise<readonly string[]> {
   const folder = await built();
-  return ["java", "-Xmx96m", ...CHEAP_JVM.split(" "), `-XX:SharedArchiveFile=${folder}/classes.jsa`]
+  return ["/usr/bin/java", "-Xmx96m", ...CHEAP_JVM.split(" "), `-XX:SharedArchiveFile=${folder}/classes.jsa`]
     .concat(
       "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
       ...flags,

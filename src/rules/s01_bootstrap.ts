@@ -248,13 +248,13 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   // If members were removed since, fewer are enough than the intent says.
   const orStart = holders.length === 0
     ? ""
-    : `. Otherwise keep the data on ${holders.join(", ")}, and start the service only there: ` +
+    : `. Otherwise delete nothing on any node, and start the service on ${holders.join(", ")}: ` +
       "that restores the quorum if they are a majority of the remaining members";
   return refuse(s1(
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started the service on ${
       wiped.join(", ")
-    }, but there is no usable data now. The service exited before it wrote any, the data has been lost, ` +
+    }, but there is no usable data now. The member has not stored any yet, the data has been lost, ` +
       "or the member was removed. Starting again could lose acknowledged writes",
     `if nothing was written yet, ${
       movingDataAside("each node")

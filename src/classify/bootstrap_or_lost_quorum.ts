@@ -130,7 +130,10 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   });
   const later = stopped.filter((n) => order?.later.includes(n.name));
   const nodes = stopped.filter((n) => !later.includes(n));
-  if (order !== undefined && (able - later.length < needed || (nodes.length === 0 && !i.patient))) {
+  if (
+    order !== undefined &&
+    (able - later.length < needed || (nodes.length === 0 && !i.patient && unread === undefined))
+  ) {
     const evidence = [order.refusal.evidence, ...out.map(({ why }) => why)].join("; ");
     return { kind: "quorumLost", lost: [...lost, ...order.later], refusal: { ...order.refusal, evidence } };
   }

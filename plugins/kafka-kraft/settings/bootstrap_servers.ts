@@ -43,7 +43,9 @@ export function joinsWithOwnList(n: HostNode, c: Context): boolean {
     const facts = c.seen.nodes[name];
     return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
   };
-  const hasPreVote = c.seen.members.every((m) => m.health !== "healthy" || parseInt(m.version ?? "") >= 4);
+  const hasPreVote = c.seen.members.every((m) =>
+    m.version === undefined ? m.health !== "healthy" : parseInt(m.version) >= 4
+  );
   return findsLeader(n, c) && (hasPreVote || !listedOn(n, c).some(mayMislead));
 }
 

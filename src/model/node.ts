@@ -144,6 +144,13 @@ export interface ServiceView {
   /** S5, second signal: its local status answers and names a leader. */
   readonly local: Tri;
   /**
+   * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed out or
+   * cannot be parsed is `unknown`. Left out: `yes` if the member reported its `identity` and no `leaderId`, and `local` is `no`.
+   */
+  readonly leaderless?: Tri;
+  /** Quorate cannot query the running member: what an operator has to do about that. A clause without its full stop. */
+  readonly toQuery?: string;
+  /**
    * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and
    * the member's own answer has to do.
    */

@@ -9,6 +9,7 @@
  * @module
  */
 import type { Kind, Message } from "./message.ts";
+import type { Refusal } from "../model/refusal.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
 export type Channel = typeof CHANNELS[number];
@@ -68,7 +69,12 @@ interface Problem {
   /** Identifies the problem within its subject, for as long as it lasts. */
   readonly key: string;
   readonly kind: Kind;
+  readonly refusal?: Refusal;
 }
+
+/** Whether `alerts.on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
+export const isSubscribed = (on: readonly Kind[], { kind, refusal }: Problem): boolean =>
+  on.includes(kind) || (refusal?.reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
 
 /**
  * A problem that returns after this time is reported again, although the incident continues: a host that is down for weeks must
@@ -143,7 +149,9 @@ export function raise<P extends Problem>(
   alertOf: (channel: Channel, problem: P) => Alert,
 ): Transition {
   const alerts = channels.flatMap((channel) => {
-    const news = due(channel).find(({ key, kind }) => on.includes(kind) && !wasSent(incident, key, channel));
+    const news = due(channel).find((problem) =>
+      isSubscribed(on, problem) && !wasSent(incident, problem.key, channel)
+    );
     return news === undefined ? [] : [alertOf(channel, news)];
   });
   return { alerts, incident };

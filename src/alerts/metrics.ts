@@ -8,6 +8,7 @@ import type { Outcome } from "../model/event.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { matchesConfig } from "./message.ts";
+import { preconditionsOf } from "../model/refusal.ts";
 
 /** Each with its type and its help, in the order of the file. */
 const families = {
@@ -215,7 +216,11 @@ function quorumHeld(
   if (end === undefined && state !== "held") return outage === undefined ? undefined : false;
   const kinds = refusals.map((r) => r.reason?.kind);
   if (state === "held" || kinds.includes("membersUnread")) return true;
-  return kinds.includes("quorumUnknown") ? undefined : false;
+  const isUnread = refusals.some((refusal) =>
+    refusal.reason?.kind === "quorumUnknown" &&
+    preconditionsOf(refusal).some(({ kind }) => kind === "membersConnected")
+  );
+  return isUnread ? undefined : false;
 }
 
 type Labels = Readonly<Record<string, string>>;

@@ -14,6 +14,7 @@ import {
   hold,
   ifOpen,
   type Incident,
+  isSubscribed,
   newIncident,
   only,
   raise,
@@ -66,8 +67,8 @@ export function serviceReminders(
 ): readonly Alert[] {
   if (incident === undefined || incident.ended !== undefined) return [];
   if (alerts.some(({ channel, reports }) => channel === "webhook" && reports.length > 0)) return [];
-  const sent = problemsOf(summary).filter(({ kind, key }) =>
-    on.includes(kind) && wasSent(incident, key, "webhook")
+  const sent = problemsOf(summary).filter((problem) =>
+    isSubscribed(on, problem) && wasSent(incident, problem.key, "webhook")
   );
   return sent.slice(0, 1).map(({ kind, key }) => {
     const about = { host, fingerprint: key, since: incident.since };
@@ -177,7 +178,7 @@ function raiseProblems(
   const added = due.filter(({ key }) => open.sent[key] === undefined)
     .filter(({ kind }, i) => kind === "quorumLost" || i < room);
   const sent = { ...open.sent, ...Object.fromEntries(added.map(({ key }) => [key, []])) };
-  const listed = problems.filter(({ kind }) => on.includes(kind));
+  const listed = problems.filter((problem) => isSubscribed(on, problem));
   return raise(
     { ...open, sent, ...Object.keys(firstSeen).length > 0 && { firstSeen } },
     options,

@@ -12,7 +12,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
-import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
+import { full, heldByPerson, startsInVain, unfit } from "../rules/node_fit.ts";
 import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_bootstrap.ts";
 import { serves } from "../rules/s02_member_list.ts";
 import { startOrder } from "../rules/s27_start_order.ts";
@@ -23,6 +23,7 @@ import { notAVoter } from "../rules/recovery/s19_not_a_voter.ts";
 import { withoutSuspicion } from "../rules/recovery/s19_suspected_damage.ts";
 import { type Input, isDesired, lacks } from "./input.ts";
 import { secondOrLost } from "./second_voter.ts";
+import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 
 /** Never formed, or an unfinished bootstrap of ours. */
 export function bootstrapOr(i: Input): Verdict {
@@ -47,6 +48,15 @@ export function bootstrapOr(i: Input): Verdict {
  * so S6 and S7 do not apply; it helps only if a majority can be started, and otherwise a person decides.
  */
 export function restartOrLost(i: Input): Verdict {
+  const verdict = restartOwnMembers(i), { unseen } = i.seen;
+  if (unseen === undefined || verdict.kind === "change") return verdict;
+  const refusals = [unknownQuorum(i.seen, unseen)];
+  return verdict.kind === "wait"
+    ? { kind: "wait", why: "no member has reported the state of the quorum", refusals }
+    : { kind: "refused", refusals };
+}
+
+function restartOwnMembers(i: Input): Verdict {
   const all = electorates(i);
   const [widest] = all;
   const verdict = startOrLost(i, all);
@@ -90,9 +100,9 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   }).filter((j) => j.is !== "out");
   const up = judged.filter((j) => j.is === "up");
   const out = judged.filter((j) => j.is === "out");
-  const able = up.length + down.length, unread = unreadable(i, up.map((j) => j.n));
+  const able = up.length + down.length;
   // If enough members run and find no leader, the cluster may be larger than the latches say.
-  const further = isSettled && able >= needed && unread === undefined
+  const further = isSettled && able >= needed
     ? furtherVoters(i.target, i.seen, expected.nodes.map((n) => n.name), size)
     : [];
   const voters = size + further.length, majority = quorumOf(voters, 0).needed;
@@ -132,7 +142,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   const nodes = stopped.filter((n) => !later.includes(n));
   if (
     order !== undefined &&
-    (able - later.length < needed || (nodes.length === 0 && !i.patient && unread === undefined))
+    (able - later.length < needed || (nodes.length === 0 && !i.patient))
   ) {
     const evidence = [order.refusal.evidence, ...out.map(({ why }) => why)].join("; ");
     return { kind: "quorumLost", lost: [...lost, ...order.later], refusal: { ...order.refusal, evidence } };
@@ -143,12 +153,10 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     return {
       kind: "wait",
       why: "the members are running and are electing a leader",
-      refusals: [unread ?? (order ? { ...order.refusal, reason } : refusal)],
+      refusals: [order ? { ...order.refusal, reason } : refusal],
     };
   }
-  return unread === undefined
-    ? { kind: "quorumLost", lost, refusal }
-    : { kind: "refused", refusals: [unread] };
+  return { kind: "quorumLost", lost, refusal };
 }
 
 /**
@@ -166,43 +174,13 @@ export function servedUnread(i: Input): Verdict | undefined {
     rule: "S24",
     evidence: "the quorum is held, but the member list could not be read: " +
       on.map((n) => `${n.name} (${i.seen.nodes[n.name]?.view?.trouble ?? "it gave none"})`).join(", "),
-    unblock: `no data is lost; ${findCause(on[0]?.name ?? "NODE")}`,
+    unblock: findCause(on[0]?.name ?? "NODE"),
     reason: { kind: "membersUnread", nodes: on.map((n) => n.name) },
   }];
   return i.patient
     ? { kind: "wait", why: "the member list could not be read", refusals }
     : { kind: "refused", refusals };
 }
-
-/**
- * S24: members that run, of whom none says that it finds no leader, and none lets us read (for want of credentials,
- * say), are no proof of a lost quorum.
- */
-function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
-  const views = up.map((n) => ({ n, v: i.seen.nodes[n.name]?.view }));
-  if (up.some((n) => hasMoved(i.seen.nodes[n.name]))) return undefined;
-  // systemd would report a member as started if it had found a leader.
-  const starting = up.flatMap((n) => i.seen.nodes[n.name] ?? []).filter(isStarting);
-  if (i.startedInVain !== undefined && starting.length === up.length) return undefined;
-  if (views.length === 0 || views.some(({ v }) => v?.linearizable !== "unknown" || v.local === "no")) {
-    return undefined;
-  }
-  const troubles = Map.groupBy(views, ({ v }) => v?.trouble ?? "no answer"), causes = causesIn(i.seen);
-  const isRejected = [...troubles.keys()].some((trouble) => ABOUT_CREDENTIALS.test(trouble));
-  return {
-    rule: "S24",
-    evidence: "no member has reported the state of the quorum: " +
-      [...troubles].map(([trouble, same]) => `${same.map(({ n }) => n.name).join(", ")} (${trouble})`)
-        .join(", ") +
-      (causes === undefined ? "" : `; ${causes.evidence}`),
-    unblock: causes?.cure ??
-      findCause(up[0]?.name ?? "NODE") + (isRejected ? ", and check the credentials that Quorate uses" : ""),
-    reason: { kind: "quorumUnknown", nodes: up.map((n) => n.name) },
-  };
-}
-
-const ABOUT_CREDENTIALS =
-  /authenticat|noauth|credential|password|user name|permission|denied|keyring|certificate/i;
 
 interface Electorate {
   readonly nodes: readonly HostNode[];
@@ -320,7 +298,8 @@ function startable(
       ? { is: "out", why: hasMoved(f) ? movedText(f) : `${n.name} was started and has exited again${error}` }
       : { is: "up" };
   }
-  // One that finds no leader may find one by its newest settings: to start it anew costs nothing where nobody serves.
+  if (i.seen.unseen?.includes(n.name)) return { is: "up" };
+  // A member that finds no leader may find one with its newest settings. It does not serve, so the restart costs nothing.
   if (f.process === "yes") {
     return { is: i.judge.outdated?.(f) || (startsInVain(f) && !i.patient) ? "down" : "up" };
   }

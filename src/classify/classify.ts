@@ -6,7 +6,7 @@
  */
 import { type Change, stoppedIn, type Verdict } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
-import type { Member } from "../model/observation.ts";
+import { type Member, showsNoQuorum } from "../model/observation.ts";
 import { distinct, eachOf, keyOf, plain, preconditionsOf, type Refusal } from "../model/refusal.ts";
 import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { needsRecovered } from "../rules/quorum/s06_recent_outage.ts";
@@ -103,6 +103,7 @@ function permitted(i: Input): Verdict {
   const picked = pick(i, [change(verdict.change)]);
   const [first] = picked.kind === "refused" ? picked.refusals : [];
   if (verdict.change.case !== "restart" || first?.reason?.kind !== "notAllowed") return picked;
+  if (i.seen.state !== "lost") return picked;
   // The service is down until an operator approves the start, so this must be as urgent as any lost quorum.
   return { kind: "quorumLost", lost: stoppedIn(verdict.change), refusal: first };
 }
@@ -116,7 +117,7 @@ function judged(i: Input): Verdict {
       : { kind: "refused", refusals };
   }
   const staysOrIsWell = (m: Member) => isDesired(i, m.node) || m.health === "healthy";
-  switch (i.seen.state) {
+  switch (showsNoQuorum(i.seen) ? "lost" : i.seen.state) {
     case "never-formed":
       return bootstrapOr(i);
     case "unknown": {

@@ -5,7 +5,6 @@
  * @module
  */
 import { stoppedIn, type Verdict } from "../model/change.ts";
-import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -30,7 +29,6 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
   ]);
   const members = facts.filter((f) => names.has(f.node) || f.process === "yes");
   const voters = seen.quorum.voters || Math.max(names.size, members.length), { needed } = quorumOf(voters, 0);
-  if (starts.length === 0 && members.filter(mayServe).length >= needed) return undefined;
   const missing = members.filter((f) => f.process !== "yes" && f.unit.active !== "activating");
   const starting = members.filter((f) => f.unit.active === "activating");
   return {
@@ -44,8 +42,3 @@ export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefin
     reason: { kind: "quorumLost", missing: missing.map((f) => f.node), needed, voters },
   };
 }
-
-/** The member may be part of a quorum that this manager cannot read, for example for lack of credentials. */
-const mayServe = ({ reached, process, unit, view }: NodeFacts): boolean =>
-  !reached ||
-  (process !== "no" && unit.active !== "activating" && view?.linearizable !== "no" && view?.local !== "no");

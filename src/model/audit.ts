@@ -75,7 +75,7 @@ export interface DataCopy {
 }
 
 export interface WayBack extends Pick<Way, "rung" | "text" | "preconditions"> {
-  /** The acknowledged writes that this way may lose. Left out: none. */
+  /** The acknowledged writes that this way may lose, or "unknown". Left out: it is proven to lose none. */
   readonly loses?: string;
   /** What to run on the management node, in this order, once the preconditions are met. */
   readonly commands: readonly string[];

@@ -230,6 +230,8 @@ export interface Notice {
   readonly alarm?: Alarm;
   /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
   readonly cure?: string;
+  /** The acknowledged writes that `cure` may discard, as a noun phrase. Left out: unknown. */
+  readonly loses?: string;
   /** The certificate that the notice is about. */
   readonly expiry?: Expiry;
   /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */

@@ -51,6 +51,8 @@ export interface Observation {
   readonly members: readonly Member[];
   readonly clusterId: string | undefined;
   readonly state: "held" | "lost" | "never-formed" | "unknown";
+  /** A cluster was formed, and `state` is unknown because these nodes may hold a quorum that Quorate cannot see (S24). */
+  readonly unseen?: readonly string[];
   readonly quorum: Quorum;
   /** Every node of the config, by name. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
@@ -239,3 +241,7 @@ export const memberText = (m: Member): string =>
 /** What a playbook gets to write the steps of a change. */
 export const stepContext = ({ desired, policy }: Target, seen: Observation) =>
   ({ seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs }) as const;
+
+/** A cluster was formed, and no member was seen to serve. Only the state `lost` proves that none does. */
+export const showsNoQuorum = ({ state, unseen }: Observation): boolean =>
+  state === "lost" || unseen !== undefined;

@@ -116,6 +116,7 @@ const IMPLIED = {
   memberTwice: noneForeign,
   runs: stopped,
   answers: stopped,
+  unqueried: ({ nodes }) => nodes.flatMap((node) => stopped({ node })),
 
   notServing: works,
   damageUnproven: works,

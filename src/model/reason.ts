@@ -176,6 +176,8 @@ export interface Reasons {
     readonly nodes: readonly string[];
   };
   readonly quorumHeld: { readonly cluster?: string | undefined; readonly nodes: readonly string[] };
+  /** The service runs on these nodes, and has not reported that it has no leader. */
+  readonly unqueried: { readonly nodes: readonly string[] };
   /** Voters enough for a quorum have their own data. */
   readonly enoughData: { readonly nodes: readonly string[]; readonly voters: number };
   readonly notFenced: { readonly node: string };

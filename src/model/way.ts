@@ -20,10 +20,12 @@ export interface Way {
   readonly preconditions: readonly Precondition[];
   /** What to run or to edit. These are alternatives. `recover` and `restore` have `--dry-run`. */
   readonly remedies: readonly Remedy[];
-  /** The acknowledged writes that this way may lose, as a noun phrase; null if it loses none. */
+  /** The acknowledged writes that this way may lose, as a noun phrase, or "unknown". Null only with proof that it loses none. */
   readonly loses: string | null;
   /** The copy that a new cluster starts from. `awaited`: an operator has to bring it back first. */
   readonly source?: "disk" | "database" | "snapshot" | "awaited";
+  /** The way only lets Quorate see the cluster, so the next command is another check. */
+  readonly restoresView?: true;
   /** The way for people, as an instruction without a full stop. */
   readonly text: string;
 }

@@ -10,7 +10,7 @@ import { formerClusters, type Member, neverStarted, type Observation } from "../
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { listsDiffer, serves, truthful } from "../rules/s02_member_list.ts";
+import { listsDiffer, truthful } from "../rules/s02_member_list.ts";
 import {
   foreignData,
   latchedClusters,
@@ -26,6 +26,7 @@ import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergen
 import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
 import { withCompleteIds } from "./partial_ids.ts";
+import { withoutQuorum } from "./without_quorum.ts";
 
 /** What of a plugin's service observing needs. */
 export type Reader = Pick<Service, "name" | "claims" | "caughtUp" | "completeId" | "compareClusterIds">;
@@ -135,7 +136,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
     at: seen.at,
     members,
     clusterId: cluster,
-    state: held ? "held" : stateWithoutQuorum(nodes, seen.facts),
+    ...held ? { state: "held" } : withoutQuorum(reader, nodes, seen.facts, members),
     quorum: held
       ? quorumOver(members, blocked)
       : quorumOf(members.filter((m) => m.role === "voter").length, 0),
@@ -216,34 +217,6 @@ const newest = (views: readonly ServiceView[]): ServiceView | undefined =>
         : best,
     undefined,
   );
-
-/**
- * Nobody serves a linearizable read beside a list of members. An intent without any latch is an unfinished bootstrap of
- * ours; any other trace of data means that a cluster was formed; no trace at all counts only where every host was seen
- * (S1, S24). One that was formed and serves such reads without a list is not lost.
- */
-function stateWithoutQuorum(
-  nodes: readonly HostNode[],
-  facts: Seen["facts"],
-): Exclude<Observation["state"], "held"> {
-  const all = nodes.map((n) => facts[n.name]);
-  if (all.some((f) => f !== undefined && typeof f.latch !== "string")) {
-    return viewsOf(facts).some(([, v]) => serves(v)) ? "unknown" : "lost";
-  }
-  if (all.some((f) => f !== undefined && typeof f.intent !== "string")) return "never-formed";
-  if (all.some((f) => ofMember(f) || (f?.view !== undefined && f.view.pristine !== "yes"))) {
-    return "lost";
-  }
-  const blind = all.some((f) =>
-    f === undefined || !f.reached || f.data.state === "unknown" || f.latch === "unknown" ||
-    f.intent === "unknown"
-  );
-  return blind ? "unknown" : "never-formed";
-}
-
-/** Data of a member, or its ids alone: a cluster was formed. */
-const ofMember = (f: NodeFacts | undefined): boolean =>
-  f?.data.state === "present" || f?.data.state === "blank" || f?.data.state === "damaged";
 
 /**
  * Members of whom nothing decisive was heard, although there is a quorum to ask about them (S4): the second round of

@@ -3,8 +3,6 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
 import type { Quorum } from "../model/quorum.ts";
 
 const states: Readonly<Record<string, string>> = {
@@ -15,10 +13,6 @@ const states: Readonly<Record<string, string>> = {
 };
 /** The state of an observation in words. Journals of other versions may have states of their own. */
 export const stateText = (state: string): string => states[state] ?? state;
-
-/** The state as a person should hear it: members that run and cannot be read are no proof that the quorum is lost (S24). */
-export const stateOf = (state: Observation["state"], refusals: readonly Refusal[]): Observation["state"] =>
-  state === "lost" && refusals.some((r) => r.reason?.kind === "quorumUnknown") ? "unknown" : state;
 
 /** "2 of 3 voters healthy, tolerates no failure"; without a quorum, "1 of 3 voters healthy, 2 needed". */
 export const votersText = ({ healthy, voters, needed, margin, unproven }: Quorum): string =>
@@ -31,7 +25,9 @@ export const failures = (margin: number): string => margin === 0 ? "no failure" 
 
 /** "quorum held, 3 of 3 voters healthy, tolerates 1 failure"; where no member is known, "no cluster yet". */
 export const quorumLine = (state: string, quorum: Quorum): string =>
-  quorum.voters === 0 ? stateText(state) : `${stateText(state)}, ${votersText(quorum)}`;
+  quorum.voters === 0 || state === "unknown"
+    ? stateText(state)
+    : `${stateText(state)}, ${votersText(quorum)}`;
 
 /** "1 change", "3 changes". */
 export const count = (n: number, word: string): string => `${n} ${word}${n === 1 ? "" : "s"}`;

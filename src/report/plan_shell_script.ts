@@ -8,7 +8,7 @@ import { ENVIRONMENT } from "../model/environment.ts";
 import { subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
-import { quorumLine, stateOf, votersText } from "./format.ts";
+import { quorumLine, votersText } from "./format.ts";
 
 /** Each step belongs on a host of its own, so the file ends at once when it is run as a whole. */
 const HEAD = `#!/bin/sh
@@ -81,7 +81,7 @@ function serviceText(plan: ServicePlan, place: (on: string) => string): string {
     "",
     `# ${rule}`,
     `# ${plan.name} (${plan.plugin}): ${plan.case}`,
-    `# now: ${quorumLine(stateOf(plan.seen.state, plan.refusals), plan.seen.quorum)}`,
+    `# now: ${quorumLine(plan.seen.state, plan.seen.quorum)}`,
     ...refusals,
   ].map(comment);
   const changes = plan.changes.flatMap(({ change, exact, steps, quorumAfter }, i) => [

@@ -10,7 +10,7 @@ import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./refusal_text.ts";
 import { changeText, stepsText, tallyOf } from "./plan_change_block.ts";
-import { count, quorumLine, stateOf } from "./format.ts";
+import { count, quorumLine } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
 import { PAUSED, serviceNotices } from "./warnings.ts";
@@ -23,7 +23,7 @@ export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
   const { first, rest } = firstOf(plan.seen, plan.refusals);
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, first)],
-    [["dim", "  state   "], quorumLine(stateOf(plan.seen.state, plan.refusals), plan.seen.quorum)],
+    [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],
     ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
     ...(first.length === 0 ? [] : [blank, ...refusalBlock(first)]),
     ...(plan.diagnoses ?? []).flatMap((one) => [blank, ...diagnosisSummary(one)]),

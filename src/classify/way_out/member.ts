@@ -23,6 +23,7 @@ import { heldFromStart, neverRan } from "../crashed_or_wiped.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
 import { objectionsTo } from "../objections.ts";
 import { holdsNothing } from "../rebuild.ts";
+import { lossInSameCluster } from "./loss.ts";
 
 /** The ways for the members that a refusal is about, if waiting and starting them have not helped. */
 export function memberWays(i: Input, { rule, reason, preconditions }: Refusal): readonly (Way | ClosedWay)[] {
@@ -39,7 +40,7 @@ export function memberWays(i: Input, { rule, reason, preconditions }: Refusal): 
         {
           rung: "correct",
           node: host.name,
-          loses: null,
+          loses: lossInSameCluster(i),
           preconditions: preconditionsOf(cut),
           remedies: [],
           text: `${cut.evidence}: ${cut.unblock}`,
@@ -113,12 +114,12 @@ function rebuild(i: Input, member: Member, node: HostNode, ofHost: readonly Refu
       : `if the data is unusable, ${command}, which renames the data directory and copies the data from the other members`);
   if (ofHost.length === 0) {
     const remedies = unconfirmed ? unconfirmed.remedies ?? [] : [quorate("rebuild", service, name)];
-    return { rung: "rebuild", node: name, loses: null, preconditions: [], remedies, text };
+    return { rung: "rebuild", node: name, loses: lossInSameCluster(i), preconditions: [], remedies, text };
   }
   return {
     rung: "rebuild",
     node: name,
-    loses: null,
+    loses: lossInSameCluster(i),
     preconditions: ofHost.flatMap(preconditionsOf),
     remedies: ofHost.flatMap((r) => r.remedies ?? []),
     text: `${text}. That is refused while ${ofHost.map((r) => r.evidence).join("; and while ")}`,
@@ -130,7 +131,7 @@ function removal(i: Input, member: Member, node: HostNode): Way | ClosedWay {
   return objections.length > 0 ? { rung: "replace", node: name, objections } : {
     rung: "replace",
     node: name,
-    loses: null,
+    loses: lossInSameCluster(i),
     preconditions: [],
     remedies: [{ do: "removeMember", node: name }],
     text: `remove ${name} from \`members:\`, apply, and add it again`,
@@ -148,7 +149,7 @@ function replacement(i: Input, member: Member, oldNode: HostNode): Way | ClosedW
   return objections.length > 0 ? { rung: "replace", node: name, objections } : {
     rung: "replace",
     node: name,
-    loses: null,
+    loses: lossInSameCluster(i),
     preconditions: free.length > 0 ? [] : [{ kind: "freeNode" }],
     remedies: [{ do: "removeMember", node: name, replace: true }],
     text: `put another node in ${

@@ -24,6 +24,7 @@ import { startsOf, testByStartText, toTestByStart } from "../../rules/recovery/s
 import { readOnly } from "../../rules/s23_paused.ts";
 import { type Input, isDesired, lacks } from "../input.ts";
 import { some } from "./start.ts";
+import { OTHER_HISTORIES } from "./loss.ts";
 
 /** What is known about the copies of the data, beyond the node checks. */
 export interface Copies {
@@ -155,6 +156,7 @@ function recovery(
   const others = voters.filter((voter) => !isCompared(voter));
   const loses = [
     ...begins.later ? ["all writes since the earlier recovery"] : [],
+    ...begins.diverged ? [OTHER_HISTORIES] : [],
     ...others.length > 0 ? [`any write that reached only ${some(1, others)}`] : [],
     ...laterIn(snapshot, seen.nodes[node], surveyed?.[node]),
     ...own?.gap ? [`the damaged end of the log (${own.gap})`] : [],
@@ -163,7 +165,8 @@ function recovery(
     ...way,
     ...isRanked && { node },
     source: "disk",
-    loses: loses || null,
+    // The ends of the logs are estimates until the service has loaded the data.
+    loses: loses || "any write that this disk lacks",
     text: `start a new cluster from ${isRanked ? `the disk of ${node}` : "the newest disk"}: ${command}`,
   };
 }

@@ -8,6 +8,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import type { Way } from "../../model/way.ts";
 import { restartOrLost } from "../bootstrap_or_lost_quorum.ts";
 import { type Input, isDesired } from "../input.ts";
+import { UNKNOWN_LOSS } from "./loss.ts";
 
 const holdersIn = ({ target, seen }: Input): readonly HostNode[] =>
   target.nodes.filter(({ name }) => seen.nodes[name]?.data.state === "present");
@@ -30,7 +31,7 @@ export function claimData(i: Input): Way | undefined {
   if (!isListed && !isAcceptedWith(holders)) return undefined;
   return {
     rung: "correct",
-    loses: null,
+    loses: UNKNOWN_LOSS,
     preconditions: [],
     remedies: [
       isListed ? { do: "set", key: "existing", value: true } : { do: "set", key: "members", value: names },

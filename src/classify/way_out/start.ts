@@ -1,5 +1,5 @@
 /**
- * The rung `start` for a lost quorum: enough members return with their own data, so no write is lost. Members with intact disks
+ * The rung `start` for a lost quorum: enough members return with their own data. Members with intact disks
  * return when their hosts do, so this comes before any new cluster.
  *
  * @module
@@ -19,8 +19,10 @@ import { expiredOn } from "../../rules/reports/certificate_expiry.ts";
 import { hasFailed, isMute } from "../../rules/recovery/s19_member_can_start.ts";
 import { notAVoter } from "../../rules/recovery/s19_not_a_voter.ts";
 import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
+import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
 import { fixOwnErrors } from "./own_errors.ts";
+import { lossInSameCluster } from "./loss.ts";
 
 /** One thing that keeps a member from its vote. */
 interface Obstacle {
@@ -62,16 +64,14 @@ export function startAgain(i: Input, { missing, needed, voters }: Reason<"quorum
   if (short > 0) {
     const how = texts.length === 0 ? "" : ` (${texts.join("; ")})`;
     const nodes = some(short, hindered.map(({ node }) => node));
-    const text = `bring ${nodes} back${how}: \`quorate apply\` does the rest, and no write is lost${
-      strangers.join("")
-    }`;
-    return { rung: "start", loses: null, preconditions, remedies, text };
+    const text = `bring ${nodes} back${how}: \`quorate apply\` does the rest${strangers.join("")}`;
+    return { rung: "start", loses: lossInSameCluster(i), preconditions, remedies, text };
   }
   const nodes = facts.map((f) => f.node).filter((node) => !missing.includes(node));
   const isExplained = causes !== undefined || hindered.some(({ node }) => nodes.includes(node));
   return {
     rung: "start",
-    loses: null,
+    loses: lossInSameCluster(i),
     preconditions: [...preconditions, { kind: "membersConnected", nodes }],
     remedies,
     text: isExplained ? texts.join("; ") : [
@@ -155,6 +155,10 @@ function obstaclesOf(i: Input, f: NodeFacts, isMissing: boolean): readonly Obsta
   }
   if (isMissing && decider !== undefined && i.seen.nodes[decider]?.reached !== true) {
     found.push({ text: `bring ${decider} back`, preconditions: hostUp(decider) });
+  }
+  if (isFrozen(f)) {
+    const text = `restart the frozen process on ${node} with ${systemctl("restart", f.unit)}`;
+    found.push({ text, remedies: [{ do: "unit", node, verb: "restart" }] });
   }
   if (found.length > 0) return found;
   if (isMissing || hasFailed(f)) {

@@ -6,10 +6,14 @@
  */
 import { causesIn } from "../../model/causes.ts";
 import { type Case, changeTitle, namedChange, type Verdict } from "../../model/change.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { ReasonKind } from "../../model/reason.ts";
 import { needsPerson, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { quorate, type Remedy } from "../../model/remedy.ts";
 import { type ClosedWay, type Rung, rungs, type Way, type WayOut } from "../../model/way.ts";
 import { toRenew } from "../../rules/reports/certificate_expiry.ts";
+import { stopText, unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
+import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
 import { memberWays } from "./member.ts";
 import {
@@ -24,6 +28,7 @@ import { claimData, isAboutOwnData } from "./own_data.ts";
 import { afterFormerAddresses, afterOwnErrors, fixOwnErrors, startedBy } from "./own_errors.ts";
 import { startAgain } from "./start.ts";
 import { FORMER_CLUSTER, startByHand } from "./start_by_hand.ts";
+import { lossInSameCluster, OTHER_HISTORIES, UNKNOWN_LOSS } from "./loss.ts";
 
 /** The ways out of the state for which `classify(i)` has given `verdict`, the recommended one first. Pure. */
 export function wayOut(i: Input, verdict: Verdict, copies: Copies = {}): WayOut {
@@ -41,7 +46,7 @@ function attempts(i: Input, verdict: Verdict, copies: Copies): readonly (Way | C
       const { service } = i.target, { change } = verdict;
       const apply: Way = {
         rung: RUNG_OF[change.case] ?? "correct",
-        loses: null,
+        loses: lossInSameCluster(i),
         preconditions: [],
         remedies: [quorate("apply", service)],
         text: `run \`quorate apply ${service}\` to ${changeTitle(namedChange(change))}`,
@@ -55,7 +60,13 @@ function attempts(i: Input, verdict: Verdict, copies: Copies): readonly (Way | C
     }
     case "wait":
       return [
-        { rung: "wait", loses: null, preconditions: [], remedies: [], text: `wait: ${verdict.why}` },
+        {
+          rung: "wait",
+          loses: lossInSameCluster(i),
+          preconditions: [],
+          remedies: [],
+          text: `wait: ${verdict.why}`,
+        },
         ...verdict.refusals.flatMap((r) => past(i, r, copies)),
       ];
     case "refused": {
@@ -82,31 +93,61 @@ const RUNG_OF: Readonly<Partial<Record<Case, Rung>>> = {
 function past(i: Input, r: Refusal, copies: Copies): readonly (Way | ClosedWay)[] {
   const { reason } = r;
   if (i.seen.state === "held") return [own(r), ...memberWays(i, r)];
+  if (reason?.kind === "quorumUnknown") return [toSee(i, r, reason.nodes)];
   if (isAboutOwnData(i, r)) {
     const claim = claimData(i);
     return [own(r), ...claim ? [claim] : newClusters(i, copies)];
   }
   const byHand = startByHand(i, r);
   if (byHand !== undefined) return [byHand, ...restores(i, copies).filter((one) => "text" in one)];
-  if (reason?.kind !== "quorumLost" && reason?.kind !== "quorumUnknown") return [own(r)];
+  if (reason?.kind !== "quorumLost") return [own(r)];
   // A plugin that knows why the quorum is lost has said what helps.
-  const start = reason.kind === "quorumUnknown"
-    ? { ...own(r), ...causesIn(i.seen) ? {} : fixOwnErrors(i.seen, reason.nodes) }
-    : r.rule === "S19"
-    ? startAgain(i, reason)
-    : own(r);
+  const start = r.rule === "S19" ? startAgain(i, reason) : own(r);
   // Members with expired certificates may still serve their clients.
-  const renewal = reason.kind === "quorumLost"
-    ? toRenew(i.seen, reason.voters - reason.missing.length - reason.needed, reason.missing)
-    : toRenew(i.seen, Math.floor((reason.nodes.length - 1) / 2));
-  if (renewal !== undefined) return [{ rung: "correct", loses: null, remedies: [], ...renewal }];
+  const renewal = toRenew(i.seen, reason.voters - reason.missing.length - reason.needed, reason.missing);
+  if (renewal !== undefined) {
+    return [{ rung: "correct", loses: lossInSameCluster(i), remedies: [], ...renewal }];
+  }
   // A new cluster would have the same fault.
-  if (start && causesIn(i.seen) !== undefined && isRecoveryNeedless(i, copies)) return [start];
+  if (start && causesIn(i.seen) !== undefined && isRecoveryNeedless(afterStops(i), copies)) return [start];
   return [...start ? [start] : [], ...newClusters(i, copies, start !== undefined)];
 }
 
-/** `recover`, and then `restore`. `mayStart`: there is a way on which the members start again. */
+/** While the quorum is unknown, the only way is to let Quorate see these nodes. */
+function toSee({ seen }: Input, refusal: Refusal, nodes: readonly string[]): Way {
+  const renewal = toRenew(seen, Math.floor((nodes.length - 1) / 2));
+  if (renewal !== undefined) return { ...own(refusal), ...renewal };
+  const causes = causesIn(seen), errors = causes === undefined ? fixOwnErrors(seen, nodes) : {};
+  return { ...own(refusal), ...errors, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
+}
+
+/** The state once the operator has stopped the members that Quorate cannot query. */
+function afterStops(i: Input): Input {
+  const stopped = unqueriedIn(i.seen).filter(({ process }) => process === "yes").map((facts): NodeFacts => ({
+    ...facts,
+    process: "no",
+    view: undefined,
+    unit: { ...facts.unit, active: "inactive", enabled: "disabled" },
+  }));
+  const nodes = { ...i.seen.nodes, ...Object.fromEntries(stopped.map((facts) => [facts.node, facts])) };
+  return { ...i, seen: { ...i.seen, nodes } };
+}
+
+/** The ways that replace the cluster. `mayStart`: there is a way on which the members start again. */
 function newClusters(i: Input, copies: Copies, mayStart = false): readonly (Way | ClosedWay)[] {
+  const running = unqueriedIn(i.seen).filter(({ process }) => process === "yes");
+  if (i.seen.state !== "lost" || (mayStart && running.some(isFrozen))) return [];
+  const stops = running.map(({ node }) => ({ kind: "serviceStopped", node } as const));
+  return recoverOrRestore(afterStops(i), copies, mayStart).map((way) =>
+    "objections" in way || stops.length === 0 ? way : {
+      ...way,
+      preconditions: [...stops, ...way.preconditions],
+      text: `${stopText(running)}. Then ${way.text}`,
+    }
+  );
+}
+
+function recoverOrRestore(i: Input, copies: Copies, mayStart: boolean): readonly (Way | ClosedWay)[] {
   const recovered = recoveries(i, copies);
   const objections = recovered.flatMap((one) => "objections" in one ? one.objections : []);
   if (mayStart && objections.some(({ reason }) => reason?.kind === "enoughData")) return recovered;
@@ -130,7 +171,7 @@ function lacking(tried: readonly (Way | ClosedWay)[]): readonly Way[] {
   const remedies = objections.flatMap((r) => r.remedies ?? []).filter((remedy) => remedy.do !== "again");
   return [{
     rung,
-    loses: lossOf([...remedies, quorate(rung)]),
+    loses: lossOf([...remedies, quorate(rung)]) ?? UNKNOWN_LOSS,
     preconditions: objections.flatMap(preconditionsOf),
     remedies,
     text: `\`quorate ${rung}\` is refused so far, because ${
@@ -146,18 +187,25 @@ const LOSSES: ReadonlyMap<string | undefined, string> = new Map([
   ["forget", "all data of the forgotten cluster"],
 ]);
 
-const lossOf = (remedies: readonly Remedy[]): string | null =>
-  remedies.flatMap((remedy) => remedy.do === "quorate" ? LOSSES.get(remedy.args[0]) ?? [] : [])[0] ?? null;
+const lossOf = (remedies: readonly Remedy[]): string | undefined =>
+  remedies.flatMap((remedy) => remedy.do === "quorate" ? LOSSES.get(remedy.args[0]) ?? [] : [])[0];
+
+const MOVED_DATA = "the writes in any data that you move aside";
+
+/** By reason: what the advice of its refusal may lose. */
+const REASON_LOSSES: Readonly<Partial<Record<ReasonKind, string>>> = {
+  holdsData: MOVED_DATA,
+  runs: MOVED_DATA,
+  vanished: FORMER_CLUSTER,
+  diverged: OTHER_HISTORIES,
+  twoClusters: OTHER_HISTORIES,
+  twoLeaders: OTHER_HISTORIES,
+};
 
 /** What the refusal itself asks for. */
 const own = (r: Refusal): Way => ({
   rung: needsPerson(r) ? "correct" : "wait",
-  loses: lossOf(r.remedies ?? []) ??
-    (r.reason?.kind === "holdsData" || r.reason?.kind === "runs"
-      ? "the writes in any data that you move aside"
-      : r.reason?.kind === "vanished"
-      ? FORMER_CLUSTER
-      : null),
+  loses: lossOf(r.remedies ?? []) ?? (r.reason && REASON_LOSSES[r.reason.kind]) ?? UNKNOWN_LOSS,
   preconditions: preconditionsOf(r),
   remedies: r.remedies ?? [],
   text: r.unblock,

@@ -14,6 +14,7 @@ import { selectServices } from "../config.ts";
 import { confirmed } from "../confirm.ts";
 import { anyText, output, theService } from "../flags.ts";
 import { applyTo } from "./apply.ts";
+import { showsNoQuorum } from "../../model/observation.ts";
 
 type BootstrapFlags = GlobalFlags & { readonly output: "text" | "json"; readonly despite?: string };
 
@@ -44,7 +45,7 @@ async function confirmation(cli: Cli, flags: BootstrapFlags, name: string): Prom
     checkReadOnly(run),
     run.outside.existingBackups(),
   ]);
-  if (seen.state === "held" || seen.state === "lost") {
+  if (seen.state === "held" || showsNoQuorum(seen)) {
     throw new Exit(EXIT.refused, `${name} already has a cluster: see \`quorate status\``);
   }
   const word = confirmationOf(existing);

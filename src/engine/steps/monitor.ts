@@ -12,7 +12,14 @@ import { outageOf } from "../../classify/outage.ts";
 import { silentMember } from "../../classify/crashed_or_wiped.ts";
 import { advised } from "../../classify/way_out/advice.ts";
 import type { HostNode } from "../../model/node.ts";
-import { type Member, memberById, type Memory, type Observation, voters } from "../../model/observation.ts";
+import {
+  type Member,
+  memberById,
+  type Memory,
+  type Observation,
+  showsNoQuorum,
+  voters,
+} from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { Baseline, ELECTION_GRACE_MS } from "../../observe/baseline.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
@@ -119,7 +126,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   #judge(seen: Observation, ms: number): void {
     const now = this.#checkedAt = this.#now, excused = new Set([...this.#touched, ...this.#busy]);
-    const verdict = seen.state === "lost"
+    const verdict = showsNoQuorum(seen)
       ? classify(inputOf({ ...this.execution.run, request: undefined }, seen, this.memory, true))
       : undefined;
     const due = verdict?.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];

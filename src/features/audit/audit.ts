@@ -14,7 +14,7 @@ import {
 import type { Verdict } from "../../model/change.ts";
 import { ownerNotes } from "../../rules/reports/other_owner.ts";
 import { voters } from "../../model/observation.ts";
-import { stateOf, stateText } from "../../report/format.ts";
+import { stateText } from "../../report/format.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
@@ -38,7 +38,7 @@ const ROWS: Readonly<Record<AuditEvent, (s: Situation) => readonly AuditFinding[
 export function auditOf(s: Situation, verdict: Verdict): Audit {
   const { seen } = s.checked, { name, plugin } = s.run.service;
   const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
-  const state = stateOf(seen.state, refusals), [problem] = [...seen.conflicts, ...refusals];
+  const { state } = seen, [problem] = [...seen.conflicts, ...refusals];
   const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(s).length > 0;
   const unclear: AuditFinding = {
     outcome: "unknown",

@@ -24,6 +24,7 @@ import { mayBeBehind, type NewestSnapshot } from "../../rules/recovery/s19_newer
 import { cannotRun } from "../../rules/recovery/s19_member_can_start.ts";
 import { isAhead, survivorsOf } from "../../rules/recovery/s19_survivors.ts";
 import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
+import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 
 /** Whether the service is not known to accept writes, although it has existed. */
 export const isDown = ({ target }: ServiceRun, seen: Observation): boolean =>
@@ -112,7 +113,10 @@ export function copiesOf(
 ): readonly DataCopy[] {
   const { current } = survivorsOf(target, seen, surveyed), [best] = current;
   // Logs of different clusters cannot be compared.
-  const isRanked = current.every(({ clusterId }) => clusterId === best?.clusterId);
+  const isOneCluster = current.every(({ clusterId }) => clusterId === best?.clusterId);
+  // Nor can different histories, or logs that may still be growing.
+  const isRanked = isOneCluster && divergedOnDisk(seen, Object.keys(seen.nodes)) === undefined &&
+    !seen.unseen?.some((node) => seen.nodes[node]?.reached);
   const newer = (node: string): readonly string[] =>
     snapshot && mayBeBehind(snapshot, seen.nodes[node], surveyed[node])
       ? [`may be behind snapshot ${snapshot.name}`]
@@ -123,7 +127,7 @@ export function copiesOf(
     text: [
       ...newer(node.name),
       log.called ?? `term ${log.term}, index ${log.index}`,
-      ...isRanked ? [] : [`cluster ${clusterId}`],
+      ...isOneCluster ? [] : [`cluster ${clusterId}`],
       ...gap ? [gap] : [],
     ]
       .join("; "),
@@ -150,7 +154,7 @@ function unusable({ reached, trouble, data }: NodeFacts, disk: Surveyed | undefi
 /** `recover` and `restore` ask before they change anything, so their commands need no dry run. */
 export function wayBack(
   { target: { service } }: Pick<ServiceRun, "target">,
-  { rung, text, loses, preconditions, remedies }: Way,
+  { rung, text, loses, preconditions, remedies, restoresView }: Way,
   init: string | undefined,
 ): WayBack {
   const options = remedies.flatMap((r) =>
@@ -169,6 +173,8 @@ export function wayBack(
     ),
     ...loses !== null && { loses },
     preconditions,
-    commands: [...init === undefined ? [] : [init + options.join("")], `quorate ${words.join(" ")}`],
+    commands: restoresView
+      ? [init?.replace(/^quorate init/, "quorate audit") ?? `quorate status ${service}`]
+      : [...init === undefined ? [] : [init + options.join("")], `quorate ${words.join(" ")}`],
   };
 }

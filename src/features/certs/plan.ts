@@ -16,6 +16,7 @@ import { restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { loadedUntil } from "./inventory.ts";
 import { amended, type ManagedRun } from "./situation.ts";
+import { showsNoQuorum } from "../../model/observation.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
@@ -32,7 +33,7 @@ export async function planWithCertificates(
       certificates: [...lines, ...laterRestarts(plan)],
       certificateSteps: await plannedSteps(run, due, checked.seen),
       // New files may bring the quorum back.
-      ...plan.seen.state === "lost" && { isPartial: true },
+      ...showsNoQuorum(plan.seen) && { isPartial: true },
     },
   };
 }

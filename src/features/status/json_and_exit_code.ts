@@ -26,7 +26,6 @@ import { alarms, standing } from "../../rules/reports/refused_writes_and_alarms.
 import { expiriesIn } from "../../rules/reports/certificate_expiry.ts";
 import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
 import { failedBefore } from "../../rules/retry_backoff.ts";
-import { stateOf } from "../../report/format.ts";
 
 /** One service, with the result of its check. */
 export interface CheckedService {
@@ -156,7 +155,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
   ) => ({
     name: seen.service,
     plugin,
-    quorum: stateOf(seen.state, refusalsOf(verdict)),
+    quorum: seen.state,
     case: caseOf(verdict),
     members: membersOf(target, seen, uptimes),
     nodes: target.nodes.map(({ name }) => {

@@ -18,7 +18,7 @@ import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
 import { noticeBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { diagnosisSummary } from "../../report/diagnosis_text.ts";
-import { bytes, stateOf, stateText, votersText } from "../../report/format.ts";
+import { bytes, stateText, votersText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "../../report/warnings.ts";
@@ -55,13 +55,13 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
   const { target, seen, verdict, uptimes, unsent = [] } = checked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
   const refusals = [...first, ...rest, ...[lastFailureOf(checked) ?? pendingStart(checked) ?? []].flat()];
-  const state = stateOf(seen.state, refusals);
+  const { state } = seen;
   const known = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
   return {
     quorum: [
       [quorumStyle[state], stateText(state)],
-      seen.quorum.voters === 0 ? "" : `, ${votersText(seen.quorum)}`,
+      seen.quorum.voters === 0 || state === "unknown" ? "" : `, ${votersText(seen.quorum)}`,
     ],
     refusals,
     facts: [

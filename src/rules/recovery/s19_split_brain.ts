@@ -16,6 +16,7 @@ import { quorate } from "../../model/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { hasFailed } from "./s19_member_can_start.ts";
 import { serves } from "../s02_member_list.ts";
+import { unqueriedMembers } from "./s19_unqueried.ts";
 
 /** A refusal once it has advice, or if its reason is a physical one. */
 export const s19 = <const R extends Reason>(
@@ -52,13 +53,13 @@ export function nobodyElse(seen: Observation, node: string): Refusal | undefined
 }
 
 /**
- * Refuses while any member serves, even one of a replaced cluster. `replaced`: the clusters that this manager knows to be
+ * Refuses while any member serves or may serve, even one of a replaced cluster. `replaced`: the clusters that this manager knows to be
  * replaced.
  */
 export function servesNow(seen: Observation, replaced: readonly string[] = []): Refusal | undefined {
   const serving = Object.values(seen.nodes).filter((f) => serves(f.view));
   const [first] = serving;
-  if (seen.state !== "held" && first === undefined) return undefined;
+  if (seen.state !== "held" && first === undefined) return unqueriedMembers(seen);
   const nodes = serving.map((f) => f.node);
   const on = nodes.join(", ");
   const id = first?.view?.identity?.clusterId ?? seen.clusterId;

@@ -102,16 +102,6 @@ Deno.test("members without a history are not to be started while another node ma
   }
 });
 
-// https://github.com/bitnami/containers/issues/52253
-// https://github.com/kafka-dev/kafka/issues/106
-Deno.test("without a usable answer, credentials are named only if they are rejected, and a known cause stands alone", () => {
-  const fixFor = (trouble: string, more: Facts = {}) =>
-    outage((n) => ({ ...runs(n, { linearizable: "unknown", local: "unknown", trouble }), ...more })).fix;
-  assert.match(fixFor("it answered with error -1"), /^find the cause with `quorate explain n1`\. If that is/);
-  assert.match(fixFor("user name is empty"), /`, and check the credentials that Quorate uses\./);
-  assert.equal(fixFor("it cannot authenticate", curing("use PLAIN")), "on n1, n2, n3: use PLAIN");
-});
-
 // https://github.com/31z4/zookeeper-docker/issues/14
 Deno.test("members without a leader are not blamed on the network, and are named before their first latch", () => {
   const { fix } = outage((n) => ({ ...leaderless(n), latch: "none" }), { existing: true });
@@ -246,7 +236,7 @@ Deno.test("the last copy is tested by a start before a restore, if its damage is
     /start the member, or wait until its supervisor does/,
   );
 
-  const unknown: Facts = { process: "yes", data: { state: "unknown", identity: "unknown", place } };
+  const unknown: Facts = { ...leaderless("n1"), data: { state: "unknown", identity: "unknown", place } };
   for (
     const facts of [
       { n3: n3(false) },

@@ -143,19 +143,6 @@ Deno.test("members that run without a leader are waited for, then the quorum is 
   assert.equal(lost(three, three, {}), "lost ");
 });
 
-Deno.test("members of whom none can be read, and none says that it finds no leader, prove no lost quorum", () => {
-  const mute = { view: view("a1", { linearizable: "unknown", trouble: "user name is empty" }) };
-  const alone = { view: view("a1", { linearizable: "unknown", local: "no" }) };
-  assert.equal(lost(three, three, { n1: mute, n2: mute, n3: mute }), "refused S24");
-  assert.equal(lost(three, three, { n1: mute, n2: mute, n3: mute }, { patient: true }), "wait S24");
-  assert.equal(
-    lost(three, three, { n1: mute, n2: mute, n3: down }),
-    "restart n3",
-    "that is safe all the same",
-  );
-  assert.equal(lost(three, three, { n1: mute, n2: mute, n3: alone }), "lost ");
-});
-
 Deno.test("who serves reads and tells no members is neither lost nor never formed", () => {
   const unread = { view: view("a1", { local: "no", trouble: "it serves without /quorate" }) };
   const seen: Over = { state: "unknown", nodes: { n1: unread, n2: unread, n3: down } };

@@ -58,7 +58,7 @@ Deno.test("a host that comes back is recommended first, then each copy by its ag
   };
   const ways = lost(nodes, { surveyed: { n1: log(7n), n2: log(9n) } });
   assert.deepEqual(ways.map(({ rung, node, loses }) => [rung, node, loses]), [
-    ["start", undefined, null],
+    ["start", undefined, "unknown until the data on n3, n4, n5 can be read"],
     ["recover", "n2", "any write that reached only n3 or n4 or n5"],
     ["recover", "n1", "any write that reached only n2 or n3 or n4 or n5"],
     ["restore", undefined, "all writes since that snapshot"],

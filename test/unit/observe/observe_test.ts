@@ -81,7 +81,7 @@ Deno.test("S4: who cannot be asked over SSH is asked about in a second round, on
 });
 
 Deno.test("without a quorum the list of the member that got furthest is evidence, and nobody is counted healthy", () => {
-  const cut = { linearizable: "no", local: "no" } as const;
+  const cut = { linearizable: "no", local: "no", leaderId: undefined } as const;
   const short = list.slice(0, 2);
   const o = seeing({
     n1: serves("a1", { ...cut, term: 4n, index: 10n, members: list }),
@@ -147,7 +147,7 @@ Deno.test("a learner is in sync only as seen beside its leader in the same obser
 const first = { clusterId, memberId: "a1" };
 const intent = { token: "t", members: ["n1"] };
 const unjudged = { state: "unknown", identity: "unknown", place } as const;
-const noQuorum = { process: "yes", view: view("a1", { linearizable: "no" }) } as const;
+const noQuorum = { process: "yes", view: view("a1", { linearizable: "no", local: "no" }) } as const;
 const traces: readonly (readonly [string, Nodes, Observation["state"]])[] = [
   ["nothing anywhere", {}, "never-formed"],
   ["an unreachable host and nothing else", { n4: unreachable }, "unknown"],

@@ -6,7 +6,6 @@ import { noticesOf } from "../../../src/report/warnings.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
 import { statusText } from "../../../src/features/status/text.ts";
-import { stateOf } from "../../../src/report/format.ts";
 import { facts, observation, target } from "./samples.ts";
 
 const told = (change: Partial<NodeFacts>): readonly string[] => {
@@ -63,9 +62,7 @@ Deno.test("an observer is not marked as to be removed: Quorate leaves it alone",
 Deno.test("members that run and cannot be read are no lost quorum in words", () => {
   const reason = { kind: "quorumUnknown", nodes: ["n1"] } as const;
   const unread: Refusal = { rule: "S24", evidence: "no member could be read", unblock: "look", reason };
-  assert.equal(stateOf("lost", [unread]), "unknown");
-  assert.equal(stateOf("lost", []), "lost");
-  const seen = { ...observation(), state: "lost" } as const;
+  const seen = { ...observation(), state: "unknown", unseen: ["n1"] } as const;
   const looked = { plugin: "etcd", target, seen, verdict: { kind: "refused", refusals: [unread] } } as const;
   assert.equal(statusDocument([looked]).services[0]?.quorum, "unknown");
   assert.match(JSON.stringify(statusText(looked)), /quorum unknown/);

@@ -39,7 +39,9 @@ Deno.test("whatever is left on the hosts, nothing is bootstrapped, and no data i
     const verdict = verdictOf(states, true), text = `${states}: ${JSON.stringify(verdict)}`;
     if (verdict.kind === "change") assert.equal(verdict.change.case, "restart", text);
     assert.doesNotMatch(text, /nobody needs|data aside/);
-    if (states.includes("data")) assert.match(verdict.kind, /^(change|quorumLost)$/, text);
+    if (states.filter((state) => state === "off").length === 2 && states.includes("data")) {
+      assert.match(text, /"quorumUnknown"/);
+    } else if (states.includes("data")) assert.match(verdict.kind, /^(change|quorumLost)$/, text);
   }
 });
 

@@ -37,7 +37,7 @@ function told(
 
 Deno.test("hosts that are off are to be brought back, and recover is named for when they are gone", () => {
   const last = (gone: string, lost: string): string =>
-    ": `quorate apply` does the rest, and no write is lost. If that is impossible for good, start a new cluster from the " +
+    ": `quorate apply` does the rest. If that is impossible for good, start a new cluster from the " +
     `newest disk: \`quorate recover kv ${gone} --dry-run\`. That loses any write that reached only ${lost}`;
   const ofThree = told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: unreachable, n3: unreachable }));
   assert.equal(ofThree, `bring n2 or n3 back${last("--gone n2 --gone n3", "n2 or n3")}`);

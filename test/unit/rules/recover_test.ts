@@ -98,7 +98,7 @@ Deno.test("a voter that is in no config has to be accounted for, too", () => {
 Deno.test("who is said to be gone and is not: reachable with its data, running, or no host at all", () => {
   const logs = { n2: at(2n, 8n) };
   assert.deepEqual(reasons({ nodes: { n2: stopped("n2") }, logs }), notGone("n2"));
-  const running = { n4: { ...blank, process: "yes" } } as const;
+  const running = { n4: { ...blank, process: "yes", view: runs("n4").view } } as const;
   assert.deepEqual(reasons({ nodes: running, gone: "n2 n3 n4" }), notGone("n4"));
   assert.deepEqual(reasons({ gone: "n2 n3 n7" }), [{ kind: "noSuchHost", node: "n7" }]);
   const empties = { n2: { ...empty, ...latch(id("n2")), view: undefined } };
@@ -153,7 +153,11 @@ Deno.test("while anybody serves, and while enough have their data, nothing has t
   // A latch of a time before the cluster grew: until that one runs and finds no leader nobody knows.
   const alone = { n1: stopped("n1", "n1"), n4: { ...blank, ...latch({ clusterId, memberId: "a4" }) } };
   assert.deepEqual(reasons({ nodes: alone }), [{ kind: "enoughData", nodes: ["n1"], voters: 1 }]);
-  const runs = { ...alone.n1, process: "yes" as const, view: view("a1", { linearizable: "no" }) };
+  const runs = {
+    ...alone.n1,
+    process: "yes" as const,
+    view: view("a1", { linearizable: "no", local: "no" }),
+  };
   assert.equal(text({ nodes: { ...alone, n1: runs } }), "disk n1 fences ");
 });
 
@@ -166,19 +170,17 @@ Deno.test("a recovery is not advised for members that run with expired certifica
       state: "expired",
       managed: false,
     } as const;
-    const mute = (node: string): Partial<NodeFacts> => ({
+    const leaderless = (node: string): Partial<NodeFacts> => ({
       ...stopped(node),
       process: "yes",
-      view: view(id(node).memberId, { linearizable: "unknown", local: "unknown" }),
+      view: view(id(node).memberId, { linearizable: "no", local: "no" }),
       notices: expired.includes(node) ? [{ code: "certificate", text: "", expiry }] : [],
     });
-    const nodes = { n1: mute("n1"), n2: mute("n2"), n3: mute("n3") };
+    const nodes = { n1: leaderless("n1"), n2: leaderless("n2"), n3: leaderless("n3") };
     const refused = judged({ nodes, logs: { n2: at(2n, 9n), n3: at(2n, 9n) }, gone: "" });
     const verdict = classify(input(t, look(nodes), { patient: false }));
-    assert.ok(!("kind" in refused) && verdict.kind === "refused");
-    return [...refused, ...verdict.refusals].map((r) =>
-      r.remedies?.[0]?.do ?? r.unblock.split(", because")[0]
-    );
+    assert.ok(!("kind" in refused) && verdict.kind === "quorumLost");
+    return [...refused, verdict.refusal].map((r) => r.remedies?.[0]?.do ?? r.unblock.split(", because")[0]);
   };
   assert.deepEqual(remedies("n1"), ["quorate", "quorate"], "one certificate does not explain the outage");
   const renew = "first renew the certificates that have expired on n1, n2 (/etc/own.pem)";
@@ -393,7 +395,7 @@ Deno.test("right before it is decided, whoever holds something is fenced, and no
   assert.equal(rule({}), undefined);
   assert.equal(rule({ n2: { ...stopped("n2"), fenced: "yes" } }), undefined);
   assert.equal(rule({ n2: stopped("n2") }), "S19", "it came back meanwhile");
-  assert.equal(rule({ n4: { ...blank, process: "unknown" } }), "S19");
+  assert.equal(rule({ n4: { ...blank, process: "unknown" } }), "S24");
   assert.equal(rule({ n2: { ...stopped("n2"), fenced: "yes", process: "yes", view: view("a2") } }), "S19");
 });
 
@@ -455,7 +457,11 @@ const failed = (node: string): Partial<NodeFacts> => ({
   ...stopped(node),
   unit: { ...unit, active: "failed", result: "exit-code" },
 });
-const runs = (node: string): Partial<NodeFacts> => ({ ...stopped(node), process: "yes" });
+const runs = (node: string): Partial<NodeFacts> => ({
+  ...stopped(node),
+  process: "yes",
+  view: view(id(node).memberId, { linearizable: "no", local: "no" }),
+});
 const remedies = (one: Case) =>
   refusalsOf(judged(one)).flatMap((r) => r.remedies ?? []).map((r) => "args" in r ? r.args.join(" ") : r.do);
 

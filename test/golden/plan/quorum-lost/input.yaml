@@ -3,6 +3,7 @@ recorded: [n1, n2, n3]
 state: lost
 members: { n1: { health: unhealthy }, n2: { health: unknown }, n3: { health: unknown } }
 nodes:
+  n1: { view: { linearizable: "no", local: "no", leaderless: "yes", alarms: [] } }
   n2: &away {
     reached: false,
     process: unknown,

@@ -1,0 +1,61 @@
+/**
+ * Decides the state of a service when no member has given a trusted member list: never formed, lost, or unknown.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { formerClusters, type Member, type Observation } from "../model/observation.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { serves } from "../rules/s02_member_list.ts";
+import { possibleQuorum } from "../rules/s24_unknown_quorum.ts";
+import { matchMembers } from "./match.ts";
+
+/**
+ * An intent without any latch is an unfinished bootstrap. Any other trace of a member means that a cluster was formed. The absence
+ * of traces counts only if every host was checked (S1, S24).
+ */
+export function withoutQuorum(
+  { claims }: Pick<Service, "claims">,
+  nodes: readonly HostNode[],
+  facts: Observation["nodes"],
+  members: readonly Member[],
+): Pick<Observation, "state" | "unseen"> {
+  const all = nodes.flatMap(({ name }) => facts[name] ?? []);
+  const latches = all.flatMap(({ latch }) => typeof latch === "string" ? [] : [latch]);
+  if (latches.length === 0) {
+    if (all.some(({ intent }) => typeof intent !== "string")) return { state: "never-formed" };
+    if (!all.some(hasMember)) {
+      return { state: all.length < nodes.length || all.some(isUnread) ? "unknown" : "never-formed" };
+    }
+  }
+  // A cluster that a recovery has replaced is not this service, even if it serves (S19).
+  const former = formerClusters(facts);
+  const isReplaced = ({ view }: NodeFacts): boolean => former.has(view?.identity?.clusterId ?? "");
+  if (latches.length > 0 && all.some((one) => serves(one.view) && !isReplaced(one))) {
+    return { state: "unknown" };
+  }
+
+  const storedVoters = ({ storedMembers = [], data: { identity } }: NodeFacts): readonly string[] => {
+    if (typeof identity === "string" || former.has(identity.clusterId)) return [];
+    const { nodeOf } = matchMembers(storedMembers, identity.clusterId, nodes, facts, claims);
+    return voterNames(storedMembers.map((member) => ({ ...member, node: nodeOf.get(member.id) })));
+  };
+  const current = all.map((one): NodeFacts =>
+    isReplaced(one) || one.impostor === "empty" ? { ...one, process: "no", view: undefined } : one
+  );
+  const unseen = possibleQuorum(Object.fromEntries(current.map((one) => [one.node, one])), [
+    voterNames(members),
+    ...all.map(storedVoters),
+    ...latches.filter(({ clusterId }) => !former.has(clusterId)).map(({ voters }) => voters),
+  ]);
+  return unseen.length === 0 ? { state: "lost" } : { state: "unknown", unseen };
+}
+
+const voterNames = (members: readonly Pick<Member, "role" | "node" | "name" | "id">[]): readonly string[] =>
+  members.filter(({ role }) => role === "voter").map(({ node, name, id }) => node ?? (name || id));
+
+const hasMember = ({ data, view }: NodeFacts): boolean =>
+  ["present", "blank", "damaged"].includes(data.state) || (view !== undefined && view.pristine !== "yes");
+
+const isUnread = ({ reached, data, latch, intent }: NodeFacts): boolean =>
+  !reached || data.state === "unknown" || latch === "unknown" || intent === "unknown";

@@ -1,0 +1,146 @@
+/**
+ * S24: unknown is not lost. A query can fail because of a password, a CA, an address or a missing tool, while the cluster serves
+ * its clients. So the quorum counts as lost only if too few voters are left that could be serving.
+ *
+ * @module
+ */
+import { causesIn } from "../model/causes.ts";
+import { findCause } from "../model/diagnosis.ts";
+import type { NodeFacts, ServiceView } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Precondition } from "../model/precondition.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { systemctl } from "../model/unit_command.ts";
+import { isStarting } from "./node_fit.ts";
+import { toRenew } from "./reports/certificate_expiry.ts";
+
+function reportsNoLeader(view: ServiceView | undefined): boolean {
+  if (view === undefined) return false;
+  if (view.leaderless !== undefined) return view.leaderless === "yes";
+  return view.local === "no" && view.identity !== undefined && view.leaderId === undefined;
+}
+
+/** The service runs on this node, or may, and has not reported that it has no leader. A package's unused default is no member. */
+export function isUnqueried({ reached, process, view, data }: NodeFacts): boolean {
+  if (!reached || view?.pristine === "yes" || data.state === "pristine") return false;
+  // The service may run under another unit or process name than the config says.
+  if (process === "no") return view?.local === "yes";
+  return !reportsNoLeader(view);
+}
+
+/** A signal has stopped the process. A tracer does that too, but then the member still answers. */
+export const isFrozen = ({ activity, view }: NodeFacts): boolean =>
+  activity?.stopped === true && view?.local !== "yes";
+
+/** The member says that it has no leader, or it has not told its supervisor yet that it is ready. */
+const awaitsLeader = (facts: NodeFacts): boolean =>
+  reportsNoLeader(facts.view) || (isStarting(facts) && facts.view?.local !== "yes");
+
+/** The member on this reachable node may be serving clients now. */
+export const mayServe = (facts: NodeFacts): boolean =>
+  isUnqueried(facts) && !isFrozen(facts) && !awaitsLeader(facts);
+
+/** The host gives no sign of life. One that rejects the login, or whose check is late, is up. */
+const isSilent = (facts: NodeFacts | undefined): boolean =>
+  facts?.heard !== true && (facts?.trouble?.code ?? "unreachable") === "unreachable";
+
+/**
+ * The nodes that may hold a quorum although no member has served a read; empty if the quorum is lost. Any of `voterLists` may be
+ * the current one, so the loss has to follow from each.
+ *
+ * Silent hosts may serve too, unless a running voter finds no leader among them. A partition can still hide them from both that
+ * voter and Quorate, so a new cluster also needs the operator to declare them gone (S19).
+ */
+export function possibleQuorum(
+  nodes: Observation["nodes"],
+  voterLists: readonly (readonly string[])[],
+): readonly string[] {
+  const all = Object.values(nodes), running = all.filter(mayServe);
+  const runningNames = running.map(({ node }) => node);
+  const lists = voterLists.filter((voters) => voters.length > 0);
+  const hasUntestedLeader = running.some(({ view }) =>
+    (view?.local === "yes" || view?.leaderless === "no") && view.linearizable === "unknown"
+  );
+  const majorities = (lists.length > 0 ? lists : [Object.keys(nodes)]).flatMap((voters) => {
+    const hasWitness = all.some((facts) => voters.includes(facts.node) && awaitsLeader(facts));
+    const possible = voters.filter((voter) => {
+      const facts = nodes[voter];
+      return facts?.reached ? mayServe(facts) : !(hasWitness && isSilent(facts));
+    });
+    return possible.length >= quorumOf(voters.length, 0).needed ? possible : [];
+  });
+  // An operator may have changed the members since the lists were written.
+  const hasUnlisted = runningNames.some((node) =>
+    !lists.flat().includes(node) && (lists.length === 0 || !nodes[node]?.sharesProcess)
+  );
+  return [...new Set([...hasUntestedLeader || hasUnlisted ? runningNames : [], ...majorities])].sort();
+}
+
+const namesOf = (all: readonly NodeFacts[]): string => all.map(({ node }) => node).join(", ");
+
+function answerOf(facts: NodeFacts): string {
+  if (!facts.reached) return facts.trouble?.detail ?? "it was not checked";
+  if (isFrozen(facts)) return "a signal has stopped its process";
+  if (facts.process === "unknown") return "its processes cannot be listed";
+  return facts.view?.trouble ?? "no answer";
+}
+
+/** What came from these nodes instead of an answer: "n1, n2 (user name is empty)". */
+export const answersText = (all: readonly NodeFacts[]): string =>
+  [...Map.groupBy(all, answerOf)].map(([answer, same]) => `${namesOf(same)} (${answer})`).join(", ");
+
+export const toListProcesses = (nodes: string): string => `let Quorate's login read /proc on ${nodes}`;
+
+/** What an operator has to do so that Quorate can query these running members. */
+export function toQueryText(seen: Observation, running: readonly NodeFacts[]): string {
+  const restart = systemctl("restart", ...running.map(({ unit }) => unit));
+  if (running.every(isFrozen)) return `restart the service on ${namesOf(running)} with ${restart}`;
+  const renewal = toRenew(seen, Math.floor((running.length - 1) / 2));
+  if (renewal !== undefined) return renewal.text;
+  const known = [...new Set(running.flatMap(({ view }) => view?.toQuery ?? []))];
+  const cure = causesIn(seen)?.cure;
+  if (cure !== undefined) return [...known, cure].join("; ");
+  const steps = known.length > 0 ? known.join("; ") : findCause(running[0]?.node ?? "NODE") +
+    ", and check the address and the credentials that Quorate uses";
+  if (running.some(({ view }) => view?.local === "yes" || view?.leaderless === "no")) return steps;
+  return `${steps}. If a member does not answer its own clients either, it may hang: restart it with ${restart}`;
+}
+
+/** Says which of `names` Quorate cannot see, and how to change that. */
+export function unknownQuorum(seen: Observation, names: readonly string[]): Refusal {
+  const known = names.flatMap((name) => seen.nodes[name] ?? []);
+  const running = known.filter(({ reached }) => reached), unreached = known.filter(({ reached }) => !reached);
+  const unlisted = names.filter((name) => seen.nodes[name] === undefined);
+  const evidence: string[] = [], steps: string[] = [], preconditions: Precondition[] = [];
+  if (running.length > 0) {
+    const cause = causesIn(seen)?.evidence;
+    evidence.push(`Quorate cannot query ${answersText(running)}`, ...cause === undefined ? [] : [cause]);
+    const unlistable = running.filter(({ process }) => process === "unknown");
+    steps.push(unlistable.length > 0 ? toListProcesses(namesOf(unlistable)) : toQueryText(seen, running));
+    preconditions.push(
+      ...unlistable.map(({ node }) => ({ kind: "readable", node, what: "processes" } as const)),
+    );
+    preconditions.push({ kind: "membersConnected", nodes: running.map(({ node }) => node) });
+  }
+  if (unreached.length > 0) {
+    evidence.push(`Quorate cannot check ${answersText(unreached)}`);
+    const fixes = new Set(unreached.flatMap((facts) => isSilent(facts) ? [] : facts.trouble?.unblock ?? []));
+    steps.push(`make ${namesOf(unreached)} reachable over SSH`, ...fixes);
+    preconditions.push(...unreached.map(({ node }) => ({ kind: "hostUp", node } as const)));
+  }
+  if (unlisted.length > 0) {
+    evidence.push(`the config has no host for ${unlisted.join(", ")}`);
+    steps.push(`add ${unlisted.join(", ")} under \`nodes:\``);
+    preconditions.push(...unlisted.map((node) => ({ kind: "configured", key: `nodes.${node}` } as const)));
+  }
+  const mayBeGone = running.length === 0 && unreached.every(isSilent);
+  return {
+    rule: "S24",
+    evidence: `the cluster may be serving: ${evidence.join("; ")}`,
+    unblock: steps.join("; ") +
+      (mayBeGone ? ". For hosts that are gone for good, see `quorate explain S19`" : ""),
+    reason: { kind: "quorumUnknown", nodes: names },
+    preconditions,
+  };
+}

@@ -38,7 +38,7 @@ const awaitsLeader = (facts: NodeFacts): boolean =>
   reportsNoLeader(facts.view) || (isStarting(facts) && facts.view?.local !== "yes");
 
 /** The member on this reachable node may be serving clients now. */
-export const mayServe = (facts: NodeFacts): boolean =>
+const mayServe = (facts: NodeFacts): boolean =>
   isUnqueried(facts) && !isFrozen(facts) && !awaitsLeader(facts);
 
 /** The host gives no sign of life. One that rejects the login, or whose check is late, is up. */

@@ -264,7 +264,10 @@ export type { MembershipCapability } from "./src/playbook/contract/capabilities/
 export type { Need, ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
 export type {
   LogEnd,
+  Consequences,
+  DiskLoad,
   RecoveryCapability,
+  RecoverySource,
   Survey,
   Surveyed,
 } from "./src/playbook/contract/capabilities/recovery.ts";

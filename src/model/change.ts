@@ -116,6 +116,11 @@ export interface Beginning {
   readonly token: string;
   /** The node's latch says already that it is the new one: what is ready there only has to be put in place. */
   readonly decided: boolean;
+  /**
+   * The data lacks acknowledged writes, or may lack some. It was current at least `ageMs` milliseconds ago; 0 if nothing shows
+   * when. Leases and sessions that would have expired since must end before a client can connect.
+   */
+  readonly behind?: { readonly ageMs: number } | undefined;
 }
 
 /** A snapshot on the management node. */

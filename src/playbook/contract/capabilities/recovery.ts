@@ -2,6 +2,10 @@ import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model
 import type { Objection } from "../../../model/refusal.ts";
 import type { Asks } from "../plugin.ts";
 import type { SnapshotSight } from "../snapshot.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Tri } from "../../../model/tri.ts";
+import type { Command } from "../../dsl/command.ts";
+import type { Beginning } from "../../../model/change.ts";
 
 /** Brings a service back after it has lost its quorum for good (S19). */
 export interface RecoveryCapability {
@@ -14,6 +18,28 @@ export interface RecoveryCapability {
   readonly cannotRestore: ((snapshot: SnapshotSight, on: NodeFacts) => Objection | undefined) | undefined;
   /** The service's own way back when no member has data, if that is better than a snapshot. A sentence without its full stop. */
   readonly withoutData?: string;
+  /** What a new cluster from this data means for the clients. `recover`, `restore` and `audit` call it. */
+  readonly consequences?: (source: RecoverySource) => Consequences;
+}
+
+/** The data that a new cluster would start from: the disk of `node`, or a snapshot that is restored there. */
+export interface RecoverySource extends Pick<Beginning, "node" | "behind"> {
+  readonly case: "recover" | "restore";
+  readonly seen: Observation;
+  /** The reports of all reachable nodes. Advice may be computed without a survey, and has no optional fields then. */
+  readonly surveyed: Readonly<Record<string, Surveyed>>;
+  /** Only `restore` itself reads the snapshot. */
+  readonly snapshot?: SnapshotSight | undefined;
+}
+
+/** The effects of a recovery, besides the loss of later writes. */
+export interface Consequences {
+  /** Kinds of data that the new cluster lacks, such as "the keys of the v2 API", and whether the old cluster has any. */
+  readonly drops?: readonly { readonly what: string; readonly present: Tri }[];
+  /** What happens to clients, and what they must do: sentences without their full stop. */
+  readonly clients?: readonly string[];
+  /** Why this data must not be used, for example because a client has seen later data. */
+  readonly objection?: Objection | undefined;
 }
 
 export type { LogEnd };
@@ -40,10 +66,27 @@ export interface Surveyed {
   readonly answering: readonly string[];
   /** The id of the cluster whose data is prepared beside the node's own (`readyIn`), `none`, or `unknown`. */
   readonly ready?: string;
+  /** How long ago the data was last written, in milliseconds by the node's own clock. */
+  readonly ageMs?: number;
+  /** What else the plugin has read, for its own `consequences`. */
+  readonly details?: object;
 }
 
 export interface Survey {
   /** Shell text: lines of `ask NAME SECONDS COMMAND…`, with `$dir` as in a check. */
   ask(node: HostNode, silent: readonly HostNode[]): string;
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
+  /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
+  readonly load?: DiskLoad;
+}
+
+/** The step `load:NODE` of `recover`. */
+export interface DiskLoad {
+  /**
+   * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Queries it with the
+   * configured credentials, deletes the copy, and prints the result as its last line. The member itself may be running.
+   */
+  command(node: HostNode, seen: Observation): Command;
+  /** The fields that this line corrects. `log` must be comparable with the estimates of other disks. */
+  read(line: string, estimate: Surveyed): Partial<Surveyed>;
 }

@@ -32,6 +32,7 @@ kafka_with_quorum() {
 #    cost of TLS.
 #
 # The fields that are read here only decide whom to ask and how long to wait. No conclusion is drawn from them.
+# If kafka_leader_to is exported, that file gets the endpoint of the leader.
 kafka_quorum() {
 	kafka_with_quorum 7 '
 		reached() {
@@ -48,6 +49,7 @@ kafka_quorum() {
 		has $leaderEndpoint || exit 0
 		string $leaderHost
 		number $leaderPortAfterHost $after
+		[[ ! $kafka_leader_to ]] || echo "$string:$number" >"$kafka_leader_to"
 		[[ $string:$number = "$1" ]] || connect "$string:$number"
 		describe || { echo "$answer"; exit 0; }
 		echo "$answer"

@@ -148,7 +148,10 @@ export interface ServiceView {
    * cannot be parsed is `unknown`. Left out: `yes` if the member reported its `identity` and no `leaderId`, and `local` is `no`.
    */
   readonly leaderless?: Tri;
-  /** Quorate cannot query the running member: what an operator has to do about that. A clause without its full stop. */
+  /**
+   * Quorate lacks something to query the running member, such as a login: what an operator has to do. A clause without its full stop.
+   * Such a member is neither restarted nor replaced, so leave this out after a mere timeout.
+   */
   readonly toQuery?: string;
   /**
    * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and

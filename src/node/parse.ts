@@ -24,6 +24,7 @@ import { fatalLineOf, shortened, withExit } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
 import { readMaintenance } from "./maintenance_mark.ts";
+import { otherEndpointNotices } from "./other_endpoint.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -109,6 +110,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     disk,
     notices: [
       ...sight.notices,
+      ...otherEndpointNotices(asks),
       ...guardNotices(asks),
       ...hiddenUnitNotices(asks),
       ...memoryNotices(asks, service),

@@ -38,6 +38,8 @@ export function healthOf(
   ) {
     return "unhealthy";
   }
+  // The peers are asked with the same config and credentials, so their failure is no second piece of evidence.
+  if (peers === "no" && view?.toQuery !== undefined && view.leaderless !== "yes") return "unknown";
   return word(peers);
 }
 

@@ -83,7 +83,7 @@ ceph_look() {
 			proving=$!
 		fi
 		if [ "$ceph_state" = leader ] || { [ -n "$ceph_state" ] && [ "$3" != leader ]; }; then
-			ask record 0 ceph_record "$1" "$2" &
+			ask record 0 ceph_record "$1" "$(ceph_own_addresses "$1" "$2")" &
 			reading=$!
 			# The leader's read has failed.
 			[ "$3" = leader ] || look_errors
@@ -97,6 +97,7 @@ ceph_look() {
 	else
 		ceph_look_stopped "$1" &
 		reading=$!
+		[ -z "$pid" ] || [ -S "/run/ceph/ceph-mon.$1.asok" ] || ceph_check_other_socket
 		ask program 3 ceph-mon --version
 	fi
 	ask joining 0 test -e "/var/lib/quorate/$service/joining"
@@ -110,6 +111,24 @@ ceph_look() {
 	ask disk 0 ceph_look_disk "$dir" "$other"
 	[ -z "$reading" ] || wait "$reading"
 	[ -z "$proving" ] || wait "$proving"
+}
+
+# ID CONFIGURED: prints the addresses that the monitor has in its own map. It accepts clients at no others.
+ceph_own_addresses() {
+	ceph_own=$(sed -nE '/"mons": \[/,$!d;/"name": "'"$1"'"/,/^ *\]/!d;/"type"/{N;s/.*"(v[12])".*"addr": "([^"]+)".*/\1:\2/;H;}
+		/^ *\]/{g;s/^\n//;s/\n/,/g;p;q;}' status.out)
+	printf '%s\n' "${ceph_own:-$2}"
+}
+
+# Asks a monitor for its state at the admin socket that its process has opened.
+ceph_check_other_socket() {
+	ask other-socket 0 ceph_open_socket "$pid"
+	! read -r ceph_path <other-socket.out || ask other-status 0 ceph_socket "$ceph_path" mon_status
+}
+
+# PID: prints the path of that socket, also if the file was deleted.
+ceph_open_socket() {
+	quorate_sockets "$1" | grep -wFf - "/proc/$1/net/unix" | sed -n 's|^[^/]* 00010000 [^/]*/|/|;T;p;q'
 }
 
 # DIR: prints `rocksdb` if the store has a file that only RocksDB writes.

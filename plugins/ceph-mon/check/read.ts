@@ -35,6 +35,7 @@ import { proofOf } from "./proof.ts";
 import { storeNotices } from "../tasks/backup.ts";
 import { exchanged } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
+import { accessOf } from "./access.ts";
 
 /** `id`: the name of the node's monitor. */
 export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
@@ -49,6 +50,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   return {
     view: asks.status && {
       ...viewOf(asks, status, version),
+      ...accessOf(asks, id),
       ...(asks.proof && status && proofOf(asks.proof, status, node)),
     },
     disk: diskOf(asks.disk),

@@ -120,6 +120,7 @@ etcd_look() {
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
 	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || look_errors
+	[ -z "$pid" ] || [ -n "$answered" ] || ask election 0 etcd_election_age
 	etcd_count_listed
 	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
@@ -158,11 +159,13 @@ etcd_check_alone() {
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
 etcd_effective() {
 	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
+	etcd_metrics_urls=''
 	while IFS='=' read -r key value; do
 		case $key in
 		ETCD_DATA_DIR) used=$value ;;
 		ETCD_WAL_DIR) wal=$value ;;
 		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		ETCD_LISTEN_METRICS_URLS) etcd_metrics_urls=$value ;;
 		ETCD_ADVERTISE_CLIENT_URLS) etcd_advertised=$value ;;
 		# A member that joins reads an amended copy of its file from this descriptor (settings/join_wrapper.sh).
 		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
@@ -275,12 +278,46 @@ etcd_answers() {
 	cluster='' member=''
 	read -r cluster member _ <disk.out
 	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
+	if [ "$asked" != 0 ] && etcd_listens_elsewhere; then
+		ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
+	fi
 	if [ "$asked" != 0 ] && read -r line <gateway.err && [ "$line" = 'a learner needs the token of a voter' ]; then
 		etcd_find_voters "$7"
 		ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" "$etcd_cluster" "$2"
 	fi
 	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
+	[ -n "$answered" ] || ask metrics 0 etcd_leader_metrics
 }
+
+# Corrects etcd_endpoint if the process does not listen there. An HTTP answer of the member shows that it does.
+etcd_listens_elsewhere() {
+	read -r line <gateway.err
+	case $line in HTTP/* | 'authentication is on' | 'no leader') return 1 ;; esac
+	quorate_endpoint "$etcd_endpoint"
+	# shellcheck disable=SC2046
+	quorate_listens_elsewhere "$quorate_host" "$quorate_port" $(echo "$etcd_advertised,$etcd_urls" | sed -E 's#https?://##g;s#[/,]# #g') &&
+		etcd_endpoint=${etcd_endpoint%%:*}://$quorate_real
+}
+
+# Prints the member's id, and whether it has a leader (leader.ts). A separate port for metrics also answers before the first election.
+# The request has no secret, and the id shows who has answered, so the server's certificate is not verified.
+etcd_leader_metrics() (
+	set -a
+	etcd_credentials
+	case $etcd_urls in *"${etcd_endpoint%%:*}:"* | '') url=$etcd_endpoint ;; *) url=${etcd_urls%%:*}:${etcd_endpoint#*:} ;; esac
+	[ -z "$etcd_metrics_urls" ] || [ ! "/proc/$pid/ns/net" -ef /proc/self/ns/net ] || url=${etcd_metrics_urls%%,*}
+	[ -r "${ETCDCTL_CERT-}" ] || ETCDCTL_CERT=''
+	ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true
+	quorate_find_chain "$ETCDCTL_CERT"
+	quorate_exec_timeout -k 1 1.5 bash -c "$etcd_talk" - "$url" metrics
+)
+
+# After look_errors: prints the seconds since the process started an election. It fails if the log names a leader after that.
+etcd_election_age() (
+	time=$(grep -hE 'is starting a new election|(elected|changed|became) leader' running-log.out running-files.out |
+		sed -nE '$!d;/new election/!d;s/.*"ts":"([^"]+)".*/\1/p;s/^(raft)?([0-9/-]{10}[ T][0-9:.Z+-]+).*/\2/p')
+	[ -n "$time" ] && time=$(date -d "$time" +%s) && echo $(($(date +%s) - time))
+)
 
 # PEERURL: sets etcd_cluster to the voters, as this node's own member lists them at its peer URL, which needs no password. The
 # initial cluster is only the fallback: a unit or a config file may list members that are long gone, or the member alone.

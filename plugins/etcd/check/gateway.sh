@@ -2,6 +2,7 @@
 # URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS are on this node's disk, and prints its answers; see gateway.ts.
 # CLUSTER lists voters, each as =CLIENTURL, or as NAME=PEERURL with PORT as its client port. Without IDS any member may answer.
 # With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER. With `token`, a token of URL is printed.
+# With `metrics`, the metrics with the member's id and its leader are printed.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
 url=$1 ids=$2 cluster=$3 port=$4 token='' requests=''
@@ -31,6 +32,7 @@ talk() {
 		{ exec 3<>"/dev/tcp/$host/${BASH_REMATCH[5]}"; } 2>/dev/null || no 'no connection'
 		printf %s "$requests" >&3
 		[ "$ids" != voters ] || { read_list; return; }
+		[ "$ids" != metrics ] || { said=$(cat <&3); return; }
 		# The first answer ends with its second brace, and has more than 300 letters. A read without a leader would keep all waiting.
 		IFS= read -r -N 300 -u 3 said && while [[ $said != *}*}* ]] && IFS= read -r -d '}' -u 3 more; do said+=$more}; done
 		[[ $said == *}*}* ]] || said+=$more
@@ -113,6 +115,13 @@ add_voter() {
 
 if [ "$ids" = token ]; then
 	login "$url" && [ -n "$token" ] && printf '%s\n' "$granted"
+	exit
+fi
+
+if [ "$ids" = metrics ]; then
+	requests=$'GET /metrics HTTP/1.0\r\n\r\n'
+	talk "$url"
+	printf '%s\n' "$said" | grep -E '^etcd_server_(has_leader |id[{])'
 	exit
 fi
 

@@ -43,6 +43,8 @@ import { versionSaid } from "../versions/version.ts";
 import { readDetails, readTold } from "./read_settings.ts";
 import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
+import { LOGIN_ERROR, toQueryOf } from "./access.ts";
+import { leaderlessOf } from "./leader.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -123,8 +125,12 @@ function viewOf(
   const members = identity && membersIn(outputOf(asks.members) ?? "", identity.clusterId);
   const linearizable = identity === undefined ? "unknown" : linearizableOf(asks.get, identity, status);
   const revision = wholeOf(objectOf(status?.header).revision);
+  const leaderless = leaderlessOf(asks, status);
+  const toQuery = toQueryOf(asks, options, leaderless, otherScheme(settings, options) !== undefined);
   return {
     identity,
+    leaderless,
+    ...toQuery !== undefined && { toQuery },
     linearizable,
     // The read follows an entry in the log, and waits until the member has applied it.
     durable: linearizable,
@@ -144,6 +150,7 @@ function viewOf(
     trouble: textsOf(status?.errors).find((e) => !e.includes("alarm:")) ??
       (asks.port?.code === 0 && status === undefined ? otherScheme(settings, options) : undefined) ??
       (status === undefined ? invalidCertificates(asks, options) : undefined) ??
+      (leaderless === "yes" && toQuery === undefined ? "it reports that it has no leader" : undefined) ??
       troubleOf(asks, options),
   };
 }
@@ -234,7 +241,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
     return `etcd does not accept the user and the password in ${ctlEnv}`;
   }
-  return /user name is empty|authentication failed|invalid auth token|permission denied/.test(failed.err)
+  return LOGIN_ERROR.test(failed.err)
     ? `${why}: authentication is on, so ${
       ctlEnv === undefined ? "options.ctlEnv must name" : `${ctlEnv} must be`
     } a file with ETCDCTL_USER`

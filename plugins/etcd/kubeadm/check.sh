@@ -10,18 +10,10 @@ etcd_pod_look() {
 	answered='' etcd_led=''
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
-	[ -z "$pid" ] || [ -n "$answered" ] || ask leaderless 0 etcd_pod_is_leaderless
+	[ -z "$pid" ] || [ -n "$answered" ] || ask leaderless 0 grep -qx 'etcd_server_has_leader 0' metrics.out
 	etcd_count_listed
 	[ "$etcd_listed" = several ] || etcd_pod_check_impostor
 }
-
-# After a start, etcd answers no client until it has had a leader. Its metrics say that it has none, and need no certificate.
-etcd_pod_is_leaderless() (
-	port=$(tr '\000' '\n' <"/proc/$pid/cmdline" | sed -nE 's#^--listen-metrics-urls=(.*,)?http://(127\.0\.0\.1|0\.0\.0\.0):([0-9]+).*#\3#p')
-	# shellcheck disable=SC2016
-	[ -n "$port" ] && timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' "$port" |
-		grep -qx 'etcd_server_has_leader 0'
-)
 
 # Reports data that began without the cluster. A container keeps the directory that it started with, also if a disk is mounted over it.
 etcd_pod_check_impostor() {

@@ -79,7 +79,7 @@ kafka_check() {
 		[ ! -e "$kafka_file" ] || tell program "${kafka_file#"$3"/}"
 	done
 	kafka_check_start "$2"
-	[ -z "$pid" ] || ! read -r kafka_cluster kafka_member _ <disk.out || ask quorum 0 kafka_quorum "$1" "$kafka_cluster" 12 "$kafka_member"
+	[ -z "$pid" ] || ! read -r kafka_cluster kafka_member _ <disk.out || kafka_check_quorum "$1"
 	[ -z "$pid" ] || { [ -s quorum.out ] && { read -r _ && read -r _ && read -r _; } <quorum.out; } || look_errors
 	for kafka_file in former failed successor; do
 		[ ! -e "/var/lib/quorate/$service/$kafka_file" ] || ask "$kafka_file" 0 look_mark "/var/lib/quorate/$service/$kafka_file"
@@ -93,6 +93,26 @@ kafka_check() {
 	grep -qs '^[[:space:]]*authorizer\.class\.name' -- "$2" || return 0
 	ask authorizer 0 kafka_settings "$2" 'authorizer\.class\.name|super\.users|([[:alnum:]_.-]+\.)?principal\.builder\.class'
 	ask user 0 kafka_sasl_user
+}
+
+# HOST:PORT: queries the controller there, or else where it really listens. If its leader does not answer, tests the path to that leader.
+kafka_check_quorum() {
+	export kafka_leader_to=.leader
+	ask quorum 0 kafka_quorum "$1" "$kafka_cluster" 12 "$kafka_member"
+	quorate_endpoint "$1"
+	# shellcheck disable=SC2046
+	if [ ! -s quorum.out ] && quorate_listens_elsewhere "$quorate_host" "$quorate_port" $(kafka_own_endpoints); then
+		ask quorum 0 kafka_quorum "$quorate_real" "$kafka_cluster" 4 "$kafka_member"
+	fi
+	! { read -r _ && read -r _; } <quorum.out && read -r kafka_value <.leader || return 0
+	quorate_endpoint "$kafka_value"
+	ask leader-port 0 quorate_connect "$quorate_host" "$quorate_port" 1
+}
+
+# Prints each HOST:PORT that the properties give to the controllers' listener.
+kafka_own_endpoints() {
+	kafka_site
+	tr -d '\\' <settings.out | grep -ioE "[=,[:space:]]$kafka_listener://[^,[:space:]]+" | sed 's|.*//||'
 }
 
 # The voters on the disk of a controller that names no leader. A check has no time to search more than 256 MB.

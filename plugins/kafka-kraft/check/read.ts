@@ -29,6 +29,7 @@ import { ERRORS, errorText } from "../wire/errors.ts";
 import { type Answers, answersIn, type Quorum } from "./answers.ts";
 import { fetchingObservers, hasCommitted, hasReached, leaderOf, progressIn, replicaIn } from "./progress.ts";
 import { settingsIn, unsupportedOn } from "./settings.ts";
+import { accessOf } from "./access.ts";
 
 const NO_ANSWER: ServiceView = {
   identity: undefined,
@@ -71,6 +72,7 @@ export function readController(asks: Asks, n: HostNode, o: KafkaKraftOptions): N
     view: view &&
       {
         ...view,
+        ...accessOf(asks, answers, unsupported),
         durable: view.linearizable,
         trouble,
         version: versionIn(asks.arguments) ?? versionIn(asks.jar),

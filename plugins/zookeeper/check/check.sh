@@ -34,14 +34,7 @@ zk_by_write() {
 # PORT: prints the address to which this port is bound; localhost if that is every address, or if nothing listens.
 zk_listener() (
 	hex=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -nE "s/^ *[0-9]+: ([0-9A-F]+):$(printf %04X "$1") [0-9A-F]+:0000 0A .*/\1/p" | sed -n 1p)
-	hex=${hex#0000000000000000FFFF0000}
-	# The kernel writes words of 32 bits, each with its lowest byte first.
-	# shellcheck disable=SC2046
-	case ${#hex}/$hex in
-	8/*[!0]*) printf '%d.%d.%d.%d\n' $(echo "$hex" | sed -E 's/(..)(..)(..)(..)/0x\4 0x\3 0x\2 0x\1/') ;;
-	32/*[!0]*) echo "$hex" | sed -E 's/(..)(..)(..)(..)/\4\3:\2\1:/g;s/:$//' ;;
-	*) echo localhost ;;
-	esac
+	quorate_kernel_address "$hex" localhost
 )
 
 # HOST PORT SECONDS: sets zk_seconds to what a server gets for its answer. The first handshake or login takes Java seconds.
@@ -462,6 +455,7 @@ zk_look() {
 		ask used 0 zk_used "$pid"
 		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
+		[ -s srvr.out ] || ! zk_check_elsewhere "$zk_reader" "$2" "$4" "$7" || return 0
 		look_errors
 		ask syncs 0 zk_follows "$4"
 		ask sync-age 0 quorate_age "$pid"
@@ -501,6 +495,16 @@ zk_check_server() {
 		zk_ask_others "$2"
 	fi
 	return 0
+}
+
+# HOST PORT QUORUMPORT MEMBERSHIP: the same where the server really listens. At another port, it is asked only for its mode: no step
+# could reach it there, so it must not count as healthy.
+zk_check_elsewhere() {
+	# shellcheck disable=SC2046
+	quorate_listens_elsewhere "$1" "$2" $(sed -nE -e 's/^[[:space:]]*(secureC|c)lientPort[[:space:]=:]+([0-9]+).*/:\2/p' \
+		-e "s/^server\.${zk_myid:-none}=.*;(.*:)?([0-9]+).*/:\2/p" config.out list.out) || return
+	[ "$quorate_port" = "$2" ] || { ask other-srvr 0 zk_word "$quorate_host" "$quorate_port" srvr; return 1; }
+	zk_check_server "$quorate_host" "$2" "$3" "$4"
 }
 
 # PORT: reads the lists of the other voters, because only they know the address of a server with a wildcard in its own line.

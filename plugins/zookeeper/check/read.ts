@@ -35,6 +35,7 @@ import { listText } from "../static/server_list.ts";
 import { readSession, type Session } from "./session.ts";
 import { votesIn, weighing } from "../settings/weights.ts";
 import type { ZooKeeperDetails } from "../details.ts";
+import { accessOf, otherPortIn } from "./access.ts";
 
 type Settings = NodeReading["settings"];
 
@@ -206,6 +207,7 @@ function viewOf(
       ? "no"
       : "unknown",
     local: lacks ? "no" : localOf(asks),
+    ...accessOf(asks, options),
     members,
     // After a write to its log has failed, a server of 3.8.0 can go on answering without its `SyncThread`.
     durable: asks.logs?.code === 0 ? "yes" : identity && asks.logs?.code === 1 && !isLocal ? "no" : "unknown",
@@ -233,7 +235,9 @@ function viewOf(
   };
 }
 
-function localOf({ srvr, port }: Asks): Tri {
+function localOf(asks: Asks): Tri {
+  const { srvr, port } = asks;
+  if (otherPortIn(asks) !== undefined) return "unknown";
   if (silent(srvr)) return "no";
   return modeOf(srvr) !== undefined ? "yes" : port?.code === 1 ? "no" : "unknown";
 }
@@ -286,6 +290,8 @@ function troubleOf(
   if (asks.port === undefined) {
     return `a process outside this service listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
   }
+  const otherPort = otherPortIn(asks);
+  if (otherPort !== undefined) return `ZooKeeper listens on port ${otherPort}, not on ${clientPort}`;
   if (asks.port.code === 1) return "ZooKeeper does not listen yet";
   if (silent(asks.srvr)) return "ZooKeeper finds no majority";
   if (isStandalone(asks)) return "ZooKeeper runs as a standalone server, which is no member of an ensemble";

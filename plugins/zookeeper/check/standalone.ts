@@ -45,6 +45,11 @@ export const rejoinSafely = (unit: string): string =>
 export function standaloneNotices(asks: Asks, { config, unit }: ZooKeeperOptions): readonly Notice[] {
   const lines = linesOf(outputOf(asks.list));
   return isStandalone(asks) && (asks.latch?.code === 0 || lines.length > 1)
-    ? [{ code: "unit", text: standaloneRisk(config, lines), cure: rejoinSafely(unit) }]
+    ? [{
+      code: "unit",
+      text: standaloneRisk(config, lines),
+      cure: rejoinSafely(unit),
+      loses: "the writes of each history that is not kept",
+    }]
     : [];
 }

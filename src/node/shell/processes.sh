@@ -97,3 +97,78 @@ quorate_stopped() {
 	quorate_left=$(quorate_pids "$2" "$1" "$3") || { quorate_fail "cannot tell whether a process of $1 is left"; return; }
 	[ -z "$quorate_left" ] || quorate_fail "process" $quorate_left "of $1 is left"
 }
+
+# PID: prints the inodes of its sockets.
+quorate_sockets() {
+	# shellcheck disable=SC2012 # The names are numbers.
+	ls -l "/proc/$1/fd" | sed -n 's/.*socket:\[\([0-9]*\)\].*/\1/p'
+}
+
+# PID: prints `ADDRESS PORT` for each of its TCP listeners. The address of a listener on all addresses is `any`.
+quorate_listeners() (
+	own=" $(quorate_sockets "$1" | tr '\n' ' ')"
+	grep -hsE '^ *[0-9]+: [^ ]+ [^ ]+ 0A ' "/proc/$1/net/tcp" "/proc/$1/net/tcp6" | while read -r _ at _ _ _ _ _ _ _ inode _; do
+		case $own in *" $inode "*) echo "$(quorate_kernel_address "${at%:*}" any) $((0x${at#*:}))" ;; esac
+	done
+)
+
+# HEX OTHERWISE: prints an address of the kernel's tables, which have words of 32 bits with the lowest byte first. For all addresses,
+# or none, it prints OTHERWISE.
+quorate_kernel_address() {
+	set -- "${1#0000000000000000FFFF0000}" "$2"
+	# shellcheck disable=SC2046
+	case ${#1}/$1 in
+	8/*[!0]*) printf '%d.%d.%d.%d\n' $(echo "$1" | sed -E 's/(..)(..)(..)(..)/0x\4 0x\3 0x\2 0x\1/') ;;
+	32/*[!0]*) echo "$1" | sed -E 's/(..)(..)(..)(..)/\4\3:\2\1:/g;s/:$//' ;;
+	*) echo "$2" ;;
+	esac
+}
+
+# HOST: prints its address as `quorate_listeners` does. It fails unless this host has that address.
+quorate_local_address() (
+	address=$(quorate_resolve "$1") || exit
+	case $address in
+	*:*)
+		pattern=$(echo ":$address:" | sed -E 's/%[^:]*//;:pad
+s/:([0-9a-fA-F]{1,3}):/:0\1:/;t pad
+s/::+/(0000)+/;s/://g')
+		grep -ioE "^$pattern " /proc/net/if_inet6 | sed -E 's/..../&:/g;s/: $//;y/abcdef/ABCDEF/;q' | grep .
+		;;
+	127.*) echo "$address" ;;
+	*) sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie | grep -m 1 -xF -- "$address" ;;
+	esac
+)
+
+# PID EXPECTED OTHER…: prints `REAL EXPECTED` if the process does not listen at EXPECTED. All are HOST:PORT. Each OTHER comes from the
+# service's own settings, and may lack its host. No further port is tried, because a peer port must not get a client's request.
+# It prints nothing for a process in another network, whose ports may be mapped.
+quorate_other_endpoint() (
+	[ "/proc/$1/ns/net" -ef /proc/self/ns/net ] || exit
+	listeners=$(quorate_listeners "$1") expected=$2
+	[ -n "$listeners" ] || exit
+	shift
+	# The hosts in the settings come first, because a certificate may name only those.
+	for one; do
+		quorate_endpoint "$one"
+		address=$(quorate_local_address "$quorate_host") || continue
+		echo "$listeners" | grep -qxF -e "$address $quorate_port" -e "any $quorate_port" || continue
+		[ "$one" != "$expected" ] && echo "$one $expected"
+		exit
+	done
+	for one; do
+		address=$(echo "$listeners" | grep -m 1 -- " ${one##*:}\$") || continue
+		case $address in any*) address=127.0.0.1 ;; *:*) address="[${address% *}]" ;; esac
+		echo "${address% *}:${one##*:} $expected"
+		exit
+	done
+	exit 1
+)
+
+# HOST PORT OTHER…: the same in a check, which then reports the mismatch (other_endpoint.ts). Sets quorate_real to HOST:PORT, and
+# quorate_host and quorate_port to its parts. Call it only after a query has failed, so that a healthy member costs nothing.
+quorate_listens_elsewhere() {
+	case $1 in *:*) quorate_real="[$1]:$2" ;; *) quorate_real=$1:$2 ;; esac
+	shift 2
+	ask other-endpoint 0 quorate_other_endpoint "$pid" "$quorate_real" "$@"
+	read -r quorate_real _ <other-endpoint.out && quorate_endpoint "$quorate_real"
+}

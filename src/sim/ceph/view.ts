@@ -36,6 +36,7 @@ export function viewOf(ceph: Ceph, h: Host): ServiceView {
     identity: { clusterId: clusterOf(mon.map), memberId },
     linearizable: leader !== undefined ? "yes" : believes ? "unknown" : "no",
     local: believes ? "yes" : "no",
+    leaderless: believes ? "no" : "yes",
     members: leader === undefined ? mon.members : leader.members,
     leaderId: mon.leader,
     role: mon.rank >= 0 ? "voter" : undefined,

@@ -37,16 +37,22 @@ const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd d
 export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
   if (peer === undefined || peer.listensAt > etcd.world.time.now) return silent;
   // It listens from the beginning, and serves once it has heard of a leader.
-  if (!peer.ready) return { ...silent, local: "unknown", trouble: "etcdctl did not answer in time" };
-  const view = etcd.servingView(peer);
+  const view = etcd.servingView(peer), leaderless = view.local === "yes" ? "no" : "yes";
+  if (!peer.ready) {
+    // Until then, only the elections in a voter's log show that it has no leader.
+    return view.role === "voter" && etcd.leaderOf(peer) === undefined
+      ? { ...silent, local: "unknown", leaderless: "yes", trouble: "it reports that it has no leader" }
+      : { ...silent, local: "unknown", trouble: "etcdctl did not answer in time" };
+  }
   // A learner checks no password: it takes the token that a voter has given.
   if (view.role === "learner" && etcd.passwords && etcd.leaderOf(peer) === undefined) {
-    return { ...silent, local: "unknown", trouble: "etcdserver: rpc not supported for learner" };
+    return { ...silent, local: "unknown", leaderless, trouble: "etcdserver: rpc not supported for learner" };
   }
   // etcd before 3.5 answers from its own state; later ones do not answer without a leader.
   const lists = view.linearizable === "yes" || (view.role === "voter" && listsAlone(etcd.programs.of(peer)));
   return {
     ...view,
+    leaderless,
     members: lists ? view.members : undefined,
     pristine: peer.disk.pristine ? view.linearizable : "no",
     trouble: view.local === "yes" ? undefined : "etcdserver: no leader",

@@ -57,13 +57,14 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
     ? server.established
     : server.hearing || zk.world.time.now - server.heard < SILENT_MS;
   if (at === undefined && (!server.ready || !follows)) {
-    return { ...silent, linearizable: "no", trouble: "ZooKeeper finds no majority" };
+    return { ...silent, linearizable: "no", leaderless: "yes", trouble: "ZooKeeper finds no majority" };
   }
   const observes = server.list.some((m) => m.id === server.id && m.role !== "voter");
   const zxid = BigInt(zxidOf(server.disk.commit));
   const common = {
     ...silent,
     local: "yes",
+    leaderless: "no",
     role: observes ? "learner" : "voter",
     term: zxid >> 32n,
     index: zxid,

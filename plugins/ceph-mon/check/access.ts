@@ -1,0 +1,38 @@
+/**
+ * Reads whether a monitor says that it has no leader (S19), and what Quorate needs in order to query it.
+ *
+ * @module
+ */
+import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
+import { placeOf } from "../options.ts";
+import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
+import { answersIn, readStatus } from "./mon_status.ts";
+
+/** `id`: the name of the node's monitor. */
+export function accessOf(asks: Asks, id: string): Pick<ServiceView, "leaderless" | "toQuery"> {
+  const status = readStatus(answersIn(asks)[0] ?? answersIn(asks, "other-status")[0]);
+  const toQuery = toQueryOf(asks, id);
+  return { leaderless: leaderlessIn(status?.state ?? ""), ...toQuery !== undefined && { toQuery } };
+}
+
+function leaderlessIn(state: string): Tri {
+  if (["probing", "electing", "synchronizing"].includes(state)) return "yes";
+  return ["leader", "peon"].includes(state) ? "no" : "unknown";
+}
+
+/** Undefined if the monitor answers, is starting, or may hang. */
+function toQueryOf(asks: Asks, id: string): string | undefined {
+  const { status, record } = asks, { dataDir } = placeOf(id);
+  if (status?.code === 126 || status?.code === 127) return "install perl (Debian: perl-base)";
+  const socket = outputOf(asks["other-socket"])?.trim();
+  if (socket) {
+    const fix = asks["other-status"]?.code === 0
+      ? `Quorate does not support the admin socket ${socket}: remove the setting admin_socket or run_dir, and restart`
+      : `the admin socket ${socket} was deleted: restart`;
+    return `${fix} the monitor, ${oneAtATime()}`;
+  }
+  if (record?.code === 126 || record?.code === 127) return "install the `ceph` command (Debian: ceph-common)";
+  return isLoginRefused(record) || (record?.code !== 0 && record?.err.includes(`${dataDir}/keyring`))
+    ? `store the monitors' current key on the host of mon.${id} with ${keyCommand(dataDir)}`
+    : undefined;
+}

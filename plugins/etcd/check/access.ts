@@ -1,0 +1,45 @@
+/**
+ * Says what Quorate needs in order to query a running member.
+ *
+ * @module
+ */
+import type { Asks, Tri } from "quorate";
+import type { EtcdOptions } from "../options.ts";
+
+const set = (option: string): string => `set options.${option} (with --from: --option ${option}=/PATH)`;
+
+export const LOGIN_ERROR = /user name is empty|authentication failed|invalid auth token|permission denied/;
+
+/** Undefined if the member answers, or may hang. `hasOtherScheme`: the member and the config disagree about TLS. */
+export function toQueryOf(
+  { status, get, members }: Asks,
+  { ctlEnv }: EtcdOptions,
+  leaderless: Tri,
+  hasOtherScheme: boolean,
+): string | undefined {
+  const failed = [status, get, members].find((asked) => asked !== undefined && asked.code !== 0);
+  if (failed === undefined) return undefined;
+  // A user may lack the right to read the key, and the read still counts.
+  if (failed === get && failed.err.includes("permission denied")) return undefined;
+  if (failed.code === 126 || failed.code === 127) {
+    return `install etcdctl, or ${set("toolsDir")} to its folder`;
+  }
+  if (LOGIN_ERROR.test(failed.err) || (ctlEnv !== undefined && failed.err.includes(ctlEnv))) {
+    const login = "put ETCDCTL_USER=NAME:PASSWORD of a user with the role root into";
+    return ctlEnv === undefined
+      ? `${login} a file on each host, and ${set("ctlEnv")} to that file`
+      : `${login} ${ctlEnv} on each host`;
+  }
+  if (failed !== status) return undefined;
+  if (hasOtherScheme) {
+    return "make options.tls match the member's client URLs, as `quorate init --from HOST` does";
+  }
+  if (/x509: |tls: |open \S+: (no such file|permission denied)/.test(failed.err)) {
+    return `${set("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
+      "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
+  }
+  // A member that hangs may still serve its metrics, but then etcdctl runs into its deadline.
+  return leaderless === "no" && failed.code !== "timedOut" && !/deadline|timed out|learner/i.test(failed.err)
+    ? "make `etcdctl endpoint status` work on the host with the credentials in options.tls and options.ctlEnv"
+    : undefined;
+}

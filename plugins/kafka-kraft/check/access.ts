@@ -1,0 +1,47 @@
+/**
+ * Reads whether a controller has no leader (S19), and what Quorate needs in order to query it.
+ *
+ * @module
+ */
+import { type Asks, outputOf, type ServiceView, type Tri } from "quorate";
+import type { Unsupported } from "../details.ts";
+import { ERRORS } from "../wire/errors.ts";
+import type { Answers } from "./answers.ts";
+
+export function accessOf(
+  asks: Asks,
+  answers: Answers,
+  unsupported: Unsupported | undefined,
+): Pick<ServiceView, "leaderless" | "toQuery"> {
+  const toQuery = toQueryOf(asks, answers, unsupported);
+  return { leaderless: leaderlessOf(asks, answers), ...toQuery !== undefined && { toQuery } };
+}
+
+/**
+ * From Kafka 4.0 on, a follower that cannot win a pre-vote keeps naming its last leader for ever. That name does not count if the
+ * named controller denies that it leads, or accepts no connection from the follower's host. A controller that does lead names itself,
+ * so it is never taken for leaderless.
+ */
+function leaderlessOf(asks: Asks, { own, first }: Answers): Tri {
+  if (own === undefined || own.error !== 0) return "unknown";
+  if (own.leader === undefined || first === ERRORS.NOT_LEADER_OR_FOLLOWER) return "yes";
+  const namesItself = outputOf(asks.disk)?.includes(` ${own.leader}:`);
+  const connection = outputOf(asks["leader-port"])?.trim();
+  return !namesItself && connection && connection !== "open" ? "yes" : "no";
+}
+
+/** Undefined if the controller answers, is starting, or may hang. */
+function toQueryOf(
+  { quorum }: Asks,
+  { own }: Answers,
+  unsupported: Unsupported | undefined,
+): string | undefined {
+  if (quorum === undefined) return undefined;
+  if (quorum.code === 126 || quorum.code === 127) return "install bash";
+  if (quorum.err.includes("python3")) return "install python3";
+  if (unsupported?.what === "listenerSecurity" || unsupported?.what === "idleInterval") {
+    return unsupported.unblock;
+  }
+  const hidesListener = unsupported?.what === "listener" || unsupported?.what === "unreadable";
+  return own === undefined && hidesListener ? unsupported.unblock : undefined;
+}

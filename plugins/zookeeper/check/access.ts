@@ -1,0 +1,55 @@
+/**
+ * Reads whether a server says that it has no leader (S19), and what Quorate needs in order to query it.
+ *
+ * @module
+ */
+import { type Asks, outputOf, type ServiceView, type Tri } from "quorate";
+import type { ZooKeeperOptions } from "../options.ts";
+import { NO_LOGIN } from "./sasl_login.ts";
+
+export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceView, "leaderless" | "toQuery"> {
+  const toQuery = toQueryOf(asks, options);
+  return { leaderless: leaderlessOf(asks), ...toQuery !== undefined && { toQuery } };
+}
+
+/** A server is read-only only while it has no leader. A standalone server accepts writes. */
+function leaderlessOf(asks: Asks): Tri {
+  const answer = outputOf(asks["other-srvr"] ?? asks.srvr) ?? "";
+  if (/is not currently serving requests|^Mode: read-only$/m.test(answer)) return "yes";
+  return /^Mode: (leader|follower|observer|standalone)$/m.test(answer) ? "no" : "unknown";
+}
+
+/** The server's client port, if the config has another one. */
+export const otherPortIn = (asks: Asks): string | undefined =>
+  asks["other-srvr"] && /:(\d+) /.exec(outputOf(asks["other-endpoint"]) ?? "")?.[1];
+
+const set = (option: string, value: string): string =>
+  `set options.${option} to ${value} (with --from: --option ${option}=${value})`;
+
+/** Undefined if the server answers, or may hang. */
+function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): string | undefined {
+  const { srvr, read } = asks, port = otherPortIn(asks);
+  if (port !== undefined) return set("clientPort", port);
+  if (srvr === undefined || srvr.code === "timedOut") return undefined;
+  if (srvr.code === 126 || srvr.code === 127) return `install ${clientTls ? "openssl" : "bash"}`;
+  if (srvr.out.includes("not in the whitelist")) return `add srvr to 4lw.commands.whitelist in ${config}`;
+  if (read?.code === NO_LOGIN) {
+    return `put a login that the servers accept into the Client section of ${clientSasl}`;
+  }
+  const settings = outputOf(asks.config) ?? "";
+  if (
+    read !== undefined && read.code !== "timedOut" && clientSasl === undefined && NEEDS_LOGIN.test(settings)
+  ) {
+    return `write a JAAS file with a Client section on each host, and ${set("clientSasl", "/PATH")}`;
+  }
+  if (leaderlessOf(asks) !== "unknown" || /Connection refused/.test(srvr.err)) return undefined;
+  if (clientTls) {
+    return `check options.clientTls, and that ssl.trustStore.location and ssl.keyStore.location in ${config} name ` +
+      "the server's CA, and a certificate that the server accepts";
+  }
+  return /^\s*secureClientPort\b/m.test(settings)
+    ? `if options.clientPort is the server's secureClientPort, ${set("clientTls", "true")}`
+    : undefined;
+}
+
+const NEEDS_LOGIN = /^\s*(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[\s=:]+true/im;

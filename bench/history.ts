@@ -9,7 +9,7 @@ import { readHistory } from "../src/features/history/read.ts";
 import { historyText } from "../src/features/history/report.ts";
 import { historyHtml, timelineHtml } from "../src/features/status/html/timeline.ts";
 import { ink } from "../src/report/lines.ts";
-import { cluster, CRASHED, Night, OUTAGE } from "../test/unit/features/history/kit.ts";
+import { cluster, CRASHED, Night, OUTAGE } from "../test/files/features/history/kit.ts";
 import { tempFolder } from "../test/unit/temp_folder.ts";
 import type { Row } from "./rows.ts";
 

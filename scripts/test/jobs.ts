@@ -40,7 +40,7 @@ const groups: Readonly<Record<string, Group>> = {
   types: { args: ["check", "-q", "--doc"] },
   // Alone, because only then must every refusal have advice; see src/cli/strict_refusals.ts.
   advice: { args: ["check", "-q", "src/main.ts"] },
-  unit: { args: together, each: ["test/unit", "test/golden", "test/property"] },
+  unit: { args: together, each: ["test/unit", "test/files", "test/local", "test/golden", "test/property"] },
   doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },
   sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner"), SIMULATED] },
   exe: { args: test, each: filesIn("test/exe"), real: true },

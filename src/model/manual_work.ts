@@ -1,6 +1,6 @@
 /**
  * The conditions under which work by hand is as safe as Quorate's own steps. No rule checks what an operator does, so advice that
- * stops, starts or adds a member, or that takes its data away, states them. test/unit/manual_work_test.ts enforces that.
+ * stops, starts or adds a member, or that takes its data away, states them. test/files/manual_work_test.ts enforces that.
  *
  * @module
  */

@@ -10,7 +10,7 @@ import { directory } from "../../src/features/backup/copy_to_directory.ts";
 import { localBackups, readRecord } from "../../src/features/backup/records.ts";
 import { reasonOf } from "../../src/state/state_error.ts";
 import { sshFleet } from "../../src/ssh/mod.ts";
-import { manager } from "../unit/features/backup/manager.ts";
+import { manager } from "../files/features/backup/manager.ts";
 
 const [lab, host = "", small = ""] = Deno.args, MIB = 1024 ** 2;
 const ssh = { user: "root", identityFiles: [`${lab}/id_ed25519`], knownHosts: [`${lab}/known_hosts`] };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { underLimits } from "../../src/cli/installed_timer.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 import { units } from "../../src/features/schedule/systemd.ts";
-import { inFolder } from "../unit/cli/run.ts";
+import { inFolder } from "../files/cli/run.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 

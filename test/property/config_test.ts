@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { parseConfig } from "../../src/config/read.ts";
 import { renderProblem } from "../../src/config/error_text.ts";
 import { forAll } from "./for_all.ts";
-import { configFormat } from "../unit/config/plugins.ts";
+import { configFormat } from "../files/config/plugins.ts";
 
 const examples = new URL("../../examples/", import.meta.url);
 const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>

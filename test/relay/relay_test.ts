@@ -4,7 +4,7 @@ import { createHash, createHmac, createPrivateKey, pbkdf2Sync, X509Certificate }
 import { fileURLToPath } from "node:url";
 import { must } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
-import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "../unit/kafka-kraft/mock_kafka.ts";
+import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "../local/kafka-kraft/mock_kafka.ts";
 import { tempFolder } from "../unit/temp_folder.ts";
 
 await provide({

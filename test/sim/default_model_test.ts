@@ -14,7 +14,7 @@ import { Random } from "../../src/sim/random.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { bound } from "../../src/authoring/testing/subject.ts";
-import { Author, configOf } from "../unit/authoring/load/author.ts";
+import { Author, configOf } from "../files/authoring/load/author.ts";
 import { etcdOnFive } from "./subject.ts";
 
 const example = new URL("../../examples/metad/", import.meta.url).pathname;

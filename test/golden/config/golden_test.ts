@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblem } from "../../../src/config/error_text.ts";
-import { configFormat } from "../../unit/config/plugins.ts";
+import { configFormat } from "../../files/config/plugins.ts";
 
 // Not `.yaml`: the formatter would mend what is wrong on purpose.
 const here = new URL("./", import.meta.url);

@@ -1,0 +1,97 @@
+/** Runs command lines in a folder of their own: in this process, or as a process of their own where that is the point. */
+import { runLine } from "../../../src/cli/main.ts";
+import { aroundNobody, piped } from "../../unit/cli/around.ts";
+
+/** How the executable is started. */
+export const program = [
+  Deno.execPath(),
+  "run",
+  "-A",
+  "--no-check",
+  new URL("../../../src/main.ts", import.meta.url).pathname,
+] as const;
+
+export interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+export interface Folder {
+  readonly dir: string;
+  /** In this process. */
+  run(...args: readonly string[]): Promise<Ran>;
+  /** As a user does: a process with its rights, its streams and its exit code. */
+  execute(...args: readonly string[]): Promise<Ran>;
+  start(...args: readonly string[]): Deno.ChildProcess;
+  write(name: string, text: string): Promise<void>;
+}
+
+/** A folder with nothing in it, and an environment that names no other. */
+export async function inFolder(
+  test: (folder: Folder) => Promise<void>,
+  env: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  const dir = await Deno.makeTempDir();
+  const own = { HOME: dir, QUORATE_STATE: `${dir}/state`, ...env };
+  const [deno, ...before] = program;
+  const command = (args: readonly string[]): Deno.Command =>
+    new Deno.Command(deno, {
+      args: [...before, ...args],
+      cwd: dir,
+      clearEnv: true,
+      env: {
+        PATH: Deno.env.get("PATH") ?? "",
+        DENO_DIR: Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`,
+        ...own,
+      },
+      stdin: "null",
+      stdout: "piped",
+      stderr: "piped",
+    });
+  try {
+    await test({
+      dir,
+      async run(...args) {
+        let out = "", err = "";
+        const around = aroundNobody(piped((text) => out += text), piped((text) => err += text), dir, own);
+        const code = await runLine(args, around);
+        return { code, out, err };
+      },
+      async execute(...args) {
+        const { code, stdout, stderr } = await command(args).output();
+        return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };
+      },
+      start: (...args) => command(args).spawn(),
+      write: (name, text) => Deno.writeTextFile(`${dir}/${name}`, text),
+    });
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+}
+
+/** Registers tests that each run in an empty folder. */
+export const emptyFolder = {
+  test: (name: string, test: (folder: Folder) => Promise<void>): void =>
+    Deno.test(name, () => inFolder(test)),
+};
+
+/** Registers tests that each run in a folder whose quorate.yaml is `unreachable`. */
+export const withConfig = {
+  test: (name: string, test: (folder: Folder) => Promise<void>): void =>
+    emptyFolder.test(name, async (folder) => {
+      await folder.write("quorate.yaml", unreachable);
+      await test(folder);
+    }),
+};
+
+/** Three nodes that nobody answers for: port 1 of this host is closed. */
+export const unreachable = `version: 1
+ssh: { user: nobody, port: 1, connectTimeout: 2s }
+nodes:
+  n1: { host: 127.0.0.1 }
+  n2: { host: 127.0.0.2 }
+  n3: { host: 127.0.0.3 }
+  n4: { host: 127.0.0.4 }
+services:
+  metadata: { plugin: etcd, members: [n1, n2, n3], policy: { stabilize: 100ms } }
+`;

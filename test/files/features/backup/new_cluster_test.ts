@@ -1,0 +1,169 @@
+/** Backups survive a cluster that was rebuilt or emptied. */
+import assert from "node:assert/strict";
+import { backupsForbid } from "../../../../src/engine/facts/backups_check.ts";
+import { applyService } from "../../../../src/engine/apply.ts";
+import { checkReadOnly } from "../../../../src/engine/read_only_check.ts";
+import { besideBackups, confirmationOf } from "../../../../src/rules/s01_backups.ts";
+import { listCopies } from "../../../../src/features/backup/copies.ts";
+import { existingBackups } from "../../../../src/features/backup/search_before_bootstrap.ts";
+import type { Contents } from "../../../../src/features/backup/rebuilt_cluster.ts";
+import { localBackups } from "../../../../src/features/backup/records.ts";
+import { doubtAboutNewest } from "../../../../src/features/backup/restore_choice.ts";
+import { restorePoints, surplusSnapshots } from "../../../../src/features/backup/restore_points.ts";
+import { target } from "../../../unit/core_samples.ts";
+import { World } from "../../../unit/engine/world.ts";
+import { DAY, manager } from "./manager.ts";
+
+const at = (revision: number, more: Contents = {}): Contents => ({ revision: `${revision}`, ...more });
+const first = (at: number, digest: string): Contents => ({ landmarks: { 2: { at, digest } } });
+
+/** Takes a backup a day, and retains one. Returns the revisions that are left, and why `restore` would ask. */
+async function after(...days: readonly Contents[]) {
+  using m = manager({ retain: { last: 1, daily: 0, weekly: 0 } });
+  for (const { clusterId = "same", ...contents } of days) {
+    Object.assign(m.world, { clusterId, contents, nowMs: m.world.nowMs + DAY });
+    assert.equal(await m.run(), 0);
+  }
+  const { copies } = await listCopies(m.backups);
+  const points = await restorePoints([], [], copies, m.backups.readSnapshot, m.world.nowMs);
+  assert.deepEqual(
+    localBackups(m.backups).map(({ name }) => name).sort(),
+    points.map(({ name }) => name).sort(),
+  );
+  const left = points.map(({ revision }) => Number(revision)).toReversed();
+  return { left, doubt: doubtAboutNewest(points, [], m.world.nowMs), warnings: m.warnings };
+}
+
+Deno.test("one cluster's backups expire, also across a compaction, and the newest is the default", async () => {
+  const end = await after(at(50, first(2, "a")), at(50, first(2, "a")), at(90, first(70, "b")));
+  assert.deepEqual(end, { left: [90], doubt: undefined, warnings: [] });
+});
+
+Deno.test("a cluster that was rebuilt with the same id expires only its own backups, however far it grows", async () => {
+  const { left, doubt, warnings } = await after(at(50), at(1), at(20), at(70), at(90));
+  assert.deepEqual(left, [50, 1, 90]);
+  assert.match(
+    doubt ?? "",
+    /was rebuilt.*before that, add --snapshot backup-20270102\S+ \(96 h 0 min old, revision 50/,
+  );
+  assert.equal(warnings.length, 1);
+});
+
+Deno.test("a rebuilt cluster is recognized if it has overtaken the old one before its first backup", async () => {
+  for (const old of [first(2, "old"), first(40, "compacted")]) {
+    const { left, doubt } = await after(
+      at(50, old),
+      at(60, first(2, "new")),
+      at(70, first(65, "x")),
+      at(80, first(75, "y")),
+    );
+    assert.deepEqual([left, doubt !== undefined], [[50, 60, 80], true]);
+  }
+});
+
+Deno.test("deleted keys keep the last full backup, but a number that goes up and down keeps nothing for good", async () => {
+  const keys = (...counts: number[]) => after(...counts.map((entries, i) => at(i + 1, { entries })));
+  const { left, doubt } = await keys(800, 0, 3, 5);
+  assert.deepEqual(left, [1, 4]);
+  assert.match(doubt ?? "", /was emptied.*800 keys.*5 keys/);
+  assert.deepEqual((await keys(800, 0, 700, 0, 900)).left, [5]);
+});
+
+Deno.test("a cluster with another id is the default only if it was recovered or restored", async () => {
+  assert.ok((await after(at(50), at(90, { clusterId: "new" }))).doubt);
+  const restored = await after(at(50), at(1), at(2e13, { clusterId: "new", recovered: true }));
+  assert.deepEqual([restored.left, restored.doubt], [[50, 1, 2e13], undefined]);
+});
+
+Deno.test("a restored cluster that was emptied before its first backup is not the default", async () => {
+  const restored = (entries: number) =>
+    after(at(50, { entries: 800 }), at(2e13, { clusterId: "new", recovered: true, entries }));
+  assert.match((await restored(0)).doubt ?? "", /was emptied.*800 keys.*0 keys/);
+  assert.equal((await restored(790)).doubt, undefined);
+});
+
+Deno.test("a clock that is behind does not choose the default of restore", () => {
+  // Each pair is a day and a revision, in the order of `restorePoints`. The clock shows day 5.
+  const doubt = (...pairs: readonly (readonly [number, number])[]) =>
+    doubtAboutNewest(
+      pairs.map(([day, n]) => ({ ...at(n), name: `s${day}`, takenMs: day * DAY })),
+      [],
+      5 * DAY,
+    );
+  assert.match(
+    doubt([4, 50], [9, 90]) ?? "",
+    /clock.*--snapshot s9 \(dated 96 h 0 min ahead.*--snapshot s4 /,
+  );
+  assert.match(doubt([9, 1], [8, 90]) ?? "", /was rebuilt.*before that, add --snapshot s8 /);
+  assert.equal(doubt([9, 90], [8, 50]), undefined);
+  // The clock was ahead once, long ago.
+  assert.equal(doubt([4, 50], [9, 20]), undefined);
+});
+
+Deno.test("the snapshot of a change does not hide that the cluster was emptied or replaced before it", () => {
+  for (const later of [{ clusterId: "a", entries: 0 }, { clusterId: "b", entries: 9 }]) {
+    const points = [at(30), at(20, later), at(10, { clusterId: "a", entries: 9 })]
+      .map((contents, i) => ({ ...contents, name: `s${i}`, takenMs: 9 - i }));
+    assert.match(doubtAboutNewest(points, [], 10) ?? "", /before that, add --snapshot s2 /);
+  }
+});
+
+Deno.test("a target that cannot be listed leaves restore without a default", () => {
+  const doubt = doubtAboutNewest([{ name: "backup-1", takenMs: 0 }], ["s3://b"], 1_000);
+  assert.match(doubt ?? "", /s3:\/\/b cannot be listed.*--snapshot backup-1/);
+});
+
+Deno.test("the snapshots of a rebuilt cluster's changes do not replace those of the old one", async () => {
+  using m = manager();
+  const surplus = async (...sizes: number[]) => {
+    const paths = sizes.map((size) => `${m.share}/${size}`);
+    sizes.forEach((size) => Deno.writeFileSync(`${m.share}/${size}`, new Uint8Array(size)));
+    const read = ({ size }: { size: number }) =>
+      Promise.resolve({ revision: BigInt(size), hash: "", damage: undefined });
+    return (await surplusSnapshots(paths, 2, read)).map((path) => sizes[paths.indexOf(path)]);
+  };
+  assert.deepEqual(await surplus(9, 8, 7, 6), [7, 6]);
+  assert.deepEqual(await surplus(9, 8, 2, 1, 7, 6), [2]);
+});
+
+Deno.test("a bootstrap is confirmed by the name of the newest backup, and only until there is a newer one", async () => {
+  using m = manager();
+  const search = () => existingBackups(m.backups.folder, m.backups);
+  assert.equal(besideBackups("metadata", await search()), undefined);
+  await m.run();
+  Deno.removeSync(m.backups.folder, { recursive: true });
+  const word = confirmationOf(await search());
+  assert.match(
+    besideBackups("metadata", await search(), "yes")?.evidence ?? "",
+    /1 backup; the newest is backup-\S+ in \S+share/,
+  );
+  assert.equal(besideBackups("metadata", await search(), word), undefined);
+  m.world.nowMs += DAY;
+  await m.run();
+  assert.equal(besideBackups("metadata", await search(), word)?.rule, "S1");
+  Deno.removeSync(m.backups.folder, { recursive: true });
+  Deno.removeSync(m.share, { recursive: true });
+  assert.match(
+    besideBackups("metadata", await search())?.evidence ?? "",
+    /may have backups, and cannot be listed/,
+  );
+});
+
+Deno.test("status and apply refuse a bootstrap beside backups, and finish one that has a quorum", async () => {
+  const existing = { found: [{ name: "backup-1", takenMs: 0, place: "/mnt" }], unlisted: [] };
+  const world = new World(target("n1 n2 n3", "n1 n2 n3"), "");
+  const run = {
+    ...world.run,
+    outside: { ...world.run.outside, existingBackups: () => Promise.resolve(existing) },
+  };
+  const { verdict } = await checkReadOnly(run);
+  assert.equal(verdict.kind === "refused" && verdict.refusals[0]?.reason?.kind, "backupsExist");
+  const { outcome } = await applyService(run, (h) => world.events.push(h), world.stop.signal);
+  assert.deepEqual([outcome, world.refusedBy()], ["refused", ["S1"]]);
+  assert.equal(
+    (await checkReadOnly({ ...run, request: { do: "bootstrap", despite: "backup-1" } })).verdict.kind,
+    "change",
+  );
+  const { seen } = await checkReadOnly(new World(target("n1 n2 n3", "n1 n2 n3"), "n1 n2 n3").run);
+  assert.equal(await backupsForbid(run, { case: "bootstrap", nodes: [], token: "" }, seen), undefined);
+});

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import type { Happening } from "../../../src/model/event.ts";
+import { ink } from "../../../src/report/lines.ts";
+import { type Live, liveList } from "../../../src/report/run_checklist.ts";
+import { golden } from "./golden.ts";
+import { events, runs } from "../../unit/report/samples.ts";
+
+const quietly = { verbose: false, unicode: true };
+const big = { columns: 80, rows: 24 };
+const draw = (live: Live, now: number, size = big): string => ink(live.render(now, size), false);
+/** A list that has heard the first events of a converging run from each of these services. */
+function after(count: number, services: readonly string[] = ["metadata"], options = quietly): Live {
+  const live = liveList(options);
+  for (const name of services) {
+    events(name, runs.converged.slice(0, count)).forEach((e, i) => live.onEvent(e, i * 1000));
+  }
+  return live;
+}
+
+function film(run: readonly Happening[], options = quietly): string {
+  const live = liveList(options);
+  return events("metadata", run).map((event, i) => {
+    const stays = ink(live.onEvent(event, i * 1000), false);
+    return `=== ${event.event}\n${stays}--- below\n${draw(live, i * 1000 + 500)}`;
+  }).join("");
+}
+
+for (const [name, run] of Object.entries(runs)) {
+  Deno.test(`the live list of a run that is ${name} is as it was`, () =>
+    golden(`events/${name}.live.txt`, film(run)));
+}
+
+Deno.test("a running step shows how long it takes and why it waits", () => {
+  const live = after(8);
+  assert.match(draw(live, 8_250), /start:n4 {2}2\.\d s — n4 is not healthy yet/);
+});
+
+Deno.test("time alone moves the spinner", () => {
+  const live = after(5);
+  assert.notEqual(draw(live, 10_000), draw(live, 10_100));
+});
+
+Deno.test("services that do not fit with their steps take a line each", () => {
+  const live = after(5, ["a", "b", "c"]);
+  const lines = draw(live, 5_000, { columns: 80, rows: 6 }).trimEnd().split("\n");
+  assert.equal(lines.length, 3);
+  assert.match(lines[1] ?? "", /b: add n4 2\/4 register-learner/);
+});
+
+Deno.test("services that do not fit at all are counted", () => {
+  const live = after(5, Array.from({ length: 9 }, (_, i) => `s${i}`));
+  const lines = draw(live, 5_000, { columns: 80, rows: 6 }).trimEnd().split("\n");
+  assert.equal(lines.length, 5);
+  assert.equal(lines.at(-1), "… and 5 more services");
+});
+
+Deno.test("nothing is left below when every run has ended", () => {
+  const live = after(runs.converged.length, Object.keys(runs));
+  assert.equal(draw(live, 99_000), "");
+});
+
+Deno.test("without unicode the signs are ASCII", () => {
+  const live = after(5, ["metadata"], { ...quietly, unicode: false });
+  assert.match(draw(live, 5_000), /^[-|/\\] metadata: .*\n {2}- stage:n4 .*\n {2}[-|/\\] register-learner/);
+});
+
+Deno.test("a failed step is shown with the block that says what to do", () => {
+  const shown = film(runs.failed);
+  assert.match(shown, /✗ register-learner {2}1 min 1 s/);
+  assert.match(shown, /fix {4}see the service's log on n1/);
+});

@@ -1,0 +1,192 @@
+/** What `init --from` says about servers, and that it judges a setting by its effect. */
+import assert from "node:assert/strict";
+import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
+import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
+import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
+import { answered } from "../../unit/node/host.ts";
+import { recorded } from "../../unit/zookeeper/options.ts";
+
+const SESSION = (await recorded("leader")).read?.out ?? "";
+
+interface Server {
+  readonly variables?: string;
+  readonly flags?: string;
+  readonly config?: string;
+  readonly session?: string;
+  readonly foreign?: string;
+  readonly folder?: number;
+  readonly alone?: boolean;
+}
+
+/** Server `id` of three, with a wildcard in its own line. */
+function host(
+  id: number,
+  { variables = "", flags = "", config = "", session = SESSION, foreign = "", folder = 0, alone }: Server =
+    {},
+): FoundHost {
+  const texts = {
+    started:
+      `${variables}\n--\njava\n${flags}\n-cp\n/zk.jar\norg.apache.zookeeper.server.quorum.QuorumPeerMain\n/etc/zk/zoo.cfg\n`,
+    file: "/etc/zk/zoo.cfg\n",
+    config: `dataDir=/srv/zk\nclientPort=2181\n${config}`,
+    myid: `${id}\n`,
+    unit: "User=zk\n",
+    lists: (alone ? [] : [1, 2, 3]).map((i) =>
+      `server.${i}=${i === id ? "0.0.0.0" : `10.0.0.${i}`}:2888:3888\n`
+    ).join(""),
+    session,
+    foreign,
+  };
+  const asks = Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.7`, answered(text)]));
+  return {
+    name: `n${id}`,
+    member: undefined,
+    asks: { ...asks, "folder.7": answered("", folder), processes: answered("7 host zk.service\n") },
+  };
+}
+const said = (...hosts: readonly FoundHost[]): string =>
+  adoptZooKeeper.read(hosts, {}).remarks.map((r) => `${r.kind}: ${r.what}\n${r.now}\n`).join("");
+
+Deno.test("a server with a wildcard in its own line is where the others list it", () => {
+  const alone = adoptZooKeeper.read([host(1)], {});
+  assert.deepEqual([alone.addresses, alone.peers, alone.options.length], [[undefined], [
+    "10.0.0.2",
+    "10.0.0.3",
+  ], 1]);
+  assert.deepEqual(adoptZooKeeper.read([host(1), host(2)], {}).addresses, ["10.0.0.1", "10.0.0.2"]);
+  assert.match(said(host(1)), /Leave reconfigEnabled off/);
+});
+
+Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {
+  const config = "dynamicConfigFile=/etc/zk/servers";
+  assert.match(
+    said(host(1, { config }), host(2), host(3, { config })),
+    /^stop: n1, n3: its list of servers.*\nwrite the servers .* on n1, n3: one at a time, the leader last.*\n$/,
+  );
+  assert.match(
+    said(host(1, { config }), host(2, { session: "" })),
+    /\ndo not restart a working server until all servers are serving; .* for n2, 10\.0\.0\.3\. Then write/,
+  );
+  assert.match(
+    withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),
+    /^choose a time when clients can wait/,
+  );
+});
+
+Deno.test("a setting counts wherever it is given, and only the value that takes effect counts", () => {
+  const flag = (value: string): string => `-Dzookeeper.sessionRequireClientSASLAuth=${value}`;
+  const isStopped = (server: Server): boolean => said(host(1, server)).startsWith("stop:");
+  assert.ok(isStopped({ variables: `JAVA_TOOL_OPTIONS=${flag("true")}` }));
+  assert.ok(isStopped({ variables: `_JAVA_OPTIONS=${flag("true")}`, flags: flag("false") }));
+  assert.ok(!isStopped({ flags: `${flag("true")}\n${flag("false")}` }));
+  assert.ok(!isStopped({ flags: flag("true"), config: "sessionRequireClientSASLAuth=false" }));
+  assert.ok(!isStopped({ config: "peerType=observer" }), "the list makes it a voter");
+  assert.match(said(host(1)), /db\.autocreate/);
+  assert.doesNotMatch(said(host(1, { flags: "-Dzookeeper.db.autocreate=false" })), /db\.autocreate/);
+  assert.doesNotMatch(said(host(1, { flags: "-Dzookeeper.4lw.commands.whitelist=*" })), /four-letter/);
+});
+
+Deno.test("what would block a later repair is reported at once", () => {
+  assert.match(
+    said(host(1, { foreign: "backup.tar" })),
+    /^stop: n1: .*backup\.tar\nmove these files out of \/srv\/zk\n$/,
+  );
+  assert.match(
+    said(host(1, { config: "reconfigEnabled=true", folder: 1 })),
+    /run `chown zk \/etc\/zk` on n1/,
+  );
+  assert.doesNotMatch(said(host(1, { folder: 1 })), /chown/, "a static ensemble writes nothing there");
+});
+
+Deno.test("a set-up that can be read but not changed safely gets a read-only config", () => {
+  const kinds = (...hosts: readonly FoundHost[]) => said(...hosts).match(/^(stop|readOnly): .*/gm) ?? [];
+  assert.match(
+    kinds(host(1, { config: "dataLogDir=/srv/zk/log", foreign: "log" })).join(),
+    /^readOnly: .* are nested[^,]*, but[^,]*$/,
+  );
+  assert.match(
+    kinds(host(1, { config: "clientPortAddress=127.0.0.1" })).join(),
+    /^readOnly: n1: it serves clients only at 127/,
+  );
+  assert.match(
+    kinds(host(1), host(2, { config: "clientPort=2182" })).join(),
+    /^readOnly: the ports differ.* n2 2182/,
+  );
+  assert.deepEqual(
+    kinds(host(1, { config: "snapshot.compression.method=gz\nlocalSessionsEnabled=true" })),
+    [],
+  );
+  const { options: [options], nodeOptions } = adoptZooKeeper.read([
+    host(1),
+    host(2, { config: "dataDir=/d" }),
+  ], {});
+  assert.deepEqual([options?.dataDir, nodeOptions], ["/srv/zk", [{ n2: { dataDir: "/d" } }]]);
+});
+
+// https://github.com/dimagi/commcare-cloud/pull/3439
+Deno.test("a standalone server is advised to become an ensemble of one, which serves without others", () => {
+  const advice = said(host(1, { alone: true }));
+  assert.match(
+    advice,
+    /ensemble of one server.* 1 into \/srv\/zk\/myid.*standaloneEnabled=false.*List no other server/,
+  );
+  assert.doesNotMatch(said(host(1, { alone: true }), host(2)), /ensemble of one/, "another server lists it");
+});
+
+/** Server `id` of three, which is stopped and has no data. The list gives its host that id, and has the client ports. */
+function failed(id: number, myid: string, more: Readonly<Record<string, string>> = {}): FoundHost {
+  const { asks = {}, ...rest } = host(id, { session: "" });
+  const lists = [1, 2, 3].map((i) => `server.${i}=n${i}:2888:3888:participant;n${i}:2181\n`).join("");
+  const texts = { config: "dataDir=/srv/zk\n", lists, myid, here: `${id}\n`, ...more };
+  return {
+    ...rest,
+    asks: {
+      ...Object.fromEntries(Object.entries(asks).map(([name, asked]) => [name.replace(".7", ".01"), asked])),
+      ...Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.01`, answered(text)])),
+      processes: answered(""),
+      stopped: answered("01 host zk.service wanted\n"),
+    },
+  };
+}
+
+// https://github.com/ansible-middleware/amq_streams/issues/100 and https://github.com/peelframework/peel/issues/63
+Deno.test("a server with a wrong or missing myid is given the id of its line, and no other advice", () => {
+  for (const myid of ["0\n", ""]) {
+    const advice = said(...[1, 2, 3].map((id) => failed(id, myid && id + myid)));
+    assert.deepEqual(
+      [...advice.matchAll(
+        /^stop: (.*?): .*\nwrite (\d) into \/srv\/zk\/myid.*, and start ZooKeeper there\n/gm,
+      )]
+        .map(([, name, id]) => `${name} ${id}`),
+      ["n1 1", "n2 2", "n3 3"],
+    );
+    assert.doesNotMatch(advice, /no port|one at a time/);
+  }
+  for (const wiped of [failed(2, ""), failed(2, "", { epochs: "0 0\n" })]) {
+    assert.match(
+      said(failed(1, "1\n", { epochs: "3 3\n" }), wiped),
+      /write 2 .* only while they have a quorum/,
+    );
+  }
+});
+
+// https://github.com/31z4/zookeeper-docker/issues/115
+Deno.test("without a quorum, a stopped server with another server's id is given the id of its line", () => {
+  assert.match(
+    said(host(1, { session: "" }), failed(2, "1\n"), failed(3, "1\n")),
+    /^stop: n2: .* has the id 1, .*\nwrite 2 into .*\nstop: n3: .*\nwrite 3 into .*\n$/,
+  );
+  assert.doesNotMatch(said(host(1), failed(2, "1\n"), host(3)), /has the id 1/, "the node check reports it");
+});
+
+// https://github.com/sleighzy/ansible-zookeeper/issues/26
+Deno.test("servers that run standalone with one key for all lines are not joined without a warning", () => {
+  const { asks, ...rest } = host(2);
+  const lists = answered("server.1=n1:2888:3888\nserver.1=n2:2888:3888\n");
+  const alone = { ...rest, asks: { ...asks, "lists.7": lists, "session.7": answered("", 6) } };
+  assert.deepEqual(adoptZooKeeper.read([alone], {}).peers, ["n1", "n2"]);
+  assert.match(
+    said(alone),
+    /^stop: n2: it runs as a standalone server: all 2 .* diverged .*\nstop the clients.*\n$/,
+  );
+});

@@ -1,0 +1,45 @@
+/** A host of a monitor without Ceph: what its tools would say is given by the test. */
+import { cephMonShell } from "../../../plugins/ceph-mon/shell.ts";
+import { nodeShell } from "../../../src/node/shell.ts";
+import type { Host } from "../../unit/node/host.ts";
+
+/** The stand-ins for Ceph's tools are in a private folder, so the caller runs them in place of the user ceph. */
+const AS_CALLER = "quorate_set_user() { quorate_become=''; }";
+
+export const run = (host: Host, text: string) =>
+  host.sh(
+    `${nodeShell.replaceAll("/var/lib/ceph", host.path("ceph"))}\n${
+      cephMonShell.replaceAll("/etc/ceph", host.path("etc")).replaceAll("/var/lib/ceph", host.path("ceph"))
+        .replaceAll("/run", host.path("run"))
+    }\n${AS_CALLER}\n${text}\n`,
+  );
+
+/** A store with these numbers in it, as Ceph's own tool reads them. */
+export function store(host: Host, dir: string, numbers: Readonly<Record<string, bigint>>): string {
+  host.write("run/none", "");
+  host.write(`${dir}/store.db/CURRENT`, "MANIFEST-000001\n");
+  for (const [key, value] of Object.entries(numbers)) {
+    host.write(`${dir}/store.db/${key}`, new Uint8Array(new BigUint64Array([value]).buffer));
+  }
+  host.program(
+    "ceph-kvstore-tool",
+    `[ "$3" = get ] && [ ! -e "$2/broken" ] || { echo "Corruption: bad block" >&2; exit 1; }
+[ -e "$2/$4-$5" ] || { echo "($4, $5) does not exist" >&2; exit 1; }
+cp "$2/$4-$5" "$7"
+`,
+  );
+  return host.path(dir);
+}
+
+/** The map of the monitors, as Ceph's own tool prints it. */
+export const list = (host: Host, monitor: string) =>
+  host.program(
+    "monmaptool",
+    `[ "$1" = --print ] || { echo "map already contains it" >&2; exit 1; }
+cat <<'END'
+fsid 9b346361-520e-44df-a74a-b98a27d6d72e
+created 2026-12-23T16:11:10.262073+0000
+0: [v2:10.0.0.11:3300/0,v1:10.0.0.11:6789/0] ${monitor}
+END
+`,
+  );

@@ -1,0 +1,26 @@
+/** What `forget` asks for before it touches anything. */
+import assert from "node:assert/strict";
+import { withConfig } from "../../files/cli/run.ts";
+
+withConfig.test("forget asks a person; without a terminal it wants --yes, and an id that is one", async ({ run }) => {
+  const ask = await run("forget", "metadata", "--cluster-id", "c1");
+  assert.deepEqual([ask.code, ask.err], [
+    64,
+    "quorate: forget asks for confirmation on a terminal; without a terminal, add --yes\n",
+  ]);
+  for (const id of ["", "c 1", "../x", "c1\n"]) {
+    assert.equal((await run("forget", "metadata", "--yes", "--cluster-id", id)).code, 64, id);
+  }
+  assert.equal((await run("forget", "metadata", "--yes")).code, 64);
+  assert.equal((await run("forget", "--yes", "--cluster-id", "c1")).code, 64);
+  assert.match(
+    (await run("forget", "metdata", "--yes", "--cluster-id", "c1")).err,
+    /did you mean metadata/,
+  );
+});
+
+withConfig.test("hosts that cannot be asked may hold the cluster: nothing is taken away", async ({ run }) => {
+  const { code, out, err } = await run("forget", "metadata", "--yes", "--cluster-id", "c1");
+  assert.deepEqual([code, out], [3, ""]);
+  assert.match(err, /^metadata: nothing was deleted\n {2}S24 {4}n1 cannot be checked: /);
+});

@@ -1,0 +1,114 @@
+/** A host that no longer has the address of its member. n1's new address is 10.9.0.11. */
+import assert from "node:assert/strict";
+import {
+  lastingAddress,
+  readdress,
+  readStale,
+  staleKeys,
+  staleSettings,
+} from "../../../plugins/etcd/settings/address_change.ts";
+import type { EtcdSettings } from "../../../plugins/etcd/settings/sources.ts";
+import type { HostNode } from "../../../src/model/node.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
+import { n1 } from "../../unit/node/host.ts";
+import { EtcdHost } from "./host.ts";
+import { options } from "../../unit/etcd/options.ts";
+import { member, seeing } from "../../unit/etcd/sample_member.ts";
+
+const OLD = "10.1.0.11";
+const staleOf = (told: EtcdSettings, recorded: string, has = "127.0.0.1\n10.9.0.11\n", node: HostNode = n1) =>
+  readStale({ addresses: { code: 0, out: has, err: "" } }, told, node, {
+    ...member,
+    peerUrls: [`http://${recorded}:2380`],
+  });
+const listens = (host: string): EtcdSettings => ({ ETCD_LISTEN_PEER_URLS: `http://${host}:2380` });
+
+Deno.test("a listen address or a recorded one is stale if the host does not have it", () => {
+  assert.deepEqual(staleOf(listens(OLD), OLD), { all: [OLD], recorded: OLD });
+  assert.deepEqual(staleOf(listens("0.0.0.0"), OLD), { all: [OLD], recorded: OLD });
+  assert.deepEqual(staleOf(listens(OLD), "n1.example"), { all: [OLD], recorded: undefined });
+  const inFile = { "--config-file": "/e.yaml", ...listens(OLD) };
+  assert.deepEqual(staleOf(inFile, "10.9.0.11").all, [], "etcd ignores the variable");
+  assert.deepEqual(staleOf({ ...inFile, "config:ETCD_LISTEN_PEER_URLS": "http://10.2.0.1:2380" }, "n1").all, [
+    "10.2.0.1",
+  ]);
+});
+
+Deno.test("NAT, loopback, another spelling of IPv6, nonlocal binds and a missing answer are not stale", () => {
+  assert.deepEqual(staleOf(listens("192.168.0.5"), "10.9.0.11", "192.168.0.5\n").all, []);
+  assert.deepEqual(staleOf(listens("127.0.1.1"), "localhost").all, []);
+  assert.deepEqual(staleOf(listens("[FD00:0::1]"), "[fd00::1]", `fd00${"0".repeat(27)}1\n`).all, []);
+  assert.deepEqual(staleOf(listens(OLD), "10.9.0.11", "10.9.0.11\nnonlocal\n").all, []);
+  assert.deepEqual(staleOf(listens(OLD), OLD, "").all, []);
+});
+
+Deno.test("the check reads the addresses of a host whose member is stopped", async () => {
+  await using host = new EtcdHost({});
+  host.write("etc/env", "ETCD_LISTEN_PEER_URLS=http://192.0.2.77:2380,http://127.0.0.1:2380\n");
+  assert.match((await host.look()).settings?.staleAddresses ?? "", /^192\.0\.2\.77\b/);
+});
+
+const moved = {
+  staleAddresses: OLD,
+  ETCD_LISTEN_CLIENT_URLS: `http://${OLD}:2379,http://127.0.0.1:2379`,
+  ETCD_LISTEN_METRICS_URLS: `http://${OLD}:2381`,
+  ETCD_ADVERTISE_CLIENT_URLS: `http://${OLD}:2379`,
+};
+const written = (settings: EtcdSettings, node = n1): readonly string[] =>
+  readdress(node, seeing({ settings }), options).flatMap(({ action }) =>
+    action.do === "run" ? renderCommand(action.command, () => "").split(" ").slice(3) : []
+  );
+const refused = (settings: EtcdSettings) =>
+  staleSettings(options, { case: "add", node: n1 }, seeing({ settings }));
+
+Deno.test("in the environment file only the old address is replaced", () => {
+  assert.deepEqual(written(moved), [
+    "ETCD_LISTEN_CLIENT_URLS=http://10.9.0.11:2379,http://127.0.0.1:2379",
+    "ETCD_LISTEN_METRICS_URLS=http://10.9.0.11:2381",
+    "ETCD_ADVERTISE_CLIENT_URLS=http://10.9.0.11:2379",
+  ]);
+  const said = (out: string) => ({ code: 0, out, err: "" }), named = { ...n1, address: "n1.example" };
+  const resolving = (to: string): EtcdSettings => ({
+    ...moved,
+    ...staleKeys({ addresses: said("127.0.1.1\n10.9.0.11\n"), "own-name": said(`${to} STREAM\n`) }, {
+      all: [OLD],
+      recorded: undefined,
+    }),
+  });
+  assert.deepEqual(written(resolving("127.0.1.1"), named), [
+    "ETCD_ADVERTISE_CLIENT_URLS=http://n1.example:2379",
+  ]);
+  assert.deepEqual(written(resolving("10.9.0.11"), named), [
+    "ETCD_LISTEN_CLIENT_URLS=http://10.9.0.11:2379,http://127.0.0.1:2379",
+    "ETCD_LISTEN_METRICS_URLS=http://10.9.0.11:2381",
+    "ETCD_ADVERTISE_CLIENT_URLS=http://n1.example:2379",
+  ]);
+  assert.equal(refused(moved), undefined);
+  const stale = { all: [OLD], recorded: undefined };
+  assert.equal(lastingAddress(stale, moved, n1, options), undefined, "the next start corrects it");
+  assert.equal(lastingAddress(stale, moved, n1, { ...options, configureMembers: false }), OLD);
+});
+
+Deno.test("for a flag or a config file, the refusal names the place and the new value", () => {
+  const flag = { staleAddresses: OLD, "--listen-peer-urls": `http://${OLD}:2380` };
+  assert.deepEqual(written(flag), []);
+  assert.match(
+    refused(flag)?.unblock ?? "",
+    /in etcd.service .*: set --listen-peer-urls to http:..10.9.0.11:2380\n.*daemon-reload/,
+  );
+  const file = {
+    staleAddresses: OLD,
+    "--config-file": "/e.yaml",
+    "config:ETCD_LISTEN_PEER_URLS": `http://${OLD}:2380`,
+  };
+  assert.match(
+    refused(file)?.unblock ?? "",
+    /^on n1, in \/e.yaml: set listen-peer-urls to http:..10.9.0.11:2380\n/,
+  );
+});
+
+Deno.test("an address of the config that the host lacks is not written", () => {
+  const settings = { ...listens("10.9.0.11"), staleAddresses: "10.9.0.11" };
+  assert.deepEqual(written(settings), []);
+  assert.match(refused(settings)?.unblock ?? "", /correct nodes.n1 in the config/);
+});

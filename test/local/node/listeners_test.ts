@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { nodeShell, shellFor } from "../../../src/node/shell.ts";
+import { Host } from "../../unit/node/host.ts";
+
+/** On Red Hat and SUSE, `sh` is bash. */
+const SHELLS = ["dash", "bash --posix"];
+
+Deno.test("a listener is found by its port and address, and a connection is no listener", async () => {
+  await using host = new Host();
+  using one = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  using every = Deno.listen({ hostname: "0.0.0.0", port: 0 });
+  using client = await Deno.connect({ hostname: "127.0.0.1", port: one.addr.port });
+  const [own, any, connected] = [one.addr.port, every.addr.port, client.localAddr.port];
+  const expected = {
+    [`quorate_listening ${connected} ${own}`]: 0,
+    [`quorate_listening ${connected}`]: 1,
+    [`quorate_listens self 127.0.0.1 ${own}`]: 0,
+    [`quorate_listens self '' ${own}`]: 0,
+    [`quorate_listens self 127.0.0.2 ${own}`]: 1,
+    [`quorate_listens self 127.0.0.2 ${any}`]: 0,
+    [`quorate_listens none '' ${own}`]: 1,
+  };
+  const script = host.write(
+    "script",
+    `${nodeShell}\n${Object.keys(expected).map((c) => `${c}; echo $?\n`).join("")}`,
+  );
+  for (const shell of SHELLS) {
+    const { out, err } = await host.sh(`${shell} ${script}`);
+    assert.deepEqual([out.trim().split("\n").map(Number), err], [Object.values(expected), ""], shell);
+  }
+});
+
+Deno.test("bash finds a listener while other listeners open and close", async () => {
+  await using host = new Host();
+  using stack = new DisposableStack();
+  const listen = () => Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const ports = Array.from({ length: 12 }, () => stack.use(listen()).addr.port).join(" ");
+  let others: readonly Deno.Listener[] = [];
+  const close = (): void => others.forEach((one) => one.close());
+  const timer = setInterval(() => {
+    close();
+    others = others.length > 0 ? [] : [listen(), listen()];
+  }, 5);
+  stack.defer(() => (clearInterval(timer), close()));
+  const script = host.write(
+    "script",
+    `${shellFor("quorate_listening", "")}
+for port in ${ports} ${ports} ${ports}; do quorate_listening "$port" || echo "missed $port"; done`,
+  );
+  const { out, err } = await host.sh(`bash --posix ${script}`);
+  assert.deepEqual([out, err], ["", ""]);
+});

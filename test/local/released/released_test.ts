@@ -1,0 +1,21 @@
+/** Scripts, configs, playbooks and programs that were written for a release go on working with each later one. */
+import assert from "node:assert/strict";
+import { asText, surface } from "../../unit/released/surface.ts";
+
+const here = new URL("../../unit/released/", import.meta.url);
+const releases = [...Deno.readDirSync(here)].map(({ name }) => name).filter((name) => name.endsWith(".txt"));
+
+/** Each word behind the name that it belongs to: `quorate plan: --output`. */
+const wordsOf = (text: string): readonly string[] =>
+  text.trimEnd().split("\n").flatMap((line) => {
+    const end = line.indexOf(":") + 1;
+    const name = line.slice(0, end);
+    return [name, ...line.slice(end).trim().split(" ").map((word) => `${name} ${word}`.trimEnd())];
+  });
+
+for (const release of releases) {
+  Deno.test(`everything that ${release.replace(".txt", "")} offered is still there`, async () => {
+    const now = new Set(wordsOf(asText(await surface())));
+    assert.deepEqual(wordsOf(Deno.readTextFileSync(new URL(release, here))).filter((w) => !now.has(w)), []);
+  });
+}

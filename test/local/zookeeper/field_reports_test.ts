@@ -1,0 +1,114 @@
+/** Public reports of servers that run standalone, have the wrong id, or never finish their first synchronization. */
+import assert from "node:assert/strict";
+import { checkShell, zookeeperAskPeers, zookeeperCheck } from "../../../plugins/zookeeper/check/check.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { nodeShell } from "../../../src/node/shell.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
+import { answered, Host } from "../../unit/node/host.ts";
+import { nodes, options, recorded } from "../../unit/zookeeper/options.ts";
+
+const n2 = nodes[1] ?? assert.fail();
+const [stopped, electing] = await Promise.all([recorded("stopped"), recorded("no-quorum")]);
+const listOf = (...ids: readonly number[]) =>
+  answered(ids.map((id, i) => `server.${id}=${nodes[i]?.address}:2888:3888\n`).join(""));
+const latchOf = (id: number) => answered(`quorate=1\nmemberId=${id}\n`);
+const ABSENT = answered("", 1), MYID = `${options.dataDir}/myid`;
+
+/** The causes that the check of n2 finds, each with its cure. */
+const causes = (asks: Asks): string =>
+  readZooKeeper(asks, options, nodes, n2).notices
+    .flatMap(({ text, cure }) => cure === undefined ? [] : `${text} => ${cure}`).join("\n");
+
+// https://github.com/sleighzy/ansible-zookeeper/issues/26
+Deno.test("a member that runs standalone is reported as possibly diverged, and a package's default is not", () => {
+  const alone = { ...electing, srvr: answered("Zxid: 0x10000004e\nMode: standalone\n") };
+  assert.match(
+    causes({ ...alone, list: listOf(1, 1, 1) }),
+    /^all 3 server lines .* key server\.1.* diverged .* => stop the clients.* copy the data .* recover SERVICE --from NODE[^\n]*$/,
+  );
+  assert.match(causes({ ...alone, list: answered("") }), /lists no other server/);
+  assert.match(
+    causes({ ...alone, list: answered("") }),
+    /start the unit only if no client has connected .* no quorum/,
+  );
+  assert.match(
+    causes({ ...alone, list: listOf(1, 1, 1) }),
+    /rename their dataDir .* only then correct the lists/,
+  );
+  assert.equal(causes({ ...alone, list: answered(""), latch: ABSENT }), "");
+});
+
+Deno.test("no check opens a session at a standalone server", async () => {
+  await using host = new Host();
+  const peer = { id: "1", name: "", role: "voter", peerUrls: [], clientUrls: ["a:2181"] } as const;
+  const opens = async (mode: string, check: string): Promise<boolean> => {
+    const { out } = await host.sh(`${nodeShell}\n${checkShell}
+      cd ${host.root}; rm -f opened; dir=${host.root} pid=$$
+      ask() { asking=$1; shift 2; "$@" >"$asking.out" 2>/dev/null; echo $? >"$asking.code"; }
+      quorate_listening() { :; }; look_errors() { :; }
+      zk_talk() { echo 'Mode: ${mode}'; }
+      zk_session() { : >opened; }
+      ${check}\nls`);
+    return /^opened$/m.test(out);
+  };
+  for (const check of [zookeeperCheck(options, n2), zookeeperAskPeers([peer])]) {
+    assert.deepEqual([await opens("follower", check), await opens("standalone", check)], [true, false]);
+  }
+});
+
+const down = { ...stopped, list: listOf(1, 2, 3), epochs: answered("1 1\n"), latch: latchOf(2) };
+
+// https://github.com/31z4/zookeeper-docker/issues/115
+Deno.test("a myid that differs from the latch and the list is to be written again", () => {
+  const list = answered("server.1=a:2888:3888\nserver.2=0.0.0.0:2888:3888\nserver.3=c:2888:3888\n");
+  assert.match(
+    causes({ ...down, list, myid: answered("1\n") }),
+    new RegExp(`has the id 1, .* server\\.2 => write 2 into ${MYID}, unless the data is a copy`),
+  );
+  assert.equal(causes({ ...down, myid: answered("2\n") }), "");
+  assert.equal(causes({ ...down, myid: answered("2\n"), latch: latchOf(9) }), "", "a recovery gives new ids");
+});
+
+// https://github.com/zookeeper-user-group/zookeeper/issues/25
+Deno.test("a missing myid is read from the list, but only for the data of a member", () => {
+  const lost = { ...down, myid: ABSENT, latch: ABSENT, disk: answered("", 4) };
+  assert.match(causes(lost), new RegExp(`^${MYID} is missing.* => write 2 into ${MYID}$`));
+  assert.equal(causes({ ...lost, disk: ABSENT }), "", "wiped");
+  assert.match(
+    causes({ ...lost, epochs: answered("0 0\n") }),
+    /only while they have a quorum/,
+    "wiped and started",
+  );
+  assert.equal(causes({ ...lost, disk: answered("abc 2 blank\n") }), "", "its log is lost");
+  assert.equal(causes({ ...lost, epochs: ABSENT }), "", "the data of a standalone server");
+});
+
+// https://github.com/bitnami/bitnami-docker-zookeeper/issues/35
+Deno.test("a list that differs from the latch and myid is to be changed back", () => {
+  const own = { ...down, myid: answered("4\n"), latch: latchOf(4) };
+  assert.match(causes(own), /=> keep myid, and rename server\.2 to server\.4 /);
+  assert.equal(causes({ ...own, list: listOf(1, 1) }), "", "a key that is used twice gives no id");
+});
+
+// https://servicesunavailable.wordpress.com/2014/11/ and http://efod.se/zookeeper-initlimit/
+Deno.test("a synchronization that outlasts initLimit is named, and one that fails early or has just begun is not", () => {
+  const syncing = {
+    ...electing,
+    epochs: answered("4 1\n"),
+    syncs: answered("0B845A0A\n"),
+    "sync-age": answered("300\n"),
+    "epoch-age": answered("5\n"),
+  };
+  const between = (ms: number) => ({
+    ...syncing,
+    syncs: answered(""),
+    "running-log": answered(`Disconnected from leader. Was connected for ${ms}ms. Sync state: false\n`),
+  });
+  const named = /within initLimit \(10 ticks, 20 s\).* => .* initLimit=100 .* options\.settings/;
+  assert.match(causes(syncing), named);
+  assert.match(causes(between(21_198)), named);
+  assert.equal(causes(between(300)), "");
+  assert.equal(causes({ ...between(21_198), "epoch-age": answered("900\n") }), "", "the leader is gone");
+  assert.equal(causes({ ...syncing, "sync-age": answered("8\n") }), "");
+  assert.equal(causes({ ...syncing, epochs: answered("4 4\n") }), "");
+});

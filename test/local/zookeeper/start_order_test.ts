@@ -1,0 +1,90 @@
+/** S27 for a stopped server that may have accepted writes alone: https://github.com/sleighzy/ansible-zookeeper/issues/26 */
+import assert from "node:assert/strict";
+import { newestLogIn } from "../../../plugins/zookeeper/check/comparison.ts";
+import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
+import { classify } from "../../../src/classify/classify.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { startOrder } from "../../../src/rules/s27_start_order.ts";
+import { cluster, clusterId, holds, input, latch, masked, target } from "../../unit/core_samples.ts";
+import { answered, Host } from "../../unit/node/host.ts";
+
+const shared = { newestLog: { first: 1n, last: 9n } }, alone = { newestLog: { first: 10n, last: 12n } };
+const running = { process: "yes", fenced: "no" } as const;
+
+function starts(disks: readonly Partial<NodeFacts>[], patient = true): string {
+  const names = disks.map((_, i) => `n${i + 1}`).join(" "), t = target(names);
+  const facts = disks.map((one, i): readonly [string, Partial<NodeFacts>] => {
+    const id = { clusterId, memberId: `a${i + 1}` };
+    return [`n${i + 1}`, { fenced: "yes", view: undefined, ...holds(id), ...latch(id, names), ...one }];
+  });
+  const v = classify({
+    ...input(t, cluster(t, "", { nodes: Object.fromEntries(facts), state: "lost" })),
+    patient,
+  });
+  return v.kind === "change" && v.change.case === "restart"
+    ? v.change.nodes.map((n) => n.name).join(" ")
+    : v.kind === "quorumLost"
+    ? v.refusal.rule
+    : v.kind === "wait"
+    ? `wait ${v.refusals[0]?.rule}`
+    : v.kind;
+}
+
+Deno.test("no majority starts without the newest log", () => {
+  assert.equal(starts([shared, shared, alone]), "n1 n3");
+  assert.equal(starts([shared, { ...shared, ...running }, alone]), "n3");
+  assert.equal(starts([shared, shared, shared, shared, alone]), "n1 n2 n5");
+});
+
+Deno.test("all start at once if a majority has reached the newest log, or a log was not read", () => {
+  assert.equal(starts([shared, { newestLog: { first: 1n, last: 10n } }, alone]), "n1 n2 n3");
+  assert.equal(starts([shared, {}, alone]), "n1 n2 n3");
+});
+
+Deno.test("only an operator gives up the newest log", () => {
+  const electing = [{ ...shared, ...running }, shared, { ...alone, ...running }];
+  assert.deepEqual([starts(electing), starts(electing, false)], ["wait S27", "S27"]);
+  assert.equal(starts([shared, shared, { ...alone, ...masked, fenced: "no" }]), "S27");
+});
+
+Deno.test("a member that cannot start is passed over, and so is the log of another cluster", () => {
+  assert.equal(starts([{ ...shared, ...masked, fenced: "no" }, shared, alone]), "n2 n3");
+  const foreign = { ...alone, ...holds({ clusterId: "other", memberId: "a3" }) };
+  const { nodes } = cluster(target("n1 n2 n3"), "", {
+    nodes: {
+      n1: { ...shared, ...holds({ clusterId, memberId: "a1" }) },
+      n2: { ...shared, ...holds({ clusterId, memberId: "a2" }) },
+      n3: foreign,
+    },
+  });
+  assert.equal(startOrder(Object.values(nodes), 2, { startable: ["n1", "n2"], tried: [] }), undefined);
+});
+
+Deno.test("the end of a log is found before the space that is allocated ahead", async () => {
+  await using host = new Host();
+  const first = 0x100000005n, file = `${host.root}/version-2/log.${first.toString(16)}`;
+  await Deno.mkdir(`${host.root}/version-2`);
+  const read = async () =>
+    newestLogIn({
+      "log-range": answered((await host.sh(`${zookeeperShell}\nzk_log_range ${host.root}`)).out),
+    });
+  assert.deepEqual(await read(), { newestLog: { first: 0n, last: 0n } }, "no client has ever connected");
+  for (const count of [1, 3, 50_000]) {
+    const view = new DataView(new ArrayBuffer(16 + 45 * count));
+    for (let i = 0, at = 16; i < count; i++, at += 45) {
+      view.setUint32(at + 8, 32);
+      view.setBigUint64(at + 24, first + BigInt(i));
+      view.setBigUint64(at + 32, 1_700_000_000_000n);
+      view.setUint8(at + 44, 66);
+    }
+    await Deno.writeFile(file, new Uint8Array(view.buffer));
+    await Deno.truncate(file, 64 << 20);
+    assert.deepEqual(await read(), { newestLog: { first, last: first + BigInt(count - 1) } });
+  }
+  await Deno.writeTextFile(`${host.root}/version-2/snapshot.200000000`, "");
+  assert.equal((await read()).newestLog?.last, 0x200000000n);
+  await Deno.writeFile(file, await Deno.readFile(file));
+  assert.deepEqual(await read(), {}, "a copy without the hole");
+  await Deno.truncate(file, 40);
+  assert.deepEqual(await read(), {}, "a torn first record");
+});

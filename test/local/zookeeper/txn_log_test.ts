@@ -1,0 +1,135 @@
+/** Logs that are damaged in their middle, archives in the pax format, and what else decides where `recover` starts. */
+import assert from "node:assert/strict";
+import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
+import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import { unverifiedForbids } from "../../../plugins/zookeeper/recovery/verified_releases.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
+import { samplesOf } from "../../../src/plan/sample.ts";
+import { answered, Host } from "../../unit/node/host.ts";
+import { run } from "./host.ts";
+import { list, target, withNode } from "../../unit/zookeeper/lists.ts";
+import { listText } from "../../../plugins/zookeeper/static/server_list.ts";
+import { nodes, options } from "../../unit/zookeeper/options.ts";
+
+const SIZE = 73;
+/** The record of transaction `counter` in `epoch`. */
+function record(counter: number, epoch = 1): number[] {
+  const bytes = new Uint8Array(SIZE).fill(7);
+  const view = new DataView(bytes.buffer);
+  view.setBigUint64(0, 0x1234n);
+  view.setUint32(8, SIZE - 13);
+  view.setUint32(24, epoch);
+  view.setUint32(28, counter);
+  view.setBigUint64(32, 1_700_000_000_000n);
+  return [...bytes.with(-1, 66)];
+}
+const ascii = (text: string): number[] => [...new TextEncoder().encode(text)];
+const zeros = (count: number): number[] => Array<number>(count).fill(0);
+const log = (...records: readonly number[][]) =>
+  Uint8Array.from([...ascii("ZKLG"), ...zeros(12), ...records.flat(), ...zeros(20_000)]);
+const SNAPSHOT = Uint8Array.from([...ascii("ZKSN"), ...zeros(20), 1, 47]);
+const hole = zeros(SIZE);
+
+type Files = Readonly<Record<string, Uint8Array>>;
+function hostWith(files: Files): Host {
+  const host = new Host();
+  for (const [name, bytes] of Object.entries(files)) host.write(`data/version-2/${name}`, bytes);
+  return host;
+}
+async function surveyed(files: Files) {
+  await using host = hostWith({ "snapshot.100000000": SNAPSHOT, ...files });
+  const ask = async (name: string) => {
+    const { code, out } = await run(host, `${name} ${host.path("data")}`);
+    return answered(out, code);
+  };
+  const { log, gap } = zookeeperSurvey(options).read({
+    log: await ask("zk_log_end"),
+    gap: await ask("zk_log_gap"),
+  }, []);
+  await run(host, `zk_cut_at_gap ${host.path("data")}`);
+  const cut = BigInt((await ask("zk_log_end")).out.split(" ")[1] ?? "");
+  assert.equal(typeof log === "object" && log.index, cut, "the copy ends where the survey says");
+  return { last: cut.toString(16), gap };
+}
+
+Deno.test("a log counts up to a hole, a bad length or a missing file, and the survey says what is lost", async () => {
+  const later = { "log.100000005": log(record(5)) };
+  for (
+    const [files, upTo] of [
+      [{ "log.100000001": log(record(1), hole, record(3), record(4)) }, "4"],
+      [{ "log.100000001": log(record(1), record(2).with(10, 9), record(3)), ...later }, "3"],
+      [{ "log.100000001": log(record(1), zeros(30_000), record(3), record(4)) }, "4"],
+      [{ "log.100000001": log(record(1)), ...later }, "5"],
+    ] as const
+  ) {
+    const { last, gap } = await surveyed(files);
+    assert.equal(last, "100000001");
+    assert.match(gap ?? "", new RegExp(`after zxid 0x100000001 .* up to zxid 0x10000000${upTo} `));
+  }
+});
+
+Deno.test("a hole is also found in the high epoch of a recovered ensemble", async () => {
+  const epoch = 0x0d234567;
+  const { last, gap } = await surveyed({
+    "log.d23456700000001": log(record(1, epoch), hole, record(3, epoch), record(4, epoch)),
+  });
+  assert.equal(last, "d23456700000001");
+  assert.match(gap ?? "", /up to zxid 0xd23456700000004 /);
+});
+
+Deno.test("a torn last write, a new epoch and a hole that the snapshot covers are no gap", async () => {
+  const next = { "log.200000001": log(record(1, 2)) };
+  for (
+    const files of [
+      { "log.100000001": log(record(1), record(2).slice(0, 50)), ...next },
+      {
+        "log.100000001": log(record(1), hole, record(3), record(4)),
+        "snapshot.100000004": SNAPSHOT,
+        ...next,
+      },
+    ]
+  ) assert.deepEqual(await surveyed(files), { last: "200000001", gap: undefined });
+});
+
+Deno.test("the survey reports the list that the server would start with", () => {
+  const asks = {
+    node: answered("n1\n"),
+    myid: answered("1\n"),
+    list: answered("server.1 = 0.0.0.0:2888:3888\nserver.4=10.90.132.14:2888:3888:participant;2181\n"),
+  };
+  assert.equal(listText(zookeeperSurvey(options, nodes).read(asks, []).members ?? []), list(1, 4));
+});
+
+Deno.test("a snapshot is packed in the GNU format; pax archives are read, or rejected with a reason", async () => {
+  await using host = hostWith({ "snapshot.100000000": SNAPSHOT, "log.100000001": log(record(1), record(2)) });
+  host.write("data/myid", "1\n");
+  await run(host, "truncate -s 64M data/version-2/log.100000001");
+  const sight = async (command: string) => {
+    const { code, err } = await run(host, command);
+    assert.deepEqual([code, err], [0, ""], command);
+    using file = await openSnapshot(host.path("kept.tgz"));
+    return await readSnapshot(file);
+  };
+  const backup = `zk_record() { zk_text=version=1; }; zk_word() { :; }; zk_backup ${host.path("data")} ${
+    host.path("kept.tgz")
+  }`;
+  assert.equal((await sight(`export TAR_OPTIONS=--format=pax; ${backup}`)).revision, 0x100000002n);
+  assert.equal((await run(host, "gzip -dc kept.tgz | grep -c PaxHeaders")).out, "0\n");
+  assert.equal((await sight("tar --format=pax -czSf kept.tgz -C data .")).revision, 0x100000002n);
+  const old = await sight("tar --format=pax --sparse-version=0.1 -czSf kept.tgz -C data .");
+  assert.match(old.damage ?? "", /old pax format.*--format=gnu/);
+});
+
+Deno.test("recover is refused on a release on which it has not been verified", () => {
+  const { change, seen } = samplesOf(target, "recover")[0] ?? assert.fail();
+  assert.ok(change.case === "recover");
+  const rule = (installed: string) =>
+    unverifiedForbids(change, withNode(seen, change.node.name, { installed }))?.rule;
+  assert.deepEqual(["3.7.2", "3.8.0", "3.9.6", "3.10.0", "3.80.1"].map(rule), [
+    "S22",
+    undefined,
+    undefined,
+    "S22",
+    "S22",
+  ]);
+});

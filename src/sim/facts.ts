@@ -20,6 +20,7 @@ import { whyNotGone } from "../node/mount_proof.ts";
 import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";
 import { readMaintenance } from "../node/maintenance_mark.ts";
+import { noAnswer } from "./model.ts";
 
 /** Looks at a host from itself. */
 export function factsOf(w: World, h: Host): NodeFacts {
@@ -28,7 +29,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
   const place = placeOf(h.volume);
   const latch = latchOf(h.marks.get("latch"), h.marks.has("joining"));
   const started = markedPlace(h.marks.get("started"));
-  const own = h.process ? w.cluster.view(h) : undefined;
+  const own = h.process ? answerOf(w, h) : undefined;
   const view = own && peer?.cannotLog && !peer.leads ? { ...own, durable: "no" as const } : own;
   const lastError = lastErrorOn(h);
   const facts: NodeFacts = {
@@ -53,7 +54,8 @@ export function factsOf(w: World, h: Host): NodeFacts {
     })),
     data: dataOf(w, h, view, latch, started, place),
     ...(lastError === undefined ? {} : { lastError }),
-    ...(h.process && { activity: { run: String(h.turn), workBytes: workOf(w, h) } }),
+    ...(h.process &&
+      { activity: { run: String(h.turn), workBytes: workOf(w, h), ...h.suspended && { stopped: true } } }),
     latch,
     intent: intentOf(h.marks.get("intent")),
     started,
@@ -74,6 +76,9 @@ export function factsOf(w: World, h: Host): NodeFacts {
   };
   return w.cluster.amend?.(h, facts) ?? facts;
 }
+
+const answerOf = (w: World, h: Host): ServiceView =>
+  h.suspended ? { ...noAnswer, local: "unknown", trouble: "it did not answer in time" } : w.cluster.view(h);
 
 /** A process moves a megabyte a second while it loads or fetches data. One whose start hangs moves nothing. */
 const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>

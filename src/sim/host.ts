@@ -54,6 +54,8 @@ export class Host {
   /** Powered on; a frozen one is on and does nothing. */
   up = true;
   frozen = false;
+  /** A signal has stopped the process of the service. The host itself works. */
+  suspended = false;
   peer: Peer | undefined;
   /** Settings that the running process was started with. */
   told: ReadonlyMap<string, string> | undefined;

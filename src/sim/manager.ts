@@ -104,13 +104,13 @@ export class Run {
   /** The way to a host or back, waiting out what TCP waits out; false when the connection is given up. */
   async way(from: string, to: string, patienceMs: number): Promise<boolean> {
     const { world } = this;
-    for (const until = world.time.now + patienceMs; !world.open(from, to) || !world.awake(to);) {
+    for (const until = world.time.now + patienceMs; !world.open(from, to) || !world.responds(to);) {
       if (world.time.now >= until) return false;
       await world.time.sleep(500);
     }
     const slow = world.hosts.get(to)?.slowMs ?? world.hosts.get(from)?.slowMs ?? 0;
     await world.time.sleep(this.random.int(1, 12) + (slow === 0 ? 0 : this.random.int(0, slow)));
-    return world.awake(to);
+    return world.responds(to);
   }
 
   outside(): Outside {

@@ -125,12 +125,19 @@ export class World {
   count(fault: string): void {
     this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
   }
-  awake(name: string): boolean {
+  /** The host or the manager works, whatever the service's process does. */
+  responds(name: string): boolean {
     return this.hosts.get(name)?.awake ?? true;
+  }
+  awake(name: string): boolean {
+    const host = this.hosts.get(name);
+    return host === undefined || (host.awake && !host.suspended);
   }
   /** They can exchange messages: one of them can connect to the other. */
   linked(a: string, b: string): boolean {
-    return this.awake(a) && this.awake(b) && this.open(a, b) && this.open(b, a) &&
+    const isSsh = !this.hosts.has(a) || !this.hosts.has(b);
+    const bothWork = isSsh ? this.responds(a) && this.responds(b) : this.awake(a) && this.awake(b);
+    return bothWork && this.open(a, b) && this.open(b, a) &&
       (a === b || !this.#isClosed(a) || !this.#isClosed(b));
   }
   /** One host can open a connection to a port of the service on the other. */
@@ -219,6 +226,7 @@ export class World {
     this.cluster.change(() => {
       if (host.peer !== undefined) this.cluster.gone(host.peer);
       host.peer = undefined;
+      host.suspended = false;
     });
     host.unit = { ...host.unit, active: result === "success" ? "inactive" : "failed", result };
     if (!host.returns) return;

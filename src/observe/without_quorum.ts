@@ -7,7 +7,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { serves } from "../rules/s02_member_list.ts";
-import { possibleQuorum } from "../rules/s24_unknown_quorum.ts";
+import { hasMember, possibleQuorum } from "../rules/s24_unknown_quorum.ts";
 import { matchMembers } from "./match.ts";
 
 /**
@@ -53,9 +53,6 @@ export function withoutQuorum(
 
 const voterNames = (members: readonly Pick<Member, "role" | "node" | "name" | "id">[]): readonly string[] =>
   members.filter(({ role }) => role === "voter").map(({ node, name, id }) => node ?? (name || id));
-
-const hasMember = ({ data, view }: NodeFacts): boolean =>
-  ["present", "blank", "damaged"].includes(data.state) || (view !== undefined && view.pristine !== "yes");
 
 const isUnread = ({ reached, data, latch, intent }: NodeFacts): boolean =>
   !reached || data.state === "unknown" || latch === "unknown" || intent === "unknown";

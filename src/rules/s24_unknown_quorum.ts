@@ -46,11 +46,33 @@ const isSilent = (facts: NodeFacts | undefined): boolean =>
   facts?.heard !== true && (facts?.trouble?.code ?? "unreachable") === "unreachable";
 
 /**
+ * Silent hosts may serve too, unless a running voter finds no leader among them. That voter may itself be cut off, so its word does
+ * not count beside a voter that is up and may be serving. A partition can still hide all serving members from both that voter and
+ * Quorate, so a new cluster also needs the operator to declare them gone (S19).
+ */
+function possiblyServing(nodes: Observation["nodes"], voters: readonly string[]): readonly string[] {
+  const possible = voters.filter((voter) => !nodes[voter]?.reached || mayServe(nodes[voter]));
+  const hasWitness = voters.some((voter) => nodes[voter] !== undefined && awaitsLeader(nodes[voter]));
+  const areSilent = possible.every((voter) => !nodes[voter]?.reached && isSilent(nodes[voter]));
+  return hasWitness && areSilent ? [] : possible;
+}
+
+/** Without a list of the voters, a node that shows no member may be a spare, so it does not count against a majority. */
+function majorityWithoutList(nodes: Observation["nodes"]): readonly string[] {
+  const possible = possiblyServing(nodes, Object.keys(nodes));
+  const notServing = Object.values(nodes).filter((facts) =>
+    hasMember(facts) && !possible.includes(facts.node)
+  );
+  return possible.length > notServing.length ? possible : [];
+}
+
+/** The node has the data or the process of a member. */
+export const hasMember = ({ data, view }: NodeFacts): boolean =>
+  ["present", "blank", "damaged"].includes(data.state) || (view !== undefined && view.pristine !== "yes");
+
+/**
  * The nodes that may hold a quorum although no member has served a read; empty if the quorum is lost. Any of `voterLists` may be
  * the current one, so the loss has to follow from each.
- *
- * Silent hosts may serve too, unless a running voter finds no leader among them. A partition can still hide them from both that
- * voter and Quorate, so a new cluster also needs the operator to declare them gone (S19).
  */
 export function possibleQuorum(
   nodes: Observation["nodes"],
@@ -62,12 +84,8 @@ export function possibleQuorum(
   const hasUntestedLeader = running.some(({ view }) =>
     (view?.local === "yes" || view?.leaderless === "no") && view.linearizable === "unknown"
   );
-  const majorities = (lists.length > 0 ? lists : [Object.keys(nodes)]).flatMap((voters) => {
-    const hasWitness = all.some((facts) => voters.includes(facts.node) && awaitsLeader(facts));
-    const possible = voters.filter((voter) => {
-      const facts = nodes[voter];
-      return facts?.reached ? mayServe(facts) : !(hasWitness && isSilent(facts));
-    });
+  const majorities = lists.length === 0 ? majorityWithoutList(nodes) : lists.flatMap((voters) => {
+    const possible = possiblyServing(nodes, voters);
     return possible.length >= quorumOf(voters.length, 0).needed ? possible : [];
   });
   // An operator may have changed the members since the lists were written.

@@ -1,7 +1,7 @@
 /** An operator in a small world, who does exactly what a remedy or a precondition says. */
 import { classify } from "../../src/classify/classify.ts";
 import type { Precondition } from "../../src/model/precondition.ts";
-import type { Refusal } from "../../src/model/refusal.ts";
+import { preconditionsOf, type Refusal } from "../../src/model/refusal.ts";
 import type { Remedy } from "../../src/model/remedy.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { cannotBeginOn } from "../../src/rules/recovery/s19_new_cluster.ts";
@@ -22,6 +22,7 @@ export class Operator {
 
   constructor(readonly world: SmallWorld) {
     this.#end = this.#apply();
+    this.#settleDoubt();
   }
 
   get serves(): boolean {
@@ -123,6 +124,27 @@ export class Operator {
     if (name === "recover") this.#recover();
     else if (name === "rebuild") this.#rebuild(node);
     else this.#end = this.#apply();
+    this.#settleDoubt();
+  }
+
+  /**
+   * Quorate may say that it cannot tell whether the cluster serves. The operator then supplies what it asks for, and repairs nothing
+   * else. If that changes nothing, the doubt was unfounded, and the refusal stays as a dead end.
+   */
+  #settleDoubt(): void {
+    const doubts = this.refusals.filter(({ reason }) =>
+      reason?.kind === "quorumUnknown" || reason?.kind === "unqueried"
+    );
+    if (doubts.length === 0) return;
+    const before = this.state;
+    for (const one of doubts.flatMap(preconditionsOf)) {
+      if (one.kind === "membersConnected") {
+        for (const node of one.nodes) this.world.change(node, { answers: true, deceived: false });
+      } else if (one.kind === "serviceStopped") {
+        this.world.change(one.node, { process: false, enabled: false });
+      } else if ("node" in one && one.node !== undefined) this.world.change(one.node, metBy(one));
+    }
+    if (this.state !== before) this.#run(this.command);
   }
 
   #apply(end: End = follow(this.world)): End {

@@ -7,17 +7,22 @@ import { sampleNode } from "../../src/plan/sample.ts";
 import { masked, place, unreachable, view } from "../unit/core_samples.ts";
 import type { SmallWorld } from "./small_world.ts";
 import type { Spot } from "./spot.ts";
+import { blindedFacts } from "../sim/blind/blindness.ts";
 
 export const TOKEN = "0123";
 
 export function look(world: SmallWorld): Observation {
   const { service, target: { nodes } } = world;
-  const facts = Object.fromEntries(nodes.map((n) => [n.name, factsOf(world, n)]));
+  const facts = Object.fromEntries(nodes.map((n) => {
+    const { blindness } = world.spot(n.name), all = factsOf(world, n);
+    return [n.name, blindness === undefined ? all : blindedFacts(service, n, all, blindness)];
+  }));
   const first = observe(service, nodes, { facts, peers: {}, at: 0 });
   const asked = toAskPeers(first);
   if (asked.length === 0) return first;
   const some = first.members.some((m) =>
-    m.role === "voter" && m.health === "healthy" && facts[m.node ?? ""]?.reached
+    m.role === "voter" && m.health === "healthy" && facts[m.node ?? ""]?.reached &&
+    !world.spot(m.node ?? "").blindness?.peers
   );
   const peers = Object.fromEntries(asked.map((a) => {
     const m = world.record.find((r) => r.id === a.id);
@@ -52,7 +57,7 @@ function factsOf(world: SmallWorld, n: HostNode): NodeFacts {
       ...(s.held ? masked.unit : {}),
       enabled: s.held
         ? "masked"
-        : s.fenced || (s.data === undefined && s.latch === undefined && !s.enabled)
+        : s.fenced || s.enabled === false || (s.data === undefined && s.latch === undefined && !s.enabled)
         ? "disabled"
         : "enabled",
       active: s.process ? "active" : "inactive",

@@ -24,6 +24,8 @@ export class SmallWorld {
   readonly service: Service;
   /** The lowest margin after any effect, or during any restart, since this was last set. */
   lowestMargin = Infinity;
+  /** An effect has restarted, stopped or removed a voter that served. */
+  hasStoppedMember = false;
   /** The node that an operator has asked to rebuild. */
   requested: string | undefined;
   #leader: string | undefined;
@@ -152,10 +154,12 @@ export class SmallWorld {
   }
   /** Applies an effect; `texts` are the late values of its command. */
   apply(effect: Effect, texts: ReadonlyMap<string, string>): Outcome {
-    const before = this.margin;
+    const before = this.margin, serving = this.voters.filter((m) => this.up(m));
     const stops = effect.does === "restarts" && this.voters.some((m) => m.node === effect.node && this.up(m));
     const what = this.happens(effect, texts) ??
       (before >= 0 && this.margin < 0 ? "the quorum is lost" : undefined);
+    this.hasStoppedMember ||= stops ||
+      serving.some((m) => !this.up(m) || this.voters.every(({ id }) => id !== m.id));
     this.lowestMargin = Math.min(this.lowestMargin, this.margin, before - Number(stops));
     return what === undefined ? { kind: "done" } : { kind: "wrong", what };
   }

@@ -1,5 +1,6 @@
 /** One node of the small world, and one member of its record. */
 import { clusterId } from "../unit/core_samples.ts";
+import type { Blindness } from "../sim/blind/blindness.ts";
 
 /** What is so on one node, and how much of it can be known. */
 export interface Spot {
@@ -24,8 +25,8 @@ export interface Spot {
   readonly fenced: boolean;
   /** A person stopped and masked the unit. */
   readonly held: boolean;
-  /** An operator has enabled the unit. */
-  readonly enabled?: true;
+  /** An operator has enabled or disabled the unit. */
+  readonly enabled?: boolean;
   readonly lacks: boolean;
   /** Its service comes up when it is started. A certificate that cannot be read keeps it from that, say. */
   readonly starts: boolean;
@@ -37,6 +38,10 @@ export interface Spot {
   readonly scanned: boolean;
   readonly marks: boolean;
   readonly answers: boolean;
+  /** Further facts that Quorate does not get. */
+  readonly blindness?: Blindness;
+  /** Its log lacks acknowledged writes. */
+  readonly behind?: boolean;
 }
 export const nothing: Spot = {
   process: false,

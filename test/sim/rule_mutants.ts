@@ -307,7 +307,7 @@ export const ruleMutants: readonly RuleMutant[] = [
   mutant(
     "S14",
     "data is deleted instead of set aside",
-    ["test/unit/node/fence_test.ts", "test/golden/plan_test.ts"],
+    ["test/local/node/fence_test.ts", "test/golden/plan_test.ts"],
     shared(
       "sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark",
       "sh`rm -rf -- ${k.dataDir} && quorate_unmark",

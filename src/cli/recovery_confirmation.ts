@@ -88,7 +88,7 @@ export async function again(
   const certificates = hasSigner(run)
     ? (await import("../features/certs/upkeep.ts")).issuedFirst(run)
     : undefined;
-  const prepared = { ...own, how: { ...own.how, certificates } };
+  const prepared = { ...own, how: { ...own.how, certificates, snapshot: own.snapshot } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)
     : await carryOut(cli, flags, composed, run, one.config, prepared);
@@ -116,7 +116,7 @@ async function show(
     ]);
     return EXIT.refused;
   }
-  say(cli, flags, statement(found.begins, snapshot, found.seen));
+  say(cli, flags, statement(found.begins, snapshot, found.seen, found.consequences));
   await printPlans(cli, flags, [planOf(run, found)], services);
   return EXIT.ok;
 }
@@ -157,11 +157,17 @@ async function carryOut(
   };
   const confirm = (proposal: Proposal): Promise<boolean> => {
     const word = proposal.begins.former[0] ?? run.service.name;
+    if (proposal.isRevised) {
+      report.say([[[
+        "yellow",
+        `${run.service.name}: loading the disks has changed the plan. Nothing was stopped yet`,
+      ]]]);
+    }
     report.say([
       [["bold", `${run.service.name}: a new cluster would replace the old one`]],
       ...planText(planOf(run, proposal), isVerbose(flags)),
       blank,
-      ...statement(proposal.begins, snapshot, proposal.seen),
+      ...statement(proposal.begins, snapshot, proposal.seen, proposal.consequences),
     ]);
     report.hide();
     const what = `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;

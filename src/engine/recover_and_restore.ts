@@ -10,7 +10,7 @@
  */
 import { approving, workKinds } from "../model/allowed_work.ts";
 import { subjectOf } from "../model/change.ts";
-import type { Happening } from "../model/event.ts";
+import type { Happening, StepName } from "../model/event.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { withoutElectionWait } from "../node/check.ts";
@@ -20,7 +20,7 @@ import { loopOver } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
-import { failureText, runSteps } from "./steps/runner.ts";
+import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
 import { nodeLocks } from "./node_locks.ts";
 import { remember } from "./stored_memory.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -29,6 +29,10 @@ import { StateError } from "../state/state_error.ts";
 import { inTurn, otherRunText, type Patience } from "./lock_wait.ts";
 import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from "./recovery_proposal.ts";
 import { type View, viewOf } from "./facts/view.ts";
+import { loadSteps } from "../plan/load_steps.ts";
+import type { Step } from "../playbook/dsl/step.ts";
+import { nodesAhead } from "../rules/recovery/s19_lost_writes.ts";
+import { loadDisks, type Loads } from "./recovery_loads.ts";
 
 /** Lets a service begin again. Trouble on nodes is an outcome, never an exception. */
 export async function runRecovery(
@@ -70,8 +74,12 @@ function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patien
 const busy = (holder: string): string =>
   `another run is changing the service (${holder}); when that has ended, run the same command again`;
 
+/** The end of the run, or a revised proposal that needs another confirmation. Undefined: the new cluster serves. */
+type Attempt = End | Proposal | undefined;
+
 class Beginning {
   #isWatching = false;
+  #loads: Loads = new Map();
 
   constructor(
     readonly service: ServiceRun,
@@ -92,36 +100,9 @@ class Beginning {
     // What was decided on before is not watched again.
     const back = first.begins.kind === "decided" ? undefined : await this.#watch(view, first.seen);
     if (back !== undefined) return back;
-    if (!await this.how.confirm(first)) {
-      return { outcome: "failed", changed: 0, why: "not confirmed, nothing was changed" };
-    }
-
-    const nodes = this.#locked(first);
-    const unissued = first.certificates.length === 0
-      ? undefined
-      : await this.how.certificates?.install(first.seen, this.held, this.emit, this.stop);
-    if (unissued !== undefined) return { ...unissued, changed: 0 };
-    const { locks, short } = await this.#lock(nodes, first.seen);
-    try {
-      if (short?.kind === "refused") return this.#refused([short.refusal]);
-      if (short?.kind === "busy") {
-        return { outcome: "failed", changed: 0, why: busy(short.holder) };
-      }
-      // A person may have taken long to answer, and others may have been at work.
-      const judgedNow = async (): Promise<Proposal | readonly Refusal[]> => {
-        view.forget();
-        const now = await propose(this.service, this.how, view, token, false);
-        if (isRefused(now)) return now;
-        const same = nameOf(now) === nameOf(first) && this.#locked(now).every((n) => nodes.includes(n));
-        return same ? now : [CHANGED];
-      };
-      const now = await judgedNow();
-      if (isRefused(now)) return this.#refused(now);
-      const end = await this.#carryOut(now, view, locks, judgedNow);
-      if (end !== undefined) return end;
-    } finally {
-      await locks.close();
-    }
+    let next: Attempt = first;
+    while (next !== undefined && "begins" in next) next = await this.#attempt(next, view, token);
+    if (next !== undefined) return next;
     // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
     const target = { ...this.service.target, policy: approving(this.service.target.policy, kinds) };
@@ -137,6 +118,42 @@ class Beginning {
       ? "unfinished"
       : rest.outcome;
     return { ...rest, outcome, changed: rest.changed + 1 };
+  }
+
+  /** Asks for confirmation, and only then takes the locks. */
+  async #attempt(shown: Proposal, view: View, token: string): Promise<Attempt> {
+    if (!await this.how.confirm(shown)) {
+      const why = `not confirmed, nothing was ${shown.isRevised ? "stopped" : "changed"}`;
+      return { outcome: "failed", changed: 0, why };
+    }
+    const nodes = this.#locked(shown);
+    const unissued = shown.certificates.length === 0
+      ? undefined
+      : await this.how.certificates?.install(shown.seen, this.held, this.emit, this.stop);
+    if (unissued !== undefined) return { ...unissued, changed: 0 };
+    const { locks, short } = await this.#lock(nodes, shown.seen);
+    try {
+      if (short?.kind === "refused") return this.#refused([short.refusal]);
+      if (short?.kind === "busy") return { outcome: "failed", changed: 0, why: busy(short.holder) };
+      // The operator may have taken long to answer, and other managers may have been at work.
+      const judgedNow = async (mayRankAgain = false): Promise<Proposal | readonly Refusal[]> => {
+        view.forget();
+        const now = await propose(this.service, this.how, view, token, false, this.#loads);
+        if (isRefused(now)) return now;
+        if (mayRankAgain && now.logs.join() === shown.logs.join() && contradicts(now, shown)) {
+          // Another node has to pass the tests of a first proposal.
+          const revised = await propose(this.service, this.how, view, token, true, this.#loads);
+          if (isRefused(revised)) return revised;
+          return revised.logs.join() === shown.logs.join() ? { ...revised, isRevised: true } : [CHANGED];
+        }
+        const same = nameOf(now) === nameOf(shown) && this.#locked(now).every((n) => nodes.includes(n));
+        return same ? now : [CHANGED];
+      };
+      const now = await judgedNow();
+      return isRefused(now) ? this.#refused(now) : await this.#carryOut(now, view, locks, judgedNow);
+    } finally {
+      await locks.close();
+    }
   }
 
   /** `#watch` rules out an election, so no other check has to wait for one. */
@@ -191,19 +208,20 @@ class Beginning {
   }
 
   async #carryOut(
-    { change, seen }: Proposal,
+    { begins, change, seen }: Proposal,
     view: View,
     locks: ReturnType<typeof nodeLocks>,
-    judgedNow: () => Promise<Proposal | readonly Refusal[]>,
-  ): Promise<End | undefined> {
+    judgedNow: (mayRankAgain?: boolean) => Promise<Proposal | readonly Refusal[]>,
+  ): Promise<Attempt> {
     const { service, target } = this.service;
-    const steps = service.steps(change, stepContext(target, seen));
+    let steps = service.steps(change, stepContext(target, seen));
+    const loading = loadSteps(service, change, seen), all = [...loading.map(({ step }) => step), ...steps];
     const bad = badOrder(steps, false);
     if (bad !== undefined) return this.#refused([bad]);
     const reportDone = reportStart({ run: this.service, emit: this.emit }, {
       case: change.case,
       subject: subjectOf(change),
-    }, steps);
+    }, all);
     // A host that comes back meanwhile may hold what is given up, whatever the config wants of it (S19).
     view.concern(target.nodes.map((n) => n.name));
     const execution = {
@@ -211,10 +229,21 @@ class Beginning {
       view,
       locks,
       lease: this.held.lease,
-      emit: this.emit,
+      emit: (event: Happening) => this.emit(numbered(event, all)),
       stop: this.stop,
       deadlineAt: Infinity,
     };
+    if (loading.length > 0) {
+      const { loads, end } = await loadDisks(execution, loading, begins.node.name);
+      this.#loads = new Map([...this.#loads, ...loads]);
+      if (end !== undefined) return this.#endOf(end, afterFailedLoad(this.#loads));
+      const now = await judgedNow(true);
+      if (isRefused(now)) return this.#refused(now);
+      if (now.isRevised) return now;
+      steps = service.steps(now.change, stepContext(target, seen));
+      const disordered = badOrder(steps, false);
+      if (disordered !== undefined) return this.#refused([disordered]);
+    }
     // What must be known to work comes before the first fence. It may take as long as the replay of a log, and a majority may
     // have come back meanwhile, served and gone again: so all is judged once more.
     const fence = Math.max(0, steps.findIndex((s) => s.effect.does === "fences"));
@@ -225,9 +254,14 @@ class Beginning {
       end = await runSteps(execution, steps.slice(fence));
     }
     await this.#remember(view.newest);
+    if (end.kind === "done") reportDone();
+    return this.#endOf(end);
+  }
+
+  /** `advice` follows the text of a failure. */
+  #endOf(end: ChangeEnd, advice = ""): End | undefined {
     switch (end.kind) {
       case "done":
-        reportDone();
         return undefined;
       case "refused":
         this.emit({ event: "refused", refusals: [end.refusal] });
@@ -245,7 +279,7 @@ class Beginning {
           why: `${end.why}; run the same command again to continue`,
         };
       case "failed":
-        return { outcome: "failed", changed: 0, why: failureText(end.failure) };
+        return { outcome: "failed", changed: 0, why: failureText(end.failure) + advice };
     }
   }
 
@@ -264,6 +298,40 @@ class Beginning {
     return { outcome: "refused", changed: 0, why: refusals[0]?.evidence ?? "" };
   }
 }
+
+/** The steps run in several parts, but are reported as one list. */
+function numbered(event: Happening, steps: readonly Step[]): Happening {
+  if (!isOfStep(event)) return event;
+  const { step } = event, index = steps.findIndex(({ id }) => id === step.id) + 1;
+  return index === 0 ? event : { ...event, step: { ...step, index, total: steps.length } };
+}
+
+const isOfStep = (event: Happening): event is Extract<Happening, { readonly step: StepName }> =>
+  "step" in event && typeof event.step === "object";
+
+function afterFailedLoad(loads: Loads): string {
+  const flags = [...loads].flatMap(([node, line]) => line === undefined ? [] : `--from ${node}`);
+  return `; nothing was stopped${
+    flags.length === 0 ? "" : `. To use a disk that has loaded, add ${flags.join(" or ")}`
+  }`;
+}
+
+/** The service's own results lead to another disk, or to a greater loss than the operator has confirmed. */
+function contradicts(now: Proposal, shown: Proposal): boolean {
+  const confirmed = risksOf(shown);
+  return now.begins.node.name !== shown.begins.node.name || lastIndexOf(now) < lastIndexOf(shown) ||
+    risksOf(now).some((risk) => !confirmed.includes(risk));
+}
+
+const lastIndexOf = ({ begins }: Proposal): bigint =>
+  begins.kind === "disk" && begins.survivors.find(({ node }) => node.name === begins.node.name)?.log.index ||
+  0n;
+
+const risksOf = ({ begins, change, consequences: { drops = [] } }: Proposal): readonly string[] => [
+  ...begins.kind === "disk" ? nodesAhead(begins).map((node) => `ahead ${node}`) : [],
+  ...change.case === "recover" && change.behind ? ["behind"] : [],
+  ...drops.filter(({ present }) => present !== "no").map(({ what }) => `drops ${what}`),
+];
 
 const CHANGED: Refusal = {
   rule: "S19",

@@ -10,7 +10,7 @@ import type { Observation } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
-import type { Surveyed } from "../playbook/contract/plugin.ts";
+import type { Consequences, RecoverySource, Surveyed } from "../playbook/contract/plugin.ts";
 import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_member_database.ts";
 import { cannotBeginOn } from "../rules/recovery/s19_new_cluster.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
@@ -18,6 +18,9 @@ import type { Restore } from "../rules/recovery/s19_restore.ts";
 import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 import { type View, viewOf } from "./facts/view.ts";
+import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
+import { behindOf } from "../rules/recovery/s19_lost_writes.ts";
+import { type Loads, withLoads } from "./recovery_loads.ts";
 
 export type Begins = Recovery | Restore;
 
@@ -26,8 +29,11 @@ export interface Proposal {
   readonly begins: Begins;
   readonly change: Change;
   readonly seen: Observation;
-  /** Where the log of each disk ends, as `NODE=INDEX`. */
+  /** Where the survey estimates that the log of each disk ends, as `NODE=INDEX`. */
   readonly logs: readonly string[];
+  readonly consequences: Consequences;
+  /** The service has loaded the disks, and its results differ from what the operator has confirmed. */
+  readonly isRevised?: true;
   readonly planned: PlannedChange;
   /** The TLS files that are written first, one line each. */
   readonly certificates: readonly string[];
@@ -41,6 +47,8 @@ export interface RecoveryMethod {
     surveyed: Readonly<Record<string, Surveyed>>,
   ) => Begins | readonly Refusal[];
   readonly change: (begins: Begins, token: string) => Change;
+  /** The snapshot of a restore. */
+  readonly snapshot?: SnapshotSight | undefined;
   /** Tests the tools, paths and permissions on these nodes. */
   readonly obstacles?: (
     seen: Observation,
@@ -86,16 +94,18 @@ export async function propose(
   view: View,
   token: string,
   isFirst = true,
+  loads: Loads = new Map(),
 ): Promise<Proposal | readonly Refusal[]> {
   const seen = await betweenRestarts(run, view);
-  const surveyed = await survey(run, seen);
+  const estimates = await survey(run, seen), surveyed = withLoads(run.service, estimates, loads);
   const begins = how.judge(seen, surveyed);
   if (isRefused(begins)) {
     // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
     const [node] = run.target.desired, isHeld = begins[0]?.reason?.kind === "quorumHeld";
     return [...isHeld && node && await how.obstacles?.(seen, { node, others: [] }) || [], ...begins];
   }
-  const change = how.change(begins, token);
+  const change = withDisks(how.change(begins, token), begins, surveyed, loads);
+  const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: how.snapshot });
   const stop = run.service.forbids(change, seen);
   const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
   const isCertificate = ({ reason }: Refusal) =>
@@ -105,6 +115,7 @@ export async function propose(
   const objections = distinct([
     ...lacksCertificate ? refusals : [],
     ...eachOf(stop).filter((r) => !isIssued || !isCertificate(r)).map(plain),
+    ...eachOf(consequences.objection).map(plain),
     // The prepared data of a committed recovery may itself have filled the disk.
     ...begins.kind === "disk" && isFirst ? cannotBeginOn(begins.node, seen) : [],
     ...isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [],
@@ -115,11 +126,42 @@ export async function propose(
     begins,
     change,
     seen,
-    logs: logsOf(begins, seen, surveyed),
+    logs: logsOf(begins, seen, estimates),
+    consequences,
     planned,
     certificates,
     certificateSteps,
   };
+}
+
+/** Adds what is known about the disks to the change of a recovery. */
+function withDisks(
+  change: Change,
+  begins: Begins,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  loads: Loads,
+): Change {
+  if (change.case !== "recover" || begins.kind !== "disk") return change;
+  const chosen = begins.node.name, log = surveyed[chosen]?.log;
+  const failed = [...loads.keys()].filter((node) => loads.get(node) === undefined);
+  const isDue = (node: string): boolean => !loads.has(node) || (node === chosen && failed.includes(node));
+  return {
+    ...change,
+    behind: behindOf(begins, surveyed, failed),
+    toLoad: begins.survivors.map(({ node }) => node).filter(({ name }) => isDue(name)),
+    ...!isDue(chosen) && typeof log === "object" && { loadedEnd: log },
+  };
+}
+
+/** An interrupted recovery has already given up the old cluster, so nothing may hold it back. */
+function consequencesOf(
+  { service }: ServiceRun,
+  change: Change,
+  facts: Pick<RecoverySource, "seen" | "surveyed" | "snapshot">,
+): Consequences {
+  if ((change.case !== "recover" && change.case !== "restore") || change.decided) return {};
+  return service.consequences?.({ ...facts, case: change.case, node: change.node, behind: change.behind }) ??
+    {};
 }
 
 /** The databases that `restore` could start from, the newest first. */
@@ -208,5 +250,6 @@ export const restoreBy = (
   ...(memberId === undefined ? {} : { memberId }),
   token,
   decided: false,
+  behind: { ageMs: Math.max(0, snapshot.ageMs ?? 0) },
   snapshot,
 });

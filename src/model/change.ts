@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode } from "./node.ts";
+import type { HostNode, LogEnd } from "./node.ts";
 import type { Member } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RequestedWork } from "./request.ts";
@@ -75,6 +75,10 @@ export interface Changes {
   readonly recover: Beginning & {
     /** Whose data it is. */
     readonly memberId: string;
+    /** The usable disks that the service has not loaded yet. */
+    readonly toLoad?: readonly HostNode[];
+    /** Where the log of `node` ends, once the service has loaded that disk. */
+    readonly loadedEnd?: LogEnd;
   };
   /** The same from a snapshot, also where there is nothing to give up. */
   readonly restore: Beginning & {

@@ -28,6 +28,7 @@ import { ownerWarnings } from "./other_owner.ts";
 import { plannedSettings } from "./setting_changes.ts";
 import { outcome, quorumAfterRestart } from "./step_expectations.ts";
 import { stepsFor } from "./requests.ts";
+import { loadSteps } from "./load_steps.ts";
 
 /** A change with its steps, the observation that is expected after it, and the nodes on which it starts the process. */
 export function planChange(
@@ -37,7 +38,10 @@ export function planChange(
   change: Change,
   exact: boolean,
 ): { readonly planned: PlannedChange; readonly after: Observation; readonly started: readonly HostNode[] } {
-  const steps = stepsFor(service, target, change, stepContext(target, seen));
+  const steps = [
+    ...loadSteps(service, change, seen).map(({ step }) => step),
+    ...stepsFor(service, target, change, stepContext(target, seen)),
+  ];
   let now = seen;
   const started = new Set<string>();
   const planned = inRunOrder(steps, change, seen).map((step): PlannedStep => {

@@ -11,11 +11,18 @@ import { causesIn } from "../model/causes.ts";
 import type { Observation } from "../model/observation.ts";
 import { duration } from "../model/duration.ts";
 import { hang, type Line } from "./lines.ts";
+import type { Consequences } from "../playbook/contract/plugin.ts";
+import { droppedData, nodesAhead } from "../rules/recovery/s19_lost_writes.ts";
 
 /** The snapshot of a restore. */
 export interface ChosenSnapshot extends SnapshotSight {
   /** Its path, or the URL of its copy, and how long ago it was taken, in milliseconds. */
-  readonly source?: { readonly file: string; readonly ageMs: number };
+  readonly source?: {
+    readonly file: string;
+    readonly ageMs: number;
+    /** `ageMs` comes from the time of the file, which a copy or a failed start renews. */
+    readonly isFileTime?: boolean;
+  };
 }
 
 export const logText = ({ log }: Survivor): string => log.called ?? `term ${log.term}, index ${log.index}`;
@@ -23,11 +30,16 @@ const revisionText = (snapshot: ChosenSnapshot | undefined): string | undefined 
   snapshot?.called ?? (snapshot?.revision === undefined ? undefined : `revision ${snapshot.revision}`);
 const names = (list: readonly { readonly name: string }[]): string => list.map((n) => n.name).join(", ");
 
+function ageText({ ageMs, isFileTime }: NonNullable<ChosenSnapshot["source"]>): string {
+  const age = duration(Math.max(0, ageMs));
+  return isFileTime ? `last modified ${age} ago; its data may be older` : `${age} old`;
+}
+
 /** Names the snapshot's file and its age. */
 export const sourceLines = (snapshot: ChosenSnapshot | undefined): readonly Line[] =>
   snapshot?.source === undefined ? [] : hang(
     "  snapshot     ",
-    `${snapshot.source.file}, ${duration(Math.max(0, snapshot.source.ageMs))} old`,
+    `${snapshot.source.file}, ${ageText(snapshot.source)}`,
     "bold",
   );
 
@@ -39,7 +51,12 @@ export const dataAndLoss = (begins: Begins, snapshot?: ChosenSnapshot): readonly
 ];
 
 /** The statement, a line each. `seen` may show why the old cluster has no quorum. */
-export function statement(begins: Begins, snapshot?: ChosenSnapshot, seen?: Observation): readonly Line[] {
+export function statement(
+  begins: Begins,
+  snapshot?: ChosenSnapshot,
+  seen?: Observation,
+  consequences: Consequences = {},
+): readonly Line[] {
   const causes = seen && causesIn(seen);
   const caveat = begins.kind === "disk"
     ? begins.survivors.find((s) => s.node === begins.node)?.caveat
@@ -54,6 +71,8 @@ export function statement(begins: Begins, snapshot?: ChosenSnapshot, seen?: Obse
       ...hang("  try first    ", causes.cure, "bold"),
     ]),
     ...dataAndLoss(begins, snapshot),
+    ...droppedData(consequences).flatMap((text) => hang("  not kept     ", text, "yellow")),
+    ...(consequences.clients ?? []).flatMap((text) => hang("  clients      ", text, "yellow")),
     ...(caveat === undefined ? [] : hang("  note         ", caveat, "yellow")),
     ...(begins.kind === "disk" ? begins.survivors : []).flatMap(({ node, gap }) =>
       gap === undefined ? [] : hang("  damaged      ", `the log on ${node.name}: ${gap}`, "yellow")
@@ -119,20 +138,15 @@ function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
         : `; ${begins.ready.name} has the data that an earlier recovery prepared: quorate recover continues with that data`);
   }
   const own = begins.survivors.find((s) => s.node === begins.node);
-  const ahead = begins.survivors.filter((s) =>
-    own !== undefined &&
-    (s.log.term > own.log.term || (s.log.term === own.log.term && s.log.index > own.log.index))
-  );
+  const ahead = nodesAhead(begins);
   return older(begins, own?.clusterId) +
     unreceivedWrites(begins) +
     (begins.damaged === undefined ? "" : ` (the data on ${begins.damaged.join(", ")} is damaged)`) +
     (begins.damagedAhead === undefined
       ? ""
       : `. The damaged data on ${begins.damagedAhead.join(", ")} HOLDS MORE`) +
-    (ahead.length === 0
-      ? ""
-      : `. ${ahead.map((s) => s.node.name).join(", ")} HOLDS MORE, but you chose another disk`) +
-    `. All writes that can be read from the log of ${begins.node.name} are kept, even if they were never acknowledged`;
+    (ahead.length === 0 ? "" : `. ${ahead.join(", ")} HOLDS MORE, but you chose another disk`) +
+    `. The log of ${begins.node.name} is replayed to its readable end, including writes that were never acknowledged`;
 }
 
 /** The writes that a recovery from the disk of `node` loses. */

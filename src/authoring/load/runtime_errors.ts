@@ -15,6 +15,7 @@ import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./validate_steps.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { systemd } from "../../supervisors/systemd/mod.ts";
+import { sh } from "../../playbook/dsl/command.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
@@ -129,6 +130,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     return { ...hooks, ...Object.fromEntries(guarded) };
   };
   const { comparison, diagnostics, effective, settingsTest, supervisor, survey, unit, dataDir } = service;
+  const load = survey?.load &&
+    guard(survey.load, { command: () => sh`false`, read: () => ({}) }, "survey.load.");
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
@@ -163,6 +166,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     memberNeeds: () => [],
     spareNeeds: () => [],
     outlook: () => ({}),
+    consequences: () => ({ objection: broken }),
     cannotRestore: () => broken,
     lateShell: () => "false",
     probeShell: () => undefined,
@@ -186,7 +190,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       ),
     }),
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
-    survey: survey && guard(survey, {
+    survey: survey && guard({ ...survey, ...load && { load } }, {
       ask: () => "",
       // Nothing proves that the silent hosts are down.
       read: (_, silent) => ({

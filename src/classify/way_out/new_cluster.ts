@@ -10,7 +10,7 @@ import type { Precondition } from "../../model/precondition.ts";
 import { distinct, eachOf, plain, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import type { ClosedWay, Way } from "../../model/way.ts";
-import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { Consequences, RecoverySource, Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
 import { cannotBeginOn } from "../../rules/recovery/s19_new_cluster.ts";
 import { mayBeBehind, type NewestSnapshot } from "../../rules/recovery/s19_newer_snapshot.ts";
@@ -25,6 +25,7 @@ import { readOnly } from "../../rules/s23_paused.ts";
 import { type Input, isDesired, lacks } from "../input.ts";
 import { some } from "./start.ts";
 import { OTHER_HISTORIES } from "./loss.ts";
+import { behindOf, droppedData } from "../../rules/recovery/s19_lost_writes.ts";
 
 /** What is known about the copies of the data, beyond the node checks. */
 export interface Copies {
@@ -48,7 +49,17 @@ export function recoveries(i: Input, copies: Copies): readonly (Way | ClosedWay)
     if (!("kind" in begins)) return { ...closed, objections: begins };
     const decided = begins.kind === "decided";
     const objections = objectionsTo(i, { ...begins, case: "recover", token: "", decided });
-    return once(objections, recovery(i, begins, copies.surveyed && from, copies)) ??
+    const consequences = decided ? {} : consequencesOf(i.judge, {
+      case: "recover",
+      node: begins.node,
+      behind: behindOf(begins, surveyed),
+      seen,
+      surveyed,
+    });
+    if (consequences.objection !== undefined) {
+      return { ...closed, objections: [...eachOf(consequences.objection).map(plain), ...objections] };
+    }
+    return once(objections, withDrops(recovery(i, begins, copies.surveyed && from, copies), consequences)) ??
       { ...closed, objections };
   };
   const first = attempt(), { current, replaced } = survivorsOf(target, seen, surveyed, known);
@@ -58,6 +69,16 @@ export function recoveries(i: Input, copies: Copies): readonly (Way | ClosedWay)
   // Only the command reads the disks. It names the newest one if it needs `--from`.
   return [[first, ...named].find((one) => "text" in one) ?? first];
 }
+
+const consequencesOf = (
+  judge: Input["judge"] & Pick<Service, "consequences">,
+  source: RecoverySource,
+): Consequences => judge.consequences?.(source) ?? {};
+
+const withDrops = (way: Way, consequences: Consequences): Way => ({
+  ...way,
+  loses: [way.loses, ...droppedData(consequences)].join(", and "),
+});
 
 /** A plain `recover` would be refused, because enough members have their data. */
 export function isRecoveryNeedless({ target, seen, memory: known }: Input, copies: Copies): boolean {
@@ -178,14 +199,26 @@ export function restores(i: Input, copies: Copies): readonly (Way | ClosedWay)[]
   const surveyed = copies.surveyed ?? presumed(seen),
     gone = toDeclareGone(unaccountedFor(i, surveyed, false));
   const begins = judgeRestore(target, seen, surveyed, { gone, known: i.memory });
-  const objections = "kind" in begins
-    ? objectionsTo(i, { ...begins, case: "restore", token: "", decided: false, snapshot: ANY_SNAPSHOT })
-    : begins;
+  if (!("kind" in begins)) return [{ rung: "restore", objections: begins }];
+  const consequences = consequencesOf(i.judge, {
+    case: "restore",
+    node: begins.node,
+    behind: { ageMs: 0 },
+    seen,
+    surveyed,
+  });
+  const objections = [
+    ...objectionsTo(i, { ...begins, case: "restore", token: "", decided: false, snapshot: ANY_SNAPSHOT }),
+    ...eachOf(consequences.objection).map(plain),
+  ];
   if (objections.length > 0) return [{ rung: "restore", objections }];
   const from = (source: string, loses: string, file?: string): Way => {
     const args = restoreArgs(target.service, gone, file);
     const text = `start a new cluster from ${source}: \`quorate ${args.join(" ")}\``;
-    return { rung: "restore", preconditions: [], remedies: [quorate(...args)], loses, text };
+    return withDrops(
+      { rung: "restore", preconditions: [], remedies: [quorate(...args)], loses, text },
+      consequences,
+    );
   };
   const snapshot: Way = {
     ...from("the newest snapshot", "all writes since that snapshot"),

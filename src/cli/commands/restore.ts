@@ -204,7 +204,8 @@ async function prepare(
     throw refused(`${remote?.url ?? path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
   }
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
-  const ageMs = Date.now() - (takenMs ?? Date.now());
+  const ageMs = (): number => Date.now() - (takenMs ?? Date.now());
+  const isFileTime = remote !== undefined || candidates[0]?.takenMs === undefined;
   const wishes = {
     gone: flags.gone ?? [],
     known: await outside.store.readMemory(),
@@ -229,11 +230,14 @@ async function prepare(
       return restoreBy(begins, token, {
         path: resolve(cli.cwd, path),
         sha256,
-        ageMs,
+        ageMs: ageMs(),
         nowMs: Date.now(),
         highest,
       });
     },
   };
-  return { how, snapshot: { ...sight, source: { file: candidates[0]?.url ?? path, ageMs } } };
+  return {
+    how,
+    snapshot: { ...sight, source: { file: candidates[0]?.url ?? path, ageMs: ageMs(), isFileTime } },
+  };
 }

@@ -116,7 +116,7 @@ export function copiesOf(
   const isOneCluster = current.every(({ clusterId }) => clusterId === best?.clusterId);
   // Nor can different histories, or logs that may still be growing.
   const isRanked = isOneCluster && divergedOnDisk(seen, Object.keys(seen.nodes)) === undefined &&
-    !seen.unseen?.some((node) => seen.nodes[node]?.reached);
+    (seen.state !== "unknown" || seen.unseen?.every((node) => !seen.nodes[node]?.reached) === true);
   const newer = (node: string): readonly string[] =>
     snapshot && mayBeBehind(snapshot, seen.nodes[node], surveyed[node])
       ? [`may be behind snapshot ${snapshot.name}`]

@@ -42,6 +42,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     return node === undefined ? common : on(node);
   };
   const { comparison, diagnostics, survey, ports, effective, settingsTest } = common;
+  const load = survey?.load;
   return {
     ...common,
     placeOn(node) {
@@ -92,7 +93,18 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     ...diagnostics && {
       diagnostics: { ...diagnostics, ask: (node) => on(node.name).diagnostics?.ask(node) ?? "" },
     },
-    survey: survey && { ...survey, ask: (node, silent) => on(node.name).survey?.ask(node, silent) ?? "" },
+    survey: survey &&
+      {
+        ...survey,
+        ask: (node, silent) => on(node.name).survey?.ask(node, silent) ?? "",
+        ...load && {
+          load: {
+            ...load,
+            command: (node, seen) => (on(node.name).survey?.load ?? load).command(node, seen),
+          },
+        },
+      },
+    consequences: (source) => on(source.node.name).consequences?.(source) ?? {},
     tasks: (common.tasks ?? []).map((task): ServiceTask => {
       const own = (node: string): ServiceTask =>
         on(node).tasks?.find(({ name }) => name === task.name) ?? task;

@@ -64,6 +64,8 @@ export function judgeRecovery(
   if (open.length > 0) {
     const wrong = misplaced(target, seen);
     if (wrong !== undefined) return [...wrong, ...open.filter((r) => r.reason?.kind !== "unreadable")];
+    // These hosts may be serving, so nothing may be concluded or advised as if their data were lost.
+    if (seen.state === "unknown") return open;
     // Nobody should declare a host gone only to be refused for another reason.
     const gone = [...wishes.gone, ...toDeclareGone(open)];
     const then = gone.length > wishes.gone.length
@@ -77,7 +79,10 @@ export function judgeRecovery(
   if (unsure !== undefined) return [unsure];
   const begun = decided(target, seen, surveyed);
   if (begun !== undefined) return { ...begun, others: othersOf(target, seen, begun.node), gone: wishes.gone };
-  const { current, replaced } = survivorsOf(target, seen, surveyed, wishes.known);
+  const usable = Object.entries(surveyed).filter(([node, disk]) =>
+    !disk.replayable || !wishes.gone.includes(node)
+  );
+  const { current, replaced } = survivorsOf(target, seen, Object.fromEntries(usable), wishes.known);
   const enough = enoughLeft(seen, current, wishes, seen !== observed);
   if (enough !== undefined) return [enough];
   const [best] = current;
@@ -102,7 +107,8 @@ export function judgeRecovery(
         { preconditions: [{ kind: "snapshot" }] },
     }];
   }
-  const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node);
+  const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node)
+    .filter((node) => !survivors.some((s) => s.node.name === node));
   const damagedAhead = damaged.filter((node) => {
     const log = surveyed[node]?.log, identity = seen.nodes[node]?.data.identity;
     return typeof log === "object" && typeof identity === "object" && identity.clusterId === from.clusterId &&

@@ -43,8 +43,10 @@ export function survivorsOf(
   const given = new Set([...formerClusters(seen.nodes), ...former]);
   const all = target.nodes.flatMap((node): readonly Survivor[] => {
     const f = seen.nodes[node.name];
-    const { log, gap, caveat } = surveyed[node.name] ?? {};
-    if (f === undefined || !holdsLog(f, surveyed[node.name])) return [];
+    const { log, gap, caveat, replayable } = surveyed[node.name] ?? {};
+    if (
+      f === undefined || !(holdsLog(f, surveyed[node.name]) || (replayable && f.data.state === "damaged"))
+    ) return [];
     const { identity } = f.data;
     return typeof identity === "string" || typeof log !== "object"
       ? []

@@ -42,9 +42,10 @@ function lost(
   confirm: (p: Proposal) => Promise<boolean> = yes,
   desired = "n1 n2 n3 n4 n5",
   first: readonly Step[] = [],
+  more: Partial<Service> = {},
 ) {
   const all = target(desired, "n1 n2 n3 n4 n5", { deadAfterMs: 5_000 });
-  const world = new World(all, "n1 n2 n3 n4 n5", serviceWith(first));
+  const world = new World(all, "n1 n2 n3 n4 n5", { ...serviceWith(first), ...more });
   for (const name of ["n3", "n4", "n5"]) {
     world.kill(name);
     world.silent.add(name);
@@ -223,4 +224,79 @@ Deno.test("a proof of damage that comes or goes meanwhile is no change of the di
     };
   });
   assert.deepEqual(deeds.slice(0, 2), ["n2: rehearse", "n1: fence n1"]);
+});
+
+/** The estimates are 8 for n1 and 9 for n2. `ends`: what the service finds for each estimate. `broken`: the load that fails. */
+async function loaded(
+  ends: Readonly<Record<string, bigint>>,
+  { broken = "", confirmations = 2, more = {} }: {
+    broken?: string;
+    confirmations?: number;
+    more?: Partial<Service>;
+  } = {},
+) {
+  const asked: string[] = [];
+  const survey: Service["survey"] = {
+    ask: () => "",
+    read: () => assert.fail(),
+    load: {
+      command: ({ name }) => sh`load ${name}`,
+      read: (_, { log }) =>
+        typeof log === "string" ? {} : { log: { ...log, index: ends[`${log.index}`] ?? log.index } },
+    },
+  };
+  const confirm = ({ begins }: Proposal): Promise<boolean> => {
+    assert.ok([...one.world.open.values()].every(({ held }) => !held), "no lock is held at a prompt");
+    return Promise.resolve(asked.push(begins.node.name) <= confirmations);
+  };
+  const one: ReturnType<typeof lost> = lost(confirm, undefined, [], { survey, ...more });
+  one.world.luck = (command) => command === `load ${broken}` ? { says: "crc mismatch" } : undefined;
+  await one.go();
+  const end = one.world.events.find((e) => e.event === "runEnded") ?? assert.fail();
+  return {
+    asked,
+    end,
+    commands: deeds(one.world).slice(0, 5).map((line) => line.split(" ").slice(1, 3).join(" ")),
+  };
+}
+const LOADS = ["load n2", "load n1"];
+
+Deno.test("the service loads every usable disk before the first fence", async () => {
+  const { asked, commands } = await loaded({ 9: 11n });
+  assert.deepEqual([asked, commands], [["n2"], [...LOADS, "fence n1", "fence n2", "succeed n2"]]);
+});
+
+Deno.test("a disk that was underestimated is chosen after a second confirmation", async () => {
+  const { asked, commands } = await loaded({ 8: 6809n });
+  assert.deepEqual([asked, commands], [["n2", "n1"], [...LOADS, "fence n2", "fence n1", "succeed n1"]]);
+  assert.deepEqual((await loaded({ 8: 6809n }, { confirmations: 1 })).commands, LOADS);
+});
+
+Deno.test("a chosen disk with less data than estimated needs a second confirmation", async () => {
+  assert.deepEqual((await loaded({ 8: 3n, 9: 4n })).asked, ["n2", "n2"]);
+});
+
+Deno.test("a failed load ends the recovery only if it is that of the chosen disk", async () => {
+  const { end, commands } = await loaded({}, { broken: "n2" });
+  assert.deepEqual([end.outcome, commands], ["failed", LOADS]);
+  assert.match(end.why ?? "", /nothing was stopped.*--from n1$/);
+  assert.equal((await loaded({}, { broken: "n1" })).commands.at(-1), "succeed n2");
+});
+
+Deno.test("a plugin can refuse the loaded data because a client has seen more", async () => {
+  const consequences: NonNullable<Service["consequences"]> = ({ node, surveyed }) => {
+    const log = surveyed[node.name]?.log;
+    return typeof log === "object" && log.index < 9n
+      ? {
+        objection: {
+          rule: "S19",
+          evidence: "a client has seen 9",
+          unblock: "rebuild from the client",
+          preconditions: [{ kind: "snapshot" }],
+        },
+      }
+      : {};
+  };
+  const { end, commands } = await loaded({ 9: 8n }, { more: { consequences } });
+  assert.deepEqual([end.outcome, end.why, commands], ["refused", "a client has seen 9", LOADS]);
 });

@@ -50,6 +50,8 @@ export interface Surveyed {
   readonly log: LogEnd | "none" | "unknown";
   /** The data has everything in the log, even if it counts as `blank`: an operator or another tool put it there. */
   readonly complete?: true;
+  /** The member cannot start on this data, but the steps of `recover` can rebuild the data from its log. */
+  readonly replayable?: true;
   /** Why it is unknown. */
   readonly why?: string;
   /** The log is damaged after `log`; the text says what that loses. `recover` shows it before it asks for confirmation. */
@@ -83,8 +85,9 @@ export interface Survey {
 /** The step `load:NODE` of `recover`. */
 export interface DiskLoad {
   /**
-   * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Queries it with the
-   * configured credentials, deletes the copy, and prints the result as its last line. The member itself may be running.
+   * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Deletes the copy, and
+   * prints the result as its last line. The member itself may be running. This command, or another step before the first fence,
+   * queries the copy with the configured credentials.
    */
   command(node: HostNode, seen: Observation): Command;
   /** The fields that this line corrects. `log` must be comparable with the estimates of other disks. */

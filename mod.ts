@@ -72,6 +72,7 @@ export {
 export { standardPhases } from "./src/playbook/standard/phases.ts";
 export { type StandardPlaybook, standardPlaybook } from "./src/playbook/standard/playbook.ts";
 export {
+  loadSnapshot,
   type NewCluster,
   prepareNewCluster,
   putSnapshot,
@@ -263,9 +264,9 @@ export type {
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";
 export type { Need, ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
 export type {
-  LogEnd,
   Consequences,
   DiskLoad,
+  LogEnd,
   RecoveryCapability,
   RecoverySource,
   Survey,

@@ -42,9 +42,9 @@ export function recoveryPhases<
   layout: (context: C, node: HostNode) => ServiceLayout,
   own: (change: B, context: C) => NewCluster<Id>,
 ) {
-  const isUpload = (s: Step): boolean => s.action.do === "put";
+  const isUpload = (s: Step): boolean => s.action.do === "put" || s.id.startsWith("load:");
   return {
-    /** An upload needs room and time, and may fail: it comes before anything is stopped. */
+    /** An upload and its load need room and time, and may fail: they come before anything is stopped. */
     upload: (f: B, c: C) => given(!f.decided, () => own(f, c).steps.filter(isUpload)),
     /** The other nodes are fenced first. */
     fenceAll: (f: B, c: C) => {
@@ -85,6 +85,13 @@ const longStepOn = (n: HostNode) =>
 export const putSnapshot = (n: HostNode, snapshot: KeptSnapshot, file: string) =>
   step(`put-snapshot:${n.name}`, put(snapshot.path, file, snapshot.sha256), {
     title: `copy the snapshot to ${n.name} and verify its hash there`,
+    ...longStepOn(n),
+  });
+
+/** Lets the service load the uploaded snapshot in isolation. It belongs to the phase `upload`, before anything is stopped. */
+export const loadSnapshot = (n: HostNode, command: Command) =>
+  step(`load:${n.name}`, run(command), {
+    title: `load the snapshot in isolation on ${n.name}, and query it`,
     ...longStepOn(n),
   });
 

@@ -16,7 +16,7 @@ import { noRoomFor } from "../rules/node_fit.ts";
 import { badOrder } from "../rules/order.ts";
 import { inOrderAfterRecovery, inRunOrder } from "../rules/s18_snapshot.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
-import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
+import { joinersOf, mayOpenPorts, stopsVoter } from "../rules/s28_network.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError, dataStays } from "../rules/s15_unproven_damage.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
@@ -133,7 +133,8 @@ async function prepare(
   if (refusal !== undefined) return refuseSettings(state, change, refusal);
   if (warning !== undefined) state.emit({ event: "warned", text: warning });
   const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
-  return await state.findings.inspect(run, change, seen, joiners) ? undefined : steps;
+  const beforeStop = steps.some(({ effect }) => stopsVoter(seen, effect));
+  return await state.findings.inspect(run, change, seen, joiners, beforeStop) ? undefined : steps;
 }
 
 /** S28: the operator's own steps may open the ports first. */

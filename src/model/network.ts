@@ -18,20 +18,26 @@ export interface Path {
   readonly configured?: string;
 }
 
-/** A path on which no connection can be opened. */
+/** A path on which no connection can be opened, or no large write arrives. */
 export interface BlockedPath extends Path {
   /** What the attempt ended with, such as `timed out`. */
   readonly why: string;
   /** One end is the leader and the other follows it, so they exchange messages over connections in the other direction. */
   readonly bridged?: true;
+  /** Connections open, but full-size packets are lost. */
+  readonly onlyLarge?: true;
 }
 
 /** "n1 cannot reach n4 at 10.0.0.14, peer port 2380 (timed out)". */
-export const pathText = ({ from, to, address, port, use, why }: BlockedPath): string =>
-  `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
+export const pathText = ({ from, to, address, port, use, why, onlyLarge }: BlockedPath): string =>
+  onlyLarge
+    ? `large packets from ${from} to ${to} at ${address} are lost`
+    : `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
 
 /** What opens these paths. */
-export function pathAdvice(blocked: readonly Path[]): string {
+export function pathAdvice(all: readonly BlockedPath[]): string {
+  const blocked = all.filter((p) => !p.onlyLarge);
+  const lossy = new Set(all.filter((p) => p.onlyLarge).map((p) => [p.from, p.to].sort().join(" and ")));
   const own = blocked.filter((p) => p.configured === undefined);
   const recorded = Map.groupBy(blocked.filter((p) => p.configured !== undefined), (p) => p.to);
   return [
@@ -43,6 +49,9 @@ export function pathAdvice(blocked: readonly Path[]): string {
         `or let ${to} advertise ${each((p) => p.configured)}`;
     }),
     ...own.length === 0 ? [] : [openPorts(own)],
+    ...lossy.size === 0
+      ? []
+      : [`correct the MTU or the packet filter between ${[...lossy].join(", and between ")}`],
   ].join("; ");
 }
 

@@ -7,7 +7,7 @@ import type { WorkKind } from "./allowed_work.ts";
 import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
 import type { DrillPolicy } from "./drill.ts";
 import type { DefragPolicy } from "./defrag_thresholds.ts";
-import type { BlockedPath } from "./network.ts";
+import type { BlockedPath, Path } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Stall, Unproven } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
@@ -62,6 +62,8 @@ export interface Observation {
   readonly divergence?: Divergence;
   /** S28. Left out: no blocked path was found, or the network was not checked. */
   readonly blocked?: readonly BlockedPath[];
+  /** S28. Only before a planned stop: the paths between voters on which no test of large packets had a result. */
+  readonly unprovenPaths?: readonly Path[];
   /** Left out: no node was ever in maintenance. */
   readonly maintenance?: Maintenance;
   /** Warnings about the service as a whole. */

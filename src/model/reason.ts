@@ -34,7 +34,13 @@ export interface Reasons {
   /** The client addresses could not be published. */
   readonly notPublished: Readonly<Record<never, never>>;
   /** A port of one node cannot be reached from another. */
-  readonly pathBlocked: { readonly from: string; readonly to: string; readonly port: number };
+  readonly pathBlocked: {
+    readonly from: string;
+    readonly to: string;
+    readonly port: number;
+    /** Set if the objection is only about full-size packets. */
+    readonly largePackets?: "lost" | "unknown";
+  };
   /** A removal would stop these units for good. */
   readonly stopsDependents: { readonly node: string; readonly units: readonly string[] };
   /** The config names no such host, so nobody can look at it or fence it. */

@@ -46,6 +46,10 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "dataMissing":
       return `the data on ${reason.node} is missing`;
     case "pathBlocked":
+      if (reason.largePackets !== undefined) {
+        const result = reason.largePackets === "lost" ? "are lost" : "could not be tested";
+        return `large packets from ${reason.from} to ${reason.to} ${result}`;
+      }
       return `${reason.from} cannot reach port ${reason.port} of ${reason.to}`;
     case "justRecovered":
       return `${reason.node} ${reason.outages > 1 ? "keeps failing" : "has just recovered"}`;

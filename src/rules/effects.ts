@@ -29,7 +29,7 @@ import { onlyOlder } from "./s14_prune.ts";
 import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
-import { cannotFindLeader, cutInTheWay } from "./s28_network.ts";
+import { cannotFindLeader, cutInTheWay, reliesOnUnprovenPath, stopsVoter } from "./s28_network.ts";
 import { otherToolRuns } from "./quorum/s06_other_tool.ts";
 import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
 import { reliesOnUntested } from "./quorum/s06_untested_voters.ts";
@@ -171,11 +171,15 @@ function quorum(
   const lost = isCounted || effect.does === "removes" ? undefined : cannotFindLeader(seen, touched, what);
   // Whether the quorum depends on a doubtful vote is only a question if there are enough votes.
   const untested = isCounted ? undefined : reliesOnUntested(seen, during(seen, effect), what, touched);
+  const unproven = isCounted || !stopsVoter(seen, effect)
+    ? undefined
+    : reliesOnUnprovenPath(during(seen, effect), what);
   return allObjections([
     unless(risk, cut ?? counted),
     unless(isStop ? "doubtfulVoter" : undefined, rebootPending(seen, what, touched?.id)),
     otherToolRuns(seen, what),
     unless(isStop ? "noRejoin" : undefined, lost),
     unless(isStop ? "doubtfulVoter" : undefined, untested),
+    unless(isStop ? "outage" : undefined, unproven),
   ]);
 }

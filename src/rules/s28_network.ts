@@ -2,19 +2,19 @@
  * S28 the network works in both directions. Before a node gets a vote, every voter must reach its ports, and it must reach
  * theirs. A node that only opens connections can follow a leader and look healthy, but two such nodes cannot elect one of
  * themselves. Blocked paths between voters lower the margin (`src/model/network.ts`). A voter is tested at the endpoint
- * in the member list, because that is where the others connect.
+ * in the member list, because that is where the others connect. A path that loses large packets counts as blocked.
  *
  * Source: etcd-io/etcd#8377 and #5609. Reproduced on 3.5.30, where the loss of one member of three then ended the quorum.
  *
  * @module
  */
 import type { Change } from "../model/change.ts";
-import { type BlockedPath, pathAdvice, pathText } from "../model/network.ts";
+import { type BlockedPath, pathAdvice, pathText, quorumOver } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Member, Observation } from "../model/observation.ts";
+import { type Member, memberById, memberOn, type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
-import { changesMembership } from "../playbook/dsl/effect_traits.ts";
+import { changesMembership, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { isActing, type Step } from "../playbook/dsl/step.ts";
 
 /** The network must have been checked before a step with this effect. */
@@ -72,10 +72,42 @@ export function cannotFindLeader(
   const leader = members.find((m) => m.leader)?.node;
   return refusalFor(
     blocked.filter((p) =>
-      p.from === stopped.node && p.to === leader && p.use === "peer" && p.configured !== undefined
+      p.from === stopped.node && p.to === leader && p.use === "peer" && p.configured !== undefined &&
+      !p.onlyLarge
     ),
     `after ${what}, that member might not find the leader again`,
   );
+}
+
+/** Whether this effect takes a working voter away, so that the writes depend on the paths between the others. */
+export function stopsVoter(seen: Observation, effect: Effect): boolean {
+  const isWorking = (member: Member | undefined): boolean => member?.role === "voter" && takesPart(member);
+  if (effect.does === "removes") return isWorking(memberById(seen, effect.member));
+  return (interrupts(effect) || effect.does === "fences") && isWorking(memberOn(seen, effect.node));
+}
+
+/**
+ * Followers send each other no writes, so a healthy cluster proves nothing about the paths that it needs after an election.
+ * `during`: the cluster without the vote of the stopped member.
+ */
+export function reliesOnUnprovenPath(during: Observation, what: string): Refusal | undefined {
+  const { members, blocked = [], unprovenPaths = [] } = during;
+  const remains = (node: string): boolean => memberOn(during, node)?.health === "healthy";
+  const needed = unprovenPaths.filter((p) => remains(p.from) && remains(p.to)).map((p) => ({
+    ...p,
+    why: "unknown",
+  }));
+  const [first] = needed;
+  if (first === undefined || quorumOver(members, [...blocked, ...needed]).margin >= 0) return undefined;
+  const { from, to, port } = first;
+  return {
+    rule: "S28",
+    evidence:
+      `${what} needs the path from ${from} to ${to}, but Quorate could not test whether that path carries large writes`,
+    unblock:
+      `check that ${from} has bash, and can connect to port ${port} of ${to}; or install iputils and iproute2 there, and allow ping`,
+    reason: { kind: "pathBlocked", from, to, port, largePackets: "unknown" },
+  };
 }
 
 const SHOWN = 4;
@@ -88,9 +120,17 @@ function refusalFor(found: readonly BlockedPath[], situation: string): Refusal |
     rule: "S28",
     evidence: `${situation}: ${found.slice(0, SHOWN).map(pathText).join("; ")}${more}`,
     unblock: `${pathAdvice(found)}${
-      found.some((p) => p.configured === undefined) ? ", or correct `address` in the config" : ""
+      found.some((p) => p.configured === undefined && !p.onlyLarge)
+        ? ", or correct `address` in the config"
+        : ""
     }; the next run continues`,
-    reason: { kind: "pathBlocked", from: first.from, to: first.to, port: first.port },
+    reason: {
+      kind: "pathBlocked",
+      from: first.from,
+      to: first.to,
+      port: first.port,
+      ...first.onlyLarge && { largePackets: "lost" },
+    },
     preconditions: found.map(({ from, to, port }) => ({ kind: "portOpen", node: to, from, port })),
   };
 }

@@ -33,10 +33,10 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     assert.doesNotMatch(out, /^ +network /m);
   });
 
-  await t.step("an MTU black hole is named, and does not lower the margin", async () => {
+  await t.step("an MTU black hole is named, and lowers the margin", async () => {
     await inNetworkOf("n3", `iptables -A INPUT -s ${n1},${n2} -m length --length 1493:1500 -j DROP`);
     const { out } = await site.quorate(config, "status");
-    assert.match(out, /tolerates 1 failure/);
+    assert.doesNotMatch(out, /tolerates 1 failure/);
     assert.match(out, /network +packets of 1500 bytes from n1, n2 to n3 \S+ are lost/);
     assert.doesNotMatch(out, /bytes from n3/);
   });
@@ -57,6 +57,21 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     assert.deepEqual(matrix.cells[2]?.fullSize, { state: "unknown" });
     await inNetworkOf("n3", "iptables -F INPUT");
   });
+
+  await t.step(
+    "a planned stop needs paths that carry large TCP segments, even if only TCP passes",
+    async () => {
+      await inNetworkOf("n3", "iptables -A INPUT ! -p tcp -j DROP");
+      await inNetworkOf("n3", `iptables -A INPUT -s ${n2} -m length --length 1200:65535 -j DROP`);
+      const { code, out, err } = await site.quorate(config, "maintain", "n1");
+      assert.equal(code, 3, out + err);
+      assert.match(out + err, /large packets from n2 to n3/);
+      await lab.must("n1", "systemctl is-active etcd");
+      await inNetworkOf("n3", "iptables -D INPUT 2");
+      await site.prints(config, 0, "maintain n1 -- true");
+      await inNetworkOf("n3", "iptables -F INPUT");
+    },
+  );
 
   await t.step("a stopped member is no fault of the network", async () => {
     await lab.must("n3", "systemctl stop etcd");

@@ -13,6 +13,9 @@ import type { ServiceRun } from "../outside.ts";
 
 type Peers = Readonly<Record<string, Tri>>;
 
+/** What every observation of a run includes. */
+export type Included = Inspection & Pick<Observation, "unprovenPaths">;
+
 interface Compared {
   readonly turn: number;
   readonly peers: Peers;
@@ -25,7 +28,7 @@ export class Seen {
   peers: Peers = {};
   /** The members when the quorum was last seen to be held in this run. */
   served: readonly Member[] | undefined;
-  #inspection: Inspection = {};
+  #inspection: Included = {};
   #lastingLeaders: readonly string[] = [];
   /** To compare all vantages is most of the work between two looks, and is asked for again and again. */
   #last: Compared | undefined;
@@ -35,7 +38,7 @@ export class Seen {
     this.ledger = new FactCache(run.outside.clock, run.service.joinsAs);
   }
 
-  set inspection(inspection: Inspection) {
+  set inspection(inspection: Included) {
     this.#inspection = inspection;
     this.#last = this.#newest = undefined;
   }
@@ -94,6 +97,7 @@ export class Seen {
       lastingLeaders: this.#lastingLeaders,
       at: Math.min(...known.map((k) => k.at)),
     });
-    return accepted === undefined ? seen : { ...seen, accepted: accepted.risks };
+    const { unprovenPaths } = this.#inspection;
+    return { ...seen, ...unprovenPaths && { unprovenPaths }, ...accepted && { accepted: accepted.risks } };
   }
 }

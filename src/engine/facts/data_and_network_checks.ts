@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { BlockedPath } from "../../model/network.ts";
+import type { BlockedPath, Path } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { TestedPath } from "../../model/path_matrix.ts";
@@ -13,7 +13,13 @@ import { divergenceOf, type Fingerprints, provenEqual } from "../../model/diverg
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
-import { pathsBetween, resultsOf, withoutAlternatives, wrongEndpoints } from "./network_paths.ts";
+import {
+  declaredOrRecordedPaths,
+  pathsBetween,
+  resultsOf,
+  withoutAlternatives,
+  wrongEndpoints,
+} from "./network_paths.ts";
 import type { View } from "./view.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
@@ -117,27 +123,44 @@ interface NetworkFindings extends Inspection {
   /** Why the joiners must not get a vote. */
   readonly refusal?: Refusal;
   readonly tested?: readonly TestedPath[];
+  readonly unprovenPaths?: readonly Path[];
 }
 
-/** Tests every port between any two of the voters and the joiners. `listen`: see `PathQuery`. */
+/**
+ * Tests every port between any two of the voters and the joiners. `listen`: see `PathQuery`.
+ * `beforeStop`: the paths between the voters have to be proven to carry large writes.
+ */
 export async function checkNetwork(
   run: ServiceRun,
   seen: Observation,
   joiners: readonly HostNode[],
   listen: boolean,
+  beforeStop = false,
 ): Promise<NetworkFindings> {
   const { service, target, outside } = run;
   const joining = joiners.map((n) => n.name);
   const members = serving(run, seen).filter(({ node }) => !joining.includes(node.name));
-  const paths = pathsBetween(service, [...members, ...joiners.map((node) => ({ node }))]);
+  const ends = [...members, ...joiners.map((node) => ({ node }))], paths = pathsBetween(service, ends);
   const recorded = wrongEndpoints(service, target.nodes, seen);
-  if (paths.length === 0) return recorded.length === 0 ? {} : { notices: recorded };
   const running = joining.filter((name) => seen.nodes[name]?.process !== "no");
-  const result = await outside.checks.paths(service, { paths, joiners, listen, running });
-  const all = withoutAlternatives(paths, result.blocked);
+  const result = paths.length === 0
+    ? { blocked: [], untested: [], outside: [] }
+    : await outside.checks.paths(service, { paths, joiners, listen, running });
   const leader = seen.members.find((m) => m.leader)?.node;
-  const blocked = all.filter((p) => !joining.includes(p.from) && !joining.includes(p.to))
-    .map((p): BlockedPath => p.from === leader || p.to === leader ? { ...p, bridged: true } : p);
+  const unconnected = withoutAlternatives(paths, result.blocked);
+  const isAmongVoters = ({ from, to }: Path): boolean => !joining.includes(from) && !joining.includes(to);
+  const open = declaredOrRecordedPaths(service, ends).filter(({ use, from, to }) =>
+    use === "peer" && !unconnected.some((p) => p.use === use && p.from === from && p.to === to)
+  );
+  const toProve = beforeStop ? open.filter(isAmongVoters) : [];
+  const { lossy = [], unproven = [] } =
+    await outside.checks.writePaths?.(service, { paths: open, toProve }) ?? {};
+  const all = [...unconnected, ...lossy];
+  // Large packets are lost whichever end has opened the connection, so nothing bridges such a path.
+  const blocked = all.filter(isAmongVoters)
+    .map((p): BlockedPath =>
+      !p.onlyLarge && (p.from === leader || p.to === leader) ? { ...p, bridged: true } : p
+    );
   const notices: readonly Notice[] = [
     ...result.untested.map((node) =>
       `the network could not be checked from ${node}: the host must answer over SSH and have bash or perl`
@@ -152,6 +175,7 @@ export async function checkNetwork(
     all,
     tested: resultsOf(paths, result),
     ...(blocked.length > 0 && { blocked }),
+    ...(unproven.length > 0 && { unprovenPaths: unproven }),
     ...(notices.length > 0 && { notices }),
     ...(refusal && { refusal }),
   };

@@ -22,6 +22,7 @@ export class Findings {
   #data: string | undefined;
   #network: string | undefined;
   #found: Inspection = {};
+  #unprovenPaths: Observation["unprovenPaths"];
   /** Which voters were last found without a difference. It outlasts changes, so that the first latches share one comparison. */
   #equal: string | undefined;
 
@@ -54,33 +55,40 @@ export class Findings {
     change: Change,
     seen: Observation,
     joiners: readonly HostNode[],
+    beforeStop: boolean,
   ): Promise<boolean> {
     const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(run, seen)];
-    const key = `${joining} ${voting}`;
+    const key = `${joining} ${voting} ${beforeStop}`;
     const comparing = needsComparison(change, seen) && this.#data !== voting &&
       !(isFirstLatch(change, seen) && this.#equal === voting);
     const checking = this.#network !== key && disturbs(change) && change.case !== "restart" &&
       change.case !== "repairCrashed";
     const [compared, network] = await Promise.all([
       comparing ? this.compare(run, seen) : undefined,
-      checking ? checkNetwork(run, seen, joiners, true) : undefined,
+      checking ? checkNetwork(run, seen, joiners, true, beforeStop) : undefined,
     ]);
     if (network !== undefined) {
       this.#network = key;
+      if (beforeStop) this.#unprovenPaths = network.unprovenPaths;
       this.#include(network);
       if (network.refusal !== undefined) this.unable.refuse(change, joining, network.refusal);
     }
-    return (compared?.divergence ?? network?.blocked ?? network?.refusal) !== undefined;
+    return (compared?.divergence ?? network?.blocked ?? network?.unprovenPaths ?? network?.refusal) !==
+      undefined;
   }
 
   /** A change has made all findings obsolete. */
   clear(): void {
-    this.#data = this.#network = undefined;
+    this.#data = this.#network = this.#unprovenPaths = undefined;
     this.view.include(this.#found = {});
   }
 
   #include(found: Inspection): Observation {
     for (const { text } of found.notices ?? []) this.emit({ event: "warned", text });
-    return this.view.include(this.#found = together(this.#found, found));
+    this.#found = together(this.#found, found);
+    return this.view.include({
+      ...this.#found,
+      ...this.#unprovenPaths && { unprovenPaths: this.#unprovenPaths },
+    });
   }
 }

@@ -32,6 +32,12 @@ export const pathsBetween = (
     )
   );
 
+/** The same, but if the plugin declares no ports, they are taken from the member list. */
+export const declaredOrRecordedPaths = (
+  service: Pick<Service, "ports" | "claims">,
+  ends: readonly End[],
+): readonly Path[] => pathsBetween(service.ports ? service : { ports: () => [], claims: () => false }, ends);
+
 /** The others connect to a member's recorded endpoint, whatever the config says. */
 function portsOf(
   service: Pick<Service, "ports" | "claims">,

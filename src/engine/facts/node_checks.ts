@@ -14,6 +14,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../outside.ts";
 import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
+import { testWritePaths, type WritePathQuery, type WritePaths } from "./write_paths.ts";
 
 const PEERS_TIMEOUT_MS = 12_000;
 /** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
@@ -50,6 +51,8 @@ export interface Checks {
   fingerprints(service: Service, node: HostNode, seen: Observation): Promise<readonly Fingerprint[]>;
   /** Tests TCP connections between nodes (S28). */
   paths(service: Service, query: PathQuery): Promise<PathResult>;
+  /** Tests whether paths carry large writes (S28). Left out: the network is simulated, and its packets have no size. */
+  writePaths?(service: Service, query: WritePathQuery): Promise<WritePaths>;
 }
 
 interface Answer {
@@ -151,6 +154,7 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       return asks === undefined ? [] : comparison.read(asks, node);
     },
     paths: (service, query) => testPaths(fleet, service, query),
+    writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }
 

@@ -14,6 +14,12 @@ import { askerOf, onEach } from "./port_probe.ts";
 
 type Pair = Pick<Path, "from" | "to" | "address">;
 export type ProbedPair = Omit<PathCell, "ports" | "expected">;
+export type PacketResult = PathCell["fullSize"]["state"];
+
+const withProbes = (service: Service): Service => ({
+  ...service,
+  shell: `${service.shell}\n${packetsShell}`,
+});
 
 /** The rounds in which only the small packet must be answered, after the first such round. */
 const CONFIRMING_ROUNDS = 2;
@@ -27,7 +33,7 @@ export async function testPackets(
   service: Service,
   pairs: readonly Pair[],
 ): Promise<readonly ProbedPair[]> {
-  const ask = askerOf(fleet, { ...service, shell: `${service.shell}\n${packetsShell}` });
+  const ask = askerOf(fleet, withProbes(service));
   const outputs = await onEach(
     ask,
     pairs,
@@ -51,6 +57,17 @@ export async function testPackets(
     const output = again[doubtful.findIndex((p) => p.from === pair.from && p.to === pair.to)];
     return { ...pair, fullSize: readProbe(pair, output).fullSize };
   });
+}
+
+/** Sends full-size TCP segments to the port of each path. The service may log a rejected connection. */
+export async function testSegments(
+  fleet: Fleet,
+  service: Service,
+  paths: readonly Path[],
+): Promise<readonly PacketResult[]> {
+  const command = ({ address, port }: Path): string => `quorate_tcp_probe ${quote(address)} ${port}`;
+  const outputs = await onEach(askerOf(fleet, withProbes(service)), paths, "from", command);
+  return outputs.map((output) => output === "ok" || output === "lost" ? output : "unknown");
 }
 
 /** The rest of the line that begins with this word. */

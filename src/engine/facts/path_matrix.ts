@@ -8,7 +8,7 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { PathCell, PathMatrix, TestedPath } from "../../model/path_matrix.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
-import { isSamePath, pathsBetween, resultsOf } from "./network_paths.ts";
+import { declaredOrRecordedPaths, isSamePath, resultsOf } from "./network_paths.ts";
 import { type ProbedPair, testPackets } from "./packet_probe.ts";
 
 /**
@@ -26,8 +26,7 @@ export async function measurePaths(
     return target.desired.some(({ name }) => name === node.name) ? [{ node }] : [];
   });
   if (ends.length < 2) return undefined;
-  // If the plugin declares no ports, the member list has them.
-  const paths = pathsBetween(service.ports ? service : { ports: () => [], claims: () => false }, ends);
+  const paths = declaredOrRecordedPaths(service, ends);
   const pairs = ends.flatMap(({ node: from }) =>
     ends.map(({ node: to }) => ({
       from: from.name,

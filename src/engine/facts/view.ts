@@ -10,7 +10,7 @@
 import type { NodeFacts } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
-import { type Inspection, rivalLeaders } from "../../observe/observe.ts";
+import { rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
@@ -21,7 +21,7 @@ import { pollPause } from "./poll_pause.ts";
 import { Looks } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "../steps/step_context.ts";
-import { Seen } from "./current_observation.ts";
+import { type Included, Seen } from "./current_observation.ts";
 import { unsettledNodes, type Whom, whomToAsk } from "./refresh_scope.ts";
 
 /** Facts that are older than this are read again before a decision. */
@@ -214,7 +214,7 @@ export class View {
     this.invalidate();
   }
   /** Every observation includes these findings, until others replace them. Returns the current one. */
-  include(inspection: Inspection): Observation {
+  include(inspection: Included): Observation {
     this.#seen.inspection = inspection;
     return this.#seen.now;
   }

@@ -1,4 +1,4 @@
-# Tests the route to another node, and whether full-size packets arrive there. No service receives any of these packets.
+# Tests the route to another node, and whether full-size packets arrive there. Only the TCP probe reaches a service.
 
 # HOST: prints `ip ADDRESS`, or `ip` alone if the name does not resolve. Then prints `mtu BYTES` or `noroute REASON`, if iproute2
 # is installed. Sets quorate_ip and quorate_mtu.
@@ -92,4 +92,29 @@ quorate_ping_probe() {
 		quorate_round=$((quorate_round + 1))
 	done
 	echo lost
+}
+
+# HOST PORT: sends several full-size TCP segments to that port. Prints "ok" if they arrive, or "lost" if they are not acknowledged
+# within 3 s. Fails if it cannot tell. Every byte is 0xFF, which the services reject as a negative length or an unknown version.
+# Zeros would not do: ZooKeeper reads them as the id of server 0, and closes its connection to that server.
+quorate_tcp_probe() {
+	# shellcheck disable=SC2016
+	LC_ALL=C timeout 10 bash -c '
+		trap "" PIPE
+		exec 3<>"/dev/tcp/$0/$1" && inode=$(readlink "/proc/$$/fd/3") || exit
+		inspect() { read -r _ _ _ state queues _ <<<"$(grep -hsE -m 1 "^ *([^ ]+ +){9}${inode//[^0-9]/} " /proc/net/tcp /proc/net/tcp6)"; }
+		# A reset proves that the data has arrived, unless the listener closes every connection.
+		sleep 0.1
+		inspect
+		[ "$state" = 01 ] || exit
+		head -c 20000 /dev/zero | tr "\0" "\377" | dd bs=20000 iflag=fullblock >&3 || exit
+		for pause in 0.01 0.05 0.2 0.75 1 1; do
+			sleep "$pause"
+			inspect
+			if [[ $queues == 00000000:* ]] || { [ -z "$state" ] && ! printf "\377" >&3; }; then
+				echo ok
+				exit
+			fi
+		done
+		[ "$state" = 01 ] && echo lost' "$@" 2>/dev/null
 }

@@ -16,6 +16,7 @@ const JUST_STARTED_MS = 30_000;
  *
  * A slow follower delays no write, but a slow leader delays all. So a member whose check was slow comes last. Before it comes one
  * that has just started, because the fault that stopped it may return. Then one that stays is preferred, and then the most advanced.
+ * Above all, a leader must be able to send large writes to the others (S28).
  */
 export function nextLeader(seen: Observation, desired: readonly HostNode[]): Member | undefined {
   const able = seen.members.filter((m) => m.role === "voter" && m.health === "healthy" && !m.leader);
@@ -25,7 +26,8 @@ export function nextLeader(seen: Observation, desired: readonly HostNode[]): Mem
   const youngMs = Math.min(JUST_STARTED_MS, Math.max(...all("ageMs")) - JUST_STARTED_MS);
   const doubt = (m: Member): number => {
     const { checkMs = 0, ageMs = Infinity } = factsOf(m)?.activity ?? {};
-    return 4 * Number(checkMs > slowMs) + 2 * Number(ageMs < youngMs) +
+    const lossyPaths = seen.blocked?.filter((path) => path.onlyLarge && path.from === m.node).length ?? 0;
+    return 8 * lossyPaths + 4 * Number(checkMs > slowMs) + 2 * Number(ageMs < youngMs) +
       Number(!desired.some((n) => n.name === m.node));
   };
   const index = (m: Member): bigint => factsOf(m)?.view?.index ?? 0n;

@@ -9,6 +9,7 @@ import { recount } from "../../../src/rules/project.ts";
 import { joinBlocked } from "../../../src/rules/s28_network.ts";
 import { crashed } from "../classify/judge.ts";
 import { cluster, idOf, type Over, target } from "../core_samples.ts";
+import { type PathTest, writePathsOf } from "../../../src/engine/facts/write_paths.ts";
 
 /** "n2>n3": a peer port. Paths of n1, which leads, are bridged. */
 const blocked = (words: string, use: BlockedPath["use"] = "peer"): BlockedPath[] =>
@@ -37,6 +38,21 @@ Deno.test("the only member that connects the others is not restarted, and a dead
   assert.equal(forbidsEffect(star, { does: "restarts", node: "n2" }), undefined);
   const hurt = seen("n1 n2 n3", blocked("n1>n2"), crashed("n3"));
   assert.equal(forbidsEffect(hurt, { does: "removes", member: idOf(hurt, "n3") }), undefined);
+});
+
+Deno.test("a stop counts only on paths that are proven to carry large writes", () => {
+  const paths = blocked("n2>n3");
+  const after = (...results: readonly PathTest[1][]) => {
+    const tests = paths.flatMap((path) => results.map((result): PathTest => [path, result]));
+    const { lossy, unproven } = writePathsOf(tests, paths);
+    const now = { ...seen("n1 n2 n3", [...lossy]), unprovenPaths: unproven };
+    assert.equal(forbidsEffect(now, { does: "pauses", node: "n2" }), undefined);
+    return forbidsEffect(now, { does: "pauses", node: "n1", elects: true })?.reason;
+  };
+  const reason = { kind: "pathBlocked", from: "n2", to: "n3", port: 2380 };
+  assert.deepEqual(after("ok", "lost"), { ...reason, largePackets: "lost" });
+  assert.deepEqual(after("unknown", "unknown"), { ...reason, largePackets: "unknown" });
+  assert.equal(after("unknown", "ok"), undefined);
 });
 
 Deno.test("a blocked path in either direction keeps a node from joining, and the refusal names it", () => {

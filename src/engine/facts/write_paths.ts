@@ -1,0 +1,67 @@
+/**
+ * Tests whether the paths between members carry large writes (S28). Connections, heartbeats, elections and Quorate's own test
+ * write need only small packets, so they all succeed on a path that loses full-size ones.
+ *
+ * @module
+ */
+import type { Fleet } from "../../model/fleet.ts";
+import type { BlockedPath, Path } from "../../model/network.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { type PacketResult, testPackets, testSegments } from "./packet_probe.ts";
+
+export interface WritePathQuery {
+  /** Paths to peer ports. */
+  readonly paths: readonly Path[];
+  /** Those that a planned stop may rely on. Only they get a test that the service itself receives. */
+  readonly toProve: readonly Path[];
+}
+
+/** Each list has at most one path from one node to another. */
+export interface WritePaths {
+  readonly lossy: readonly BlockedPath[];
+  readonly unproven: readonly Path[];
+}
+
+export type PathTest = readonly [Path, PacketResult];
+
+const pairOf = ({ from, to }: Path): string => `${from} ${to}`;
+const routeOf = (path: Path): string => `${pairOf(path)} ${path.address}`;
+
+/** UDP and ICMP disturb no service, but many firewalls drop them, and a fault may affect only TCP. */
+export async function testWritePaths(
+  fleet: Fleet,
+  service: Service,
+  { paths, toProve }: WritePathQuery,
+): Promise<WritePaths> {
+  const routes = [...new Map(paths.toReversed().map((path) => [routeOf(path), path])).values()].reverse();
+  const probed = await testPackets(fleet, service, routes);
+  const tests = routes.map((path, i): PathTest => [path, probed[i]?.fullSize.state ?? "unknown"]);
+  const sendSegments = async (ifResult: readonly PacketResult[]): Promise<void> => {
+    const due = toProve.filter((path) => ifResult.includes(resultOfRoute(path, tests)));
+    const results = await testSegments(fleet, service, due);
+    tests.push(...due.map((path, i): PathTest => [path, results[i] ?? "unknown"]));
+  };
+  // A plugin that declares no ports may not expect connections, so it gets them only if nothing else has answered.
+  await sendSegments(service.ports === undefined ? ["unknown"] : ["unknown", "ok"]);
+  await sendSegments(["unknown"]);
+  return writePathsOf(tests, toProve);
+}
+
+/** One loss outweighs any success: offloading can carry a long TCP write over a link that drops a single full-size packet. */
+function resultOfRoute(path: Path, tests: readonly PathTest[]): PacketResult {
+  const results = tests.filter(([tested]) => routeOf(tested) === routeOf(path)).map(([, result]) => result);
+  return (["lost", "ok"] as const).find((result) => results.includes(result)) ?? "unknown";
+}
+
+/** A member with several addresses needs only one that works. */
+export function writePathsOf(tests: readonly PathTest[], toProve: readonly Path[]): WritePaths {
+  const lossy: BlockedPath[] = [], unproven: Path[] = [];
+  for (const [pair, own] of Map.groupBy(tests, ([path]) => pairOf(path))) {
+    if (own.some(([path]) => resultOfRoute(path, own) === "ok")) continue;
+    const [lost] = own.find(([, result]) => result === "lost") ?? [];
+    const needed = toProve.find((path) => pairOf(path) === pair);
+    if (lost !== undefined) lossy.push({ ...lost, why: "large packets are lost", onlyLarge: true });
+    else if (needed !== undefined) unproven.push(needed);
+  }
+  return { lossy, unproven };
+}

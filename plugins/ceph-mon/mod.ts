@@ -47,6 +47,7 @@ export const cephMon = definePlugin({
     facts: { ceph: options, nodes },
     ...placeOf("ID"),
     placeOn: (node) => placeOf(monitorOn(node, options)),
+    dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
     process: "ceph-mon",
     programs: [
       ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],

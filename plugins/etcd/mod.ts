@@ -89,6 +89,7 @@ export const etcd = definePlugin({
     dataDir: options.dataDir,
     logDir: options.walDir,
     // etcd starts as a new member if it finds no log (`wal.Exist`).
+    dataPattern: /^member\/wal\/.*\.wal$/,
     dataFiles: options.walDir === undefined
       ? { data: "member/wal/*.wal" }
       : { data: "member/snap/db", log: "*.wal" },

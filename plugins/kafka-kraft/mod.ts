@@ -71,6 +71,7 @@ export const kafkaKraft = definePlugin({
     unit: options.unit,
     dataDir: options.dataDir,
     // `format` creates no log, so the start guard also stops a unit that formats a wiped disk.
+    dataPattern: /^meta\.properties$|\/\d+\.log$/,
     dataFiles: { data: "__cluster_metadata-0/*.log" },
     process: "java",
     programs: ["bash", "gzip", "setpriv", "tar"],

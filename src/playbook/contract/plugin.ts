@@ -151,6 +151,11 @@ export interface ServiceCore {
    */
   readonly dataFiles?: { readonly data: string; readonly log?: string } | undefined;
   /**
+   * Matches the paths in `dataDir` that may hold a member's data. With such a file, a member's directory never counts as wiped,
+   * whatever `read` says. Left out: every file that is neither hidden nor empty.
+   */
+  readonly dataPattern?: RegExp;
+  /**
    * The unit and the directories on one node, if they differ between nodes. `unit` and `dataDir` are then only used in
    * messages. Left out: all nodes have the same.
    */

@@ -23,7 +23,7 @@ import { backupsForbid } from "./facts/backups_check.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { unfound } from "./facts/dns_check.ts";
 import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
-import { causeInConfig, refuseWherever, testSettings } from "./facts/settings_test.ts";
+import { causeInConfig, refuseWherever, testSettings } from "./facts/settings_preflight.ts";
 import { publishingFirst } from "./publish.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
@@ -165,6 +165,12 @@ async function run(
       note: (boot) =>
         stored.write({ ...stored.now, reboot: { change: tryKey(change), boot, atMs: clock.wall() } }),
     },
+    declared: {
+      effects: steps.map(({ effect }) => effect),
+      isTask: change.case === "task",
+      onViolation: (finding) =>
+        stored.write({ ...stored.now, undeclared: { ...finding, change: tryKey(change) } }),
+    },
     beforeStep: publishingFirst(run, view, change),
     lateNeeds: {
       before: afterOwnSteps(steps),
@@ -201,6 +207,8 @@ async function recordFailure(
 ): Promise<boolean> {
   const node = "node" in change ? change.node : undefined;
   view.invalidate();
+  // No next try is scheduled: an operator decides.
+  if (failure.cause === "undeclaredEffect") return false;
   const facts = node && (await view.see("all")).nodes[node.name];
   // A known obstacle costs no try. The next run refuses the change for it, and makes it as soon as the obstacle is gone.
   if (noRoomFor(change, facts) === undefined) {

@@ -24,7 +24,7 @@ import {
   withIdentity,
 } from "./facts/data_and_network_checks.ts";
 import { lackingNodes, withAllMissing } from "./facts/join_needs.ts";
-import { refuseWherever, testSettings } from "./facts/settings_test.ts";
+import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
 import type { ServiceRun } from "./outside.ts";
 import { readReturns } from "./shared_returns.ts";
 import { FailedPreflights } from "./steps/failed_preflight.ts";

@@ -68,7 +68,7 @@ function hasRecovered(seen: Observation, key: string): boolean {
 }
 
 /** Forgets the failed tries, at an operator's request, and the provisioning that has not helped. A join keeps the time at which it began. */
-export const withoutFailures = (memory: Memory): Memory => ({
+export const withoutFailures = ({ undeclared: _, ...memory }: Memory): Memory => ({
   ...memory,
   attempts: Object.fromEntries(Object.entries(memory.attempts).filter(([, { count }]) => count === 0)),
   ...memory.done &&

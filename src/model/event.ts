@@ -135,6 +135,7 @@ type FailureCause =
   | "lost"
   | "unreachable"
   | "notVerified"
+  | "undeclaredEffect"
   | "notTrueInTime"
   | "serviceEnded";
 

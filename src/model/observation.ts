@@ -180,8 +180,19 @@ export interface Memory {
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
+  /** It holds back changes until `apply --retry` (S13). */
+  readonly undeclared?: UndeclaredEffect;
   /** The failed tries by change, such as "repairCrashed:n2". */
   readonly attempts: Readonly<Record<string, Attempts>>;
+}
+
+/** Something has changed during a step that the step does not declare. */
+export interface UndeclaredEffect {
+  readonly clusterId: string;
+  /** The key of the change's tries, and the id of the step. */
+  readonly change: string;
+  readonly step: string;
+  readonly text: string;
 }
 
 export interface Attempts {

@@ -157,6 +157,8 @@ export interface Reasons {
   readonly notInSync: { readonly node: string; readonly member: string };
   /** `change` as the journal counts it: `add:n4`. */
   readonly triedInVain: { readonly change: string; readonly tries: number };
+  /** Something changed during this step that it does not declare. */
+  readonly undeclaredEffect: { readonly change: string; readonly step: string };
   /** Something has undone Quorate's value of this setting twice. */
   readonly reverted: { readonly node: string; readonly setting: string };
   /** The next try is due in `waitMs`. */

@@ -63,6 +63,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return "members run with expired certificates";
     case "reverted":
       return "another tool reverts a setting";
+    case "undeclaredEffect":
+      return "a step had an unexpected effect";
     case "triedInVain":
       return "a change keeps failing";
     case "quorumUnknown":

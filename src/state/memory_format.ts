@@ -23,7 +23,8 @@ export function isMemory(value: unknown): value is Memory {
   const former = value["former"];
   const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {}, settings = {} } =
     value;
-  return isWritten(value["written"] ?? {}) && Array.isArray(replaced) && isRecord(down) &&
+  return isUndeclared(value["undeclared"]) && isWritten(value["written"] ?? {}) && Array.isArray(replaced) &&
+    isRecord(down) &&
     isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
     Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
     isRecord(outages) &&
@@ -38,6 +39,9 @@ export function isMemory(value: unknown): value is Memory {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isNumbers = (value: unknown): boolean => isRecord(value) && Object.values(value).every(Number.isFinite);
+const isUndeclared = (value: unknown): boolean =>
+  value === undefined ||
+  (isRecord(value) && ["clusterId", "change", "step", "text"].every((key) => typeof value[key] === "string"));
 const isWritten = (value: unknown): boolean =>
   isRecord(value) &&
   Object.values(value).every((keys) =>

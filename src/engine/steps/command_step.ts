@@ -42,6 +42,7 @@ import {
   whyInterrupted,
 } from "./step_context.ts";
 import { type Guarded, guarded, prepare, type Prepared, type Ready, VERIFY_MS } from "./guard_and_rules.ts";
+import { checkEffect, type SentCommand } from "./effect_check.ts";
 
 /** A command that cannot be taken back starts within this time on the node, or never (S16). */
 export const NOT_AFTER_MS = 10_000;
@@ -71,11 +72,15 @@ export async function act(
       done(execution, step, name, began, undefined);
   }
   let told = false;
+  let sent: SentCommand | undefined;
   const ended = (end: StepEnd): StepEnd =>
     end.kind === "refused" && told && changesMembership(step.effect) ? { ...end, sent: true } : end;
   for (let lost = 0;;) {
     // Before every try, not only the first: what a retry is told "not yet" about may have changed its meaning.
     const guard = await guarded(execution, step);
+    // An earlier try may have taken effect since its reply.
+    const late = sent && await checkEffect(execution, step, sent);
+    if (late !== undefined) return late;
     if (await isElecting(execution, step, guard, began)) continue;
     if (guard.kind !== "go") {
       // An earlier try of ours whose answer was lost has done it.
@@ -114,6 +119,7 @@ export async function act(
     );
     if (!told) execution.emit({ event: "stepStarted", step: name, on, command });
     told = true;
+    sent = { on, text, before: prepared.seen };
     const sentAt = clock.now();
     const rebooted = step.effect.does === "reboots" ? step.effect.node : undefined;
     const boot = view.newest.nodes[rebooted ?? ""]?.boot;
@@ -156,9 +162,12 @@ export async function act(
         ? await execution.sign?.(action.signs, new TextDecoder().decode(reply.stdout).trim())
         : lastLines(reply.stdout);
       if (typeof output === "object") return { kind: "failed", failure: { on, ...output } };
-      return await verified(execution, step, on, text) ??
+      const unverified = await verified(execution, step, on, text);
+      return await checkEffect(execution, step, sent) ?? unverified ??
         done(execution, step, name, began, output, notesIn(first));
     }
+    const undeclared = await checkEffect(execution, step, sent);
+    if (undeclared !== undefined) return undeclared;
     const no = preflightRefusal(step, reply);
     if (no !== undefined) return { kind: "refused", refusal: no };
     const said = reply.kind === "exited" || reply.kind === "timedOut"
@@ -243,12 +252,12 @@ async function isElecting(
 function deedOf(
   { run, view }: Execution,
   { effect, action }: Step,
-  { on, counted }: Ready,
+  { on, seen }: Ready,
   reply: Reply,
 ): AppliedEffect {
   if (reply.kind !== "exited" || reply.code !== 0) return { effect, on, ended: false };
   const record = changesMembership(effect)
-    ? run.service.recordIn?.(new TextDecoder().decode(reply.stdout), counted)
+    ? run.service.recordIn?.(new TextDecoder().decode(reply.stdout), seen.members)
     : undefined;
   const proves = action.do === "run" && action.proves === true;
   return { effect, on, ended: true, proven: proves && !mayPrune(run, view.newest, effect), record };
@@ -342,7 +351,7 @@ async function verified(
     failure: {
       on,
       command: text,
-      what: `the command succeeded, but the expected result is missing: ${probeText(step.verify)}`,
+      what: `the command succeeded, but Quorate could not confirm that ${probeText(step.verify)}`,
       next: "see `quorate status`; the next run continues from the current state",
       cause: "notVerified",
     },

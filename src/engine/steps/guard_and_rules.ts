@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
@@ -77,8 +76,8 @@ export interface Ready {
   readonly filled: string;
   readonly source: Source | "none";
   readonly alongside: readonly Source[];
-  /** The members that the rules went by. */
-  readonly counted: readonly RecordedMember[];
+  /** The observation that the rules have judged. */
+  readonly seen: Observation;
 }
 export type Prepared = Ready | StepEnd;
 
@@ -138,7 +137,7 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
     const on = resolveWhere(step.on, seen);
     const commands = commandsOf(execution, action, seen), source = sourceOf(action, seen, run);
     if (unclear === undefined && on !== undefined && commands !== undefined && source !== undefined) {
-      return { kind: "ready", on, ...commands, source, counted: seen.members };
+      return { kind: "ready", on, ...commands, source, seen };
     }
     // An election, or a list that was just changed: worth a few looks.
     if (clock.now() - since > VERIFY_MS) {

@@ -20,6 +20,7 @@ import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { PreflightRenewal } from "./preflight_renewal.ts";
 import { followCatchUp } from "./progress.ts";
 import { undo } from "./undo.ts";
+import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 
 /**
  * A member that votes, but cannot follow the winner, can spoil elections for minutes. Only an operator can end that, with the
@@ -99,7 +100,11 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
       execution.view.newest.state !== "held";
     if (broken.kind === "failed") {
       const outageMs = isOutage ? WRITES_RETURN_MS : undefined;
-      await undo(execution, broken.failure.stalled ? open.filter(rollsBack) : open, outageMs);
+      // The undo of a join may use the command that has just hit the wrong member.
+      const trusted = broken.failure.cause === "undeclaredEffect"
+        ? open.filter(({ effect }) => !changesMembership(effect))
+        : open;
+      await undo(execution, broken.failure.stalled ? trusted.filter(rollsBack) : trusted, outageMs);
     } else if (broken.kind === "outdated" || broken.kind === "interrupted") {
       // The run goes on to repair a new fault, so it waits for one election at most.
       const outageMs = isOutage && broken.kind === "outdated" ? ELECTION_GRACE_MS : undefined;
@@ -181,7 +186,9 @@ async function runStep(
     ? await act(execution, step, action, name, preflights.renewal(step.effect))
     : await ask(execution, step, action, name, next);
   if (end.kind !== "failed") return end;
-  const failure = step.afterChange ? { ...end.failure, next: NOT_REPEATED } : end.failure;
+  const failure = step.afterChange && end.failure.cause !== "undeclaredEffect"
+    ? { ...end.failure, next: NOT_REPEATED }
+    : end.failure;
   execution.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure });
   return { ...end, failure };
 }

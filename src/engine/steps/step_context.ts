@@ -11,7 +11,7 @@ import type { Command, Late } from "../../playbook/dsl/command.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { quote, renderCommand } from "../../playbook/dsl/render.ts";
 import { preambleFor } from "../../node/shell.ts";
-import type { Memory, Observation } from "../../model/observation.ts";
+import type { Memory, Observation, UndeclaredEffect } from "../../model/observation.ts";
 import type { Lease } from "../lease.ts";
 import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -52,6 +52,12 @@ export interface Execution {
   readonly monitor?: Monitoring | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
+  /** The effects of all steps, if commands are compared with them (S13). `onViolation` stores a finding for the next runs. */
+  readonly declared?: {
+    readonly effects: readonly Effect[];
+    readonly isTask: boolean;
+    onViolation(finding: Omit<UndeclaredEffect, "change">): Promise<void>;
+  };
   /** Steps whose result exists already. */
   readonly skipped?: { readonly steps: readonly Step[]; readonly why: string } | undefined;
   /** Derived values that belong to this change, such as a signed certificate. Events show only their keys. */

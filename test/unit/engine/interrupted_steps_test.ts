@@ -96,7 +96,7 @@ Deno.test("a command that ends well without its effect is a failure", async () =
     if (command.startsWith("remove")) w.members = members;
   };
   await ends(w, "failed");
-  assert.match(JSON.stringify(w.told("stepFailed")), /the expected result is missing/);
+  assert.match(JSON.stringify(w.told("stepFailed")), /could not confirm that/);
 });
 
 Deno.test("a change that is completed again and again and yet is due is told, and counts as a try", async () => {

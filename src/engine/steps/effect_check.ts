@@ -1,0 +1,47 @@
+/**
+ * Compares what a command has changed with the effect that its step declares (S13).
+ *
+ * @module
+ */
+import type { Observation } from "../../model/observation.ts";
+import { effectTraits } from "../../playbook/dsl/effect_traits.ts";
+import { type Step, titleOf } from "../../playbook/dsl/step.ts";
+import { undeclaredAdvice, undeclaredChanges, undeclaredStop } from "../../rules/s13_undeclared_effect.ts";
+import type { Execution, StepEnd } from "./step_context.ts";
+
+export interface SentCommand {
+  readonly on: string;
+  readonly text: string;
+  /** The observation by which the rules have allowed it. */
+  readonly before: Observation;
+}
+
+/**
+ * Returns the failure of a step that has changed something else. It checks the commands that change the members or the leader, and
+ * those of custom steps and tasks.
+ */
+export async function checkEffect(
+  { run, view, declared }: Execution,
+  step: Step,
+  { on, text, before }: SentCommand,
+): Promise<StepEnd | undefined> {
+  const { effect } = step, { clusterId } = before, scope = effectTraits(effect.does)?.scope;
+  if (declared === undefined || before.state !== "held" || clusterId === undefined) return undefined;
+  const isArbitrary = step.custom ||
+    (declared.isTask && effect.does === "nothing" && effect.tries === undefined);
+  if (!isArbitrary && scope !== "members" && scope !== "leader") return undefined;
+  // The cache trusts the declared effect.
+  if (isArbitrary) view.invalidate();
+  const after = await view.see(isArbitrary ? "all" : { service: [], host: [], files: [] });
+  // Only systemd distinguishes a stop from a crash.
+  const knowsStops = isArbitrary && run.service.supervisor === undefined;
+  const found = [
+    ...undeclaredChanges(before, after, effect),
+    ...knowsStops ? undeclaredStop(before, after, on, declared.effects) : [],
+  ];
+  if (found.length === 0) return undefined;
+  const what = `${found.join(", and ")} during the step "${titleOf(step)}", which must not do that`;
+  await declared.onViolation({ clusterId, step: step.id, text: what });
+  const next = undeclaredAdvice(run.target.service);
+  return { kind: "failed", failure: { on, command: text, what, next, cause: "undeclaredEffect" } };
+}

@@ -1,0 +1,132 @@
+/**
+ * S13 a step changes only what it declares. All other rules judge declared effects, so they protect nothing from a command that
+ * does something else. After such a step, Quorate only starts members on their own data, until an operator lets it continue.
+ *
+ * A member can crash at any time, so a crash is never attributed to a step. No crash changes the list of voters.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
+import { EXPIRY_TASK } from "../model/maintenance.ts";
+import type { RecordedMember } from "../model/node.ts";
+import {
+  type Member,
+  memberById,
+  memberOn,
+  type Memory,
+  type Observation,
+  voters,
+} from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import { isExclusive, type Request } from "../model/request.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import { hostOf, quiet } from "../playbook/dsl/effect_traits.ts";
+
+const nameOf = ({ id, node }: Member): string => `member ${id}${node === undefined ? "" : ` (${node})`}`;
+
+/** The changes of the voters that `effect` does not explain, each as a clause. */
+export function undeclaredChanges(
+  before: Observation,
+  after: Observation,
+  effect: Effect,
+): readonly string[] {
+  const others = voters(before).filter(({ id }) =>
+    !("member" in effect) || effect.does === "movesLeaderFrom" || effect.member !== id
+  );
+  const lists = listsAfter(before, after);
+  const changed = others.flatMap((voter) => lists.flatMap((list) => changeOf(voter, list, effect) ?? []));
+  const added = newVoters(before, after, effect).map((voter) => `${nameOf(voter)} became a voter`);
+  return [...new Set(changed), ...added];
+}
+
+/** A wrong removal may have ended the quorum. Then the lists of the single members count, if they were complete before. */
+function listsAfter(before: Observation, after: Observation): readonly (readonly RecordedMember[])[] {
+  if (after.state === "held") return after.clusterId === before.clusterId ? [after.members] : [];
+  return voters(before).flatMap(({ node = "" }) => {
+    const [former, now] = [before, after].map(({ nodes }) => nodes[node]?.view);
+    const wasComplete = voters(before).every(({ id }) =>
+      former?.members?.some((m) => m.id === id && m.role === "voter")
+    );
+    const isSameCluster = now?.identity?.clusterId === before.clusterId;
+    return wasComplete && isSameCluster && now?.members?.length ? [now.members] : [];
+  });
+}
+
+function changeOf(voter: Member, list: readonly RecordedMember[], effect: Effect): string | undefined {
+  const isAtSameUrl = ({ peerUrls }: RecordedMember): boolean =>
+    peerUrls.some((url) => voter.peerUrls.includes(url));
+  // With a static member list, a part of the id may be known only while the member answers.
+  const now = list.find(({ id }) => id === voter.id) ?? list.find(isAtSameUrl);
+  if (now === undefined) return `${nameOf(voter)} left the member list`;
+  if (now.role !== "voter") return `${nameOf(voter)} lost its vote`;
+  if (effect.does !== "updatesPeerUrl" || isAtSameUrl(now)) return undefined;
+  return `${nameOf(voter)} got the address ${now.peerUrls.join(", ")}`;
+}
+
+/** In a service without learners, a started member may become a voter at any time, so only these two effects are compared. */
+function newVoters(before: Observation, after: Observation, effect: Effect): readonly Member[] {
+  if (after.state !== "held" || (effect.does !== "promotes" && effect.does !== "registersLearner")) return [];
+  const promoted = effect.does === "promotes" ? memberOn(before, effect.node)?.id : undefined;
+  return voters(after).filter(({ id }) => id !== promoted && memberById(before, id)?.role !== "voter");
+}
+
+/**
+ * Names the member on the node of a command, if it was stopped although no step of the change acts on its process. After a
+ * crash, a systemd unit is `failed` or `activating`.
+ */
+export function undeclaredStop(
+  before: Observation,
+  after: Observation,
+  on: string,
+  planned: readonly Effect[],
+): readonly string[] {
+  const member = memberOn(before, on), facts = after.nodes[on];
+  if (member?.health !== "healthy" || planned.some((effect) => !quiet(effect) && hostOf(effect) === on)) {
+    return [];
+  }
+  return facts?.process === "no" && facts.unit.active === "inactive" ? [`${nameOf(member)} was stopped`] : [];
+}
+
+export const undeclaredAdvice = (service: string): string =>
+  "check the step's command in `quorate journal`, and correct the plugin or playbook, unless an operator or another tool made that " +
+  `change. Then run \`quorate apply ${service} --retry\`, which also sets aside the data of a removed member. Until then, Quorate ` +
+  "starts stopped members, but makes no other repair";
+
+interface Situation {
+  readonly seen: Observation;
+  readonly memory: Memory;
+  readonly request?: Request | undefined;
+}
+
+/** The refusal that lasts until `apply --retry`, or until an operator has recovered the service as a new cluster. */
+export function undeclaredEffect({ seen, memory: { undeclared }, request }: Situation): Refusal | undefined {
+  if (undeclared === undefined || undeclared.clusterId !== seen.clusterId || request?.do === "retry") {
+    return undefined;
+  }
+  return {
+    rule: "S13",
+    evidence: undeclared.text,
+    unblock: undeclaredAdvice(seen.service),
+    reason: { kind: "undeclaredEffect", change: undeclared.change, step: undeclared.step },
+    preconditions: [{ kind: "playbookAllows", place: undeclared.step }],
+    remedies: [quorate("apply", seen.service, "--retry")],
+  };
+}
+
+/** Other changes may use the same command, and would treat a removed member as a former one. */
+export function afterUndeclaredEffect(situation: Situation, change: Change): Refusal | undefined {
+  const refusal = undeclaredEffect(situation), { memory, request } = situation;
+  if (refusal === undefined || memory.undeclared?.change === tryKey(change)) return refusal;
+  return mayContinue(change, request) ? undefined : refusal;
+}
+
+function mayContinue(change: Change, request: Request | undefined): boolean {
+  if (change.case === "restart" || change.case === "repairCrashed") return true;
+  // A second cluster takes writes that are lost later.
+  if (change.case === "retire") return change.impostor !== undefined;
+  if (change.case !== "task") return false;
+  if (change.task === EXPIRY_TASK || change.task === "backup") return true;
+  return isExclusive(request) && !(request.do === "maintain" && request.unattended);
+}

@@ -15,6 +15,7 @@ import type { Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../outside.ts";
 import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "./write_paths.ts";
+import { type Reading, StableReadings } from "./stable_reading.ts";
 
 const PEERS_TIMEOUT_MS = 12_000;
 /** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
@@ -111,21 +112,31 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     enough.abort(null);
     return answer ?? known.last;
   };
+  const checkOnce = async (service: Service, node: HostNode, toTheEnd: boolean): Promise<Reading> => {
+    const key = `${node.name} ${toTheEnd}`;
+    let turn = turns.get(key);
+    if (turn === undefined) {
+      const services: Service[] = [];
+      turn = { services, answer: ask(node, services, key, toTheEnd) };
+      turns.set(key, turn);
+    }
+    turn.services.push(service);
+    const { reply, sentMs, receivedMs } = await turn.answer;
+    if (reply.kind !== "exited" || reply.code !== 0) {
+      return {
+        facts: unreached(node, reply),
+        asks: () => undefined,
+      };
+    }
+    return {
+      facts: readCheck(reply.stdout, service, node, { sentMs, receivedMs }),
+      asks: () => readAsks(reply.stdout, service),
+    };
+  };
+  const readings = new StableReadings(clock);
   return {
-    async check(service, node, toTheEnd = false) {
-      const key = `${node.name} ${toTheEnd}`;
-      let turn = turns.get(key);
-      if (turn === undefined) {
-        const services: Service[] = [];
-        turn = { services, answer: ask(node, services, key, toTheEnd) };
-        turns.set(key, turn);
-      }
-      turn.services.push(service);
-      const { reply, sentMs, receivedMs } = await turn.answer;
-      return reply.kind === "exited" && reply.code === 0
-        ? readCheck(reply.stdout, service, node, { sentMs, receivedMs })
-        : unreached(node, reply);
-    },
+    check: (service, node, toTheEnd = false) =>
+      readings.read(`${service.name} ${node.name}`, () => checkOnce(service, node, toTheEnd)),
     late: (tookMs, enough) => clock.sleep(Math.max(LATE_MS, tookMs / 2), enough),
     async peers(service, members, from, maxAgeMs) {
       const key = (m: RecordedMember) => `${service.name} ${m.id}`;

@@ -1,0 +1,52 @@
+/**
+ * Repeats a node check that finds the data in doubt. A check is not atomic: one that overlaps with a deletion sees a part of the
+ * files, or loses the directory between two questions. That looks like damage, or like a disk that is not mounted.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
+import type { Clock } from "../outside.ts";
+
+const PAUSE_MS = 500;
+const MOST_REPEATS = 10;
+
+export interface Reading {
+  readonly facts: NodeFacts;
+  /** Decodes the answers behind the facts. */
+  asks(): Asks | undefined;
+}
+
+export class StableReadings {
+  /** The last doubtful reading by key, so that a lasting fault is repeated only once. */
+  readonly #last = new Map<string, string | undefined>();
+
+  constructor(readonly clock: Pick<Clock, "sleep">) {}
+
+  /** Checks until the data is not in doubt, or two checks in a row agree. `key` names the service and the node. */
+  async read(key: string, check: () => Promise<Reading>): Promise<NodeFacts> {
+    for (let repeats = 0, last = this.#last.get(key);; repeats++) {
+      const reading = await check(), doubt = doubtIn(reading);
+      if (doubt === undefined || doubt === last || repeats === MOST_REPEATS) {
+        this.#last.set(key, doubt);
+        return reading.facts;
+      }
+      last = doubt;
+      await this.clock.sleep(PAUSE_MS);
+    }
+  }
+}
+
+/** What has to stay the same. If the host or its disk has not answered, a repeat would only add a timeout. */
+function doubtIn({ facts: { data: { state, place } }, asks }: Reading): string | undefined {
+  if (state !== "unknown" && state !== "damaged") return undefined;
+  const answers = asks();
+  if (answers === undefined || answers["disk-free"]?.code === "timedOut") return undefined;
+  return JSON.stringify([
+    state,
+    place,
+    answers.disk?.code,
+    answers["disk-place"]?.code,
+    answers["data-files"]?.out,
+  ]);
+}

@@ -30,13 +30,13 @@ function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>) {
   };
 }
 
-Deno.test("the screen ranks the copies, puts the way without a loss first, and says what the other one loses", () => {
+Deno.test("the screen ranks the copies, puts the return of the hosts first, and says what the other one loses", () => {
   const lost = outage({ n1: data("a1"), n2: data("a2"), n3: empty, n4: unreachable, n5: unreachable });
   const text = ink(outageLines(lost, false), false);
   assert.match(text, /Copies +n2 +newest +term 2, index 9\n +n1 +older .*\n +n3 +none .*\n +n4 +unknown /);
   assert.match(
     text,
-    /Safest +bring n4 or n5 back[^]*loses +no acknowledged write\n +run +quorate init --from n1\n +quorate apply kv\n/,
+    /Safest +bring n4 or n5 back[^]*loses +unknown until the data on n4, n5 can be read\n +run +quorate init --from n1\n +quorate apply kv\n/,
   );
   assert.match(
     text,

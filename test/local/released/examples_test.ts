@@ -29,6 +29,7 @@ const releases = {
   "1dabca14": ["playbook.ts"],
   "f6d9f70e": ["playbook.ts", "task.ts"],
   "45282dd3": ["playbook.ts", "task.ts"],
+  "168404fd": ["playbook.ts", "task.ts"],
 };
 
 /** A folder with the examples of a release, and a config for each playbook. */

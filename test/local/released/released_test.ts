@@ -13,9 +13,11 @@ const wordsOf = (text: string): readonly string[] =>
     return [name, ...line.slice(end).trim().split(" ").map((word) => `${name} ${word}`.trimEnd())];
   });
 
+let current: Promise<string> | undefined;
+
 for (const release of releases) {
   Deno.test(`everything that ${release.replace(".txt", "")} offered is still there`, async () => {
-    const now = new Set(wordsOf(asText(await surface())));
+    const now = new Set(wordsOf(await (current ??= surface().then(asText))));
     assert.deepEqual(wordsOf(Deno.readTextFileSync(new URL(release, here))).filter((w) => !now.has(w)), []);
   });
 }

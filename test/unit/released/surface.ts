@@ -130,4 +130,6 @@ function* found(value: unknown, place: string): Generator<string> {
 export const asText = (all: ReadonlyMap<string, readonly string[]>): string =>
   [...all].map(([name, has]) => `${name}: ${[...new Set(has)].join(" ")}`.trimEnd() + "\n").join("");
 
-if (import.meta.main) console.log(asText(await surface()).trimEnd());
+// Loading a playbook redirects the console to standard error.
+const { log } = console;
+if (import.meta.main) log(asText(await surface()).trimEnd());

@@ -5,7 +5,6 @@
  */
 import { fileURLToPath } from "node:url";
 import { must } from "../lab/process.ts";
-import { provide } from "../lab/setup.ts";
 
 /** Files that are older than this check, and have findings. Remove a file once it passes; add none. */
 const EXEMPT: readonly string[] = [
@@ -31,8 +30,23 @@ const EXEMPT: readonly string[] = [
 ];
 
 Deno.chdir(fileURLToPath(new URL("../", import.meta.url)));
-await provide({ shellcheck: "checks the shell files" });
-const found = await must(["find", ".", "-name", ".?*", "-prune", "-o", "-name", "*.sh", "-printf", "%P\\n"]);
+const found = await must([
+  "find",
+  ".",
+  "(",
+  "-name",
+  ".?*",
+  "-o",
+  "-name",
+  "node_modules",
+  ")",
+  "-prune",
+  "-o",
+  "-name",
+  "*.sh",
+  "-printf",
+  "%P\\n",
+]);
 const files = found.trim().split("\n");
 const gone = EXEMPT.filter((path) => !files.includes(path));
 if (gone.length > 0) throw new Error(`These exempt files do not exist; update the list: ${gone.join(" ")}`);

@@ -5,119 +5,156 @@
  */
 import { fileURLToPath } from "node:url";
 import { onHosts, simulated, type Tasks } from "./long_tasks.ts";
-import { releaseInFull, releaseOnHosts, releaseSimulated } from "./release_suite.ts";
+import { releaseInFull, releaseLocal, releaseOnHosts, releaseOnly } from "./release_suite.ts";
 import written from "./times.json" with { type: "json" };
+
+/** What a test needs: only Deno; files, a shell, loopback or the executable; or test hosts. */
+export type Level = "pure" | "local" | "hosts";
 
 export interface Job {
   readonly group: string;
   /** A test file or folder, a long task, or the group's name. */
   readonly name: string;
+  readonly level: Level;
   /** Of `deno`. */
   readonly args: readonly string[];
-  /** It needs real hosts, or packages beyond Deno. */
-  readonly real: boolean;
+  /** The test files, which follow `args`. */
+  readonly files: readonly string[];
+  /** The argument of these files; see test/lab/scope.ts. */
+  readonly scope?: "--long" | "--release";
+}
+
+interface Group {
+  readonly level: Level;
+  readonly args: readonly string[];
+  readonly files?: readonly string[];
 }
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 /** There are more jobs than cores, so V8's helper threads would only take turns with the other jobs. */
-const test = ["test", "-A", "--no-check", "--v8-flags=--single-threaded"];
-const together = [...test, "test/together.ts", "--"];
+const pure = ["test", "--no-check", "--v8-flags=--single-threaded"];
+const test = [...pure, "-A"];
+const script = (name: string): readonly string[] => ["run", "-A", `scripts/${name}.ts`];
 
-interface Group {
-  /** A job for each of these. */
-  readonly each?: readonly string[];
-  readonly args: readonly string[];
-  readonly real?: boolean;
-}
+const textOf = (file: string): string => Deno.readTextFileSync(`${root}${file}`);
+const isSimulated = (file: string): boolean => file.startsWith("test/conformance/simulator");
+const startsHosts = (file: string): boolean => /\blabUp\(|\.up\(/.test(textOf(file));
+const [conformance, exe] = [filesIn("test/conformance"), filesIn("test/exe")];
 
-const SIMULATED = "test/conformance/simulator_test.ts";
+/** Deno's permissions keep each test of `unit` and `files` to what its folder promises. */
+const groups: readonly (readonly [string, Group])[] = [
+  ["format", { level: "pure", args: ["fmt", "-q", "--check"] }],
+  ["lint", { level: "pure", args: ["lint", "-q"] }],
+  ["types", { level: "pure", args: script("types") }],
+  ["unit", { level: "pure", args: pure, files: filesIn("test/unit") }],
+  ["files", { level: "local", args: [...pure, "-RWES"], files: filesIn("test/files", "test/golden") }],
+  ["property", { level: "local", args: test, files: filesIn("test/property") }],
+  ["shellcheck", { level: "local", args: script("shellcheck") }],
+  ["pyflakes", { level: "local", args: script("pyflakes") }],
+  ["doc", { level: "local", args: [...test, "--doc", "mod.ts", "src", "plugins"] }],
+  ["local", { level: "local", args: test, files: filesIn("test/local") }],
+  ["sim", { level: "local", args: test, files: filesIn("test/sim", "test/planner") }],
+  ["sim", { level: "local", args: test, files: conformance.filter(isSimulated) }],
+  ["relay", { level: "local", args: test, files: filesIn("test/relay") }],
+  ["sshd", {
+    level: "local",
+    args: [...test, "--sanitize-ops", "--sanitize-resources"],
+    files: filesIn("test/sshd"),
+  }],
+  ["exe", { level: "local", args: test, files: exe.filter((file) => !startsHosts(file)) }],
+  ["exe", { level: "hosts", args: test, files: exe.filter(startsHosts) }],
+  ["conformance", { level: "hosts", args: test, files: conformance.filter((file) => !isSimulated(file)) }],
+  ["explore", { level: "hosts", args: test, files: filesIn("test/explore") }],
+  ["lab", { level: "hosts", args: test, files: filesIn("test/lab") }],
+];
 
-const groups: Readonly<Record<string, Group>> = {
-  format: { args: ["fmt", "-q", "--check"] },
-  lint: { args: ["lint", "-q"] },
-  shellcheck: { args: ["run", "-A", "--no-check", "scripts/shellcheck.ts"], real: true },
-  pyflakes: { args: ["run", "-A", "--no-check", "scripts/pyflakes.ts"], real: true },
-  types: { args: ["check", "-q", "--doc"] },
-  // Alone, because only then must every refusal have advice; see src/cli/strict_refusals.ts.
-  advice: { args: ["check", "-q", "src/main.ts"] },
-  unit: { args: together, each: ["test/unit", "test/files", "test/local", "test/golden", "test/property"] },
-  doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },
-  sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner"), SIMULATED] },
-  exe: { args: test, each: filesIn("test/exe"), real: true },
-  relay: { args: test, each: ["test/relay"], real: true },
-  sshd: { args: [...test, "--sanitize-ops", "--sanitize-resources"], each: ["test/sshd"], real: true },
-  conformance: {
-    args: test,
-    each: filesIn("test/conformance").filter((file) => file !== SIMULATED),
-    real: true,
-  },
-  explore: { args: test, each: filesIn("test/explore"), real: true },
-  lab: { args: test, each: filesIn("test/lab"), real: true },
-};
-
-const jobsIn = (tasks: Tasks, real: boolean, prefix = ""): readonly Job[] =>
+const jobsIn = (tasks: Tasks, level: Level, prefix = ""): readonly Job[] =>
   Object.entries(tasks).map(([name, line]) => (
-    { group: name.split("/")[0] ?? name, name: prefix + name, args: line.split(" "), real }
+    { group: name.split("/")[0] ?? name, name: prefix + name, args: line.split(" "), level, files: [] }
   ));
 
 /** The jobs that only `--long` has. */
-export const longTasks: readonly Job[] = [...jobsIn(simulated, false), ...jobsIn(onHosts, true)];
+export const longTasks: readonly Job[] = [...jobsIn(simulated, "local"), ...jobsIn(onHosts, "hosts")];
 
 /** The two stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
 export const releaseStages = (): readonly (readonly Job[])[] => [
-  jobsOf([]).map((job) => ({ ...job, name: `default/${job.name}` })),
+  merged(selected([])).map((job) => ({ ...job, name: `default/${job.name}`, scope: "--release" })),
   [
-    ...jobsIn(releaseOnHosts, true, "release/"),
+    ...jobsIn(releaseOnHosts, "hosts", "release/"),
     ...jobsOf(releaseInFull, true),
-    ...jobsIn(releaseSimulated, false, "release/"),
+    ...jobsIn(releaseLocal, "local", "release/"),
   ],
 ];
 
 /** The names that a command line may have. */
 export const groupNames: readonly string[] = [
-  ...new Set([...Object.keys(groups), ...longTasks.map(({ group }) => group)]),
+  ...new Set([
+    "pure",
+    "local",
+    "hosts",
+    ...groups.map(([name]) => name),
+    ...longTasks.map(({ group }) => group),
+  ]),
 ];
 
 /** The seconds that a default run measured; `deno task test --times` writes them. They only decide the order of the jobs. */
 const times: Readonly<Record<string, number>> = written;
 
-/** Each name selects a group, a job, or else the jobs whose names begin with it. No name selects all jobs. The longest is first. */
+/** Each name selects a level, a group, a file, or else all whose names begin with it. No name selects all. The longest job is first. */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
-  const all = Object.entries(groups).flatMap(([group, { args, each, real = false }]): readonly Job[] =>
-    each === undefined ? [{ group, name: group, args, real }] : each.map((name) => ({
-      group,
-      name,
-      args: [...args, name, ...!long ? [] : args.includes("--") ? ["--long"] : ["--", "--long"]],
-      real,
-    }))
-  );
-  const known = [...all, ...long ? longTasks : []];
-  const selects = (name: string, job: Job): boolean =>
-    job.group === name ||
-    (known.some((one) => one.name === name) ? job.name === name : job.name.startsWith(name));
-  const asked = known.filter((job) => names.length === 0 || names.some((name) => selects(name, job)));
-  return (long ? asked : merged(asked)).toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
+  if (long) {
+    return merged(
+      selected(names, longTasks).map((job) => job.files.length > 0 ? { ...job, scope: "--long" } : job),
+    );
+  }
+  const isNamed = (job: Job): boolean => names.some((name) => job.name.startsWith(name));
+  return merged(selected(names).filter((job) => isNamed(job) || !isReleaseOnly(job)));
 }
 
-/** In the default run, files share a process where loading and compiling the source would cost about as much as their tests. */
+const isReleaseOnly = ({ name }: Job): boolean => releaseOnly.includes(name);
+
+/** One job for each file. */
+function selected(names: readonly string[], tasks: readonly Job[] = []): readonly Job[] {
+  const known = groups.flatMap(([group, { args, files, level }]): readonly Job[] =>
+    files?.map((name) => ({ group, name, level, args, files: [name] })) ??
+      [{ group, name: group, level, args, files: [] }]
+  ).concat(tasks);
+  const whole = new Set(known.map(({ name }) => name));
+  const selects = (name: string, job: Job): boolean =>
+    job.group === name || job.level === name ||
+    (whole.has(name) ? job.name === name : job.name.startsWith(name));
+  return known.filter((job) => names.length === 0 || names.some((name) => selects(name, job)));
+}
+
+/** Files share a process, because loading and compiling the source costs most of them more than their tests do. */
 function merged(jobs: readonly Job[]): readonly Job[] {
-  const shared = (job: Job): string =>
-    job.name.startsWith("test/sim/") ? "test/sim" : hasOnlyFurtherTests(job) ? "left out" : job.name;
-  return [...Map.groupBy(jobs, shared)].flatMap(([name, [first, ...others]]) =>
+  return [...Map.groupBy(jobs, sharedName)].flatMap(([name, [first, ...others]]) =>
     first === undefined || others.length === 0
       ? first ?? []
-      : { ...first, name, args: [...together, first.name, ...others.map((job) => job.name)] }
-  );
+      : { ...first, name, files: [first, ...others].flatMap((job) => job.files) }
+  ).toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
 }
 
-/** Such a file is loaded only to list its tests. If it has another test after all, that test runs in the shared process. */
-function hasOnlyFurtherTests({ name, real }: Job): boolean {
-  if (!real || !name.endsWith("_test.ts")) return false;
-  const text = Deno.readTextFileSync(`${root}${name}`);
-  return text.includes("furtherTest(") && !/\bDeno\.test\b|\bvariants[(<]/.test(text);
+/** The job of the files that seem to have only long tests. It loads them, and runs any other test that they have after all. */
+export const ONLY_LONG = "files of long tests";
+
+function sharedName({ name, group, level, scope, files }: Job): string {
+  const folder = (depth: number): string => name.split("/").slice(0, depth).join("/");
+  if (group === "local") return folder(3);
+  if (["unit", "files", "property"].includes(group)) return folder(2);
+  if (scope === "--long" || files.length === 0) return name;
+  if (name.startsWith("test/sim/")) return folder(2);
+  return level === "hosts" && hasOnlyLongTests(textOf(name)) ? ONLY_LONG : name;
 }
 
-function filesIn(folder: string): readonly string[] {
-  return [...Deno.readDirSync(`${root}${folder}`)].map(({ name }) => `${folder}/${name}`)
-    .filter((path) => path.endsWith("_test.ts")).sort();
+const hasOnlyLongTests = (text: string): boolean =>
+  /furtherTest\(|^conformsOnHosts\(.*, ""/m.test(text) &&
+  !/\bDeno\.test\b|\b(variants|releaseTest)[(<]/.test(text);
+
+function filesIn(...folders: readonly string[]): readonly string[] {
+  return folders.flatMap((folder) =>
+    [...Deno.readDirSync(`${root}${folder}`)].flatMap(({ name, isDirectory }) =>
+      isDirectory ? filesIn(`${folder}/${name}`) : `${folder}/${name}`
+    )
+  ).filter((path) => path.endsWith("_test.ts")).sort();
 }

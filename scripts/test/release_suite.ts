@@ -24,7 +24,7 @@ export const releaseOnHosts: Tasks = {
   ...conforms("kafka", "replaceDead,startedEmpty,restart,quorumLost"),
 };
 
-export const releaseSimulated: Tasks = simulatedSeeds(0.05, " 1");
+export const releaseLocal: Tasks = { "deno-check": "task check", ...simulatedSeeds(0.05, " 1") };
 
 /** The jobs of `--long` that the suite runs in full. */
 export const releaseInFull: readonly string[] = [

@@ -3,22 +3,26 @@
  *
  * @module
  */
+import { pathToFileURL } from "node:url";
 import { type Figures, FIGURES_FILE, sumOf } from "../../test/figures.ts";
-import type { Job } from "./jobs.ts";
+import { type Job, ONLY_LONG } from "./jobs.ts";
+import { runnablePart } from "./programs.ts";
 import { type Counted, counted } from "./report.ts";
 
 export interface Ended extends Counted {
   readonly job: Job;
   readonly seconds: number;
   readonly figures: Figures;
+  /** The command that repeats the job, or its failed files. */
+  readonly repeat: string;
 }
 
 export interface Lanes {
   /** So many jobs of each kind at a time. */
-  readonly computing: number;
-  readonly real: number;
-  /** Real ones begin when this is fulfilled. */
-  readonly ready: Promise<void>;
+  readonly local: number;
+  readonly hosts: number;
+  /** Why hosts cannot start. Their jobs wait for this, and are skipped unless it is undefined. */
+  readonly obstacle: Promise<string | undefined>;
   /** Asked when it is a job's turn. If it says no, the job is left out. */
   readonly mayBegin?: (job: Job) => boolean;
 }
@@ -33,7 +37,7 @@ let stopped = false;
 /** Runs all jobs in their order; one that fails stops no other. `onEnd` is not called for a job that was interrupted. */
 export async function runAll(
   jobs: readonly Job[],
-  { computing, real, ready, mayBegin }: Lanes,
+  { local, hosts, obstacle, mayBegin }: Lanes,
   onEnd: (end: Ended) => void,
 ): Promise<readonly Ended[]> {
   const ends: Ended[] = [];
@@ -41,27 +45,23 @@ export async function runAll(
   const lane = async (queue: Job[]): Promise<void> => {
     for (let job = queue.shift(); job !== undefined && !stopped; job = queue.shift()) {
       if (mayBegin?.(job) === false) continue;
-      const end = await run(job, only);
+      const end = await runWhatCan(job, only, job.level === "hosts" ? await obstacle : undefined);
       ends.push(end);
       if (stopped) return;
-      console.log(line(end));
+      if (end.passed + end.failed > 0) console.log(`[${ends.length}/${jobs.length}] ${line(end)}`);
       onEnd(end);
     }
   };
-  if (computing + real === 1) {
-    await ready.then(() => lane([...jobs]));
+  if (local + hosts === 1) {
+    await obstacle.then(() => lane([...jobs]));
     return ends;
   }
-  const computes = jobs.filter((job) => !job.real), hosts = jobs.filter((job) => job.real);
-  const hasHosts = hosts.length > 0;
-  const onHosts = (): Promise<void> => ready.then(() => lane(hosts));
+  const here = jobs.filter((job) => job.level !== "hosts"),
+    there = jobs.filter((job) => job.level === "hosts");
+  // A lane whose queue is empty helps with the other one.
   await Promise.all([
-    // A lane whose queue is empty helps with the other one.
-    ...Array.from({ length: computing }, () => lane(computes).then(onHosts)),
-    ...Array.from(
-      { length: real },
-      (_, at) => onHosts().then(() => at === 0 && hasHosts ? lane(computes) : undefined),
-    ),
+    ...Array.from({ length: local }, () => lane(here).then(() => lane(there))),
+    ...Array.from({ length: hosts }, () => lane(there).then(() => lane(here))),
   ]);
   return ends;
 }
@@ -80,61 +80,92 @@ export async function stopAll(): Promise<void> {
   await Promise.all(children.map((child) => child.status));
 }
 
-/** What a job says is shown where it failed, or as it comes where it is the only one. */
+async function runWhatCan(job: Job, only: boolean, obstacle: string | undefined): Promise<Ended> {
+  const nothing = { job, passed: 0, failed: 0, seconds: 0, figures: {}, repeat: "" };
+  if (obstacle !== undefined) {
+    return { ...nothing, skipped: job.name === ONLY_LONG ? [] : [`test hosts, but ${obstacle}`] };
+  }
+  const { part, needs } = runnablePart(job);
+  if (part === undefined) return { ...nothing, skipped: needs };
+  const end = await run(part, only);
+  return { ...end, skipped: [...needs, ...end.skipped] };
+}
+
+/** A job's output is shown if it fails, or as it comes if it is the only job. */
 async function run(job: Job, only: boolean): Promise<Ended> {
   const began = performance.now();
-  const isTest = job.args[0] === "test";
-  const report = `${folder}/${job.name.replaceAll("/", "-")}.xml`;
-  const reported = `${report}.figures`;
-  Deno.writeTextFileSync(reported, "");
+  const base = `${folder}/${job.name.replaceAll(/\W/g, "-")}`;
+  Deno.writeTextFileSync(`${base}.figures`, "");
   const stdio = only ? "inherit" : "piped";
   const child = new Deno.Command(Deno.execPath(), {
-    args: isTest ? ["test", `--junit-path=${report}`, ...job.args.slice(1)] : [...job.args],
-    env: { [FIGURES_FILE]: reported, ...!only && { NO_COLOR: "1" } },
+    args: argumentsOf(job, base),
+    env: { [FIGURES_FILE]: `${base}.figures`, ...!only && { NO_COLOR: "1" } },
     stdin: "null",
     stdout: stdio,
     stderr: stdio,
   }).spawn();
   running.add(child);
-  const said = only ? "" : await all(child);
-  const { code } = await child.status;
+  const output = only ? "" : await outputOf(child, job);
+  const { success } = await child.status;
   running.delete(child);
-  const seconds = Math.round((performance.now() - began) / 1000);
-  let found: Counted = { passed: 1, failed: 0, leftOut: [], files: {} };
-  try {
-    if (isTest) found = counted(Deno.readTextFileSync(report));
-  } catch {
-    found = { passed: 0, failed: 1, leftOut: [], files: {} };
-  }
-  // A job that ends badly without a failed test (a module that does not load, a leak, wrong types) has failed as a whole.
-  const whole = code !== 0 && found.failed === 0;
+  const found = job.args[0] === "test"
+    ? reportAt(`${base}.xml`)
+    : { passed: Number(success), failed: 0, skipped: [] };
+  // A job can fail without a failed test: a module does not load, or the types are wrong.
+  const failed = Math.max(found.failed, Number(!success));
+  const repeat = commandOf(job, job.files.filter((file) => output.includes(file)));
+  if (failed > 0 && !stopped && !only) console.log(`\n${output.trim()}\n\nTo repeat this: ${repeat}\n`);
   const figures = sumOf(
-    Deno.readTextFileSync(reported).split("\n").slice(0, -1).map((one) => JSON.parse(one)),
+    Deno.readTextFileSync(`${base}.figures`).split("\n").slice(0, -1).map((one) => JSON.parse(one)),
   );
-  const ended = {
-    ...found,
-    ...whole && { passed: isTest ? found.passed : 0, failed: 1 },
-    job,
-    seconds,
-    figures,
-  };
-  if (ended.failed > 0 && !stopped) {
-    console.log(`\n${said.trimEnd()}\n\nThe command was: deno ${job.args.join(" ")}\n`);
-  }
-  return ended;
+  return { ...found, failed, job, figures, repeat, seconds: Math.round((performance.now() - began) / 1000) };
 }
 
-/** What a child prints on both streams, in the order in which it comes. */
-async function all(child: Deno.ChildProcess): Promise<string> {
-  let text = "";
+function argumentsOf({ args, files, scope }: Job, base: string): string[] {
+  if (args[0] !== "test") return [...args];
+  const coverage = Deno.env.has("DENO_COVERAGE_DIR") ? ["--coverage-raw-data-only"] : [];
+  const test = ["test", `--junit-path=${base}.xml`, ...coverage, ...args.slice(1)];
+  if (files.length === 0) return test;
+  // Deno would load the source again for each file. Static imports need no permission.
+  const imports = files.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`);
+  Deno.writeTextFileSync(`${base}.js`, imports.join(""));
+  return [...test, "--config=deno.json", `${base}.js`, ...scope ? ["--", scope] : []];
+}
+
+function reportAt(path: string): Counted {
+  try {
+    return counted(Deno.readTextFileSync(path));
+  } catch {
+    return { passed: 0, failed: 1, skipped: [] };
+  }
+}
+
+/** The command that runs these files of a job, or else all of it. */
+function commandOf({ name, args, files, scope }: Job, failed: readonly string[] = []): string {
+  if (files.length === 0) return `deno ${args.join(" ")}`;
+  const whole = name.endsWith(ONLY_LONG) ? files.join(" ") : name.replace(/^default\//, "");
+  const paths = failed.length > 0 ? failed.join(" ") : whole;
+  return scope === undefined ? `deno task test ${paths}` : `deno ${args.join(" ")} ${paths} -- ${scope}`;
+}
+
+/** Both streams of a child, without the tests that passed. A failed test is announced at once, since its job may run for minutes. */
+async function outputOf(child: Deno.ChildProcess, job: Job): Promise<string> {
+  const kept: string[] = [];
   const read = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>): Promise<void> => {
-    for await (const piece of stream.pipeThrough(new TextDecoderStream())) text += piece;
+    let rest = "";
+    for await (const piece of stream.pipeThrough(new TextDecoderStream())) {
+      const lines = (rest + piece).split("\n");
+      rest = lines.pop() ?? "";
+      for (const line of lines) {
+        if (line.includes(" ... FAILED") && !stopped) console.log(`${line.trim()}\n  in: ${commandOf(job)}`);
+        if (!/ \.\.\. (ok|ignored) \(/.test(line)) kept.push(line);
+      }
+    }
+    kept.push(rest);
   };
   await Promise.all([read(child.stdout), read(child.stderr)]);
-  return text;
+  return kept.join("\n");
 }
 
-const line = ({ job, passed, failed, leftOut: { length }, seconds }: Ended): string =>
-  `── ${job.name}: ${passed} passed, ${failed} failed, ${
-    length > 0 ? `${length} left out, ` : ""
-  }${seconds} s`;
+const line = ({ job, passed, failed, skipped: { length }, seconds }: Ended): string =>
+  `${job.name}: ${passed} passed, ${failed} failed, ${length > 0 ? `${length} skipped, ` : ""}${seconds} s`;

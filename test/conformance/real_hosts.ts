@@ -14,6 +14,7 @@ import type { Adapter } from "./adapter.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
 import type { Fault, Result, Testbed } from "./testbed.ts";
+import { testNeeding } from "../needs.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
 /** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
@@ -37,7 +38,7 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
   if (!long && !only) {
     assert.equal(Object.keys(chosen).length, usual.match(/\w+/g)?.length ?? 0, "unknown keys");
   }
-  const test = left.length === 0 ? Deno.test.ignore : Deno.test;
+  const test = testNeeding("--long", () => left.length > 0);
   test(`${adapter.name} conforms on real hosts`, async (t) => {
     await using site = await adapter.up(long || only ? 5 : 4);
     const suite = new Suite(

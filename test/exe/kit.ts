@@ -61,19 +61,15 @@ let bundled: Promise<string> | undefined;
 async function bundleOnce(): Promise<string> {
   const cache = `${root}node_modules/.cache/quorate`;
   const folder = `${cache}/bundle-${sourceHash()}`;
+  Deno.mkdirSync(cache, { recursive: true });
+  using lock = await Deno.open(`${cache}/bundle.lock`, { create: true, write: true });
+  await lock.lock(true);
   if (listed(folder) !== undefined) return folder;
   for (const name of listed(cache) ?? []) {
     if (name.startsWith("bundle-")) Deno.removeSync(`${cache}/${name}`, { recursive: true });
   }
-  const made = `${cache}/making-${Deno.pid}`;
-  await bundle(made, "test");
-  try {
-    Deno.renameSync(made, folder);
-  } catch (error) {
-    // Another process was faster.
-    if (listed(folder) === undefined) throw error;
-    Deno.removeSync(made, { recursive: true });
-  }
+  await bundle(`${folder}.part`, "test");
+  Deno.renameSync(`${folder}.part`, folder);
   return folder;
 }
 

@@ -3,6 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { apart, buildLight, builds, listed, mustRefuse, type Ran, run, scratch, type Start } from "./kit.ts";
+import { mountTest, rootTest } from "../needs.ts";
 
 const folder = scratch();
 const exe = await buildLight(folder);
@@ -41,7 +42,7 @@ Deno.test("a file for another machine or another libc says so", async () => {
   mustRefuse(await start(fresh(), {}, musl), /there is no \/lib\/ld-none\.so\.1 here: .*glibc/, /musl/);
 });
 
-Deno.test("a folder that is not one's own is refused, unpacked or not", async (t) => {
+rootTest("a folder that is not one's own is refused, unpacked or not", async (t) => {
   const refused = async (name: string, prepare: (cache: string) => void | Promise<void>, said: RegExp) =>
     await t.step(name, async () => {
       for (const before of ["nothing", "this build"]) {
@@ -82,7 +83,7 @@ const AS = `
   mkdir /var/tmp/home; chown 61234 /var/tmp/home
   run() { as 61234 env -u QUORATE_CACHE HOME=/var/tmp/home "$EXE" --version; }`;
 
-Deno.test("a folder that will not do is passed over, and said once", async (t) => {
+mountTest("a folder that will not do is passed over, and said once", async (t) => {
   const next = "/var/tmp/quorate-61234";
   const passed = async (name: string, script: string, said: RegExp, where = next) =>
     await t.step(name, async () => {
@@ -122,7 +123,7 @@ Deno.test("a folder that will not do is passed over, and said once", async (t) =
   );
 });
 
-Deno.test("root's own folder is /var/cache/quorate, and another user's home is none for root", async () => {
+mountTest("root's own folder is /var/cache/quorate, and another user's home is none for root", async () => {
   const script = `${AS}
     HOME=/var/tmp/home "$EXE" --version; ls -d /var/cache/quorate/0.0.0-test-*; ls -A /var/tmp/home
     umount /var/cache; mount -t tmpfs -o ro none /var/cache
@@ -133,7 +134,7 @@ Deno.test("root's own folder is /var/cache/quorate, and another user's home is n
   assert.match(out, new RegExp(`^${one}/var/cache/quorate/\\S+\n${one}/var/tmp/quorate-0/\\S+\n$`));
 });
 
-Deno.test("where no folder will do, each is told, and what to do", async () => {
+mountTest("where no folder will do, each is told, and what to do", async () => {
   const script = `mount -t tmpfs -o ro none /var/tmp
     unset QUORATE_CACHE; mount -t tmpfs -o ro none /var/cache; mount --bind /var/tmp /tmp 2>/dev/null
     "$EXE" --version`;

@@ -1,20 +1,23 @@
 /**
- * The scope of a run. The default run tests each feature once, and `deno task test --long` adds every version and variation. A
- * test that is left out is reported as ignored, and the runner lists it.
+ * The scope of a run. The default run tests the main path of each feature, `deno task test --release` adds what that has no time
+ * for, and `--long` every version and variation.
  *
  * @module
  */
+import { needing, type Test, testNeeding } from "../needs.ts";
 
 export const long = Deno.args.includes("--long");
-
-type Test = (name: string, play: (t: Deno.TestContext) => void | Promise<void>) => void;
+export const release = long || Deno.args.includes("--release");
 
 /** A test that only `--long` runs. */
-export const furtherTest: Test = long ? Deno.test : Deno.test.ignore;
+export const furtherTest: Test = testNeeding("--long", () => long);
+
+/** A test that only `--release` and `--long` run. */
+export const releaseTest: Test = testNeeding("--release", () => release);
 
 /** A step that only `--long` runs. */
 export async function furtherStep(t: Deno.TestContext, name: string, fn: () => Promise<void>): Promise<void> {
-  await t.step({ name, fn, ignore: !long });
+  await t.step({ ...needing("--long", long, name), fn });
 }
 
 /** Pairs each value with the function that registers its test. Only `--long` runs the tests of the `further` values. */

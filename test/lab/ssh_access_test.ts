@@ -7,6 +7,7 @@ import { parse, stringify } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 import { long } from "./scope.ts";
+import { needing } from "../needs.ts";
 
 interface Way {
   readonly name: string;
@@ -149,6 +150,6 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
       await site.mustBeSteady(config, "n1", "n2", "n4");
       assert.equal(await Deno.readTextFile(`${person.home}/.ssh/known_hosts`), known);
     };
-    await t.step({ name: way.name, fn, ignore: at > 0 && !long });
+    await t.step({ ...needing("--long", at === 0 || long, way.name), fn });
   }
 });

@@ -3,14 +3,8 @@ import assert from "node:assert/strict";
 import { createHash, createHmac, createPrivateKey, pbkdf2Sync, X509Certificate } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { must } from "../../lab/process.ts";
-import { provide } from "../../lab/setup.ts";
 import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "../local/kafka-kraft/mock_kafka.ts";
 import { tempFolder } from "../unit/temp_folder.ts";
-
-await provide({
-  "python3-minimal": "runs the relay of the Kafka plugin",
-  "libpython3-stdlib": "its modules",
-});
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const REQUEST = "0012000400", ANSWER = "00000001cafe";

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { connect } from "node:net";
+import { userInfo } from "node:os";
 import { sshFleet, type SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
@@ -72,7 +73,7 @@ export interface Sshd extends AsyncDisposable {
 /** Nothing of the machine's own SSH files or agent. */
 export const bare = (home: string): Surroundings => ({
   home,
-  localUser: Deno.env.get("USER") ?? "root",
+  localUser: userInfo().username,
   agent: undefined,
   options: () => Promise.resolve({}),
 });
@@ -87,7 +88,7 @@ export async function startSshd(
   } = {},
 ): Promise<Sshd> {
   if (!exists(SSHD)) throw new Error(`these tests need ${SSHD}: apt-get install openssh-server`);
-  Deno.mkdirSync("/run/sshd", { recursive: true });
+  if (Deno.uid() === 0) Deno.mkdirSync("/run/sshd", { recursive: true });
   const directory = await Deno.makeTempDir({ prefix: "quorate-sshd-" });
   const key = `${directory}/login`;
   await keygen(key, "ed25519");

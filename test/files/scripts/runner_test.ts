@@ -1,36 +1,51 @@
-/** What `deno task test` makes of its jobs and of Deno's reports. */
+/** The jobs of `deno task test`. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import config from "../../../deno.json" with { type: "json" };
-import { groupNames, jobsOf, longTasks, releaseStages } from "../../../scripts/test/jobs.ts";
+import { groupNames, type Job, jobsOf, longTasks, releaseStages } from "../../../scripts/test/jobs.ts";
 import { releaseInFull, releaseOnly } from "../../../scripts/test/release_suite.ts";
-import { counted } from "../../../scripts/test/report.ts";
+import { programs, runnablePart } from "../../../scripts/test/programs.ts";
 import times from "../../../scripts/test/times.json" with { type: "json" };
 import { subjects } from "../../sim/subject.ts";
 
 const root = new URL("../../../", import.meta.url);
 
-Deno.test("every test file is in one job", () => {
-  const files = (folder: string): readonly string[] =>
-    [...Deno.readDirSync(new URL(folder, root))].flatMap(({ name, isDirectory }) =>
-      isDirectory ? files(`${folder}/${name}`) : name.endsWith("_test.ts") ? [`${folder}/${name}`] : []
-    );
-  const jobs = jobsOf([], true).map((job) => job.name);
-  const wrong = files("test").filter((file) =>
-    jobs.filter((job) => job === file || file.startsWith(`${job}/`)).length !== 1
+const filesIn = (folder: string): readonly string[] =>
+  [...Deno.readDirSync(new URL(folder, root))].flatMap(({ name, isDirectory }) =>
+    isDirectory ? filesIn(`${folder}/${name}`) : `${folder}/${name}`
   );
-  assert.deepEqual(wrong, []);
+const isTest = (path: string): boolean => /[/_.]test\.ts$/.test(path);
+const tests = filesIn("test").filter(isTest).sort();
+const filesOf = (jobs: readonly Job[] = []): readonly string[] => jobs.flatMap((job) => job.files).sort();
+
+Deno.test("every test file is in one job of --long, of --release and, unless it is listed, of the default run", () => {
+  assert.deepEqual(filesOf(jobsOf([], true)), tests);
+  assert.deepEqual(filesOf(releaseStages()[0]), tests);
+  assert.deepEqual([...filesOf(jobsOf([])), ...releaseOnly].sort(), tests);
+  assert.deepEqual(jobsOf(["pure", "local", "hosts"]), jobsOf([]));
+  assert.deepEqual(filesOf(jobsOf(releaseOnly)), releaseOnly.toSorted());
 });
 
-Deno.test("the default run loads every test file that --long runs", () => {
-  const loaded = new Set(jobsOf([]).flatMap(({ name, args }) => [name, ...args]));
-  const missing = jobsOf([], true).filter((job) => !loaded.has(job.name));
-  assert.deepEqual(missing, longTasks, "and the runner lists these");
-  const shared = jobsOf([]).find(({ name }) => name === "left out")?.args ?? [];
-  assert.deepEqual(["backup", "upkeep"].map((name) => shared.includes(`test/lab/${name}_test.ts`)), [
-    true,
-    false,
-  ]);
+Deno.test("no source file is named like a test", () => {
+  assert.deepEqual(["src", "plugins", "scripts", "lab", "bench"].flatMap(filesIn).filter(isTest), []);
+});
+
+Deno.test("a missing program skips only the files that need it", () => {
+  const [job = assert.fail()] = jobsOf(["shellcheck"]), path = Deno.env.get("PATH") ?? "";
+  Deno.env.set("PATH", "/nonexistent");
+  try {
+    assert.equal(runnablePart(job).part, undefined);
+    const { part, needs } = runnablePart({
+      ...job,
+      level: "pure",
+      files: ["a_test.ts", "test/exe/compile_test.ts"],
+    });
+    assert.deepEqual([part?.files, needs], [["a_test.ts"], ["the package git"]]);
+  } finally {
+    Deno.env.set("PATH", path);
+  }
+  const users = programs.flatMap((program) => program.users), names = [...tests, ...groupNames];
+  assert.deepEqual(users.filter((user) => !names.some((name) => name.startsWith(user))), [], "gone");
 });
 
 Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
@@ -40,13 +55,10 @@ Deno.test("jobs are named by group, folder or file, and the longest begins", () 
   assert.deepEqual(seconds, seconds.toSorted((a, b) => b - a));
   const names = new Set([...all, ...jobsOf([])].map((job) => job.name));
   assert.deepEqual(Object.keys(times).filter((name) => !names.has(name)), [], "gone");
-  assert.ok(jobsOf(["sim"]).every((job) => !job.real));
+  assert.ok(jobsOf(["sim"]).every((job) => job.level === "local"));
   assert.deepEqual(
-    jobsOf(["test/lab/crash_test.ts", "test/unit"], true).map((job) => job.args.slice(-3)).sort(),
-    [
-      ["--", "test/unit", "--long"],
-      ["test/lab/crash_test.ts", "--", "--long"],
-    ],
+    jobsOf(["test/lab/crash_test.ts", "test/unit"], true).map((job) => [job.name, job.scope]).sort(),
+    [["test/lab/crash_test.ts", "--long"], ["test/unit", "--long"]],
   );
   assert.deepEqual(jobsOf(["nothing", "kubeadm"]), []);
   assert.deepEqual(jobsOf(["crash/zookeeper"], true).map((job) => job.name), ["crash/zookeeper"]);
@@ -66,8 +78,7 @@ Deno.test("each long task exists and has a row in docs/proof.md, and each simula
 
 Deno.test("the release suite has the default run, each service, each model and all planted bugs", () => {
   const [first = [], second = []] = releaseStages(), names = second.map(({ name }) => name);
-  assert.deepEqual(first.map(({ args }) => args), jobsOf([]).map(({ args }) => args));
-  assert.deepEqual(releaseOnly.filter((name) => !jobsOf([]).some((job) => job.name === name)), [], "gone");
+  assert.ok(first.every(({ scope }) => scope === "--release"));
   assert.deepEqual(releaseInFull.filter((name) => jobsOf([name], true).length === 0), [], "gone");
   const wanted = [
     ...["etcd", "zookeeper", "ceph", "kafka"].map((service) => `release/conformance/${service}`),
@@ -78,25 +89,4 @@ Deno.test("the release suite has the default run, each service, each model and a
   const scenarios = Deno.readTextFileSync(new URL("test/conformance/scenarios.ts", root));
   const keys = second.flatMap(({ args }) => /^--only=(.*)/.exec(args.at(-1) ?? "")?.[1]?.split(",") ?? []);
   assert.deepEqual(keys.filter((key) => !scenarios.includes(`"${key}: `)), []);
-});
-
-Deno.test("a report counts steps as tests, and their time once; what is ignored has not passed", () => {
-  const report = `<testsuites name="deno test" tests="5" failures="1" errors="0" time="3.500">
-    <testsuite name="./a_test.ts" tests="2">
-      <testcase name="one &amp; all" classname="./a_test.ts" time="2.000" line="1" col="6"></testcase>
-      <testcase name="one &amp; all &gt; a step" classname="./a_test.ts" time="1.500" line="2" col="6"></testcase>
-      <testcase name="one &amp; all &gt; a further step" classname="./scope.ts" time="0.000" line="9" col="6">
-        <skipped/>
-      </testcase>
-      <testcase name="two" classname="./a_test.ts" time="0.500" line="3" col="6"></testcase>
-    </testsuite>
-    <testsuite name="./b_test.ts"><testcase name="three" classname="./b_test.ts" time="1.000"></testcase></testsuite>
-  </testsuites>`;
-  assert.deepEqual(counted(report), {
-    passed: 3,
-    failed: 1,
-    leftOut: ["a_test.ts: one & all > a further step"],
-    files: { "a_test.ts": 2.5, "b_test.ts": 1 },
-  });
-  assert.throws(() => counted(""), RangeError);
 });

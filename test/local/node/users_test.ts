@@ -4,12 +4,13 @@ import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../../unit/node/host.ts";
+import { rootTest } from "../../needs.ts";
 
 const USER = 4711, OTHER = 4712, NOBODY = 65533;
 
 /** `theirs` belongs to USER, `etc/secret` only to root, and `opt/tool` prints its user. */
 function test(name: string, fn: (host: Host, run: (text: string) => Promise<Ran>) => Promise<void>): void {
-  Deno.test(name, { ignore: Deno.uid() !== 0 }, async () => {
+  rootTest(name, async () => {
     await using host = new Host();
     const run = (text: string): Promise<Ran> =>
       host.sh(`${shellFor(text, `${etcdShell}\n${zookeeperShell}`)}umask 022; unit=kv.service\n${text}\n`);

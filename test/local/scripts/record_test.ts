@@ -25,10 +25,7 @@ function repository() {
   return { record, sh, commit, [Symbol.dispose]: () => Deno.removeSync(root, { recursive: true }) };
 }
 
-/** A machine with only Node and npm has no git, and then the runner records nothing. */
-const hasGit = new Deno.Command("sh", { args: ["-c", "command -v git"] }).outputSync().success;
-
-Deno.test("only a commit without changes to the source can be recorded", { ignore: !hasGit }, () => {
+Deno.test("only a commit without changes to the source can be recorded", () => {
   using repo = repository();
   const { record, sh } = repo;
   assert.equal(record.cleanCommit(), undefined, "no repository");
@@ -43,9 +40,7 @@ Deno.test("only a commit without changes to the source can be recorded", { ignor
   }
 });
 
-Deno.test("a pass counts until the source changes or the test fails, also after a torn line", {
-  ignore: !hasGit,
-}, () => {
+Deno.test("a pass counts until the source changes or the test fails, also after a torn line", () => {
   using repo = repository();
   const { record, sh } = repo;
   sh("git init -q");

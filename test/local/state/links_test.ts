@@ -8,10 +8,11 @@ import { defaultInventory } from "../../../src/model/inventory.ts";
 import { writeAside } from "../../../src/state/atomic_write.ts";
 import { cluster, target } from "../../unit/core_samples.ts";
 import { Host } from "../../unit/node/host.ts";
+import { rootTest } from "../../needs.ts";
 
 const USER = 4711;
 function test(name: string, fn: (host: Host) => Promise<void>): void {
-  Deno.test(name, { ignore: Deno.uid() !== 0 }, async () => {
+  rootTest(name, async () => {
     await using host = new Host();
     await fn(host);
   });

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { fileStore, StateError } from "../../../src/state/store.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
+import { mountTest } from "../../needs.ts";
 
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
   using folder = tempFolder();
@@ -188,16 +189,10 @@ async function onTmpfs(kib: number, test: (dir: string) => Promise<void>): Promi
     await Deno.remove(dir);
   }
 }
-const mounts = Deno.uid() === 0 &&
-  (await new Deno.Command("unshare", { args: ["-m", "mount", "-t", "tmpfs", "none", "/mnt"] }).output().then(
-    ({ success }) => success,
-    () => false,
-  ));
 
-Deno.test({
-  name: "a full disk: what is there is read, the lock is held, and nothing new is taken for written",
-  ignore: !mounts,
-  fn: () =>
+mountTest(
+  "a full disk: what is there is read, the lock is held, and nothing new is taken for written",
+  () =>
     onTmpfs(128, async (dir) => {
       const store = fileStore(dir, "metadata");
       await store.writeMemory(memory);
@@ -215,19 +210,15 @@ Deno.test({
       assert.deepEqual(await names(dir), ["filler", "journal.jsonl", "locks", "memory"]);
       assert.deepEqual(await names(join(dir, "memory")), ["metadata.json"]);
     }),
-});
+);
 
-Deno.test({
-  name: "a read-only disk: what is there is read, and there is no lock",
-  ignore: !mounts,
-  fn: () =>
-    onTmpfs(128, async (dir) => {
-      const store = fileStore(dir, "metadata");
-      await store.writeMemory(memory);
-      await new Deno.Command("mount", { args: ["-o", "remount,ro", dir] }).output();
-      const why = /^Cannot write \S+: that file system is read-only$/;
-      assert.match(await store.trouble() ?? "", why);
-      await assert.rejects(() => store.lock(), (e) => e instanceof StateError && why.test(e.message));
-      assert.deepEqual(await store.readMemory(), memory);
-    }),
-});
+mountTest("a read-only disk: what is there is read, and there is no lock", () =>
+  onTmpfs(128, async (dir) => {
+    const store = fileStore(dir, "metadata");
+    await store.writeMemory(memory);
+    await new Deno.Command("mount", { args: ["-o", "remount,ro", dir] }).output();
+    const why = /^Cannot write \S+: that file system is read-only$/;
+    assert.match(await store.trouble() ?? "", why);
+    await assert.rejects(() => store.lock(), (e) => e instanceof StateError && why.test(e.message));
+    assert.deepEqual(await store.readMemory(), memory);
+  }));

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { validate } from "../../../../src/cli/commands/validate.ts";
 import { distrust } from "../../../../src/authoring/load/file_permissions.ts";
 import { Author, configOf } from "./author.ts";
+import { needing } from "../../../needs.ts";
 
 const good = `export { etcdPlaybook as default } from "quorate/plugins/etcd";\n`;
 const NOBODY = 65_534;
@@ -78,8 +79,7 @@ const cases: readonly Case[] = [
 
 for (const { what, spoil, says, root } of cases) {
   Deno.test({
-    name: `${what} is refused`,
-    ignore: root === true && Deno.uid() !== 0,
+    ...needing("root", root !== true || Deno.uid() === 0, `${what} is refused`),
     fn: async () => {
       using author = new Author({ "q.yaml": configOf("playbook.ts"), "playbook.ts": good });
       assert.equal((await author.says(validate, "q.yaml")).code, 0, "it is fine before");

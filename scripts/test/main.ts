@@ -1,9 +1,8 @@
 /**
- * Runs the tests: format, lint, ShellCheck, Pyflakes, types, units, goldens, properties, examples in doc comments, the simulator, Kafka's relay,
- * a real sshd and real hosts. It first installs the Debian packages that these need, and says so. The last line is `N passed, N failed`; any failure
- * exits with 1. docs/proof.md describes the methods.
+ * Runs the tests. Where test hosts can start, it first installs the Debian packages that the tests need, and says so. Elsewhere it
+ * installs nothing, and skips what cannot run. The last line is `N passed, N failed`; any failure exits with 1. See CONTRIBUTING.md.
  *
- * `deno task test [FLAG…] [NAME…]`, where a name is a group, or the beginning of the name of a job.
+ * `deno task test [FLAG…] [NAME…]`, where a name is a level, a group, or the beginning of a test's path.
  *
  * - `--release` runs the default run and then the release suite, on a commit without changes.
  * - `--long` runs every test in full, and the long tasks. With `--hours N`, it takes those that have waited longest.
@@ -14,18 +13,25 @@
  * @module
  */
 import { parseArgs } from "node:util";
-import { sweep } from "../lab/cleanup.ts";
-import { provideSystem } from "../lab/release.ts";
-import { setup } from "../lab/setup.ts";
-import { groupNames, type Job, jobsOf, longTasks, releaseStages } from "./test/jobs.ts";
-import { resultText, TestRecord } from "./test/record.ts";
-import { releaseOnly } from "./test/release_suite.ts";
-import { fits, longestWaiting } from "./test/rotation.ts";
-import { type Ended, type Lanes, runAll, stopAll } from "./test/run.ts";
-import { firstSeed, withSeed } from "./test/seeds.ts";
-import { warm } from "./warm.ts";
+import { sweep } from "../../lab/cleanup.ts";
+import { hostObstacle } from "../../lab/machine.ts";
+import { must } from "../../lab/process.ts";
+import { provideSystem } from "../../lab/release.ts";
+import { setup } from "../../lab/setup.ts";
+import { groupNames, type Job, jobsOf, releaseStages } from "./jobs.ts";
+import { resultText, TestRecord } from "./record.ts";
+import { installPrograms } from "./programs.ts";
+import { fits, longestWaiting } from "./rotation.ts";
+import { type Ended, type Lanes, runAll, stopAll } from "./run.ts";
+import { firstSeed, withSeed } from "./seeds.ts";
+import { summaryOf } from "./summary.ts";
+import { warm } from "../warm.ts";
 
-const SLOWEST = 10;
+/** Memory for one job, with its hosts. */
+const JOB_BYTES = 1.5 * 2 ** 30;
+/** For a process of its own, because a lab takes over the signals. */
+const BOOT_ONE_HOST = `import { labUp } from "./lab/mod.ts";
+  await using _ = await labUp({ name: "probe" + Deno.pid, hosts: 1 });`;
 const [toggle, text] = [{ type: "boolean" }, { type: "string" }] as const;
 const options = {
   long: toggle,
@@ -45,7 +51,7 @@ if (mistake !== undefined) refuse(mistake);
 const record = new TestRecord(), results = record.latest();
 const commit = records ? record.cleanCommit() : undefined;
 const seed = flags.seed === undefined ? firstSeed(record.head()) : Number(flags.seed);
-const selected = jobsOf(names, long).filter(({ name }) => !isDefaultRun || !releaseOnly.includes(name));
+const selected = jobsOf(names, long);
 const asked = release
   ? releaseStages().map((jobs) => jobs.filter(isNamed))
   : [flags.hours === undefined ? selected : longestWaiting(selected, results, seed)];
@@ -68,48 +74,39 @@ const stages = asked.map((jobs) =>
   jobs.filter((job) => !done.includes(job)).map((job) => withSeed(job, seed))
 );
 
-const needsHosts = stages.flat().some((job) => job.real);
+const known = await hostObstacle();
+const startsHosts = known === undefined && stages.flat().some((job) => job.level === "hosts");
 let interrupted = false;
 for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143], ["SIGHUP", 129]] as const) {
   Deno.addSignalListener(signal, async () => {
     interrupted = true;
     await stopAll();
     // An interrupted `deno test` may end before its hosts are gone.
-    if (needsHosts) sweep();
+    if (startsHosts) sweep();
     Deno.exit(code);
   });
 }
 
 await warm();
 const cores = navigator.hardwareConcurrency;
-const ready = needsHosts ? prepared() : Promise.resolve();
+if (known === undefined) await installPrograms(stages.flat()).catch((error) => console.error(String(error)));
+const obstacle = startsHosts ? prepared() : Promise.resolve(known);
 const ends: Ended[] = [];
 for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, lanesOf(at), note));
 // The signal's listener ends this process, once the hosts are gone.
 if (interrupted) await new Promise(() => {});
 
-const sum = (of: (end: Ended) => number): number => ends.reduce((all, end) => all + of(end), 0);
-const [passed, failed] = [sum((end) => end.passed), sum((end) => end.failed)];
-const leftOut = [
-  ...ends.flatMap((end) => end.leftOut).sort(),
-  ...isDefaultRun ? releaseOnly : [],
-  ...isDefaultRun ? longTasks.map(({ name, args }) => `${name}: deno ${args.join(" ")}`) : [],
-];
-if (leftOut.length > 0 && !release) {
-  console.log(`\n${leftOut.length} left out${long ? "" : " (`deno task test --long` runs them)"}:`);
-  for (const line of leftOut) console.log(`  ${line}`);
-}
 if (flags.times) {
   const times = Object.fromEntries(ends.map(({ job, seconds }) => [job.name, seconds]).sort());
-  Deno.writeTextFileSync(new URL("test/times.json", import.meta.url), JSON.stringify(times, null, 2) + "\n");
+  Deno.writeTextFileSync(new URL("times.json", import.meta.url), JSON.stringify(times, null, 2) + "\n");
 }
 if (flags.hours !== undefined) {
   console.log(`\n${stages.flat().length - ends.length} jobs wait for a later run.`);
 }
-if (!records) console.log(`\nslowest files:\n${slowest(ends)}`);
-for (const { job } of ends.filter((end) => end.failed > 0)) console.log(`failed: ${job.name}`);
-console.log(`\n${passed} passed, ${failed} failed`);
-Deno.exit(failed === 0 ? 0 : 1);
+const summary = summaryOf(ends, records || ["true", "1"].includes(Deno.env.get("CI") ?? ""));
+const further = isDefaultRun ? " --release and --long have further tests; see docs/proof.md." : "";
+console.log(`\nThe run took ${Math.round(performance.now() / 1000)} s.${further}\n${summary.text}`);
+Deno.exit(summary.hasPassed ? 0 : 1);
 
 function refuse(problem: string): never {
   console.error(problem);
@@ -166,41 +163,48 @@ function lanesOf(stage: number): Lanes {
   // Long tests run one at a time: some use all cores, some share the name of a lab, and some install packages.
   if (long) {
     return {
-      computing: 1,
-      real: 0,
-      ready,
+      local: 1,
+      hosts: 0,
+      obstacle,
       mayBegin: ({ name }) => fits(results.get(name), secondsLeft()),
     };
   }
-  // Real hosts compute as well, so half of the cores are theirs. Those of the release suite are heavier.
-  const computing = needsHosts ? Math.max(1, Math.floor(cores / 2)) : cores;
-  return { computing, real: stage === 0 ? cores + 1 : cores, ready };
+  // Many jobs also wait, so there are more lanes than cores. Those of the release suite's second stage are heavier.
+  const wanted = stage === 0 ? 2 * cores : cores + 1;
+  const lanes = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
+  const hosts = startsHosts ? Math.ceil(lanes / 2) : 0;
+  return { local: lanes - hosts, hosts, obstacle };
 }
 
 /**
- * Installs what hosts are made of while other tests run, and before the first host boots: hosts see this machine's files. If that
- * fails, each test on hosts fails with its own error.
+ * Installs what hosts are made of while other tests run, and before the first host boots: hosts see this machine's files. Returns
+ * why they cannot start.
  */
-async function prepared(): Promise<void> {
+async function prepared(): Promise<string | undefined> {
   try {
     await setup("3.4", "3.8");
     await setup("3.5", "3.9", "4.4");
     await provideSystem(undefined, true);
+    await must([Deno.execPath(), "eval", BOOT_ONE_HOST], { timeoutMs: 300_000 });
+    return undefined;
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
+    return "they could not be set up (see the error above)";
   }
 }
 
 /** Records a result, unless the source has changed since the run began. */
-function note({ job: { name }, failed, seconds, figures }: Ended): void {
+function note({ job: { name }, failed, skipped, seconds, figures }: Ended): void {
   if (commit === undefined) return;
   if (record.cleanCommit() !== commit) {
     return console.log(`${name} is not recorded, because the source has changed.`);
   }
-  record.add({ name, commit, date: new Date().toISOString(), passed: failed === 0, seconds, figures });
-}
-
-function slowest(ended: readonly Ended[]): string {
-  return ended.flatMap(({ files }) => Object.entries(files)).sort(([, a], [, b]) => b - a).slice(0, SLOWEST)
-    .map(([file, seconds]) => `${seconds.toFixed(0).padStart(6)} s  ${file}`).join("\n");
+  record.add({
+    name,
+    commit,
+    date: new Date().toISOString(),
+    passed: failed + skipped.length === 0,
+    seconds,
+    figures,
+  });
 }

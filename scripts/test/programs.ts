@@ -1,0 +1,56 @@
+/**
+ * The programs that local tests need, beyond those that each Debian has.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { provide } from "../../lab/setup.ts";
+import type { Job } from "./jobs.ts";
+
+interface Program {
+  readonly name: string;
+  readonly debianPackage: string;
+  /** The beginnings of the names of the test files and checks that need it. */
+  readonly users: readonly string[];
+}
+
+export const programs: readonly Program[] = [
+  { name: "dash", debianPackage: "dash", users: ["test/local/", "test/relay/", "test/property/"] },
+  { name: "shellcheck", debianPackage: "shellcheck", users: ["shellcheck"] },
+  { name: "pyflakes3", debianPackage: "pyflakes3", users: ["pyflakes"] },
+  { name: "/usr/sbin/sshd", debianPackage: "openssh-server", users: ["test/sshd/"] },
+  { name: "python3", debianPackage: "python3", users: ["test/relay/"] },
+  { name: "git", debianPackage: "git", users: ["test/local/scripts/record", "test/exe/compile"] },
+  { name: "dpkg-deb", debianPackage: "dpkg", users: ["test/exe/compile"] },
+];
+
+function isInstalled({ name }: Program): boolean {
+  if (name.startsWith("/")) return existsSync(name);
+  return (Deno.env.get("PATH") ?? "").split(":").some((folder) => existsSync(`${folder}/${name}`));
+}
+
+const missingFor = (part: string): readonly Program[] =>
+  programs.filter((program) => program.users.some((user) => part.startsWith(user)) && !isInstalled(program));
+
+const partsOf = ({ files, group }: Job): readonly string[] => files.length > 0 ? files : [group];
+
+/** Installs what these jobs lack, and says so. Throws if that fails. */
+export async function installPrograms(jobs: readonly Job[]): Promise<void> {
+  const missing = jobs.flatMap(partsOf).flatMap(missingFor);
+  if (missing.length === 0) return;
+  await provide(Object.fromEntries(missing.map((one) => [one.debianPackage, `local tests run ${one.name}`])));
+}
+
+/** The part of a job that can run here, and a need for each test file or check that cannot. */
+export function runnablePart(
+  job: Job,
+): { readonly part: Job | undefined; readonly needs: readonly string[] } {
+  const needOf = (part: string): string | undefined => {
+    if (job.level === "local" && Deno.build.os !== "linux") return "Linux";
+    const [missing] = missingFor(part);
+    return missing && `the package ${missing.debianPackage}`;
+  };
+  const needs = partsOf(job).flatMap((part) => needOf(part) ?? []);
+  if (needs.length === partsOf(job).length) return { part: undefined, needs };
+  return { part: { ...job, files: job.files.filter((file) => needOf(file) === undefined) }, needs };
+}

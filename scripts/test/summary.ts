@@ -1,0 +1,37 @@
+/**
+ * The last screen of a test run.
+ *
+ * @module
+ */
+import type { Ended } from "./run.ts";
+
+const MOST_LISTED = 8;
+
+export interface Summary {
+  readonly text: string;
+  readonly hasPassed: boolean;
+}
+
+/** `isStrict`: whatever was skipped counts as failed. */
+export function summaryOf(ends: readonly Ended[], isStrict: boolean): Summary {
+  const sum = (of: (end: Ended) => number): number => ends.reduce((all, end) => all + of(end), 0);
+  const needs = ends.flatMap((end) => end.skipped);
+  const lines: string[] = [];
+  if (needs.length > 0) {
+    lines.push("Skipped (a whole file counts as one):");
+    for (const [need, { length }] of Map.groupBy(needs.toSorted(), (need) => need)) {
+      lines.push(`${String(length).padStart(5)} ${length === 1 ? "needs" : "need"} ${need}`);
+    }
+    lines.push("To run these, repeat the command as root on Debian 12. It then installs what they need.");
+    if (isStrict) lines.push("They count as failed with CI=true, --release or --long.");
+  }
+  const failures = ends.filter((end) => end.failed > 0);
+  if (failures.length > 0) lines.push("Failed; these commands repeat it:");
+  lines.push(...failures.slice(0, MOST_LISTED).map((end) => `  ${end.repeat}`));
+  if (failures.length > MOST_LISTED) lines.push(`  and ${failures.length - MOST_LISTED} more, see above`);
+
+  const failed = sum((end) => end.failed) + (isStrict ? needs.length : 0);
+  const skipped = needs.length > 0 && !isStrict ? `, ${needs.length} skipped` : "";
+  lines.push(`${sum((end) => end.passed)} passed, ${failed} failed${skipped}`);
+  return { text: lines.join("\n"), hasPassed: failed === 0 };
+}

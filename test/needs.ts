@@ -1,0 +1,26 @@
+/**
+ * Tests that not every user or run can have. Such a test is ignored, and its name says what it needs, so the runner can report that.
+ *
+ * @module
+ */
+
+type Body = (t: Deno.TestContext) => void | Promise<void>;
+export type Test = (name: string, body: Body) => void;
+
+/** The name and the `ignore` of a test or a step. */
+export const needing = (need: string, isMet: boolean, name: string): { name: string; ignore: boolean } => (
+  { name: isMet ? name : `${name} [needs ${need}]`, ignore: !isMet }
+);
+
+export const needOf = (name: string): string | undefined => /\[needs ([^\]]+)\]$/.exec(name)?.[1];
+
+export const testNeeding = (need: string, isMet: () => boolean): Test => (name, fn) =>
+  Deno.test({ ...needing(need, isMet(), name), fn });
+
+export const rootTest: Test = testNeeding("root", () => Deno.uid() === 0);
+
+/** In most containers, not even root may mount. */
+export const mountTest: Test = testNeeding(
+  "root with the right to mount",
+  () => new Deno.Command("sh", { args: ["-c", "unshare -m mount -t tmpfs none /tmp"] }).outputSync().success,
+);

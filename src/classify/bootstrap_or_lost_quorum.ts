@@ -23,7 +23,7 @@ import { notAVoter } from "../rules/recovery/s19_not_a_voter.ts";
 import { withoutSuspicion } from "../rules/recovery/s19_suspected_damage.ts";
 import { type Input, isDesired, lacks } from "./input.ts";
 import { secondOrLost } from "./second_voter.ts";
-import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
+import { isFrozen, unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 
 /** Never formed, or an unfinished bootstrap of ours. */
 export function bootstrapOr(i: Input): Verdict {
@@ -262,8 +262,10 @@ function isThisService(i: Input, expected: readonly HostNode[], size: number): b
     const latch = facts(n)?.latch;
     return typeof latch === "object" && latch.former !== undefined;
   });
+  // A frozen member may be able to say whose data it has only after its restart.
+  const hasTrace = traced.length > 0 || mine.flatMap((n) => facts(n) ?? []).some(isFrozen);
   // Without latches, only the config can say that a minority of disks is what is left of this service.
-  return begunAgain || (i.target.policy.existing === true && traced.length > 0) ||
+  return begunAgain || (i.target.policy.existing === true && hasTrace) ||
     (traced.length > 0 && named.length >= quorumOf(i.target.desired.length, 0).needed) ||
     (whole.length >= quorumOf(size, 0).needed && i.target.desired.some(hasData));
 }

@@ -11,6 +11,7 @@ import { distinct, eachOf, keyOf, plain, preconditionsOf, type Refusal } from ".
 import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { needsRecovered } from "../rules/quorum/s06_recent_outage.ts";
 import { dead } from "../rules/s05_health.ts";
+import { undeclaredEffect } from "../rules/s13_undeclared_effect.ts";
 import { notAllowed } from "../rules/s23_allowed_work.ts";
 import { paused, readOnly } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
@@ -54,7 +55,7 @@ export function classify(input: Input): Verdict {
   if (never !== undefined) return { kind: "refused", refusals: [never] };
   if (isExclusive(request)) return besideMaintenance(i, requested(i, request));
   const verdict = besideMaintenance(i, allowed(i));
-  const raised = alarms(i.seen);
+  const raised = [undeclaredEffect(i) ?? [], alarms(i.seen)].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
   const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));

@@ -9,6 +9,7 @@ import { forbidsChange } from "../rules/changes.ts";
 import { noRoomFor } from "../rules/node_fit.ts";
 import { revertedTwice } from "../rules/reverted_settings.ts";
 import { restartPreflightRefusal } from "../rules/s12_restart_preflight.ts";
+import { afterUndeclaredEffect } from "../rules/s13_undeclared_effect.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 import type { Input } from "./input.ts";
 import { asRestart } from "./tasks.ts";
@@ -18,6 +19,8 @@ export function objectionsTo(i: Input, c: Change): readonly Objection[] {
   const never = readOnly(i.target);
   // The change is made by hand, so what else Quorate would need for it does not matter.
   if (never !== undefined) return [never];
+  const undeclared = afterUndeclaredEffect(i, c);
+  if (undeclared !== undefined) return [undeclared];
   const asked = c.case === "task" ? asRestart(c) : c;
   return distinct([
     i.judge.refused?.(c),

@@ -240,6 +240,7 @@ export class Operator {
 
   #taskFor(refusal: Refusal): ManualTask | undefined {
     const { world } = this;
+    if (refusal.reason?.kind === "undeclaredEffect") return { name: "reviews a step", work: () => {} };
     const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal);
     if (task !== undefined) return task;
     const preconditions = preconditionsOf(refusal);

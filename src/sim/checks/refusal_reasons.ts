@@ -77,6 +77,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S9: ["enoughRemoved"],
   S10: ["keepsNobody"],
   S12: ["wrongStep", "unsupported"],
+  S13: ["undeclaredEffect"],
   S15: ["unreadable", "holdsData", "dataDamaged", "damageUnproven"],
   S16: ["wrongStep"],
   S18: ["wrongStep"],
@@ -299,6 +300,9 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "stillCounted":
     case "listNotSeen":
       return listsDiffer(t);
+    case "undeclaredEffect":
+      // Quorate cannot distinguish the effect of its step from a simultaneous change by an operator.
+      return [...t.world.faults.keys()].some((kind) => kind.startsWith("another hand"));
     case "reverted":
       return t.world.host(reason.node).edits >= 2;
     case "triedInVain":

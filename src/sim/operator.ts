@@ -192,6 +192,9 @@ export class Operator {
     if (result?.outcome !== "refused") return "done";
     this.#isLimited ||= result.refusals.some(isLimit);
     if (this.#isLimited) return "done";
+    if (await this.#byHand(result.refusals.filter((r) => r.reason?.kind === "unqueried"))) {
+      return await this.#run(args, advising);
+    }
     if (await this.#byHand(result.refusals.filter((r) => this.world.cluster.manualTask?.(r)))) {
       return await this.terminal.wait() === undefined ? "done" : await this.#run(args, advising);
     }
@@ -241,13 +244,26 @@ export class Operator {
   #taskFor(refusal: Refusal): ManualTask | undefined {
     const { world } = this;
     if (refusal.reason?.kind === "undeclaredEffect") return { name: "reviews a step", work: () => {} };
-    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal);
+    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal) ?? this.#stop(refusal);
     if (task !== undefined) return task;
     const preconditions = preconditionsOf(refusal);
     if (preconditions.some((one) => one.kind === "changedByHand" && one.what === "chooseData")) {
       return { name: "chooses the right data", work: () => this.#chooseData() };
     }
     return preconditions.map((one) => taskToMeet(world, one)).find((one) => one !== undefined);
+  }
+
+  /** A member that cannot be queried blocks a new cluster. The operator stops it only if clients get no service. */
+  #stop({ reason }: Refusal): ManualTask | undefined {
+    const { world } = this;
+    if (reason?.kind !== "unqueried" || world.record() !== undefined) return undefined;
+    const work = (): void => {
+      for (const host of reason.nodes.map((node) => world.host(node))) {
+        world.end(host, "success");
+        host.unit.enabled = false;
+      }
+    };
+    return { name: "stops the members that cannot be queried", work };
   }
 
   /** The node that is to replace a member on advice has a version that cannot join. It gets the version of a member. */

@@ -352,7 +352,7 @@ class Played {
   /** A change has failed while no fault is injected. Its first failure may still be the result of an earlier fault. */
   #judgeFailure(change: string): void {
     const hosts = [...this.#world.hosts.values()];
-    if (hosts.some((h) => h.broken ?? h.own.disk?.damage ?? h.closedSince)) return;
+    if (hosts.some((h) => h.full || (h.broken ?? h.own.disk?.damage ?? h.closedSince))) return;
     if (this.#failedOnce.has(change)) this.#world.violate("no change keeps failing on healthy hosts", change);
     this.#failedOnce.add(change);
   }

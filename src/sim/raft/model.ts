@@ -140,7 +140,9 @@ class DefaultRaft extends RaftCluster {
   }
 
   view({ peer }: Host): ServiceView {
-    return peer?.ready ? this.servingView(peer) : { ...noAnswer, trouble: "it does not serve yet" };
+    if (peer?.ready) return this.servingView(peer);
+    const isLeaderless = peer !== undefined && peer.listensAt <= this.world.time.now && !peer.hearing;
+    return { ...noAnswer, ...isLeaderless && { leaderless: "yes" }, trouble: "it does not serve yet" };
   }
   settings({ env, peer }: Host): Readonly<Record<string, string>> {
     return { ...this.service.sampleSettings?.(peer?.members ?? []), ...Object.fromEntries(env) };

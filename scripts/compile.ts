@@ -1,16 +1,20 @@
 /**
  * The executables: `dist/quorate-VERSION-linux-ARCH` for x86_64 and arm64, a Debian package of each, and their checksums.
  *
- * `deno task compile [--arch x86_64|arm64] [--out DIR] [--self-extracting]`
+ * `deno task compile [--arch x86_64|arm64] [--out DIR] [--self-extracting] [--release]`
+ *
+ * `--release` uses only runtimes whose checksums are pinned, and requires a smoke test on this machine.
  *
  * @module
  */
+import { rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import about from "../deno.json" with { type: "json" };
 import { bundle } from "./compile/bundle.ts";
 import { writeSums } from "./compile/checksums.ts";
 import { debianPackage } from "./compile/deb.ts";
+import { verifyDenort, whyUnpinned } from "./compile/denort.ts";
 import { must } from "./compile/process.ts";
 import { isHere, type Machine, machines, npmRuntime } from "./compile/runtime.ts";
 import { selfExtracting } from "./compile/self_extracting.ts";
@@ -23,6 +27,7 @@ const { values } = parseArgs({
     arch: { type: "string", multiple: true },
     out: { type: "string", default: `${root}dist` },
     "self-extracting": { type: "boolean", default: false },
+    release: { type: "boolean", default: false },
   },
 });
 const stranger = values.arch?.find((name) => machines.every((m) => m.name !== name));
@@ -30,26 +35,36 @@ if (stranger !== undefined) {
   console.error(`There is no --arch ${stranger}: name some of ${machines.map((m) => m.name).join(", ")}`);
   Deno.exit(64);
 }
-const wanted = machines.filter((m) => values.arch?.includes(m.name) ?? true);
+// Only the file for this machine can be tested, so it is built first, and decides the kind of the other.
+const wanted = machines.filter((m) => values.arch?.includes(m.name) ?? true)
+  .toSorted((a, b) => Number(isHere(b)) - Number(isHere(a)));
+if (values.release && !wanted.some(isHere)) {
+  console.error(`--release needs a smoke test, but none of these files runs on ${Deno.build.target}`);
+  Deno.exit(64);
+}
 
 const { version } = about;
 await Deno.mkdir(values.out, { recursive: true });
 const code = await Deno.makeTempDir({ prefix: "quorate-bundle-" });
 try {
   await bundle(code, await commit());
-  for (const machine of wanted) await make(machine);
+  let fallback = values["self-extracting"] ? "it was asked for" : undefined;
+  if (values.release) fallback ??= wanted.map(whyUnpinned).find((why) => why !== undefined);
+  for (const machine of wanted) fallback = await make(machine, fallback);
   await writeSums(values.out, version);
   console.log(`${values.out}/SHA256SUMS`);
 } finally {
   await Deno.remove(code, { recursive: true });
 }
 
-/** One executable, by `deno compile` where that gives one that works. */
-async function make(machine: Machine): Promise<void> {
+/** Builds one executable, with `deno compile` unless `fallback` says why not. Returns why the file is self-extracting, if it is. */
+async function make(machine: Machine, fallback: string | undefined): Promise<string | undefined> {
   const path = `${values.out}/quorate-${version}-linux-${machine.name}`;
   // Never a half-written file under the name of a whole one.
   const part = `${path}.part`;
-  const why = values["self-extracting"] ? "it was asked for" : await byDeno(machine, part);
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => rm(part, { force: true }));
+  const why = fallback ?? await byDeno(machine, part);
   if (why !== undefined) {
     const runtime = await npmRuntime(machine, `${root}node_modules/.cache/quorate`);
     await selfExtracting(part, { version, machine, bundle: code, runtime });
@@ -68,6 +83,7 @@ async function make(machine: Machine): Promise<void> {
       ? await debianPackage(path, machine, version, values.out)
       : "  no Debian package: this machine has no dpkg-deb",
   );
+  return why;
 }
 
 function hasDpkg(): Promise<boolean> {
@@ -78,6 +94,7 @@ function hasDpkg(): Promise<boolean> {
 async function byDeno(machine: Machine, path: string): Promise<string | undefined> {
   const why = await standalone(path, code, machine);
   if (why !== undefined) return `deno compile could not: ${why}`;
+  if (values.release) await verifyDenort(machine);
   if (!isHere(machine)) return undefined;
   const wrong = await smoke(path, version);
   if (wrong === undefined) return undefined;

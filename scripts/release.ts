@@ -36,7 +36,7 @@ if (tag !== undefined) {
 }
 
 const compile = new Deno.Command(Deno.execPath(), {
-  args: ["task", "-q", "compile", "--out", out],
+  args: ["task", "-q", "compile", "--release", "--out", out],
   cwd: root,
 });
 if (!(await compile.spawn().status).success) Deno.exit(1);

@@ -21,6 +21,8 @@ export interface Machine {
   readonly npm: string;
   /** Of npm's archive, as the registry tells it too: a release must not change by itself. */
   readonly integrity: string;
+  /** Of `denort-TARGET.zip` in Deno's release. Without it, a release cannot use `deno compile`. */
+  readonly denortSha256?: string;
 }
 
 export const DENO = "2.9.5";

@@ -22,6 +22,8 @@ export async function standalone(
       "--no-npm",
       "--no-remote",
       "--no-prompt",
+      // Deno 2.9.5 would load bytecode from /tmp/deno-compile-NAME.cache, which any local user can create.
+      "--no-code-cache",
       heap,
       ...permissions,
       `--target=${machine.target}`,

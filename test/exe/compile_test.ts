@@ -2,6 +2,7 @@
  * `deno task compile`: which kind it makes, and why; checksums; the file for the other machine.
  */
 import assert from "node:assert/strict";
+import { whyUnpinned } from "../../scripts/compile/denort.ts";
 import { standalone } from "../../scripts/compile/standalone.ts";
 import { here, listed, mustRefuse, root, run, scratch } from "./kit.ts";
 import { furtherStep, furtherTest } from "../lab/scope.ts";
@@ -96,6 +97,30 @@ furtherTest("the file for the other machine says so on this one, and holds a run
   const bytes = head.trim().split(/\s+/).map(Number);
   assert.deepEqual(bytes.slice(0, 4), [0x7f, 0x45, 0x4c, 0x46]);
   assert.equal(bytes[18], other === "arm64" ? 183 : 62);
+});
+
+Deno.test("deno compile embeds no key for a code cache, which it would load from /tmp", async () => {
+  const folder = scratch();
+  await Deno.writeTextFile(`${folder}/main.js`, "");
+  Deno.env.set("DENORT_BIN", Deno.execPath());
+  const why = await standalone(`${folder}/quorate`, folder, here());
+  Deno.env.delete("DENORT_BIN");
+  assert.equal(why, undefined);
+  const { out } = await run("grep", { args: ["-aoE", '"code_cache_key":[a-z0-9]+', `${folder}/quorate`] });
+  assert.equal(out, '"code_cache_key":null\n');
+});
+
+Deno.test("a release takes no denort without a checksum, and needs a smoke test", async () => {
+  const { denortSha256: _, ...unpinned } = here();
+  assert.match(whyUnpinned(unpinned) ?? "", /no checksum/);
+  const other = here().name === "arm64" ? "x86_64" : "arm64";
+  assert.equal((await compile(scratch(), ["--release", "--arch", other])).code, 64);
+});
+
+furtherTest("a kind whose smoke test fails is built for neither machine", async () => {
+  const { code, out, err } = await compile(scratch(), [], { DENORT_BIN: Deno.execPath() });
+  assert.equal(code, 0, err);
+  assert.equal(out.match(/self-extracting, because what deno compile made does not work/g)?.length, 2);
 });
 
 Deno.test("an architecture that there is no file for is named with those that there are", async () => {

@@ -14,5 +14,8 @@ export const VARIABLES =
 /**
  * The same for a node. Under a login's umask of 027 or 077 the user of a service could not enter the folders that a step
  * makes. The management node has no such folders: there the umask of the timer, 077, keeps what a step writes secret.
+ *
+ * Before 5.1, bash writes each here-document to a file in TMPDIR, and /tmp may be full. The variable is not exported, because the
+ * user of a service cannot write to /run.
  */
-export const ENVIRONMENT = `${VARIABLES}; umask 022`;
+export const ENVIRONMENT = `${VARIABLES}; umask 022; : "\${TMPDIR:=/run}"`;

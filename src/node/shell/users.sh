@@ -18,17 +18,20 @@ quorate_user_for() {
 
 # PATH…: chooses the unit's user in any case, for a program that loads more than its path shows. For root's unit, as quorate_user_for.
 quorate_service_user() {
-	quorate_unit_user || quorate_user_for "$@"
+	quorate_unit_user || [ $? = 2 ] || quorate_user_for "$@"
 }
 
-# Chooses the unit's user. 1: that is root, or is not known.
+# Chooses the unit's user. 1: that is root, or does not exist. 2: the supervisor does not answer, so a user without any rights
+# is chosen.
 quorate_unit_user() {
 	quorate_become='' quorate_uid=0 quorate_gid=0
 	set -- "${quorate_service_unit:-${unit-}}"
 	[ -n "$1" ] && [ -O /proc/1 ] || return
-	[ "${quorate_noted_unit-}" = "$1" ] || quorate_note_unit_user "$1" <<-end
-		$(sv_show 5 "$1" User Group SupplementaryGroups 2>/dev/null)
-	end
+	if [ "${quorate_noted_unit-}" != "$1" ]; then
+		quorate_unread=$(sv_show 5 "$1" User Group SupplementaryGroups 2>/dev/null) || { quorate_set_user 65533; return 2; }
+		quorate_note_unit_user "$1" </dev/null
+		while quorate_next_line; do quorate_note_property; done
+	fi
 	# shellcheck disable=SC2086
 	[ -n "$quorate_noted_user" ] && quorate_set_user "$quorate_noted_user" "$quorate_noted_group" $quorate_noted_groups
 }
@@ -36,13 +39,25 @@ quorate_unit_user() {
 # UNIT: keeps its user and groups from the properties on standard input, so that a check asks the supervisor only once.
 quorate_note_unit_user() {
 	quorate_noted_unit=$1 quorate_noted_user='' quorate_noted_group='' quorate_noted_groups=''
-	while IFS='=' read -r quorate_property quorate_setting; do
-		case $quorate_property in
-		User) quorate_noted_user=$quorate_setting ;;
-		Group) quorate_noted_group=$quorate_setting ;;
-		SupplementaryGroups) quorate_noted_groups=$quorate_setting ;;
-		esac
-	done
+	while IFS= read -r quorate_setting; do quorate_note_property; done
+}
+
+quorate_note_property() {
+	case $quorate_setting in
+	User=*) quorate_noted_user=${quorate_setting#*=} ;;
+	Group=*) quorate_noted_group=${quorate_setting#*=} ;;
+	SupplementaryGroups=*) quorate_noted_groups=${quorate_setting#*=} ;;
+	esac
+}
+
+# Moves the first line of $quorate_unread to $quorate_setting. Before 5.1, bash skips a command with a here-document if the disk is full.
+quorate_next_line() {
+	[ -n "$quorate_unread" ] || return
+	set -- '
+'
+	quorate_setting=${quorate_unread%%"$1"*}
+	quorate_unread=${quorate_unread#"$quorate_setting"}
+	quorate_unread=${quorate_unread#"$1"}
 }
 
 # USER [GROUP [MORE…]]: chooses this user, by name or number, with its own groups and these. 1: it is root, or does not exist.
@@ -156,7 +171,8 @@ quorate_load_variables() {
 		case $quorate_options in *a*) ;; *) set +a ;; esac
 		return "$1"
 	}
-	while IFS= read -r quorate_setting; do
+	quorate_unread=$quorate_values
+	while quorate_next_line; do
 		quorate_property=${quorate_setting%%=*}
 		case $quorate_property in "$quorate_setting" | *[!A-Z0-9_]*) continue ;; "$2"*) ;; *) continue ;; esac
 		# OpenSSL takes other names of keys for libraries to load.
@@ -166,7 +182,5 @@ quorate_load_variables() {
 		esac
 		eval "[ \"\${$quorate_property-}\" = \"\${quorate_setting#*=}\" ]" || quorate_loaded="$quorate_loaded $quorate_property"
 		export "${quorate_setting?}"
-	done <<-end
-		$quorate_values
-	end
+	done
 }

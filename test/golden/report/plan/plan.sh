@@ -2,7 +2,7 @@
 # A runbook: what `quorate apply` would do, one section a step. Run the sections in their order, each as root in a
 # POSIX shell on the host that it names. Check the output before the next one. No lock is held meanwhile, so stop the
 # timer that runs `quorate apply`. Begin each shell with this line, as Quorate does:
-#   export LC_ALL=C PATH="${PATH:+$PATH:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"; umask 022
+#   export LC_ALL=C PATH="${PATH:+$PATH:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"; umask 022; : "${TMPDIR:=/run}"
 echo 'This is a runbook: run its sections one by one, each on the host that it names.' >&2
 exit 64
 

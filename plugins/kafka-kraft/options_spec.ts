@@ -16,8 +16,11 @@ const OWN = [
   "(metadata\\.)?log\\.dirs?",
   "metadata\\.max\\.idle\\.interval\\.ms",
 ];
-/** Plans and the journal show the values of `settings`. */
-const SECRET = ".*(password|secret|jaas\\.config|\\.key)";
+/**
+ * The commands of a plan contain the values of `settings`, so the config format refuses these keys. This pattern hides nothing
+ * (src/model/secret.ts does), and it must not grow: a config that a release has accepted has to load.
+ */
+const REFUSED = ".*(password|secret|jaas\\.config|\\.key)";
 
 export const kafkaKraftOptions = {
   ids: {
@@ -81,7 +84,7 @@ export const kafkaKraftOptions = {
   settings: {
     kind: "map",
     doc: "More properties to keep in that file. A change restarts the controllers, one at a time.",
-    keys: `^(?!(?:${[...OWN, SECRET].join("|")})$)[A-Za-z][A-Za-z0-9_.-]*$`,
+    keys: `^(?!(?:${[...OWN, REFUSED].join("|")})$)[A-Za-z][A-Za-z0-9_.-]*$`,
     example:
       "num.io.threads; secrets and keys for ids, roles, voters, listeners or directories are not allowed",
     values: "^(?! )[ -\\[\\]-~]*(?<! )$",

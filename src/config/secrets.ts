@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { SECRET_WORD } from "../model/settings.ts";
+import { INNER_KEY, isSecretName, isUsualPath } from "../model/secret.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /**
@@ -23,26 +23,28 @@ export const withoutSecrets = (text: string): string =>
   );
 
 const HIDDEN = "HIDDEN";
-/** Names of settings and variables whose values are secrets. */
-const SECRET = `(?:${SECRET_WORD})`;
-const SECRET_KEY = new RegExp(`${SECRET}$`, "i");
-const ASSIGNMENT = new RegExp(`(${SECRET}=)(?:"[^"]*"|'[^']*'|\\S+)`, "gi");
+/** Outside `settings`, these keys of the config name files. */
+const FILE_KEYS = ["key", "credentials"];
+const ASSIGNMENT = new RegExp(`(${INNER_KEY} *= *)(?:"[^"]*"|'[^']*'|\\S+)`, "gi");
 
 /**
  * The value of a config without its secrets, and still valid. Hidden are the path of the webhook, the arguments of programs, the
  * login and the query of other URLs, and values whose names end in a word such as "password".
  */
-export function hideSecrets(value: unknown, key = ""): unknown {
+export function hideSecrets(value: unknown, key = "", parent = ""): unknown {
   if (Array.isArray(value)) {
     return value.map((one, at) => key === "command" && at > 0 ? HIDDEN : hideSecrets(one));
   }
   if (isMap(value)) {
-    return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, hideSecrets(one, name)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([name, one]) => [name, hideSecrets(one, name, key)]),
+    );
   }
   if (typeof value !== "string") return value;
   if (key === "webhook") return `${URL.parse(value)?.origin ?? "https://invalid"}/${HIDDEN}`;
-  if (SECRET_KEY.test(key) && !value.startsWith("/")) return HIDDEN;
+  const isFile = isUsualPath(value) || (FILE_KEYS.includes(key) && parent !== "settings");
+  if (isSecretName(key) && !isFile) return HIDDEN;
   return value.replaceAll(ASSIGNMENT, `$1${HIDDEN}`)
-    .replaceAll(/(https?:\/\/)[^\s/?#"'@]*@/gi, `$1${HIDDEN}@`)
+    .replaceAll(/(https?:\/\/|:\/\/(?=[^\s/@]*:))[^\s/?#"'@]*@/gi, `$1${HIDDEN}@`)
     .replaceAll(/(https?:\/\/[^\s?"']*\?)[^\s"']*/gi, `$1${HIDDEN}`);
 }

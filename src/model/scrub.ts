@@ -3,14 +3,18 @@
  *
  * @module
  */
-import { SECRET_WORD } from "./settings.ts";
+import { JAAS_USER, SECRET_WORD, SHORT_WORD } from "./secret.ts";
 
 export const HIDDEN = "(hidden)";
 
-const ASSIGNED = new RegExp(
-  `((?:${SECRET_WORD}|credentials?)["']? ?[=:] ?|--[\\w-]*(?:${SECRET_WORD}) |\\b(?:Bearer|Basic) )("[^"]*"|'[^']*'|[^\\s,;]+)`,
-  "gi",
-);
+const BEFORE_SECRET = [
+  `(?:${SECRET_WORD})["']? ?[=:] ?`,
+  `[._-](?:${SHORT_WORD})=(?!/)`,
+  `\\b${JAAS_USER} ?= ?`,
+  `--[\\w-]*(?:${SECRET_WORD}) `,
+  "\\b(?:Bearer|Basic) ",
+];
+const ASSIGNED = new RegExp(`(${BEFORE_SECRET.join("|")})("[^"]*"|'[^']*'|[^\\s,;]+)`, "gi");
 
 /** Kafka calls the type of a request its `apiKey`. */
 const REQUEST_TYPE = /^apiKey=[A-Z_]+, apiVersion=/;

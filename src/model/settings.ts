@@ -3,6 +3,9 @@
  *
  * @module
  */
+import { HIDDEN_VALUE, isSecret } from "./secret.ts";
+
+export { HIDDEN_VALUE, isSecret };
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -45,19 +48,6 @@ export interface WrittenSetting {
   /** A check has found it in place since the last write. So if it differs now, something has reverted it. */
   readonly wasInPlace?: true;
 }
-
-export const HIDDEN_VALUE = "(secret)";
-
-/** The last word in the name of a secret. This and the two patterns below are also valid for `sed -E`. */
-export const SECRET_WORD = "passwd|password|passphrase|secret|token|digest|api[_-]?key";
-/** Keys of services add Kafka's PEM keys and JAAS lines, and licenses. */
-export const SECRET_KEY = `(${SECRET_WORD}|credentials?|license|jaas[.]config|(^|[._-])key)`;
-/** A value that contains an assignment of a secret, or a URL with a login. */
-export const SECRET_VALUE = `(${SECRET_WORD}) *=|://[^/ ]*@`;
-
-export const isSecret = (key: string, value = ""): boolean =>
-  value === HIDDEN_VALUE || new RegExp(`${SECRET_KEY}$`, "i").test(key) ||
-  new RegExp(SECRET_VALUE, "i").test(value);
 
 /** Those of `keys` whose values differ. */
 export const settingChanges = (

@@ -127,8 +127,14 @@ look_same_process() {
 look_hide_secrets() {
 	set --
 	for file in last-log crash-log running-log running-files log-file logged; do [ ! -s "$file.out" ] || set -- "$@" "$file.out"; done
-	[ $# -gt 0 ] && line=$(quorate_secret_rules manifest.out) && [ -n "$line" ] || return 0
-	for file; do quorate_apply_rules "$line" <"$file" >.hidden && mv .hidden "$file"; done
+	[ $# -gt 0 ] || return 0
+	line=$(quorate_secret_rules manifest.out)
+	has_rules=$?
+	for file; do
+		[ "$has_rules" = 0 ] && quorate_apply_rules "$line" <"$file" >.hidden && mv .hidden "$file" && continue
+		: >"$file"
+		ask "${file%.out}" 0 quorate_fail 'the log is not shown, because its secrets could not be removed'
+	done
 }
 
 # What `look` asks about the disk, for a log that has its own directory.
@@ -195,8 +201,19 @@ look_mark() {
 	while IFS= read -r line; do printf '%s\n' "$line"; done <"$1" && printf %s "$line"
 }
 
+# The arguments of the unit's commands may be secrets. The manager needs only the command of the start guard.
+look_hide_commands() {
+	set --
+	while IFS= read -r line || [ -n "$line" ]; do
+		case $line in *zz-quorate-guard.conf*) ;; ExecStartPre=*) continue ;; esac
+		set -- "$@" "$line"
+	done <unit.out
+	printf '%s\n' "$@" >unit.out
+}
+
 # All answers of one service (what begins with a dot is none): names, sizes and times, and then the bytes of all in that order.
 pack() {
+	[ ! -s unit.out ] || look_hide_commands
 	set -- *
 	printf '"files":['
 	stat -c '["%n",%s,%.3Z],' -- "$@"

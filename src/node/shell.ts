@@ -7,8 +7,9 @@
  *
  * @module
  */
+import { ABOUT_SECRET, SECRET_KEY, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../model/secret.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { quote } from "../playbook/dsl/render.ts";
+import { quote, terse } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
@@ -31,6 +32,7 @@ import paths from "./shell/paths.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
+import secretScan from "./shell/secret_scan.awk" with { type: "text" };
 import secrets from "./shell/secrets.sh" with { type: "text" };
 import users from "./shell/users.sh" with { type: "text" };
 import workDirs from "./shell/work_dirs.sh" with { type: "text" };
@@ -49,6 +51,19 @@ function writerPrinter(): string {
   const text = textOf(["quorate_write"], { texts, names: new Map() }).trimEnd().replace(/^/gm, "\t");
   return `quorate_print_writer() {\n\tcat <<-'quorate_end'\n${text}\n\tquorate_end\n}\n`;
 }
+
+/** Gives the definition of a secret to the shell. The awk program is indented, so that none of its braces ends the function. */
+const secretDefinition = `quorate_secret_patterns() {
+\texport quorate_secret_name=${quote(`${SECRET_KEY}$`)}
+\texport quorate_suspect_name=${quote(SUSPECT_NAME)}
+\texport quorate_about_secret=${quote(ABOUT_SECRET)}
+\texport quorate_switch=${quote(SWITCH)}
+\texport quorate_usual_path=${quote(USUAL_PATH)}
+}
+quorate_secret_scan() {
+\tLC_ALL=C awk ${quote(terse(secretScan).replaceAll(/\n+/g, "\n "))} "$@"
+}
+`;
 
 const core = [
   backupScratch,
@@ -70,6 +85,7 @@ const core = [
   processes,
   quoting,
   readiness,
+  secretDefinition,
   secrets,
   users,
   workDirs,

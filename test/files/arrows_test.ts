@@ -42,7 +42,7 @@ for (const folder of pure) {
   Deno.test(`${folder} does no I/O, nor does anything that it imports`, () => {
     const reached = reach(files.filter((f) => folderOf(f) === folder));
     const foreign = imports.filter((i) =>
-      reached.has(i.from) && !files.includes(i.to) && !/\.(sh|py)$/.test(i.to)
+      reached.has(i.from) && !files.includes(i.to) && !/\.(sh|py|awk)$/.test(i.to)
     );
     assert.deepEqual(listed(foreign), [], "no package and nothing of the runtime");
     // `process.roles` is a setting of Kafka.

@@ -15,7 +15,7 @@ kafka_bash() {
 	kafka_site
 	kafka_wire
 	# The properties name the keys, so Kafka's user opens them.
-	kafka_become=$(quorate_service_unit=$kafka_unit && quorate_unit_user && echo "$quorate_become")
+	kafka_become=$(quorate_service_unit=$kafka_unit && quorate_unit_user; echo "$quorate_become")
 	kafka_become=$kafka_become kafka_config=$kafka_config kafka_listener=$kafka_listener kafka_relay=$kafka_relay timeout -k 1 "$kafka_seconds" bash --norc -c "$kafka_variables"'
 		LC_ALL=C
 		set -f

@@ -9,21 +9,15 @@ zk_processes() {
 }
 zk_main=org.apache.zookeeper.server.quorum.QuorumPeerMain
 
-zk_secret_key='(([Pp]assword|[Pp]assphrase|[Dd]igest)[A-Za-z.]*[[:space:]]*[=:])'
-# A path and a switch are no secrets, and joining nodes need them.
+# [OPTION…]: those of quorate_mask_secrets.
 zk_masked() {
-	sed -E "/^[^=:]*(passwordPath|digest[.]enabled)[[:space:]]*[=:]/!s/$zk_secret_key.*/\\1***/"
-}
-
-# The same for variables with several flags. A secret ends at a blank, unless the variable has quotes.
-zk_masked_flags() {
-	sed -E "/[\"']/s/$zk_secret_key.*/\\1***/;s/${zk_secret_key}[^[:space:]]*/\\1***/g"
+	quorate_mask_secrets 'mask=***' "$@"
 }
 
 # PID: what its variables say, a line "--", its command line, one argument a line.
 zk_started_with() {
-	tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -nE '/^(CLASSPATH|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS)=/p' | zk_masked_flags && echo -- &&
-		tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline" | zk_with_argument_files "$1" | zk_masked
+	tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -nE '/^(CLASSPATH|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS)=/p' | zk_masked literal=1 && echo -- &&
+		tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline" | zk_with_argument_files "$1" | zk_masked literal=1
 }
 
 # PID: the path of its Java that also holds after an update. A container's paths cannot be resolved from the host.

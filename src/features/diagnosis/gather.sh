@@ -1,5 +1,5 @@
-# Reads whole classes of facts about the host of a member. It changes nothing, and prints no private key. gather.ts sets $own_pid,
-# $has_unit, $ports, $hosts, $named and $budget, and lists the parts.
+# Reads whole classes of facts about the host of a member. It changes nothing, and only publish.sh sends its answers. gather.ts sets
+# $own_pid, $has_unit, $ports, $hosts, $named and $budget, and lists the parts.
 # shellcheck shell=sh disable=SC2013,SC2016,SC2044,SC2046,SC2086,SC2154 # Lists of paths without blanks are split into words.
 
 # ROUNDS PART…: runs each part in the background, for 1/ROUNDS of what is left of $budget seconds. A part that hangs, as on a dead
@@ -41,10 +41,14 @@ diagnosis_definition() {
 	[ -z "$own_pid" ] || { tr '\000' '\n' <"/proc/$own_pid/cmdline"; readlink "/proc/$own_pid/exe"; } >>.definition
 }
 
+# [OPTION…]: masks the secrets in standard input, and collects them for the filter of the logs.
+diagnosis_masked() {
+	quorate_mask_secrets opaque=1 list=.secrets "compare=$compare" "public=$public" "$@"
+}
+
 # Prints the absolute paths in standard input, outside comments, URLs and the values of secrets.
 diagnosis_paths_in() {
-	sed -E '/^[[:space:]]*([#;]($|[^ ]| [^/])|Documentation=)/d;s,file://,,g;s,://[^ ]*,,g' |
-		sed -E 's/(pass(w(or)?d|phrase)?|pwd?|secret|token|key|auth|credentials?)["'\'']?[ =:]+[^ ]*//Ig' |
+	quorate_mask_secrets | sed -E '/^[[:space:]]*Documentation=/d;s,file://,,g;s,://[^ ]*,,g' |
 		grep -oE '(^|[ =:,"'\''])[-+!@]*/[A-Za-z0-9_][A-Za-z0-9_.@%+/-]*' | sed -E 's,^[^/]*,,;s,/+$,,' | grep -vE '%|^/(proc|sys|dev)(/|$)'
 }
 
@@ -75,7 +79,7 @@ diagnosis_settings() {
 			case $done_with in *" $file "*) continue ;; esac
 			case $file in
 			*/systemd/*) continue ;;
-			*.conf | *.cfg | *.cfg.* | *.properties | *.yml | *.yaml | *.toml | *.ini | *.env | /etc/default/* | /etc/sysconfig/*) ;;
+			*.conf | *.cfg | *.cfg.* | *.properties | *.yml | *.yaml | *.toml | *.ini | *.env | *.jaas | /etc/default/* | /etc/sysconfig/*) ;;
 			*) case $listed in *" $file "*) ;; *) continue ;; esac ;;
 			esac
 			done_with="$done_with$file "
@@ -106,11 +110,19 @@ diagnosis_files() {
 	lsattr -d -- "$dir" $log_dir $(cat .data) | grep -E '^[^ ]*[ia][^ ]* '
 }
 
-# cksum reads a gigabyte a second. The checksum of a file that is no program may reveal a secret, so it is only compared.
+# cksum reads a gigabyte a second. The checksum of a script, or of a file that is no program, may reveal a secret. So it is cut to
+# 16 bits, and is sent only if hosts are compared.
 diagnosis_checksums() {
+	set -- \( -perm /111 -o -name '*.jar' \) ! -name '*.sh'
+	diagnosis_sums "$@"
+	diagnosis_sums ! \( "$@" \) | awk -v "compare=$compare" '{ $1 = compare ? $1 % 65521 : 0; $2 = 0; print }'
+}
+
+# TEST…: the checksums of the files that pass these tests of find.
+diagnosis_sums() {
 	find -L $(sort -u .paths | head -n 150) -maxdepth 0 -type f -size -200M ! -name '*.log' ! -name '*.out' ! -name '*.pid' \
-		! -path '/var/log/*' ! -path '*/systemd/*' -exec cksum -- {} +
-	find -H "$dir" -maxdepth 1 -type f -size -2 -exec cksum -- {} +
+		! -path '/var/log/*' ! -path '*/systemd/*' "$@" -exec cksum -- {} +
+	find -H "$dir" -maxdepth 1 -type f -size -2 "$@" -exec cksum -- {} +
 }
 
 diagnosis_disks() {
@@ -232,7 +244,8 @@ diagnosis_process() {
 diagnosis_describe() {
 	read -r stat <"/proc/$1/stat" || return 0
 	stat=${stat##*) }
-	echo "$1|${stat%% *}|$(cat "/proc/$1/wchan")|$(sed -n '$s/^[^/]*//p' "/proc/$1/cgroup")|$(tr '\000\n' '  ' <"/proc/$1/cmdline" | cut -c 1-2000)"
+	words=$(tr '\000\n' '\n ' <"/proc/$1/cmdline" | diagnosis_masked literal=1 compare= | tr '\n' ' ' | cut -c 1-2000)
+	echo "$1|${stat%% *}|$(cat "/proc/$1/wchan")|$(sed -n '$s/^[^/]*//p' "/proc/$1/cgroup")|$words"
 }
 
 # PID: whether it is a script of Quorate, or runs below one. login_shell_and_sudo.ts starts every script with these words.

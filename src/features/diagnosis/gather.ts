@@ -10,6 +10,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { quote, terse } from "../../playbook/dsl/render.ts";
 import functions from "./gather.sh" with { type: "text" };
+import publish from "./publish.sh" with { type: "text" };
 import { inTime, LIMIT_MS } from "./time_limit.ts";
 
 /** What a host is like. The record of a healthy state needs no more. */
@@ -34,7 +35,7 @@ type Part = typeof ALL_PARTS[number];
 /** The part of a time limit that is left for the host to send what it has. */
 const SENDING_MS = 2_500;
 
-/** The answers of one host. They contain secrets, so they stay in this folder. */
+/** The answers of one host. The host has masked the secrets that it can recognize. Others may remain, so they stay in this folder. */
 export interface Gathered {
   readonly node: HostNode;
   readonly facts: NodeFacts;
@@ -72,15 +73,23 @@ export async function gather(
     ports: ports.map(({ port }) => port).join(" "),
     hosts: [...hosts].join(" "),
     named: [...new Set([...leaves, ...paths])].filter((path) => /^\/[\w.@+/-]+$/.test(path)).join(" "),
+    // Only a diagnosis compares the secrets of hosts. The daily record does not.
+    compare: parts.includes("logs") ? "1" : "",
+    public: [service.name, ...target.nodes.flatMap(({ name, host, address }) => [name, host, address])].join(
+      " ",
+    ),
     budget: String(Math.floor((limitMs - SENDING_MS) / 1000)),
   };
-  const text = `${terse(functions)}export LC_ALL=C
+  const text = `${terse(functions + publish)}export LC_ALL=C
 ${Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}`).join(" ")}
 ask now 0 date +%s
 ask hostname 0 cat /proc/sys/kernel/hostname
+read -r own_name <hostname.out && public="$public $own_name \${own_name%%.*}"
+mkdir .unmasked && cd .unmasked || exit
 diagnosis_definition
 diagnosis_run 2 settings
 diagnosis_run 1 ${parts.join(" ")}
+diagnosis_publish ${parts.join(" ")}
 `;
   const asks = await inTime(askOn(outside.fleet, service, node, text, limitMs), limitMs);
   const nowMs = Number(asks?.now?.out) * 1000;

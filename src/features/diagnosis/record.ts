@@ -6,9 +6,11 @@
  */
 import { join } from "node:path";
 import * as v from "valibot";
+import { isSuspectName } from "../../model/secret.ts";
 import { fileNameOf, servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
-import { type HostState, type Topic, WEIGHTS } from "./fact.ts";
+import { type Fact, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import { Secrets } from "./secrets.ts";
 
 export interface HealthyState extends HostState {
   /** By the host's clock: when it was recorded, and when the healthy process had started. */
@@ -33,11 +35,18 @@ const stateSchema = v.object({
   })),
 });
 
+/** An earlier release has stored values that count as secrets now, such as the passwords of JAAS users. */
+function maskedAgain(fact: Fact): Fact {
+  const name = fact.name.replace(/ of the data$/, "");
+  if (!["setting", "process", "environment"].includes(fact.topic) || !isSuspectName(name)) return fact;
+  return withoutSecret({ ...fact, ...maskedAs(fact.value, new Secrets([]).value(name, fact.value)) });
+}
+
 /** `dir` is the state directory. */
 export const healthyRecord = (dir: string, service: string, node: string) =>
   storedRecord<HealthyState>(
     join(servicePaths(dir, service).healthy, "nodes", `${fileNameOf(node)}.json`),
-    stateSchema,
+    v.pipe(stateSchema, v.transform((state) => ({ ...state, facts: state.facts.map(maskedAgain) }))),
   );
 
 const indexSchema = v.record(v.string(), v.object({ run: v.string(), atMs: v.number() }));

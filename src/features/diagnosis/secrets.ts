@@ -5,9 +5,8 @@
  * @module
  */
 import { HIDDEN, scrubbed } from "../../model/scrub.ts";
-import { isSecret, SECRET_WORD } from "../../model/settings.ts";
+import { isSecret, isSuspectName, isUsualPath } from "../../model/secret.ts";
 
-const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential|salt|jaas|(^|[._-])(pass|pwd?|pin|key|auth)$`, "i");
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const MAIN_CLASS = /^[a-z]+\.[A-Z][A-Za-z]+$/;
 const WORD =
@@ -28,10 +27,10 @@ const USER_NAME = /\busername=("[^"]*"|[^\s,;&]+)/g;
 /** Shorter values would match ordinary words of a log. */
 const SHORTEST = { named: 4, other: 8 } as const;
 
-/** One base64 secret in 64 begins with a slash. So a path needs a usual first directory, or no capital letter. */
+/** A secret in base64 may begin with a slash too, but it has capital letters. */
 export const isPath = (text: string): boolean =>
   /^(\/[\w.@*-]+)+\/?$/.test(text) &&
-  /^\/(etc|var|usr|opt|srv|run|home|root|mnt|data|tmp|lib)\/|^[^A-Z]*$/.test(text);
+  (isUsualPath(text) || !/[A-Z]/.test(text));
 
 /** Decides what may be shown of the hosts of one diagnosis, and remembers what it has hidden. */
 export class Secrets {
@@ -45,7 +44,7 @@ export class Secrets {
 
   /** The value of a setting, or {@linkcode HIDDEN}. */
   value(name: string, value: string): string {
-    const isNamed = SECRET_NAME.test(name) || isSecret(name, value);
+    const isNamed = isSuspectName(name) || isSecret(name, value);
     if (value === "" || (isNamed ? /^(true|false)$/.test(value) : this.#isHarmless(value))) return value;
     if (!isSecret(name, value) && PUBLIC.some(([key, form]) => key.test(name) && form.test(value))) {
       return value;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isSuspectName } from "../../model/secret.ts";
 import { type Fact, maskedAs } from "./fact.ts";
 import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
 import type { Secrets } from "./secrets.ts";
@@ -11,7 +12,7 @@ const wordsOf = (line: string): readonly string[] =>
   (line.match(/(?:[^\s"']+|"[^"]*"|'[^']*'|["'])+/g) ?? []).map((word) => word.replaceAll(/["']/g, ""));
 
 /** Directives that take free text. */
-const FREE_TEXT = /Credential|StandardInput|LogExtraFields|Password|Secret|Token|^[^a-z]*$|[-_]/;
+const FREE_TEXT = /StandardInput|LogExtraFields|^[^a-z]*$|[-_]/;
 /** Directives whose assignments add up until an empty one. Of the others, the last assignment counts. */
 const ADDS_UP =
   /^(Exec|Condition|Assert|Requi|Wants|After|Before|BindsTo|Conflicts|EnvironmentFile|IPAddress|Restrict|SystemCall|SocketBind)|Paths$/;
@@ -80,7 +81,7 @@ export function unitFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[]
     const words = isMain ? rest : wordsOf(text), value = words.join(" ");
     const shown = name.startsWith("Exec")
       ? secrets.command(words)
-      : FREE_TEXT.test(name)
+      : FREE_TEXT.test(name) || isSuspectName(name)
       ? secrets.value("secret", value)
       : value;
     const before = value !== "" && ADDS_UP.test(name) ? directives.get(name) : undefined;

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import probe from "../../../plugins/zookeeper/adopt/probe.sh" with { type: "text" };
 import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
+import { shellFor } from "../../../src/node/shell.ts";
 
-const functions = probe.replace(/^zk_probe$/m, "");
+const functions = shellFor("quorate_mask_secrets", "") + probe.replace(/^zk_probe$/m, "");
 
 Deno.test("init asks whether the server may write to the folder of zoo.cfg, not to that of its JAAS file", async () => {
   await using host = new Host();
@@ -35,6 +36,6 @@ Deno.test("a secret in a variable is masked, and the flags after it are kept", a
   );
   assert.deepEqual(out.split("\n").filter((line) => /^J/.test(line)), [
     "JAVA_TOOL_OPTIONS=-Da.superDigest=*** -Db=1 -Dc.password=*** -Dd=2",
-    'JDK_JAVA_OPTIONS="-De.password=***',
+    'JDK_JAVA_OPTIONS="-De.password=***"',
   ]);
 });

@@ -5,6 +5,7 @@ import { probeScript } from "../../../src/node/check.ts";
 import { readDocument } from "../../../src/node/document.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../../unit/node/host.ts";
+import { shellFor } from "../../../src/node/shell.ts";
 
 /** The probe on a host whose "java" has a name of its own, and whose servers are its processes of two arguments. */
 async function probed(host: Host): Promise<Asks> {
@@ -62,11 +63,11 @@ Deno.test("the files of a server are read: its list, former ones beside it, myid
     `--\njava\norg.apache.zookeeper.server.quorum.QuorumPeerMain\n${host.root}/bin/../etc/zoo.cfg\n`,
   );
   const probe = (zookeeper.adopt?.probe ?? "").replace(/^zk_adopt$/m, "");
-  const run = async (text: string) => (await host.sh(`${probe}\n${text}\n`)).out;
+  const run = async (text: string) => (await host.sh(`${shellFor(probe, "")}${probe}\n${text}\n`)).out;
   assert.equal(await run("zk_config_path 77 | tee file.77.out"), `${file}\n`);
   assert.equal(
     await run(`zk_masked <${file} | tee config.77.out`),
-    `dataDir = ${host.path("data")}\nssl.keyStore.password:***\ndynamicConfigFile=${file}.dynamic.2\n`,
+    `dataDir = ${host.path("data")}\nssl.keyStore.password: ***\ndynamicConfigFile=${file}.dynamic.2\n`,
   );
   assert.equal(await run("zk_key dataDir config.77.out"), `${host.path("data")}\n`);
   assert.equal(
@@ -121,7 +122,7 @@ Deno.test("shared settings and flags go into the config, but a secret is only na
     ].join("\n"),
     "unit.77": "LoadState=loaded\nUser=zk\n",
     "file.77": `${file}\n`,
-    "config.77": (await host.sh(`${probe}\nzk_masked <${file}\n`)).out,
+    "config.77": (await host.sh(`${shellFor(probe, "")}${probe}\nzk_masked <${file}\n`)).out,
     "lists.77": "server.1=10.0.0.1:2888:3888\nserver.2=10.0.0.2:2888:3888\n--\n",
     "myid.77": "1\n",
   };

@@ -1,6 +1,7 @@
 /** Which processes count as foreign holders of a member's files; see https://github.com/canonical/microceph/issues/570. */
 import assert from "node:assert/strict";
 import functions from "../../../../src/features/diagnosis/gather.sh" with { type: "text" };
+import { shellFor } from "../../../../src/node/shell.ts";
 import { terse } from "../../../../src/playbook/dsl/render.ts";
 import { Host } from "../../../unit/node/host.ts";
 import { type Answers, differences } from "../../../unit/features/diagnosis/answers.ts";
@@ -38,13 +39,15 @@ Deno.test("a script of Quorate and its children are no holders, but another proc
   const start = /echo "\$1 begin"[^']*/.exec(await Deno.readTextFile(source))?.[0] ?? assert.fail();
   await using node = new Host();
   const file = node.write("LOCK", "");
-  const { out } = await node.sh(`${terse(functions)}file=${file}; dir=\${file%/*} cgroup= ports= log_dir=
+  const { out } = await node.sh(
+    `${shellFor(functions, "")}${terse(functions)}file=${file}; dir=\${file%/*} cgroup= ports= log_dir=
 cd "$dir"
 s='sleep 61 & echo $! >child; wait' sh -c '${start}' sh tag 0 <LOCK 8<LOCK >/dev/null 2>&1 &
 sleep 62 8<LOCK & other=$!
 until [ -s child ] && grep -qa ^sleep /proc/$other/cmdline; do sleep 0.05; done
 diagnosis_holders
-kill $other $(cat child)`);
+kill $other $(cat child)`,
+  );
   assert.match(out, /\|sleep 62/);
   assert.doesNotMatch(out, /\|sleep 61|\|sh -c echo/);
 });

@@ -9,12 +9,16 @@ import { withPaths } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import type { PathCell } from "../../../../src/model/path_matrix.ts";
 import { differences, host, NOW_MS } from "../../../unit/features/diagnosis/answers.ts";
+import { shellFor } from "../../../../src/node/shell.ts";
 
 /** Runs the commands with the functions of gather.sh, in an empty directory. */
 async function printed(commands: string): Promise<string> {
   const cwd = await Deno.makeTempDir();
   try {
-    const args = ["-c", `${functions}\nquorate_read() { cat "$1"; }\n${commands}`];
+    const args = [
+      "-c",
+      `${shellFor("quorate_mask_secrets", "")}${functions}\nquorate_read() { cat "$1"; }\n${commands}`,
+    ];
     return new TextDecoder().decode((await new Deno.Command("sh", { args, cwd }).output()).stdout);
   } finally {
     await Deno.remove(cwd, { recursive: true });

@@ -68,7 +68,7 @@ zk_give() (
 # JAVA CLASSPATH [WORD…]: chooses the user that runs Java. The class path usually begins with the folder of zoo.cfg, which the server
 # writes. The words are flags or files from which Java loads more.
 zk_java_user() {
-	quorate_unit_user && return
+	if quorate_unit_user || [ $? = 2 ]; then return 0; fi
 	quorate_find_tool "$1"
 	zk_runtime=$(readlink -m -- "$quorate_tool") zk_places=$2:
 	shift 2

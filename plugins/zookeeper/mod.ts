@@ -91,6 +91,7 @@ export const zookeeper = definePlugin({
     dataDir: options.dataDir,
     logDir: options.dataLogDir,
     // Snapshots or logs. The files of the epochs do not count: a server writes them on an empty disk too.
+    dataPattern: /^version-2\/(log|snapshot)\./,
     dataFiles: { data: "version-2/[sl]*.*", log: "version-2/log.*" },
     process: "java",
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),

@@ -70,8 +70,9 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     return { addresses, options: [], remarks: stops, peers };
   }
   const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
-  const first = hosts.find((h) => h.addresses.length > 0)?.addresses;
-  const port = first && portOf(first, "v2"), legacyPort = first && (portOf(first, "v1") ?? 0);
+  // A single monitor may lack one of the two protocols.
+  const all = hosts.flatMap((h) => h.addresses);
+  const port = portOf(all, "v2"), legacyPort = all.length === 0 ? undefined : portOf(all, "v1") ?? 0;
   const told = {
     ...(ids.length === 0 ? {} : { ids: Object.fromEntries(ids) }),
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),

@@ -45,14 +45,6 @@ ceph_drop_duplicate() {
 	done
 }
 
-# PID: prints the path of the Unix socket that this process listens on.
-ceph_socket_of() {
-	for ceph_fd in "/proc/$1/fd/"*; do
-		ceph_inode=$(readlink -- "$ceph_fd" | sed -n 's/^socket:\[\([0-9]*\)\]$/\1/p')
-		[ -z "$ceph_inode" ] || sed -n "s|.* 00010000 .* $ceph_inode \(/.*\)|\1|p" "/proc/$1/net/unix"
-	done | head -n 1
-}
-
 ceph_adopt() {
 	ask ceph 0 command -v ceph
 	ask cephadm 0 ceph_by_cephadm
@@ -65,7 +57,7 @@ ceph_adopt() {
 			ask status 0 ceph_socket "$unit" mon_status version
 			ask strangers 0 ceph_strangers "/var/lib/ceph/mon/ceph-$unit"
 			[ -s status.out ] || {
-				ask socket 0 ceph_socket_of "$id"
+				ask socket 0 ceph_open_socket "$id"
 				read -r ceph_path <socket.out && [ ! "$ceph_path" -ef "/run/ceph/ceph-mon.$unit.asok" ] || continue
 				ask other-status 0 ceph_socket "$ceph_path" mon_status
 				ask public-addr 0 ceph_socket "$ceph_path" =public_addr

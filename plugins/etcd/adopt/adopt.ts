@@ -138,11 +138,24 @@ function urlsOf(m: RecordedMember | undefined, etcd: Found | undefined): Pick<Pl
       m?.peerUrls ??
         told(etcdOptions.peerPort.default, "ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_LISTEN_PEER_URLS"),
     ),
-    client: best(
-      m?.clientUrls ??
-        told(etcdOptions.clientPort.default, "ETCD_ADVERTISE_CLIENT_URLS", "ETCD_LISTEN_CLIENT_URLS"),
-    ),
+    client: clientUrlOf(
+      [...m?.clientUrls ?? [], ...etcd?.settings.ETCD_ADVERTISE_CLIENT_URLS?.split(",") ?? []],
+      etcd?.settings.ETCD_LISTEN_CLIENT_URLS?.split(",") ?? [],
+    ) ?? best(told(etcdOptions.clientPort.default, "ETCD_LISTEN_CLIENT_URLS")),
   };
+}
+
+/**
+ * An advertised URL counts only if the member listens with its scheme on its port: it may be that of a proxy, or be wrong. The member
+ * list has no client URLs before the first election.
+ */
+function clientUrlOf(advertised: readonly string[], listening: readonly string[]): Url | undefined {
+  const schemeAndPort = (text: string): string => {
+    const url = best([text]);
+    return `${url?.scheme}:${url?.port}`;
+  };
+  const served = listening.map(schemeAndPort);
+  return best(advertised.filter((url) => served.length === 0 || served.includes(schemeAndPort(url))));
 }
 
 /** The hosts of the initial cluster. A member without a quorum lists no members, so only its settings say whom else to ask. */
@@ -179,6 +192,14 @@ function sameOf(hosts: readonly Placed[], wishes: Wishes) {
       stop(`${h.name}: its data directory is unknown`, "name it: --option dataDir=/PATH");
     }
     if (h.etcd === undefined && h.member === undefined) continue;
+    if (h.etcd !== undefined && h.client === undefined) {
+      stop(
+        `${h.name}: etcd has no http or https client URL with a host and a port`,
+        `add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), and restart etcd ${
+          oneAtATimeByHand(wishes)
+        }`,
+      );
+    }
     if (h.peer === undefined) {
       stop(
         `${h.name}: its peer URL could not be read`,

@@ -89,6 +89,12 @@ export function findEtcd(
   const envFile = (names.find((n) => ofEtcd(n.name)) ?? names.find((n) => n.name === "-"))?.file;
   const ctlEnv = names.find((n) => /^ETCDCTL_(CERT|USER)$/.test(n.name))?.file;
 
+  if (unit !== "-" && asks[`unit.${pid}`]?.code) {
+    return stop(
+      `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
+      `try again when \`systemctl show ${unit}\` answers`,
+    );
+  }
   const shown = linesOf(of("unit"));
   const get = (key: string) => shown.find((l) => l.startsWith(`${key}=`))?.slice(key.length + 1);
   const opened = linesOf(asks[`open.${pid}`]?.out);

@@ -82,7 +82,10 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
     urlIn("advertised.listeners"),
     urlIn("listeners"),
   ];
-  const port = Number(/:(\d+)$/.exec(urlIn("listeners") ?? "")?.[1] ?? spec.port.default);
+  const port = Number(own.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? wishes.port);
+  if (Number.isNaN(port)) {
+    return stop(`${config} has no port for the listener ${listener}`, "pass --option port=PORT");
+  }
   const user = line("user")?.match(spec.user.pattern)?.[0];
   const { does, why } = emptyStart(formatIn(asks), voters.length > 0);
   const note = (what: string, now: string): Remark => ({ kind: "note", what: `${name}: ${what}`, now });

@@ -247,6 +247,9 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
         withRestarts("write the IP address of the host in that line", voters, [h.name]),
       );
     }
+    if (h.zk !== undefined && h.peer !== undefined && (h.clientPort ?? wishes.clientPort) === undefined) {
+      stop(`${h.name}: its client port is unknown`, "name it: --option clientPort=PORT");
+    }
     if (h.zk !== undefined && h.zk.classPath === undefined && wishes.classPath === undefined) {
       stop(`${h.name}: its Java class path is unknown`, "name it: --option classPath=/PATH/lib/*");
     }

@@ -165,6 +165,12 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found |
       "start ZooKeeper with the path of its config file as QuorumPeerMain's argument, and try again",
     );
   }
+  if (asks[`unit.${pid}`]?.code) {
+    return stop(
+      `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
+      `try again when \`systemctl show ${unit}\` answers`,
+    );
+  }
   const said = linesOf(started);
   const at = said.indexOf("--");
   const variables = said.slice(0, Math.max(0, at));

@@ -14,7 +14,7 @@ import type { Member, Observation } from "../../model/observation.ts";
 import type { Remark } from "../../playbook/contract/adopt.ts";
 import type { Adopting, From, Refused } from "./adopt.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
-import { readRecord, whyUnread } from "./member_list.ts";
+import { readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
 import {
   addressOf,
   hostsOfMembers,
@@ -87,6 +87,7 @@ export async function findMembers(
     const hasNews = more.slice(hosts.length).some((h) => h.asks !== undefined);
     hosts = more;
     if (hasNews) continue;
+    if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
     const notes = unconfirmedNotes(seen, plugin.adopt), newest = newestList(lists);
     if (newest === undefined) {
       return refusedLogins(hosts) ??

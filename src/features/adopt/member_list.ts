@@ -114,10 +114,20 @@ export async function readRecord(
   const isLockedOut =
     nodes.some((n) => n.view?.local === "yes" && n.view.pristine !== "yes" && !hasSilentLeader(n)) &&
     !nodes.some(isOut) && causesIn(seen) === undefined && !hasExpired(seen);
-  return isLockedOut
-    ? stop(`the list of members could not be read: ${whyUnread(seen)}`, adopt.unread)
-    : { kind: "memberOut", seen };
+  return isLockedOut ? unreadList(seen, adopt) : { kind: "memberOut", seen };
 }
+
+export const unreadList = (seen: Observation, adopt: Adopt): Refused =>
+  stop(`the list of members could not be read: ${whyUnread(seen)}`, toRead(seen, adopt));
+
+/** What an operator has to do so that Quorate can read the member list. */
+export const toRead = ({ nodes }: Observation, { unread }: Adopt): string =>
+  [...new Set(Object.values(nodes).flatMap(({ view }) => view?.toQuery ?? []))].join("; ") || unread;
+
+/** A member has a leader, and answers no other query. Expired certificates are an exception: a config is needed to renew them. */
+export const servesOnlyOthers = (seen: Observation): boolean =>
+  !hasExpired(seen) && causesIn(seen) === undefined &&
+  Object.values(seen.nodes).some(({ view }) => view?.leaderless === "no" && view.toQuery !== undefined);
 
 /** How many members have answered. It is higher with credentials that work. */
 export const answersIn = ({ nodes }: Observation): number =>

@@ -39,9 +39,12 @@ export function adoptedText(
 ): string {
   const ssh = { user: login.user, become: login.become };
   const readOnly = clean(remarks.flatMap((r) => r.kind === "readOnly" ? r.what : []).join("; "));
-  const doubt = unconfirmed === undefined
-    ? ""
-    : `${comment(`UNCONFIRMED: no quorum was found, so this list comes from ${unconfirmed}.`, "    ")}\n`;
+  const doubt = unconfirmed === undefined ? "" : `${
+    comment(
+      `UNCONFIRMED: no quorum has answered, so this list comes from ${unconfirmed}. The addresses, ports and credentials in this file are untested.`,
+      "    ",
+    )
+  }\n`;
   const hasSsh = ssh.user !== undefined || ssh.become !== undefined;
   return `# Quorate keeps the members of quorum services in line with this file.
 ${

@@ -9,7 +9,7 @@ import type { Observation } from "../../model/observation.ts";
 import type { Adopt, Remark } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { isAhead } from "../../rules/recovery/s19_survivors.ts";
-import { hasExpired, isOut, whyUnread } from "./member_list.ts";
+import { hasExpired, isOut, toRead, whyUnread } from "./member_list.ts";
 
 /** The member list that one node has. */
 interface StoredList {
@@ -49,13 +49,13 @@ export function newestList(
 }
 
 /** What keeps Quorate from reading the member list, if that is not simply the missing quorum. */
-export function unconfirmedNotes(seen: Observation, { unread }: Adopt): readonly Remark[] {
+export function unconfirmedNotes(seen: Observation, adopt: Adopt): readonly Remark[] {
   const causes = causesIn(seen), nodes = Object.values(seen.nodes);
   const what = `the list of members could not be read: ${whyUnread(seen)}`;
   if (causes !== undefined) return [{ kind: "note", what: `${what}; ${causes.evidence}`, now: causes.cure }];
   if (hasExpired(seen)) return [{ kind: "note", what, now: RENEW }];
   const isSilent = nodes.some((f) => f.process === "yes" && f.unit.active === "active" && !isOut(f));
-  return isSilent ? [{ kind: "note", what, now: unread }] : [];
+  return isSilent ? [{ kind: "note", what, now: toRead(seen, adopt) }] : [];
 }
 
 /** Settings often name only the members that a cluster had when this one joined. */

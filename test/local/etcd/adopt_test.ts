@@ -82,3 +82,26 @@ Deno.test("shared settings go into the config, but a secret is only named", asyn
   assert.doesNotMatch(JSON.stringify(adopted), /hush/);
   assert.ok(adopted?.remarks.some(({ what }) => what.endsWith(`secret: ${Object.keys(secrets).join(", ")}`)));
 });
+
+Deno.test("the client port and its TLS are those that the member listens with", async () => {
+  await using host = new Host();
+  host.program("etcdctl", "");
+  const pid = await host.start({
+    ETCD_DATA_DIR: "/data",
+    ETCD_AUTO_TLS: "true",
+    ETCD_LISTEN_CLIENT_URLS: "https://10.0.0.1:4001",
+    ETCD_ADVERTISE_CLIENT_URLS: "http://proxy:80",
+  });
+  const asks = { ...await probed(host), processes: { code: 0, out: `${pid} host etcd.service\n`, err: "" } };
+  for (const clientUrls of [[], ["http://proxy:80"]]) {
+    const member = {
+      id: "1",
+      name: "n1",
+      role: "voter",
+      peerUrls: ["http://10.0.0.1:2380"],
+      clientUrls,
+    } as const;
+    const [options] = etcd.adopt?.read([{ name: "n1", asks, member }], {}).options ?? [];
+    assert.deepEqual([options?.clientPort, options?.autoTls], [4001, "clients"]);
+  }
+});

@@ -336,7 +336,7 @@ const disk = (index: bigint, ...members: readonly number[]): Surveyed => ({
 Deno.test("without a quorum the config has every listed member, also one that is down, and forbids a bootstrap", async () => {
   for (const hosts of [three, { n1: running(1) }, { n1: stoppedOn(1), "10.0.0.12": stoppedOn(2) }]) {
     const { end } = await adopting({ hosts, plan: onlyServing([]) }, "n1");
-    assert.match(textOf(end), /# UNCONFIRMED: .*\n {4}members: \[n1, n2, n3\]/);
+    assert.match(textOf(end), /# UNCONFIRMED: .*\n.* are untested\.\n {4}members: \[n1, n2, n3\]/);
     assert.match(textOf(end), /\n {4}existing: true /);
   }
   assert.doesNotMatch(textOf((await adopting({ hosts: three }, "n1")).end), /UNCONFIRMED|existing/);

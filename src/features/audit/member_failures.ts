@@ -28,7 +28,15 @@ import {
 
 /** The cluster tolerates no failure, by its size or at present. */
 export function withoutMargin(seen: Observation): AuditFinding {
-  const all = voters(seen), down = all.filter(({ health }) => health !== "healthy").map(memberText);
+  const all = voters(seen), down = all.filter(({ health }) => health === "unhealthy").map(memberText);
+  const untested = all.filter(({ health, unproven }) => health === "unknown" || unproven).map(memberText);
+  if (down.length === 0 && untested.length > 0 && all.length >= 3) {
+    return {
+      outcome: "unknown",
+      evidence: `the quorum depends on ${untested.join(", ")}, whose health is not proven`,
+      fix: `fix what \`quorate status\` reports about ${untested.join(", ")}`,
+    };
+  }
   const [cause, fix] = down.length > 0
     ? [`${down.join(", ")} ${down.length === 1 ? "is" : "are"} already down`, `repair ${down.join(", ")}`]
     : all.length < 3

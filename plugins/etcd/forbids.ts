@@ -12,6 +12,7 @@ import {
   type Service,
 } from "quorate";
 import { staleSettings } from "./settings/address_change.ts";
+import { movesToMissingAddress } from "./settings/missing_address.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
@@ -40,6 +41,7 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
     withoutProgram(bound, change, seen),
     unverifiedRecovery(change, seen),
     staleSettings(options, change, seen),
+    movesToMissingAddress(change, seen),
     besideSelfSigned(options, change, seen),
     ...[
       notWhole(options, change, then),

@@ -8,7 +8,9 @@ import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
 export function otherEndpointNotices(asks: Asks): readonly Notice[] {
-  const [, real, expected] = /^(\S+) (\S+)\n$/.exec(outputOf(asks["other-endpoint"]) ?? "") ?? [];
+  // The first answer comes from the process's sockets, and the second one from its settings.
+  const answer = outputOf(asks["other-endpoint"]) ?? outputOf(asks["configured-endpoint"]);
+  const [, real, expected] = /^(\S+) (\S+)\n?$/.exec(answer ?? "") ?? [];
   if (real === undefined) return [];
   return [{
     code: "network",

@@ -32,11 +32,8 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const document = readDocument(stdout);
   const answers = document?.services.get(service.name);
   if (document === undefined || answers === undefined) {
-    return blank(
-      node,
-      "the check came back incomplete",
-      "check what the login shell on the node prints, and try again",
-    );
+    const unblock = "check what the login shell on the node prints, and try again";
+    return { ...blank(node, "the check came back incomplete", unblock), heard: true };
   }
   const asks = withTime(answers, document.timeMs);
   const sight = service.read(asks, node);

@@ -38,6 +38,10 @@ export function toQueryOf(
     return `${set("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
       "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
   }
+  // The port has a listener, and the kernel accepts connections even for a member that hangs.
+  if (failed.err.includes("connection refused") && !failed.err.includes("learner")) {
+    return "let the host's firewall accept its own connections to the client port";
+  }
   // A member that hangs may still serve its metrics, but then etcdctl runs into its deadline.
   return leaderless === "no" && failed.code !== "timedOut" && !/deadline|timed out|learner/i.test(failed.err)
     ? "make `etcdctl endpoint status` work on the host with the credentials in options.tls and options.ctlEnv"

@@ -121,7 +121,7 @@ etcd_look() {
 	[ -n "$etcd_led" ] || etcd_without_leader
 	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || look_errors
 	[ -z "$pid" ] || [ -n "$answered" ] || ask election 0 etcd_election_age
-	etcd_count_listed
+	etcd_count_listed "$1"
 	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
 	if [ -n "$pid" ] && { [ -z "$etcd_led" ] || [ -n "${8-}" ] || [ ! "/proc/$pid/exe" -ef "$5" ]; } && etcd_beyond_file; then
@@ -136,12 +136,14 @@ etcd_look() {
 	[ ! -e "$5.quorate-failed" ] || ask failed 0 quorate_read "$5.quorate-failed"
 }
 
-# Sets etcd_listed to how many members the process has listed: none, one or several.
+# [ADDRESS]: sets etcd_listed to how many members the process has listed: none, one or several. If none of them has ADDRESS, the
+# check also reads the addresses of the host (settings/missing_address.ts).
 etcd_count_listed() {
 	etcd_listed=none
 	for etcd_list in gateway.out members.out; do
 		[ ! -e "$etcd_list" ] || while read -r line; do
-			case $line in *peerURLs*peerURLs*) etcd_listed=several ;; *peerURLs*) etcd_listed=one ;; esac
+			case $line in *peerURLs*peerURLs*) etcd_listed=several ;; *peerURLs*) etcd_listed=one ;; *) continue ;; esac
+			case $line in *"//${1-}:"* | *"//[${1-}]:"*) ;; *) [ $# = 0 ] || look_unconfigured=yes ;; esac
 		done <"$etcd_list"
 	done
 }
@@ -159,12 +161,13 @@ etcd_check_alone() {
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
 etcd_effective() {
 	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log='' etcd_advertised=''
-	etcd_metrics_urls=''
+	etcd_metrics_urls='' etcd_peer_urls=''
 	while IFS='=' read -r key value; do
 		case $key in
 		ETCD_DATA_DIR) used=$value ;;
 		ETCD_WAL_DIR) wal=$value ;;
 		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		ETCD_LISTEN_PEER_URLS) etcd_peer_urls=$value ;;
 		ETCD_LISTEN_METRICS_URLS) etcd_metrics_urls=$value ;;
 		ETCD_ADVERTISE_CLIENT_URLS) etcd_advertised=$value ;;
 		# A member that joins reads an amended copy of its file from this descriptor (settings/join_wrapper.sh).
@@ -275,6 +278,7 @@ etcd_unproven() {
 # One process asks a healthy member all. Where it is not content, for whatever reason, etcdctl has the say.
 etcd_answers() {
 	etcd_listens "$@"
+	[ "${etcd_endpoint#*:}" = "${3#*:}" ] || etcd_report_mismatch "$@"
 	cluster='' member=''
 	read -r cluster member _ <disk.out
 	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
@@ -287,6 +291,18 @@ etcd_answers() {
 	fi
 	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
 	[ -n "$answered" ] || ask metrics 0 etcd_leader_metrics
+}
+
+# ADDRESS PORT URL: reports that the member's settings lack this address or this port. It may serve clients in another network
+# than its peers, and a name may stand for any address.
+etcd_report_mismatch() {
+	case $etcd_urls, in
+	,) return ;;
+	*":$2"[,/]*) case $1@$etcd_peer_urls in *[!0-9.]*@* | *@ | *"//$1:"* | *"//"[!1-9]*) return ;; esac ;;
+	esac
+	# shellcheck disable=SC2034 # The address may be that of another member.
+	look_unconfigured=yes
+	tell configured-endpoint "${etcd_endpoint#*//} ${3#*//}"
 }
 
 # Corrects etcd_endpoint if the process does not listen there. An HTTP answer of the member shows that it does.

@@ -224,6 +224,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   const failed = [asks.status, asks.get, asks.members].find((a) => a !== undefined && a.code !== 0);
   if (failed === undefined) return undefined;
   if (failed.code === "timedOut") return "etcdctl did not answer in time";
+  if (failed.code === 127) return "etcdctl was not found";
   const unsafe = tls && tlsTrouble(failed.err, tls.clientCert ?? tls.cert);
   if (unsafe !== undefined) return unsafe;
   const said = failed.err.split("\n").filter((line) => line.trim() !== "");

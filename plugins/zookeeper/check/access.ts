@@ -42,7 +42,11 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
   ) {
     return `write a JAAS file with a Client section on each host, and ${set("clientSasl", "/PATH")}`;
   }
-  if (leaderlessOf(asks) !== "unknown" || /Connection refused/.test(srvr.err)) return undefined;
+  if (leaderlessOf(asks) !== "unknown") return undefined;
+  // The port has a listener, and the kernel accepts connections even for a server that hangs.
+  if (srvr.err.includes("Connection refused")) {
+    return "let the host's firewall accept its own connections to the client port";
+  }
   if (clientTls) {
     return `check options.clientTls, and that ssl.trustStore.location and ssl.keyStore.location in ${config} name ` +
       "the server's CA, and a certificate that the server accepts";

@@ -5,6 +5,8 @@ import type { RecordedMember, ServiceView } from "../../../src/model/node.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, n1 } from "../../unit/node/host.ts";
 import { options, tls } from "../../unit/etcd/options.ts";
+import { healthOf } from "../../../src/rules/s05_health.ts";
+import { sampleNode } from "../../../src/plan/sample.ts";
 
 /** Answers that were recorded from etcd itself, see `asks/`. */
 const recorded = async (name: string): Promise<Asks> =>
@@ -324,4 +326,36 @@ Deno.test("a wrong password is told as that, not as one that is missing", () => 
     "etcd does not accept the user and the password in /root/ctl",
   );
   assert.match(trouble() ?? "", /options.ctlEnv must name a file with ETCDCTL_USER$/);
+});
+
+Deno.test("only the member's own word shows that it has no leader", () => {
+  const ok = (out: string) => ({ code: 0, out, err: "" });
+  const metrics = (hasLeader: number, id = "c43a67ce07cdef7a") => ({
+    metrics: ok(`etcd_server_has_leader ${hasLeader}\netcd_server_id{server_id="${id}"} 1\n`),
+  });
+  const failing = (err: string, more: Asks = {}) =>
+    viewIn("3.5.30-healthy", { status: { code: 1, out: "", err }, ...more });
+  const silent = (more: Asks) => failing("Error: context deadline exceeded", more);
+  assert.deepEqual([viewIn("3.5.30-healthy").leaderless, viewIn("3.5.30-no-quorum").leaderless], [
+    "no",
+    "yes",
+  ]);
+  assert.deepEqual(
+    [{}, metrics(0), metrics(1), metrics(0, "1"), { election: ok("1\n") }, { election: ok("60\n") }]
+      .map((more) => silent(more).leaderless),
+    ["unknown", "yes", "no", "unknown", "yes", "unknown"],
+  );
+  assert.equal(silent(metrics(1)).toQuery, undefined, "a member that may hang can still be restarted");
+  assert.match(failing("etcdserver: user name is empty").toQuery ?? "", /options\.ctlEnv.*--option ctlEnv=/);
+});
+
+Deno.test("a member that rejects the login is not unhealthy, even if its peers get no answer", () => {
+  const [member] = viewIn("3.5.30-healthy").members ?? [];
+  assert.ok(member);
+  const healthAfter = (err: string) => {
+    const view = viewIn("3.5.30-healthy", { status: { code: 1, out: "", err } });
+    return healthOf(member, { ...sampleNode("n1"), process: "yes", view }, "no");
+  };
+  assert.equal(healthAfter("etcdserver: user name is empty"), "unknown");
+  assert.equal(healthAfter("context deadline exceeded"), "unhealthy");
 });

@@ -14,6 +14,8 @@ import { n1 } from "../../unit/node/host.ts";
 import { EtcdHost } from "./host.ts";
 import { options } from "../../unit/etcd/options.ts";
 import { member, seeing } from "../../unit/etcd/sample_member.ts";
+import { movesToMissingAddress } from "../../../plugins/etcd/settings/missing_address.ts";
+import { sampleNode } from "../../../src/plan/sample.ts";
 
 const OLD = "10.1.0.11";
 const staleOf = (told: EtcdSettings, recorded: string, has = "127.0.0.1\n10.9.0.11\n", node: HostNode = n1) =>
@@ -111,4 +113,19 @@ Deno.test("an address of the config that the host lacks is not written", () => {
   const settings = { ...listens("10.9.0.11"), staleAddresses: "10.9.0.11" };
   assert.deepEqual(written(settings), []);
   assert.match(refused(settings)?.unblock ?? "", /correct nodes.n1 in the config/);
+});
+
+Deno.test("a member is not moved to an address that its host lacks, except behind NAT", () => {
+  const refusalWith = (...all: readonly string[]) =>
+    movesToMissingAddress({
+      case: "repairConfig",
+      node: n1,
+      member: { ...member, peerUrls: [`http://${OLD}:2380`] },
+      peerUrl: "http://10.9.0.11:2380",
+      settings: {},
+      latchOnly: false,
+    }, { nodes: { n1: { ...sampleNode("n1"), addresses: { all, named: [] } } } });
+  assert.equal(refusalWith(OLD)?.rule, "S12");
+  assert.equal(refusalWith(OLD, "10.9.0.11"), undefined);
+  assert.equal(refusalWith("192.168.0.5"), undefined);
 });

@@ -50,3 +50,29 @@ for port in ${ports} ${ports} ${ports}; do quorate_listening "$port" || echo "mi
   const { out, err } = await host.sh(`bash --posix ${script}`);
   assert.deepEqual([out, err], ["", ""]);
 });
+
+Deno.test("the real endpoint of a process is reported only if it differs, and only at a named port", async () => {
+  await using host = new Host();
+  using one = Deno.listen({ hostname: "127.0.0.2", port: 0 });
+  using every = Deno.listen({ hostname: "0.0.0.0", port: 0 });
+  const [bound, any] = [one.addr.port, every.addr.port];
+  const expected = {
+    [`127.0.0.2:${bound}`]: "",
+    [`127.0.0.3:${any}`]: "",
+    [`127.0.0.3:${bound}`]: `127.0.0.2:${bound}`,
+    [`192.0.2.77:${any}`]: `127.0.0.1:${any}`,
+    [`192.0.2.77:${any} 127.0.0.4:${any}`]: `127.0.0.4:${any}`,
+    [`127.0.0.2:1 :${bound}`]: `127.0.0.2:${bound}`,
+    "127.0.0.2:1": "",
+  };
+  const calls = Object.keys(expected).map((args) => `echo "$(quorate_other_endpoint ${Deno.pid} ${args})"\n`);
+  const script = host.write("script", `${nodeShell}\n${calls.join("")}`);
+  for (const shell of SHELLS) {
+    const { out } = await host.sh(`${shell} ${script}`);
+    assert.deepEqual(
+      out.split("\n").slice(0, -1).map((line) => line.split(" ")[0]),
+      Object.values(expected),
+      shell,
+    );
+  }
+});

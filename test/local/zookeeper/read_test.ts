@@ -293,3 +293,18 @@ Deno.test("unnamed data of a stopped server counts only on the nodes on which in
   assert.deepEqual(diskWith({ "given-disk": said("abc 1\n") }), { clusterId: "abc", memberId: "1" });
   assert.deepEqual([diskWith({}), diskWith({ "given-disk": said("abc 1 blank\n") })], ["unknown", "unknown"]);
 });
+
+Deno.test("only the server's own word shows that it has no leader", () => {
+  const after = (srvr: Asked) => sight("no-quorum", { srvr }).view;
+  assert.deepEqual([sight("leader").view?.leaderless, sight("no-quorum").view?.leaderless], ["no", "yes"]);
+  assert.equal(after(said("Mode: standalone\n"))?.leaderless, "no");
+  const hanging = after(said("", "timedOut"));
+  assert.deepEqual([hanging?.leaderless, hanging?.toQuery], ["unknown", undefined]);
+  const { view } = sight("stopped", {
+    port: said("", 1),
+    "other-endpoint": said("127.0.0.1:2281 10.0.0.11:2181\n"),
+    "other-srvr": said("Mode: follower\n"),
+  });
+  assert.deepEqual([view?.leaderless, view?.local], ["no", "unknown"]);
+  assert.match(view?.toQuery ?? "", /--option clientPort=2281/);
+});

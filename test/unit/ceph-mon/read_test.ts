@@ -335,3 +335,11 @@ Deno.test("only a monitor that has seen no election counts as never joined", () 
   const fresh = asked(probing.out.replace('"election_epoch": 8', '"election_epoch": 0'));
   assert.equal(seenOf({ status: fresh })?.neverJoined, true);
 });
+
+Deno.test("only the monitor's own state shows that it has no leader", () => {
+  const answers = [...["probing", "electing", "peon"].map((state) => status("n1", state)), asked("", 142)];
+  assert.deepEqual(
+    answers.map((status) => service.read({ status }, n1).view?.leaderless),
+    ["yes", "yes", "no", "unknown"],
+  );
+});

@@ -327,3 +327,11 @@ Deno.test("a metadata.version below 3.7 is raised through a broker", () => {
   assert.match(advice("000e"), /level 14,.*--bootstrap-server BROKER:PORT upgrade/);
   assert.match(advice("000f"), /level 15,.*--bootstrap-controller 10\.90\.186\.12:9093 upgrade/);
 });
+
+Deno.test("a follower has no leader if the one that it names accepts no connection", () => {
+  const leaderless = (port: string, more: Asks = {}) =>
+    service.read({ ...answering(FETCH), "leader-port": ok(`${port}\n`), ...more }, n1).view?.leaderless;
+  assert.deepEqual([leaderless("open"), leaderless("refused")], ["no", "yes"]);
+  assert.equal(leaderless("refused", { disk: diskOf(N2) }), "no", "it names itself");
+  assert.equal(leaderless("refused", { quorum: ok("") }), "unknown");
+});

@@ -19,7 +19,7 @@ import {
 import classPath from "./class_path.sh" with { type: "text" };
 import stopped from "./stopped.sh" with { type: "text" };
 import text from "./probe.sh" with { type: "text" };
-import { checkShell, SECRET } from "../check/check.ts";
+import { checkShell } from "../check/check.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { notesOf } from "./notes.ts";
 import { isWildcard } from "../address.ts";
@@ -310,7 +310,7 @@ function extraOf(running: readonly Found[], wishes: Wishes) {
     may.test(k) && !(byTls && k === "secureClientPort")
   ).sort();
   const obstacle = (key: string): string | undefined =>
-    (byTls ? SECRET : ELSEWHERE).test(key) || all.some((s) => mayBeSecret(key, s[key] ?? ""))
+    (!byTls && ELSEWHERE.test(key)) || all.some((s) => mayBeSecret(key, s[key] ?? ""))
       ? "are secret or specific to one host"
       : all.some((s) => s[key] !== all[0]?.[key])
       ? "differ between servers"
@@ -348,7 +348,7 @@ function extraOf(running: readonly Found[], wishes: Wishes) {
   return { settings: Object.fromEntries(settings), remarks };
 }
 /** What lies in files of each host's own. Where a node that joins needs TLS, it needs the same paths. */
-const ELSEWHERE = /^(ssl\.(?!quorum\.)|secureClientPort)|[Pp]assword$/;
+const ELSEWHERE = /^(ssl\.(?!quorum\.)|secureClientPort)/;
 
 /** Java's flags that all share: a unit that is written gets them. */
 function sharedFlags(running: readonly Found[]): string {

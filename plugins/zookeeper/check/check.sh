@@ -468,10 +468,10 @@ zk_look() {
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
 }
 
-# CONFIG: prints it without its secrets.
+# CONFIG: prints it. check.ts masks the secrets in the answer.
 zk_shown_config() (
-	[ -e "$1" ] || exec sed -E "${zk_hide:-}" -- "$1"
-	quorate_open "$1" && exec sed -E "${zk_hide:-}" <&8
+	[ -e "$1" ] || exec sed '' -- "$1"
+	quorate_open "$1" && exec sed '' <&8
 )
 
 # HOST PORT QUORUMPORT MEMBERSHIP: asks a running server. 1: it does not serve.

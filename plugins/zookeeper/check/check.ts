@@ -17,10 +17,6 @@ import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 /** Functions of the check that steps call, too. */
 export const checkShell: string = text;
 
-/** Keys of zoo.cfg whose value is a password; of `…passwordPath` it is a file. */
-export const SECRET = /[Pp]assword$/;
-const HIDE = "s/^([^=:#]*[Pp]assword[[:blank:]]*[=:]).*/\\1***/";
-
 /** Shell text of ZooKeeper's part of the check on a node. */
 export function zookeeperCheck(o: ZooKeeperOptions, node: HostNode): string {
   const look = [
@@ -33,10 +29,10 @@ export function zookeeperCheck(o: ZooKeeperOptions, node: HostNode): string {
     o.membership,
     ...(o.auth === undefined ? [] : [o.auth]),
   ];
-  // Passwords stay on the node, unless the config itself has them and has to be compared.
-  const hide = Object.keys(o.settings).some((key) => SECRET.test(key)) ? "" : `zk_hide=${quote(HIDE)}\n`;
+  // A secret stays on the node, unless the config has it too, and has to be compared with it.
+  const hide = `quorate_mask_answers ${quote(Object.keys(o.settings).join("|"))} config.out\n`;
   const given = givenName(o, node.name);
-  return `${hide}zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${
+  return `zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${hide}${
     given && `${given}ask given-disk 0 zk_disk_id "$dir"\n`
   }`;
 }

@@ -10,6 +10,7 @@ import {
   configures,
   type HostNode,
   type Late,
+  mayBeSecret,
   node,
   not,
   run,
@@ -19,7 +20,6 @@ import {
   type Step,
   step,
 } from "quorate";
-import { SECRET } from "../check/check.ts";
 import { configureRecorded, keysToJoin, stage, writeUnit } from "../configure_steps.ts";
 import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -47,7 +47,7 @@ export function takeBack(n: HostNode, c: Context, settings: Settings): Pick<Step
     const old = there[key];
     if (!(key in c.options.settings) || key in own || old === value) return [];
     // The journal records the command, so it must not hold a password.
-    return old === undefined ? [key] : PLAIN.test(old) && !SECRET.test(key) ? [`${key}=${old}`] : [];
+    return old === undefined ? [key] : PLAIN.test(old) && !mayBeSecret(key, old) ? [`${key}=${old}`] : [];
   });
   return former.length === 0 ? {} : {
     undo: {

@@ -264,12 +264,12 @@ Deno.test("passwords in zoo.cfg stay on the node, unless the config has them its
   const asked = async (settings: Readonly<Record<string, string>>) => {
     const node = nodes[0] ?? assert.fail();
     const check = zookeeperCheck({ ...options, config: file, settings }, node);
-    const look = 'dir=/nowhere pid=""\nask() { [ "$1" != config ] || { shift 2; "$@"; }; }';
-    return (await host.sh(`${nodeShell}\n${checkShell}\n${look}\n${check}`)).out;
+    const look = 'dir=/nowhere pid=""\nask() { [ "$1" != config ] || { shift 2; "$@" >config.out; }; }';
+    return (await host.sh(`${nodeShell}\n${checkShell}\n${look}\n${check}cat config.out`)).out;
   };
   assert.equal(
     await asked({ tickTime: "2000" }),
-    "ssl.quorum.keyStore.password =***\nssl.quorum.keyStore.passwordPath=/etc/own\n# a password=secret\ntickTime=2000\n",
+    "ssl.quorum.keyStore.password=(secret)\nssl.quorum.keyStore.passwordPath=/etc/own\ntickTime=2000\n",
   );
   assert.match(
     await asked({ "ssl.quorum.keyStore.password": "secret" }),

@@ -51,6 +51,13 @@ function attempts(i: Input, verdict: Verdict, copies: Copies): readonly (Way | C
         remedies: [quorate("apply", service)],
         text: `run \`quorate apply ${service}\` to ${changeTitle(namedChange(change))}`,
       };
+      // The survey has shown that these members cannot start, and that `recover` can rebuild their data.
+      if (
+        change.case === "restart" && change.nodes.every(({ name }) => copies.surveyed?.[name]?.replayable)
+      ) {
+        const recovered = newClusters(i, copies, true);
+        if (recovered.some((way) => "text" in way)) return recovered;
+      }
       const returned = change.case === "restart"
         ? afterFormerAddresses(i.seen, startedBy(change), apply)
         : undefined;

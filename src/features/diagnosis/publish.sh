@@ -6,12 +6,13 @@
 diagnosis_publish() {
 	: >>.secrets
 	is_complete=yes
+	! grep -qsxE '124|137' definition.code || is_complete=''
 	for part in definition manifest settings process environment; do
 		[ ! -e "$part.code" ] || diagnosis_send "$part" diagnosis_masked || is_complete=''
 	done
 	# The other properties repeat the unit's commands and variables.
 	diagnosis_send state sed -nE '/^(Id|User|Job|NRestarts|ControlGroup|NeedDaemonReload|Requires|Requisite|BindsTo|(ExecMain|Limit)[A-Za-z]+|[A-Za-z]*(State|Result|Timestamp))=/p'
-	# Without the settings, nothing shows which words of a log are secrets.
+	# Without the unit and the settings, nothing shows which words of a log are secrets.
 	[ -z "$is_complete" ] || [ ! -e ../settings.code ] || diagnosis_send logs diagnosis_without_secrets
 	for part; do
 		shift

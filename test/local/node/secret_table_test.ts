@@ -15,6 +15,7 @@ import { shellFor } from "../../../src/node/shell.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { askSettings } from "../../../src/playbook/checks/setting_lines.ts";
 import { Host, n1, service } from "../../unit/node/host.ts";
+import { rootTest } from "../../needs.ts";
 
 const SECRET_NAMES = [
   ...[
@@ -177,6 +178,12 @@ Deno.test("a host that cannot mask its settings sends neither them nor its logs"
   assert.deepEqual(Object.keys(asks).sort(), ["checksums", "hostname", "now", "state"]);
 });
 
+Deno.test("a host whose unit is not read in time sends no logs", async () => {
+  await using host = new Host();
+  host.program("timeout", 'case "$*" in *"systemctl cat"*) exit 124 ;; esac; exec /usr/bin/timeout "$@"\n');
+  assert.equal((await gathered(host, "hunter2")).asks.logs, undefined);
+});
+
 for (const program of ["awk", "sed", "systemctl"]) {
   Deno.test(`no log leaves a node on which ${program} fails`, async () => {
     await using host = new Host();
@@ -192,13 +199,9 @@ for (const program of ["awk", "sed", "systemctl"]) {
   });
 }
 
-Deno.test(
-  "root is not chosen for a service whose user is unknown",
-  { ignore: Deno.uid() !== 0 },
-  async () => {
-    await using host = new Host();
-    host.program("systemctl", "exit 1\n");
-    const { user } = await asked(host, 'quorate_service_user /bin/sh; tell user "$quorate_uid"');
-    assert.equal(user?.out, "65533");
-  },
-);
+rootTest("root is not chosen for a service whose user is unknown", async () => {
+  await using host = new Host();
+  host.program("systemctl", "exit 1\n");
+  const { user } = await asked(host, 'quorate_service_user /bin/sh; tell user "$quorate_uid"');
+  assert.equal(user?.out, "65533");
+});

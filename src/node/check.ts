@@ -13,11 +13,12 @@ import { placedOn } from "../playbook/contract/placement.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import lookShell from "./check.sh" with { type: "text" };
+import dataFilesShell from "./data_files.sh" with { type: "text" };
 import settingsShell from "./settings.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";
 import { withTaskChecks } from "./task_checks.ts";
 
-const checkShell = `${lookShell}\n${settingsShell}`;
+const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}`;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -35,7 +36,9 @@ export const checkScript = (services: readonly Service[], node: HostNode): strin
       service: placedOn(s, node),
       text: `look\n${
         withTaskChecks(s, node, s.check(node))
-      }\nlook_same_process\nlook_hide_secrets\nlook_place\nlook_addresses ${quote(node.address)}`,
+      }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
+        quote(node.address)
+      }`,
     })),
     [
       ...tools,

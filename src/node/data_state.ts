@@ -6,6 +6,7 @@
 import type { DataFacts, DataPlace, Latch } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
+import { contradictionOfEmpty } from "./contradicted_data.ts";
 import { memoryType } from "./disk_and_clock.ts";
 import type { Fence } from "./marks.ts";
 import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
@@ -88,6 +89,13 @@ export function dataOf(
   const why = was === "none" ? undefined : whyNotGone(was, foundPlace(place, asks, booted)) ??
     (log && whyLogNotGone(was, foundPlace(log, asks, booted, "log-")));
   if (why !== undefined) return unknown(`${found}, and ${why}`);
+  const contradiction = bare === "empty" &&
+    contradictionOfEmpty(asks, sight, service, marks.latch !== "none");
+  if (contradiction) {
+    const why =
+      `the plugin ${service.plugin} finds no data in ${place.dataPath}, but ${contradiction}; the plugin or its data directory may be wrong`;
+    return { state: "unknown", identity: "unknown", place, why, unreadable: true };
+  }
   return { state: bare, identity: sight.disk, place };
 }
 

@@ -132,6 +132,12 @@ function ofNode(facts: NodeFacts): readonly NodeNotice[] {
       facts.notRoot === true &&
         "the SSH user has no root privileges: log in as root, or set `ssh.become: sudo`",
     ),
+    // The data of a member that does not serve is explained by its refusal.
+    ...more(
+      "disk",
+      !atRisk && view?.local === "yes" && data.unreadable === true &&
+        `the state of the data is unknown: ${data.why}`,
+    ),
     ...more("alarm", view !== undefined && view.alarms.length > 0 && `alarm: ${view.alarms.join(", ")}`),
     ...failures.map((text) => ({ code: "unit", text, node: facts.node } as const)),
     ...more("tool", missing.length > 0 && `missing programs: ${missing.join(", ")}`),

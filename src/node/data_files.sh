@@ -1,0 +1,18 @@
+# Collects the facts that may contradict a plugin which has found no data (contradicted_data.ts).
+
+# A node that has never had a member is skipped, and so is a disk that hangs.
+look_data_files() {
+	line=''
+	[ ! -e disk.out ] || read -r line <disk.out
+	case $line in '' | *' blank'*) ;; *) return 0 ;; esac
+	[ -s disk-free.out ] && { [ -n "$pid" ] || [ -s latch.out ] || [ -s started.out ]; } || return 0
+	# shellcheck disable=SC2016
+	ask data-files 2 sh -c '[ -e "$0" ] || exit 0
+		cd -- "$0" || exit
+		for file in * */* */*/* */*/*/*; do
+			case $file in lost+found/*) ;; *) [ ! -f "$file" ] || [ ! -s "$file" ] || printf "%s\n" "$file" ;; esac
+		done | head -n 500' "$dir"
+	# In a container, the data directory has another path.
+	# shellcheck disable=SC2016
+	[ -z "$pid" ] || ask deleted-files 2 sh -c 'readlink "$0"/* | grep " (deleted)\$" | grep -qvE "^/(tmp/|dev/|run/|var/log/|memfd:)"' "/proc/$pid/fd"
+}

@@ -220,14 +220,17 @@ quorate_succeed() (
 	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" ${former:+"$former"} &&
 		quorate_unmark "$service" started intent && quorate_set_aside "$dir" "$whose" "$idfn" "$unit" "$process" || exit
 	quorate_open "$quorate_next" && quorate_enter "$dir" && quorate_label "$dir" /proc/self/fd/8/. || exit
-	for entry in /proc/self/fd/8/*; do
-		[ -d "$entry" ] || { cp -pP --remove-destination -- "$entry" ./ && quorate_sync "./${entry##*/}"; } || exit
+	set -- /proc/self/fd/8/.[!.]* /proc/self/fd/8/..?* /proc/self/fd/8/*
+	for entry; do
+		[ ! -d "$entry" ] && { [ -e "$entry" ] || [ -L "$entry" ]; } || continue
+		# One file may be all of the data, and must not appear half written.
+		cp -pPT --remove-destination -- "$entry" ./.quorate-copy && quorate_sync ./.quorate-copy && mv -fT -- ./.quorate-copy "./${entry##*/}" || exit
 	done
-	for entry in /proc/self/fd/8/*/; do mv -- "${entry%/}" ./ || exit; done
+	for entry; do [ ! -d "$entry" ] || mv -- "$entry" ./ || exit; done
 	quorate_sync . && quorate_drop_next
 )
 
 # Deletes the files in quorate_next, which were copied. If a folder is left there, it is data, and stays.
 quorate_drop_next() {
-	(quorate_enter "$quorate_next" && rm -f -- ./*) && rmdir -- "$quorate_next"
+	(quorate_enter "$quorate_next" && rm -f -- ./* ./.[!.]* ./..?*) && rmdir -- "$quorate_next"
 }

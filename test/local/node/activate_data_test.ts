@@ -74,3 +74,13 @@ onHost.test("another's data stays, so does what runs, and without data that is r
   assert.match((await succeed(host, "a7")).err, /holds the data of member a1, not of a7/);
   assert.equal(host.read("data/member/ids"), "c1 a1\n");
 });
+
+onHost.test("prepared data may have dot files, and needs no folder", async (host) => {
+  host.write("data/ids", "c1 a1\n");
+  host.write("data.quorate-next/ids", "c2 b1\n");
+  host.write("data.quorate-next/.lock", "");
+  const { code, err } = await succeed(host, "a1", "c1", 'disk_id() { cat "$1/ids" 2>/dev/null; }');
+  assert.deepEqual([code, err, host.read("data/ids")], [0, "", "c2 b1\n"]);
+  assert.deepEqual(host.list("data"), [".lock", "ids"]);
+  assert.deepEqual(host.list(".").filter((name) => name.endsWith("-next")), []);
+});

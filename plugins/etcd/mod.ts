@@ -28,7 +28,7 @@ import { restartPreflightOf } from "./preflight/preflight.ts";
 import { readSnapshot } from "./recovery/snapshot.ts";
 import { etcdShell } from "./shell.ts";
 import { etcdOptions } from "./options_spec.ts";
-import { etcdSurvey } from "./recovery/survey.ts";
+import { etcdLoad, etcdSurvey } from "./recovery/survey.ts";
 import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
 import { cannotRestore } from "./versions/rules.ts";
@@ -44,6 +44,7 @@ import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { diskLatency } from "./check/disk_latency.ts";
 import { etcdReadiness, readinessShell } from "./readiness/needs.ts";
 import { inTransition } from "./settings/tls_transition.ts";
+import { etcdConsequences } from "./recovery/clients.ts";
 
 export { kubeadmPhases, kubeadmTable } from "./kubeadm/operations.ts";
 export { etcdPhases, etcdTable } from "./operations.ts";
@@ -144,7 +145,11 @@ export const etcd = definePlugin({
       upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
     },
     readiness: etcdReadiness(options, nodes),
-    recovery: { survey: etcdSurvey(options), cannotRestore },
+    recovery: {
+      survey: { ...etcdSurvey(options), load: etcdLoad(name, options) },
+      cannotRestore,
+      consequences: etcdConsequences,
+    },
     runbook: {
       lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),
       probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),

@@ -15,7 +15,7 @@ import {
 import { etcdCheck } from "../check/check.ts";
 import type { EtcdOptions } from "../options.ts";
 import type { Bound } from "../context.ts";
-import { etcdSurvey } from "../recovery/survey.ts";
+import { etcdLoad, etcdSurvey } from "../recovery/survey.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { etcdEffective } from "../settings/inspection.ts";
 import { NO_UPGRADE, podForbids } from "./forbids.ts";
@@ -74,6 +74,7 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
       ...usual.recovery,
       survey: {
         ...survey,
+        load: etcdLoad(name, options),
         ask: (node, silent) => `${silent.length > 0 ? "pod_tools\n" : ""}${survey.ask(node, silent)}`,
       },
     },

@@ -32,8 +32,8 @@ etcd_database_revision() {
 	etcd_database_bucket "$1" key last
 }
 
-# FILE BUCKET [last|place]: prints the values in this bucket, one a line. `last`: the revision that its last key begins with.
-# `place`: the offset of the bucket's header.
+# FILE BUCKET [last|place|consistent_index]: prints the values in this bucket, one a line. `last`: the revision that its last key begins with.
+# `place`: the offset of the bucket's header. `consistent_index`: the number under that key, the last entry that was applied.
 etcd_database_bucket() (
 	db=$1 bucket=$2 wanted=${3-values}
 	# shellcheck disable=SC2046
@@ -59,6 +59,9 @@ etcd_database_page() (
 		at=$((at + 16)) count=$((count - 1))
 		if [ "$kind" = 1 ]; then
 			etcd_database_page $(($3 * size)) "$holds" "$depth" || exit
+		elif [ "$holds/$wanted" = values/consistent_index ]; then
+			[ "$3/$4" != 16/8 ] || [ "$(etcd_database_bytes $((at + $2)) 16)" != "$wanted" ] ||
+				echo $((0x$(od -An -v -tx1 -j $((at + $2 + 16)) -N 8 -- "$db" | tr -d ' ')))
 		elif [ "$holds" = values ]; then
 			[ "$4" -le 16384 ] && etcd_database_bytes $((at + $2 + $3)) "$4" && echo || exit 2
 		elif [ "$3" = ${#bucket} ] && [ "$(etcd_database_bytes $((at + $2)) "$3")" = "$bucket" ]; then

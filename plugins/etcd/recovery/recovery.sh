@@ -6,6 +6,8 @@
 # manager: they depend on the end of a copy that this same command makes, and a runbook has to work without Quorate.
 etcd_commit_all() {
 	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
+	# If etcd itself has found more, its replay keeps those entries too, or fails.
+	[ "${etcd_loaded_index:-0}" -le "$etcd_end_index" ] || etcd_end_term=$etcd_loaded_term etcd_end_index=$etcd_loaded_index
 	etcd_state="8 $(etcd_encoded "$etcd_end_term") 16 0 24 $(etcd_encoded "$etcd_end_index")"
 	etcd_count=0 etcd_sum=$((etcd_sum ^ 0xffffffff))
 	for etcd_byte in $etcd_state; do
@@ -83,11 +85,8 @@ etcd_make_ready() (
 	etcd_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
 	copy=/proc/self/fd/6/replay
 	etcd_restorer && etcd_next_empty || exit
-	why=$(etcd_copy_data "$dir" "$copy" 2>&1) || case $why in
-	*'through the link'*) quorate_fail "$why"; exit ;;
-	*) quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit ;;
-	esac
-	(quorate_log_dir='' && etcd_commit_all "$copy") && etcd_replay "$1" "$copy" "$3" && quorate_reclaim "$copy" && etcd_whole "$copy" "$1" || exit
+	etcd_copy_for_replay "$dir" "$copy" && (quorate_log_dir='' && etcd_commit_all "$copy") || exit
+	etcd_replay "$1" "$copy" "$3" && quorate_reclaim "$copy" && etcd_whole "$copy" "$1" || exit
 	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
 
@@ -110,21 +109,37 @@ etcd_whole() {
 	done
 }
 
-# UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot.
+# UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot, which $etcd_temporary_binary loads first.
 etcd_ready_snapshot() (
 	etcd_bump=${7-}
 	quorate_data_dir "$1" "$2" && dir=$(quorate_real_path "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
-	file=$3
-	set -- "$dir" "$3" "$4" "$5" "$6"
+	file=$3 unhashed=''
 	# A copy of a member's database has no checksum at its end, so all its pages are checked.
 	if [ $(($(stat -c %s -- "$file") % 512)) = 0 ]; then
 		why=$(etcd_test_database 0 "$file" 2>&1) || case $? in
 		125) quorate_fail "$why"; exit ;;
 		*) quorate_fail "the database is damaged: $(echo "$why" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)"; exit ;;
 		esac
-		set -- "$@" --skip-hash-check
+		unhashed=yes
 	fi
-	etcd_ready "$@" && rm -f -- "$file"
+	database=$file copy=/proc/self/fd/6/replay
+	if [ -n "${etcd_temporary_binary-}" ]; then
+		etcd_restore_alone "$file" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} && mv -T -- /proc/self/fd/6/restored/data "$copy" &&
+			rm -r -- /proc/self/fd/6/restored && etcd_replay "$1" "$copy" "$etcd_temporary_binary" snapshot && quorate_reclaim "$copy" ||
+			{ rm -rf --one-file-system -- "$quorate_next"; exit 1; }
+		database=$copy/member/snap/db unhashed=yes
+		# No more than two copies exist at a time.
+		rm -f -- "$file"
+	fi
+	etcd_ready "$dir" "$database" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} && rm -f -- "$file"
+)
+
+# DATABASE NODE URL TOKEN [FLAG…]: writes the data of a cluster of this node alone to /proc/self/fd/6/restored/data.
+etcd_restore_alone() (
+	db=$1 node=$2 url=$3 token=$4
+	shift 4
+	why=$(etcd_restore "$db" /proc/self/fd/6/restored --name "$node" --initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" \
+		--initial-cluster-token "$token" "$@" 2>&1) || quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$why" | tail -n 1)"
 )
 
 # Creates quorate_next as the private directory /proc/self/fd/6.
@@ -132,21 +147,31 @@ etcd_next_empty() {
 	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" || quorate_fail "cannot make $quorate_next"
 }
 
-# UNIT DIR BINARY: what the log holds goes into the database, in a network of its own. READY comes when all is applied.
+# UNIT DIR BINARY [snapshot]: etcd applies the log to the database, in a private network, and is then queried (clients.sh). It
+# reports READY when all is applied.
 etcd_replay() {
-	here=http://127.83.79.83 quorate_service_unit=$1
+	here=127.83.79.83 quorate_service_unit=$1
+	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
 	quorate_service_user "$3"
-	quorate_give "$2" || return
+	etcd_temporary_tls "$2" && quorate_give "$2" || return
+	quorate_scratch_network 2>/dev/null
 	# shellcheck disable=SC2086
-	systemd_replay "$1" --service-type=notify -p PrivateNetwork=yes -p TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
-		-p WorkingDirectory="$quorate_next/${2##*/}" $quorate_become "$3" --data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls=$here:2379 \
-		--advertise-client-urls=$here:2379 --listen-peer-urls=$here:2380 || {
+	systemd_replay "$1" --service-type=notify -p "$quorate_network" -p TimeoutStartSec=900 -p RuntimeMaxSec=3600 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
+		-p WorkingDirectory="$quorate_next/${2##*/}" ${quorate_holder:+nsenter -n -t "$quorate_holder" --} $quorate_become "$3" \
+		--data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls="$etcd_url" \
+		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || {
 		sv_logs "$systemd_replay" >&2
 		sv_stop "$systemd_replay" 120 2>/dev/null
+		[ -z "${4-}" ] || { quorate_fail "etcd cannot load this snapshot: choose another one with --snapshot"; return; }
 		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"
 		return
 	}
-	sv_stop "$systemd_replay" 120
+	etcd_network=$(timeout 10 systemctl show -p MainPID -- "$systemd_replay") && etcd_network=${etcd_network#*=}
+	[ -z "${etcd_temporary_client-}" ] || {
+		etcd_query_temporary && { [ -z "${etcd_expired_seconds-}" ] || etcd_end_leases "$etcd_expired_seconds"; }
+	}
+	etcd_status=$? etcd_network=''
+	sv_stop "$systemd_replay" 120 && return "$etcd_status"
 }
 
 # DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen
@@ -164,11 +189,10 @@ etcd_ready() (
 		;;
 	esac
 	work=/proc/self/fd/6
-	why=$(etcd_restore "$db" "$work/restored" --name "$node" --initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" \
-		--initial-cluster-token "$token" "$@" 2>&1) || { quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$why" | tail -n 1)"; exit; }
+	etcd_restore_alone "$db" "$node" "$url" "$token" "$@" || exit
 	rm -rf --one-file-system -- "$work/replay"
 	[ -z "${quorate_log_dir-}" ] || : >"$work/restored/data/member/wal/.quorate-move" || exit
 	chown -R --reference="$dir" -- "$work/restored" && sync -f "$work/" || exit
 	mv -T -- "$work/restored/data/member" "$work/member" && rm -r -- "$work/restored" && quorate_sync "$work/" || exit
-	echo "its data ends at revision $last; the new cluster starts at revision $next"
+	echo "its data ends at revision ${etcd_loaded_revision:-$last}; the new cluster starts at revision $next"
 )

@@ -28,14 +28,21 @@ import { type Context, layout } from "../context.ts";
 import { afterLogMove, writeUnit } from "../shared_steps.ts";
 import { initialSettings } from "../settings/first_start.ts";
 import { STALE } from "../settings/sources.ts";
+import { withTemporaryClient } from "./clients.ts";
 
 /** A copy of all data, and the replay of its log. */
 const REPLAY_MS = 3_600_000;
 
 type Recovery = ChangeOf<"recover" | "restore">;
 
-function diskWords({ node: n, token }: Recovery, { options: o }: Context) {
-  return sh`${o.unit} ${o.dataDir} ${o.binary} ${n.name} ${peerUrl(n, o)} ${token}`;
+/** Calls a shell function that prepares a new cluster from the node's disk. */
+function fromDisk(prepare: q.Command, f: Recovery, c: Context): q.Command {
+  const { node: n, token } = f, o = c.options, end = f.case === "recover" ? f.loadedEnd : undefined;
+  const loaded = end === undefined
+    ? sh``
+    : sh`etcd_loaded_term=${`${end.term}`} etcd_loaded_index=${`${end.index}`} && `;
+  const words = sh`${o.unit} ${o.dataDir} ${o.binary} ${n.name} ${peerUrl(n, o)} ${token}`;
+  return withTemporaryClient(f, c, sh`${loaded}${prepare} ${words}`);
 }
 
 /** A restore has written the unit and prepared its data before anything is fenced. */
@@ -47,7 +54,7 @@ export function newCluster(f: Recovery, c: Context) {
     unit: given(isFromDisk, () => writeUnit(f.node, c)),
     steps: given(
       isFromDisk,
-      () => [prepareNewCluster(f.node, sh`etcd_ready_disk ${diskWords(f, c)}`, title)],
+      () => [prepareNewCluster(f.node, fromDisk(sh`etcd_ready_disk`, f, c), title)],
     ),
     ...startWithLog(c),
   };
@@ -61,7 +68,7 @@ export const recoveryPhases = {
   /** Tests a copy before anything is fenced. That copy is used if nothing has been written since. */
   rehearse: (f: ChangeOf<"recover">, c: Context) =>
     given(!f.decided && f.node, (n) => [
-      step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${diskWords(f, c)}`), {
+      step(`rehearse:${n.name}`, run(fromDisk(sh`etcd_rehearse`, f, c)), {
         title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
         on: node(n),
         effect: nothing,
@@ -124,13 +131,15 @@ function configureAlone(n: HostNode, c: Context) {
   });
 }
 
-function unpackSnapshot({ node: n, token, snapshot }: ChangeOf<"restore">, { service, options: o }: Context) {
+function unpackSnapshot(f: ChangeOf<"restore">, c: Context) {
+  const { node: n, token, snapshot } = f, { service, options: o } = c;
   const file = `/var/lib/quorate/${service}/restore.db`, url = peerUrl(n, o);
+  const words = sh`${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`;
   return [
     putSnapshot(n, snapshot, file),
     prepareNewCluster(
       n,
-      sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`,
+      withTemporaryClient(f, c, sh`etcd_temporary_binary=${o.binary} && etcd_ready_snapshot ${words}`),
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
       snapshot,
     ),

@@ -8,6 +8,8 @@
 # the former one ended with, and its name says which entry comes first in it. An entry begins with its type, term and index,
 # the state with its term: each a tag and a number. etcd 3.7 leaves the type of ordinary entries out, 3.4 to 3.6 write it; after
 # an upgrade one log holds both.
+#
+# A leader's snapshot (type 5: index, term) advances a follower without an entry. It counts once a state has committed it.
 etcd_log_end() {
 	segment=''
 	etcd_find_log "$1"
@@ -52,10 +54,15 @@ etcd_log_end() {
 		end = frame + whole
 		if (p >= size || byte(p++) != 26) return
 		varint()
-		if (type != 2 && type != 3) return
+		if (type != 2 && type != 3 && type != 5) return
 		numbers()
+		if (type == 5) { if (number[8] > snap) { snap = number[8]; snapTerm = number[16] }; return }
 		if (!(TERM[type] in number) || type == 2 && !(INDEX in number)) { end = 0; exit }
-		if (type == 3) { state = number[TERM[type]]; return }
+		if (type == 3) {
+			state = number[TERM[type]]
+			if (snap > 0 && snap <= number[INDEX] && (snap > last || term > 0 && snapTerm > term)) { last = snap; term = snapTerm }
+			return
+		}
 		term = number[TERM[type]]
 		last = number[INDEX]
 	}
@@ -101,4 +108,52 @@ etcd_database_errors() (
 	case $(sv_state "$1") in failed | activating) ;; *) exit 0 ;; esac
 	[ -f "$2" ] && flock -s -w 1 9 9<"$2" && etcd_restorer || exit
 	etcd_test_database 60 "$2" 2>&1 >/dev/null | grep -m 5 -E '^(Error|panic|\[signal)' | cut -c 1-300
+)
+
+# DIR: prints the names of the .snap files that are ahead of the database, if the log reaches back far enough to replace them. etcd
+# does not start with such a file, as after a power cut (etcd-io/etcd#12237). Without them it replays the log from an older one.
+etcd_snaps_ahead() (
+	applied=$(etcd_database_bucket "$1/member/snap/db" meta consistent_index) || exit
+	# An empty database cannot be rebuilt: the log of a restored cluster lacks the data of its snapshot.
+	[ "${applied:-0}" -gt 0 ] || exit
+	ahead='' start=0
+	for file in "$1"/member/snap/*.snap; do
+		name=${file##*/} index=${file##*-} index=${index%.snap}
+		case ${name%-*}$index in *[!0-9a-f]*) continue ;; esac
+		# A .snap.db file is a leader's database, which etcd puts in place at its start.
+		if [ $((0x$index)) -le "$applied" ] || [ -e "$1/member/snap/$index.snap.db" ]; then
+			ahead='' start=$((0x$index))
+		else
+			ahead="$ahead $name"
+		fi
+	done
+	[ -n "$ahead" ] || exit
+	# The database of another cluster does not belong to this log.
+	ids=$(etcd_disk_id "$1") && member=${ids#* } && etcd_disk_members "$1" | grep -qF "{\"id\":$(printf %u "0x${member%% *}")," || exit
+	etcd_find_log "$1"
+	set -- "$etcd_wal"/*.wal
+	first=${1##*-} first=${first%.wal}
+	case $first in '' | *[!0-9a-f]*) exit 1 ;; esac
+	[ $((0x$first)) -le "$start" ] && echo "$ahead"
+)
+
+# DIR: prints the seconds since the last write to the log, and to the database.
+etcd_data_ages() (
+	etcd_find_log "$1"
+	for segment in "$etcd_wal"/*.wal; do :; done
+	log=$(stat -L -c %Y -- "$segment") && database=$(stat -L -c %Y -- "$1/member/snap/db") && now=$(date +%s) &&
+		echo $((now - log)) $((now - database))
+)
+
+# DIR: prints `yes` or `no`: whether the data has keys of the v2 API, or nothing if that is unknown. Clients' keys are under /1, in the
+# newest .snap file (JSON) or in a request in the log (its method, then its path).
+etcd_has_v2_keys() (
+	etcd_find_log "$1"
+	export LC_ALL=C
+	path="$(printf '\032')..?/1/" snap=/dev/null
+	for file in "$1"/member/snap/*.snap; do [ ! -e "$file" ] || snap=$file; done
+	timeout 3 grep -qzE -e '"Path":"/1/' -e "(PUT|POST)$path" -- "$snap" "$etcd_wal"/*.wal
+	case $? in 0) ;; 1) echo no; exit ;; *) exit 2 ;; esac
+	timeout 3 grep -qzE -e "DELETE$path" -- "$etcd_wal"/*.wal
+	[ $? != 1 ] || echo yes
 )

@@ -9,12 +9,15 @@ import {
   type Asked,
   type Asks,
   below,
+  type DiskLoad,
   outputOf,
   parseVersion,
   quote,
   readyIn,
+  sh,
   type Survey,
   type Surveyed,
+  type Tri,
 } from "quorate";
 import { askingShell } from "../check/check.ts";
 import { failsTest } from "../check/damage.ts";
@@ -27,6 +30,9 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
     [
       askingShell(o),
       'ask log 0 etcd_log_survey "$dir" &',
+      'ask ahead 0 etcd_snaps_ahead "$dir" &',
+      'ask ages 0 etcd_data_ages "$dir" &',
+      'ask v2 0 etcd_has_v2_keys "$dir" &',
       'ask members 0 etcd_disk_members "$dir" &',
       'ask revision 0 etcd_database_revision "$dir/member/snap/db" &',
       `ask errors 0 etcd_database_errors ${quote(o.unit)} "$dir/member/snap/db" &`,
@@ -47,11 +53,43 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
     ...logOf(asks.log),
     ...membersOf(asks),
     ...databaseOf(asks),
+    ...isReplayable(asks) && { replayable: true, caveat: REPLAYED },
+    ...ageOf(asks),
+    details: { v2Keys: outputOf(asks.v2)?.trim() },
     ready: readyIn(asks.ready),
     answering: silent.filter((n) => answers(asks[`host.${n.name}`]) || asks[`plain.${n.name}`]?.code === 0)
       .map((n) => n.name),
   }),
 });
+
+export const etcdLoad = (service: string, o: EtcdOptions): DiskLoad => ({
+  command: () => sh`etcd_load ${service} ${o.unit} ${o.dataDir} ${o.binary}`,
+  read(line) {
+    const [, term, index] = /term (\d+), index (\d+)$/.exec(line) ?? [];
+    return term === undefined || index === undefined
+      ? {}
+      : { log: { term: BigInt(term), index: BigInt(index) } };
+  },
+});
+
+/** Whether this disk has keys of the v2 API. */
+export function v2KeysIn({ details = {} }: Surveyed): Tri {
+  const found = "v2Keys" in details ? details.v2Keys : undefined;
+  return found === "yes" || found === "no" ? found : "unknown";
+}
+
+const REPLAYED =
+  "the database on this disk is older than its newest .snap file. etcd rebuilds a copy of the database from the log";
+
+const isReplayable = (asks: Asks): boolean =>
+  asks.ahead?.code === 0 && !failsTest(asks.errors?.out ?? "") && logOf(asks.log).gap === undefined;
+
+/** Each write changes both files, and votes change only the log. A database that has lost writes says nothing about their time. */
+function ageOf(asks: Asks): Pick<Surveyed, "ageMs"> {
+  const [, log, database] = /^(-?\d+) (-?\d+)$/m.exec(outputOf(asks.ages) ?? "") ?? [];
+  if (log === undefined) return {};
+  return { ageMs: 1000 * Math.max(0, Number(log), isReplayable(asks) ? 0 : Number(database)) };
+}
 
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> {
   if (asked?.code === 1) return { log: "none" };

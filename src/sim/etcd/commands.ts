@@ -81,6 +81,12 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
     // A simulated learner never waits for the publish timeout.
     etcd_start_learner: ([, unit = ""], env) => programs(w, h, by, undefined)(["quorate_start", unit], env),
     etcd_start_new: soon(() => startNew(w, h)),
+    // The simulated survey is exact, so a load has nothing to correct.
+    etcd_load: soon(() =>
+      h.volume.disk !== undefined && h.volume.disk.damage === undefined
+        ? ok
+        : failed("etcd cannot load a copy of this data")
+    ),
     etcd_rehearse: soon(async () => {
       if (h.volume.disk === undefined) return failed("there is no data");
       await w.time.sleep(w.random.int(500, 20_000));

@@ -191,3 +191,22 @@ Deno.test("the survey reports a log that goes on after a hole", async () => {
   assert.deepEqual(holed.log, whole.log);
   assert.match(holed.gap ?? "", /unreadable after index 2/);
 });
+
+Deno.test("a leader's snapshot advances the log once it is committed, and a member's own does not shorten it", async () => {
+  for (
+    const [term, index, commit, expected] of [
+      [3n, 6809n, 6809n, "3 6809"],
+      [3n, 6809n, 400n, "2 400"],
+      [3n, 390n, 390n, "3 390"],
+      [2n, 390n, 400n, "2 400"],
+    ] as const
+  ) {
+    await using host = new Host();
+    const snapshot = [8, ...varint(index), 16, ...varint(term)];
+    host.write(
+      first,
+      new Segment().add(2, entry(2n, 400n, 5)).add(5, snapshot).add(3, state(3n, 0n, commit)).whole(),
+    );
+    assert.equal((await end(host)).out.split(" ", 2).join(" "), expected);
+  }
+});

@@ -27,6 +27,7 @@ import {
   unreachable,
   view,
 } from "../core_samples.ts";
+import { behindOf } from "../../../src/rules/recovery/s19_lost_writes.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
@@ -593,4 +594,25 @@ Deno.test("a restore prefers a node whose certificates have not expired", () => 
   };
   assert.equal(on({ n1: expired, n2: stopped("n2") }, ["n3"]), "n2");
   assert.equal(on({ n1: expired }, ["n2", "n3"]), "n1");
+});
+
+Deno.test("a disk counts as behind unless every majority has a known log that is no newer", () => {
+  const behind = (one: Case, unloaded: readonly string[] = []) => {
+    const found = judged(one);
+    assert.ok("kind" in found && found.kind === "disk");
+    return behindOf(found, { n1: { ...at(2n, 9n), ageMs: 5_000 } }, unloaded)?.ageMs;
+  };
+  const failed = { ...stopped("n2"), data: { state: "damaged", identity: id("n2"), place } } as const;
+  const two = (n2: Surveyed): Case => ({
+    nodes: { n2: failed },
+    logs: { n2: { ...n2, replayable: true } },
+    gone: "n3",
+    from: "n1",
+  });
+  assert.equal(behind(two(at(2n, 8n))), undefined);
+  assert.equal(behind(two(at(2n, 8n)), ["n2"]), 5_000);
+  assert.equal(behind(two(at(2n, 10n))), 5_000);
+  assert.equal(behind(two({ ...at(2n, 8n), gap: "a hole" })), 5_000);
+  assert.equal(behind({ ...two(at(2n, 8n)), gone: "n2 n3" }), 5_000);
+  assert.equal(behind({}), 5_000);
 });

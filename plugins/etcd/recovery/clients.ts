@@ -1,0 +1,65 @@
+/**
+ * What a new etcd cluster means for its clients. Older data brings back the leases of that time, and so the locks of former
+ * leaders: Patroni then promotes a stale replica. So those leases are revoked before a client can connect.
+ *
+ * @module
+ */
+import {
+  below,
+  type ChangeOf,
+  type Command,
+  type Consequences,
+  parseVersion,
+  type RecoverySource,
+  sh,
+  type Tri,
+} from "quorate";
+import type { Context } from "../context.ts";
+import { tlsFor, TRANSITION } from "../options.ts";
+import { clientText } from "../tasks/client.ts";
+import { v2KeysIn } from "./survey.ts";
+
+/** The age of the data is a lower bound, a lease was partly used up by then, and the recovery itself takes time. */
+const MARGIN_SECONDS = 60;
+
+const expiredSeconds = (ageMs: number): number => Math.ceil(ageMs / 1000) + MARGIN_SECONDS;
+
+/** Sets the variables of clients.sh for a command that prepares the data of a new cluster. */
+export function withTemporaryClient(
+  { node, behind }: ChangeOf<"recover" | "restore">,
+  { options }: Context,
+  command: Command,
+): Command {
+  const tls = options[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(options, "clients");
+  const url = `${tls === undefined ? "http" : "https"}://127.83.79.83:2379`;
+  const files = tls === undefined ? sh`` : sh` etcd_temporary_cert=${tls.cert} etcd_temporary_key=${tls.key}`;
+  const ca = tls?.clientCertAuth ? sh` etcd_temporary_ca=${tls.ca}` : sh``;
+  const leases = behind === undefined ? sh`` : sh` etcd_expired_seconds=${expiredSeconds(behind.ageMs)}`;
+  return sh`etcd_temporary_client=${clientText(options, url)}${files}${ca}${leases} && ${command}`;
+}
+
+export function etcdConsequences(source: RecoverySource): Consequences {
+  const { behind } = source;
+  return {
+    drops: [{ what: "the keys of etcd's v2 API", present: hasV2Keys(source) }],
+    clients: [
+      "their watches fail as compacted. Restart each client that does not read its keys again after that",
+      ...behind === undefined ? [] : [
+        `leases of up to ${
+          expiredSeconds(behind.ageMs)
+        } s (the known age of the data, plus ${MARGIN_SECONDS} s) are revoked ` +
+        "with their keys before a client can connect, so their holders must lock or register again. Longer leases and all " +
+        "other keys may name a former leader: check the roles in clients such as Patroni",
+      ],
+    ],
+  };
+}
+
+/** A snapshot never has these keys, so only a disk or the version can show that the cluster had none. 3.6 has removed the API. */
+function hasV2Keys({ surveyed, snapshot, seen, node }: RecoverySource): Tri {
+  const disks = Object.values(surveyed).filter(({ log }) => log !== "none").map(v2KeysIn);
+  if (disks.includes("yes")) return "yes";
+  const version = parseVersion(snapshot?.version ?? seen.nodes[node.name]?.installed);
+  if (version !== undefined && !below(version, [3, 6, 0])) return "no";
+  return disks.length === 0 || disks.includes("unknown") ? "unknown" : "no";
+}

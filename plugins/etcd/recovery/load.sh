@@ -1,0 +1,26 @@
+# Lets etcd itself read how far a member's log goes; see survey.ts.
+
+# SERVICE UNIT DIR BINARY: starts etcd on a copy of the data. Raft logs the end of its log before any election.
+etcd_load() (
+	service=$1 unit=$2
+	# The copy has the member's identity, and must not reach the other members.
+	quorate_can_isolate || { echo "this systemd cannot isolate a copy, so the end of the log remains an estimate"; exit; }
+	dir=$(quorate_real_path "$3") && quorate_test_folder && etcd_copy_for_replay "$dir" /proc/self/fd/6/data || exit
+	quorate_service_user "$4"
+	quorate_test_run etcd_print_raft_end '"level":"(fatal|panic)"| C [|] |^panic: |^fatal error: ' '[a-z].{1,300}' \
+		env ETCD_UNSUPPORTED_ARCH=arm64 "$4" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1 ||
+		quorate_fail "etcd cannot load a copy of this data. If no other disk loads, see \`quorate restore $service --dry-run\`"
+)
+
+etcd_print_raft_end() {
+	sed -n 's/.*newRaft .*lastindex: \([0-9]*\), lastterm: \([0-9]*\)].*/its log ends at term \2, index \1/p' "$quorate_test_log" | grep -m 1 .
+}
+
+# DIR COPY: copies the data, without the .snap files that would keep etcd from replaying its log.
+etcd_copy_for_replay() {
+	why=$(etcd_copy_data "$1" "$2" 2>&1) || case $why in
+	*'through the link'*) quorate_fail "$why"; return ;;
+	*) quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; return ;;
+	esac
+	for etcd_file in $(quorate_log_dir='' && etcd_snaps_ahead "$2" 2>/dev/null); do rm -- "$2/member/snap/$etcd_file" || return; done
+}

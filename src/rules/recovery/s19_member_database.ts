@@ -10,12 +10,15 @@ import { quorate } from "../../model/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { s19 } from "./s19_split_brain.ts";
 import { isAhead, type Survivor } from "./s19_survivors.ts";
+import { recoverFrom } from "./s19_recover_not_needed.ts";
 
 export interface MemberDatabase {
   readonly node: string;
   readonly revision: bigint;
   /** `NODE:/PATH`, as `restore --snapshot` takes it. */
   readonly file: string;
+  /** The arguments that show a recovery from this disk, if that can replay the log into the database. */
+  readonly recovery?: readonly string[];
 }
 
 /** The readable databases of members whose data is damaged, the newest first. `gone`: the operator has given up the data of these nodes. */
@@ -26,10 +29,15 @@ export function memberDatabases(
 ): readonly MemberDatabase[] {
   const former = formerClusters(seen.nodes);
   return Object.values(seen.nodes).flatMap(({ node, data: { state, identity, place } }) => {
-    const { database, revision = 0n } = surveyed[node] ?? {};
+    const { database, revision = 0n, replayable } = surveyed[node] ?? {};
     const isOwn = state === "damaged" && (typeof identity === "string" || !former.has(identity.clusterId));
     return isOwn && database !== undefined && place !== undefined && !gone.includes(node)
-      ? [{ node, revision, file: `${node}:${place.dataPath}/${database}` }]
+      ? [{
+        node,
+        revision,
+        file: `${node}:${place.dataPath}/${database}`,
+        ...replayable && { recovery: recoverFrom(seen.service, node, gone) },
+      }]
       : [];
   }).toSorted((a, b) => Number(b.revision - a.revision));
 }
@@ -86,6 +94,7 @@ export interface DefaultSnapshot {
 /** Refuses the default snapshot if it would lose writes that this database has. */
 export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): Refusal | undefined {
   const { node, revision, file } = database;
+  if (database.recovery !== undefined) return logIsUsable(node, database.recovery, snapshot.name);
   return revision <= snapshot.revision ? undefined : {
     ...s19(
       { kind: "newerDatabase", node },
@@ -100,11 +109,24 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
   };
 }
 
-/** A cluster that is first met during its outage has no snapshot. The operator chooses the database, because it lags behind its log. */
-export const onlyDatabase = ({ node, revision, file }: MemberDatabase): Refusal => ({
+/** A way that keeps the log comes before one that drops it. `snapshot`: what the operator can restore instead. */
+const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
-  evidence: `no snapshot is stored, but the database on ${node} is readable and ends at revision ${revision}`,
-  unblock: `to start from that database, add --snapshot ${file}`,
+  evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,
+  unblock: `to keep the writes in that log, see \`quorate ${
+    recovery.join(" ")
+  }\`. If that fails, or to give them up, add --snapshot ${snapshot}`,
   reason: { kind: "newerDatabase", node },
-  remedies: [{ do: "again", args: ["--snapshot", file] }],
+  remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],
 });
+
+/** A cluster that is first met during its outage has no snapshot. The operator chooses the database, because it lags behind its log. */
+export const onlyDatabase = ({ node, revision, file, recovery }: MemberDatabase): Refusal =>
+  recovery ? logIsUsable(node, recovery, file) : ({
+    rule: "S19",
+    evidence:
+      `no snapshot is stored, but the database on ${node} is readable and ends at revision ${revision}`,
+    unblock: `to start from that database, add --snapshot ${file}`,
+    reason: { kind: "newerDatabase", node },
+    remedies: [{ do: "again", args: ["--snapshot", file] }],
+  });

@@ -65,7 +65,8 @@ export function judgeRestore(
   if (found.not.length > 0) return misplaced(target, seen) ?? found.not;
   const survivors = survivorsOf(target, seen, surveyed).current;
   // With usable data, a restore is a rollback, and its prompt names `recover`.
-  const database = survivors.length > 0 ? undefined : memberDatabases(seen, surveyed, wishes.gone)[0];
+  const isRollback = survivors.some(({ node }) => seen.nodes[node.name]?.data.state !== "damaged");
+  const database = isRollback ? undefined : memberDatabases(seen, surveyed, wishes.gone)[0];
   const older = byDefault && database && olderThan(byDefault, database);
   if (older !== undefined) return [older];
   const data = seen.nodes[found.node.name]?.data;

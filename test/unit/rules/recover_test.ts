@@ -616,3 +616,14 @@ Deno.test("a disk counts as behind unless every majority has a known log that is
   assert.equal(behind({ ...two(at(2n, 8n)), gone: "n2 n3" }), 5_000);
   assert.equal(behind({}), 5_000);
 });
+
+Deno.test("a log that can be replayed comes before the default snapshot", () => {
+  const nodes = { n1: { ...stopped("n1"), data: { state: "damaged", identity: id("n1"), place } } } as const;
+  const logs = {
+    ...surveyed,
+    n1: { ...at(2n, 54n), database: "db", revision: 31n, replayable: true },
+  } as const;
+  assert.equal(text({ nodes, logs }), "disk n1 fences ");
+  const restore = judgeRestore(t, look(nodes), logs, { gone: ["n2", "n3"] }, { name: "last", revision: 40n });
+  assert.match(advice(restore), /quorate recover \S+ --from n1 --gone n2 --gone n3 .*--snapshot last$/);
+});

@@ -214,7 +214,7 @@ export class Host {
   async #greets(): Promise<void> {
     const argv = ["ip", "netns", "exec", this.#place.netns(this.name), "timeout", `${BOOT_S}`];
     const { code, stdout } = await run([...argv, "bash", "-c", AWAIT_SSHD, "lab", this.#ended], {
-      timeoutMs: 70_000,
+      timeoutMs: (BOOT_S + 10) * 1000,
     });
     if (code !== 0) {
       throw new Error(`${this.name}: ${stdout.trim() || `sshd did not answer within ${BOOT_S} s`}`);

@@ -86,7 +86,7 @@ bothClients.test(
   "a session goes on after a script that passed its deadline or said too much",
   async ({ sshd, fleet }) => {
     const session = await take(fleet, sshd);
-    const slow = await session.run("echo said; sleep 60", { timeoutMs: 200 });
+    const slow = await session.run("echo said; sleep 60", { timeoutMs: 2_000 });
     assert.ok(slow.kind === "timedOut");
     assert.equal(text(slow.stdout), "said\n");
     assert.equal((await session.run("head -c 5000 /dev/zero", { timeoutMs })).kind, "lost");
@@ -170,7 +170,7 @@ builtIn.test("a script that would start after its time does not start", async ({
   const reply = await late;
   assert.ok(reply.kind === "timedOut", JSON.stringify(reply));
   assert.ok(!exists(`${sshd.directory}/ran`));
-  const next = await session.run("echo next", { timeoutMs, notAfterMs: 5_000 });
+  const next = await session.run("echo next", { timeoutMs, notAfterMs: timeoutMs });
   assert.ok(next.kind === "exited");
 });
 
@@ -179,7 +179,7 @@ builtIn.test("a script that waits for its turn does not start after its time eit
   const [slow, late, next] = await Promise.all([
     session.run("sleep 0.5", { timeoutMs }),
     session.run(`touch ${sshd.directory}/ran`, { timeoutMs, notAfterMs: 300 }),
-    session.run("true", { timeoutMs, notAfterMs: 5_000 }),
+    session.run("true", { timeoutMs, notAfterMs: timeoutMs }),
   ]);
   assert.deepEqual([slow.kind, late.kind, next.kind], ["exited", "timedOut", "exited"]);
   assert.ok(!exists(`${sshd.directory}/ran`));

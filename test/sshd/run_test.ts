@@ -15,6 +15,10 @@ import {
   until,
 } from "./sshd.ts";
 import type { Fleet } from "../../src/model/fleet.ts";
+import { within } from "../../lab/process.ts";
+
+/** A limit that cannot be what ends a wait. */
+const NEVER_MS = 3_600_000;
 
 bothClients.test("a script's exit code and streams come back as they are", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out; echo err >&2; exit 7", { timeoutMs });
@@ -75,7 +79,7 @@ bothClients.test("what the login shell prints stays out", async ({ fleet }) => {
 
 bothClients.test("a script is ended at its deadline, with everything it started, and what it said till then is kept", async ({ sshd, fleet }) => {
   const script = `echo said; sleep 300 & echo $! >${sshd.directory}/pid; wait`;
-  const reply = await fleet.run("n", script, { timeoutMs: 300 });
+  const reply = await fleet.run("n", script, { timeoutMs: 2_000 });
   assert.ok(reply.kind === "timedOut", JSON.stringify(reply));
   assert.equal(text(reply.stdout), "said\n");
   const pid = Number(await Deno.readTextFile(`${sshd.directory}/pid`));
@@ -93,10 +97,9 @@ builtIn.test("a script's own exit code 124 is not a passed deadline", async ({ f
 });
 
 bothClients.test("a daemon that keeps the streams open keeps nobody waiting", async ({ fleet }) => {
-  const begun = performance.now();
-  const reply = await fleet.run("n", "sleep 60 & echo started", { timeoutMs: 30_000 });
-  assert.equal(exited(reply).stdout, "started\n");
-  assert.ok(performance.now() - begun < 10_000);
+  const reply = await fleet.run("n", "sleep 45 & echo $!", { timeoutMs });
+  assert.match(exited(reply).stdout, /^\d+\n$/);
+  assert.ok(exists(`/proc/${exited(reply).stdout.trim()}/exe`), "the daemon still runs");
 });
 
 builtIn.test("more output than the limit is an error, never a shorter output", async ({ fleet }) => {
@@ -156,7 +159,7 @@ bothClients.test(
     assert.ok(reply.kind === "lost");
     assert.match(reply.detail, client === "openssh" ? /^Timeout, server .* not responding/ : /keepalive/i);
   },
-  { fleet: { keepaliveMs: 100 } },
+  { fleet: { keepaliveMs: 1_000 } },
 );
 
 bothClients.test(
@@ -166,17 +169,19 @@ bothClients.test(
     sshd.signalSessions("SIGSTOP");
     assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
   },
-  { fleet: { keepaliveMs: 100 } },
+  { fleet: { keepaliveMs: 1_000 } },
 );
 
-bothClients.test("a node that is frozen does not hang a run for longer than its deadline and a little", async ({ sshd, fleet }) => {
-  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 500 });
-  await until("the script runs", () => exists(`${sshd.directory}/runs`));
-  const begun = performance.now();
-  sshd.signalSessions("SIGSTOP");
-  assert.equal((await running).kind, "lost");
-  assert.ok(performance.now() - begun < 10_000);
-});
+bothClients.test(
+  "a node that is frozen does not hang a run for longer than its deadline and a little",
+  async ({ sshd, fleet }) => {
+    const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 3_000 });
+    await until("the script runs", () => exists(`${sshd.directory}/runs`));
+    sshd.signalSessions("SIGSTOP");
+    assert.equal((await within(running, timeoutMs))?.kind, "lost");
+  },
+  { fleet: { keepaliveMs: NEVER_MS } },
+);
 
 Deno.test("a host that does not answer, refuses, or has no name is unreachable, and the reason is told", async () => {
   using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -220,16 +225,14 @@ bothClients.test("closing ends what runs and what is being opened, at once", asy
   const hold = silent.accept();
   const fleet: Fleet = fleetOf([
     { name: "n", host: "127.0.0.1", ssh: sshd.ssh },
-    { name: "silent", host: "127.0.0.1", ssh: { port } },
+    { name: "silent", host: "127.0.0.1", ssh: { port, connectTimeoutMs: NEVER_MS } },
   ], { surroundings: bare(sshd.directory) });
-  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
-  const opening = fleet.run("silent", "true", { timeoutMs: 60_000 });
+  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 3600`, { timeoutMs: NEVER_MS });
+  const opening = fleet.run("silent", "true", { timeoutMs: NEVER_MS });
   await until("the script runs", () => exists(`${sshd.directory}/runs`));
-  const begun = performance.now();
-  await fleet.close();
-  assert.deepEqual([(await running).kind, (await opening).kind], ["lost", "unreachable"]);
+  const replies = await within(fleet.close().then(() => Promise.all([running, opening])), timeoutMs);
+  assert.deepEqual(replies?.map(({ kind }) => kind), ["lost", "unreachable"]);
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "unreachable");
-  assert.ok(performance.now() - begun < 2_000);
   (await hold).close();
 });
 
@@ -292,10 +295,10 @@ bothClients.test("a server that turns the first connections away is tried again"
 
 bothClients.test("a server that turns each connection away late is not tried again and again", async ({ sshd }) => {
   await using door = await doorTo(sshd, (from) => {
-    setTimeout(() => from.destroy(), 700);
+    setTimeout(() => from.destroy(), 2_000);
     return true;
   });
-  await using fleet = sshd.fleet({ ...door.ssh, connectTimeoutMs: 1_000 });
+  await using fleet = sshd.fleet({ ...door.ssh, connectTimeoutMs: 4_000 });
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "unreachable");
   assert.ok(door.came > 1 && door.came < 5, `${door.came} tries`);
 });

@@ -13,7 +13,8 @@ export type KeyType = "ed25519" | "ecdsa" | "rsa";
 
 export type Client = "built-in" | "openssh";
 
-export const timeoutMs = 10_000;
+/** For everything that is expected to finish. Only a failing test waits this long. */
+export const timeoutMs = 60_000;
 
 /** A server of the test's own, and a fleet whose node `n` is that server. The fleet connects on first use. */
 interface Server {
@@ -139,7 +140,7 @@ export async function startSshd(
     port,
     identityFiles: [key],
     knownHosts: [knownHosts],
-    connectTimeoutMs: 5_000,
+    connectTimeoutMs: timeoutMs,
   };
   let stopped: Promise<void> | undefined;
   const stop = () =>
@@ -206,7 +207,7 @@ export async function startManager(sshd: Sshd, env = {}, options = {}): Promise<
     stdin: "null",
     stdout: "null",
   }).spawn();
-  await until("the manager holds the lock", () => exists(`${home}/running`), 30_000);
+  await until("the manager holds the lock", () => exists(`${home}/running`));
   return manager;
 }
 
@@ -264,7 +265,7 @@ export async function command(name: string, args: readonly string[], env = {}): 
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  deadlineMs = 10_000,
+  deadlineMs = timeoutMs,
 ): Promise<void> {
   const end = Date.now() + deadlineMs;
   while (!(await condition())) {

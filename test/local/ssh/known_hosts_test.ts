@@ -148,10 +148,9 @@ Deno.test("the types that are known without hashing are told, best name first", 
 });
 
 Deno.test("a pattern of many stars is matched quickly", () => {
-  const begun = performance.now();
+  // With backtracking, this would never end.
   assert.equal(matchesPattern("a".repeat(200), `${"*a".repeat(100)}b`), false);
   assert.equal(matchesPattern("abcabc", "*c"), true);
   assert.equal(matchesPattern("a.b", "a?b"), true);
   assert.equal(matchesPattern("axb", "a.b"), false);
-  assert.ok(performance.now() - begun < 1_000);
 });

@@ -51,12 +51,14 @@ export async function buildLight(folder: string, change: Partial<Machine> = {}):
 
 async function make(folder: string, runtime: string, machine: Machine): Promise<string> {
   const path = `${folder}/quorate`;
-  const code = await (bundled ??= bundleOnce());
+  const code = await sharedBundle();
   await selfExtracting(path, { version: "0.0.0-test", machine, bundle: code, runtime });
   return path;
 }
 
 let bundled: Promise<string> | undefined;
+export const sharedBundle = (): Promise<string> => bundled ??= bundleOnce();
+
 /** The bundle of this source. Test files are processes of their own, and only the first one has to make it. */
 async function bundleOnce(): Promise<string> {
   const cache = `${root}node_modules/.cache/quorate`;
@@ -71,6 +73,12 @@ async function bundleOnce(): Promise<string> {
   await bundle(`${folder}.part`, "test");
   Deno.renameSync(`${folder}.part`, folder);
   return folder;
+}
+
+/** Runs a command of the bundle. It has the authors' library ready, and does not spend seconds on the types of the whole source. */
+export async function runBundle(cwd: string, ...args: readonly string[]): Promise<Ran> {
+  const start = ["run", "-qA", "--no-config", `${await sharedBundle()}/main.js`];
+  return await run(Deno.execPath(), { args: [...start, ...args], cwd, env: { HOME: cwd } });
 }
 
 function sourceHash(): string {

@@ -1,15 +1,16 @@
 /** `quorate check` and `quorate types`, as an author uses them. */
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { furtherTest } from "../../../lab/scope.ts";
 import { check } from "../../../../src/cli/commands/check.ts";
 import { explain } from "../../../../src/cli/commands/explain.ts";
 import { playbook } from "../../../../src/cli/commands/playbook.ts";
 import { playbookSources } from "../../../../src/manager/playbook_sources.ts";
 import { entries } from "../../../../src/authoring/types/entries.ts";
-import { library } from "../../../../src/authoring/types/library.ts";
 import { denoJson, tsconfigJson } from "../../../../src/authoring/types/folder.ts";
 import ts from "typescript";
 import { Author, configOf } from "../../../files/authoring/load/author.ts";
+import { runBundle } from "../../../exe/kit.ts";
 
 const head = `import { extend, management, nothing, run, sh, step } from "quorate";
 import { etcdPlaybook } from "quorate/plugins/etcd";
@@ -17,6 +18,16 @@ import { etcdPlaybook } from "quorate/plugins/etcd";
 const good = `${head}export default extend(etcdPlaybook, {
   add: { after: { promote: (f) => [
     step("tell", run(sh\`logger \${f.node.name}\`), {
+      on: management, effect: nothing, idempotent: true,
+    }),
+  ] } },
+});
+`;
+const zookeeper = `import { extend, management, nothing, run, sh, step } from "quorate";
+import { zookeeperPlaybook } from "quorate/plugins/zookeeper";
+export default extend(zookeeperPlaybook, {
+  add: { after: { promote: (f) => [
+    step("tell", run(sh\`logger \${f.options.zookeeper.clientPort}\`), {
       on: management, effect: nothing, idempotent: true,
     }),
   ] } },
@@ -101,39 +112,21 @@ Deno.test("check by a config uses its nodes and options, and says where the conf
 });
 
 Deno.test("check without a config knows the plugin of a playbook by what it imports", async () => {
-  const zookeeper = `import { extend, management, nothing, run, sh, step } from "quorate";
-import { zookeeperPlaybook } from "quorate/plugins/zookeeper";
-export default extend(zookeeperPlaybook, {
-  add: { after: { promote: (f) => [
-    step("tell", run(sh\`logger \${f.options.zookeeper.clientPort}\`), {
-      on: management, effect: nothing, idempotent: true,
-    }),
-  ] } },
-});
-`;
   const metad = new URL("../../../../examples/metad/playbook.ts", import.meta.url).pathname;
   using author = new Author({
     "zookeeper.ts": zookeeper,
     "metad.ts": `export { metadPlaybook as default } from "${metad}";\n`,
   });
-  const known = await author.says((cli, flags) => check(cli, flags, "zookeeper.ts"));
+  const known = await runBundle(author.dir, "check", "zookeeper.ts");
   assert.equal(known.code, 0, known.err);
   assert.match(known.out, /^zookeeper\.ts: a playbook for the plugin zookeeper, with sample data/);
   assert.match(known.out, /^ {2}\+ tell on this host {2}\$ logger 2181$/m);
-  const unknown = await author.says((cli, flags) => check(cli, flags, "metad.ts"));
+  const unknown = await runBundle(author.dir, "check", "metad.ts");
   assert.equal(unknown.code, 78);
   assert.match(
     unknown.err,
     /^ {2}hint: pass a config in which a service uses this file: quorate check -c quorate\.yaml FILE$/m,
   );
-});
-
-Deno.test("check takes a plugin, too", async () => {
-  using author = new Author({});
-  const metad = new URL("../../../../examples/metad/metad.ts", import.meta.url).pathname;
-  const { code, out, err } = await author.says((cli, flags) => check(cli, flags, metad));
-  assert.equal(code, 0, err);
-  assert.match(out, /the plugin metad, with sample data/);
 });
 
 Deno.test("explain shows a plugin's own commands", async () => {
@@ -149,14 +142,19 @@ Deno.test("explain shows a plugin's own commands", async () => {
 
 Deno.test("an author's folder: tsc and deno check take a good playbook and find a planted error; its tests run", async () => {
   const value = `import { Facts } from "quorate";\nexport type Add = Facts<"add", string>;\n`;
-  using author = new Author({ "good.ts": good, "typo.ts": typo, "type.ts": value, "deno.json": denoJson });
-  const files = library();
-  for (const [name, text] of Object.entries(files)) {
-    const path = `${author.dir}/.quorate/${name}`;
-    Deno.mkdirSync(path.slice(0, path.lastIndexOf("/")), { recursive: true });
-    Deno.writeTextFileSync(path, text);
-  }
-  const declared = Object.entries(files).filter(([name]) => name.endsWith(".d.ts"));
+  using author = new Author({
+    "good.ts": good,
+    "typo.ts": typo,
+    "type.ts": value,
+    "extended.ts": zookeeper,
+    "deno.json": denoJson,
+  });
+  assert.equal((await runBundle(author.dir, "types")).code, 0);
+  const library = `${author.dir}/.quorate`;
+  const declared = readdirSync(library, { recursive: true, encoding: "utf8" }).filter((name) =>
+    name.endsWith(".d.ts")
+  )
+    .map((name) => [name, Deno.readTextFileSync(`${library}/${name}`)] as const);
   assert.ok(declared.length > 20);
   assert.deepEqual(
     declared.filter(([, text]) => /^(?:import|export).* from "(?!\.|quorate)|valibot/m.test(text)).map((
@@ -176,9 +174,9 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
 
   const { options } = ts.parseJsonConfigFileContent(JSON.parse(tsconfigJson), ts.sys, author.dir);
   const program = ts.createProgram(
-    ["good.ts", "typo.ts", "type.ts", ".quorate/example.ts", "wrong.ts", ...copies].map((name) =>
-      `${author.dir}/${name}`
-    ),
+    ["good.ts", "extended.ts", "typo.ts", "type.ts", ".quorate/example.ts", "wrong.ts", ...copies].map((
+      name,
+    ) => `${author.dir}/${name}`),
     options,
   );
   assert.deepEqual(

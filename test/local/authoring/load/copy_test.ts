@@ -1,10 +1,10 @@
 /** A copy of a built-in playbook, from `quorate playbook` to `quorate check`. */
 import assert from "node:assert/strict";
-import { check } from "../../../../src/cli/commands/check.ts";
 import { playbook } from "../../../../src/cli/commands/playbook.ts";
 import { validate } from "../../../../src/cli/commands/validate.ts";
 import { playbookSources } from "../../../../src/manager/playbook_sources.ts";
 import { Author, configOf, type Said } from "../../../files/authoring/load/author.ts";
+import { runBundle } from "../../../exe/kit.ts";
 
 async function print(name?: string): Promise<Said> {
   using author = new Author({});
@@ -52,7 +52,7 @@ Deno.test("a missing or unknown name is an error that lists the names, or the ne
 Deno.test("check takes the set-up from the copy, and shows the phase of its comment in a dead member's replacement", async () => {
   const copy = await changed("zookeeper-static", "takeOverId, promote,", "takeOverId, announce, promote,");
   using author = new Author({ "my.ts": copy.replaceAll(/^\/\/ {3}/gm, "") });
-  const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "my.ts"));
+  const { code, out, err } = await runBundle(author.dir, "check", "my.ts");
   assert.equal(code, 0, err);
   assert.match(out, /\nreplace n3→n4, dead\n(?: {4}.*\n)+ {2}\+ announce on this host .*\n {4}promote:n4 /);
   assert.equal(out.match(/^ {2}\+/gm)?.length, 1);

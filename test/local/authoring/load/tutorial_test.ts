@@ -1,5 +1,6 @@
 /** The tutorials: their files are written, their commands run in their order, and what they print is compared. */
 import assert from "node:assert/strict";
+import { sharedBundle } from "../../../exe/kit.ts";
 
 const root = new URL("../../../../", import.meta.url).pathname;
 
@@ -56,7 +57,10 @@ async function follow(blocks: readonly Block[]): Promise<void> {
   const dir = await Deno.makeTempDir({ prefix: "quorate-tutorial-" });
   const bin = await Deno.makeTempDir({ prefix: "quorate-bin-" });
   try {
-    const quorate = `#!/bin/sh\nexec '${Deno.execPath()}' run -q -A --no-check '${root}src/main.ts' "$@"\n`;
+    // The bundle has the library that `types` would have to compile. Only the source can check types.
+    const quorate = `#!/bin/sh
+      if [ "$1" = types ]; then main='${await sharedBundle()}/main.js'; else main='${root}src/main.ts'; fi
+      exec '${Deno.execPath()}' run -q -A --no-check "$main" "$@"\n`;
     await Deno.writeTextFile(`${bin}/quorate`, quorate, { mode: 0o755 });
     await Deno.symlink(Deno.execPath(), `${bin}/deno`);
     for (const block of blocks) {

@@ -170,7 +170,7 @@ function lanesOf(stage: number): Lanes {
     };
   }
   // Many jobs also wait, so there are more lanes than cores. Those of the release suite's second stage are heavier.
-  const wanted = stage === 0 ? 2 * cores : cores + 1;
+  const wanted = stage === 0 ? 2 * cores + 1 : cores + 1;
   const lanes = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
   const hosts = startsHosts ? Math.ceil(lanes / 2) : 0;
   return { local: lanes - hosts, hosts, obstacle };

@@ -21,6 +21,7 @@ export const programs: readonly Program[] = [
   { name: "/usr/sbin/sshd", debianPackage: "openssh-server", users: ["test/sshd/"] },
   { name: "python3", debianPackage: "python3", users: ["test/relay/"] },
   { name: "git", debianPackage: "git", users: ["test/local/scripts/record", "test/exe/compile"] },
+  { name: "npm", debianPackage: "npm", users: ["test/exe/start", "test/exe/compile", "test/exe/bare_host"] },
   { name: "dpkg-deb", debianPackage: "dpkg", users: ["test/exe/compile"] },
 ];
 

@@ -58,9 +58,9 @@ export async function runAll(
   }
   const here = jobs.filter((job) => job.level !== "hosts"),
     there = jobs.filter((job) => job.level === "hosts");
-  // A lane whose queue is empty helps with the other one.
+  // A lane whose queue is empty helps with the other one. Hosts are heavy, so they get only one more.
   await Promise.all([
-    ...Array.from({ length: local }, () => lane(here).then(() => lane(there))),
+    ...Array.from({ length: local }, (_, at) => lane(here).then(() => at === 0 ? lane(there) : undefined)),
     ...Array.from({ length: hosts }, () => lane(there).then(() => lane(here))),
   ]);
   return ends;

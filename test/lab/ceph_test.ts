@@ -1,4 +1,4 @@
-/** Ceph monitors in the default run. test/conformance and the other ceph tests have the rest. */
+/** The first two Ceph monitors. test/conformance and the other ceph tests have the rest. */
 import assert from "node:assert/strict";
 import { keysIn } from "../../lab/ceph/witness.ts";
 import { until } from "../../lab/mod.ts";

@@ -4,6 +4,7 @@ import { parseConfig } from "../../src/config/read.ts";
 import { renderProblem } from "../../src/config/error_text.ts";
 import { forAll } from "./for_all.ts";
 import { configFormat } from "../files/config/plugins.ts";
+import { release } from "../lab/scope.ts";
 
 const examples = new URL("../../examples/", import.meta.url);
 const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>
@@ -34,7 +35,7 @@ Deno.test("any text gives a config or errors inside it", () => {
 
 Deno.test("a valid config with one piece cut out, put in or moved never ends the reader", () => {
   forAll(
-    1000,
+    release ? 1000 : 250,
     [fc.constantFrom(...valid), fc.nat(), fc.nat(60), fc.string({ maxLength: 4 })],
     (text, at, length, put) => {
       const from = at % text.length;
@@ -53,7 +54,7 @@ Deno.test("a valid config with one key misspelt is an error with a place in the 
   );
   assert.ok(keys.length > 60);
   forAll(
-    1000,
+    release ? 1000 : 250,
     [fc.constantFrom(...keys), fc.nat(), fc.constantFrom("x", "_", "Q")],
     ({ text, at, key }, where, letter) => {
       if (text.slice(text.lastIndexOf("\n", at) + 1, at).includes("#")) return;

@@ -197,14 +197,6 @@ const changeOf = (i: Input): Change | undefined => {
 };
 
 Deno.test("the situations are of all kinds: every case and every kind of verdict comes up", () => {
-  const seen = new Set<string>();
-  fc.assert(
-    fc.property(situation, (i) => {
-      const v = classify(i);
-      seen.add(v.kind === "change" ? v.change.case : v.kind);
-    }),
-    { numRuns: 20_000, seed: 1 },
-  );
   const kinds = [
     "steady",
     "wait",
@@ -224,7 +216,13 @@ Deno.test("the situations are of all kinds: every case and every kind of verdict
     "downgrade",
     "task",
   ];
-  assert.deepEqual(kinds.filter((k) => !seen.has(k)), []);
+  const unseen = new Set(kinds);
+  for (let seed = 1; seed <= 200 && unseen.size > 0; seed++) {
+    for (const verdict of fc.sample(situation, { numRuns: 100, seed }).map((input) => classify(input))) {
+      unseen.delete(verdict.kind === "change" ? verdict.change.case : verdict.kind);
+    }
+  }
+  assert.deepEqual([...unseen], []);
 });
 
 holds("the same situation gives the same verdict, and a refusal says why and what to do", (i) => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { leastAsDesired, subjects } from "./subject.ts";
-import { long } from "../lab/scope.ts";
+import { long, releaseTest } from "../lab/scope.ts";
 import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
 
 /**
@@ -49,7 +49,8 @@ const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "c
 
 for (const { name, of, fixed, fresh, same } of services) {
   const subject = subjects[of]();
-  Deno.test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
+  const test = ["disks", "tls", "adopted"].includes(of) ? releaseTest : Deno.test;
+  test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
     // Small ranges vary more, and Ceph's monitors take longer for everything.
@@ -66,11 +67,11 @@ for (const { name, of, fixed, fresh, same } of services) {
     assert.ok(asDesired >= leastAsDesired(of, fixed), `${asDesired} end as desired`);
   });
 
-  Deno.test(`${name}: every invariant holds in ${fresh} fresh seeds`, async () => {
+  releaseTest(`${name}: every invariant holds in ${fresh} fresh seeds`, async () => {
     await allHold(playSchedule, subject, freshSeeds(fresh));
   });
 
-  Deno.test(`${name}: the same seed gives the same trace, byte for byte, whatever was played before`, async () => {
+  test(`${name}: the same seed gives the same trace, byte for byte, whatever was played before`, async () => {
     const tracesOf = async (seeds: readonly number[]): Promise<ReadonlyMap<number, string>> => {
       const traces = new Map<number, string>();
       for (const seed of seeds) traces.set(seed, (await playSchedule(subject, seed)).trace.join("\n"));

@@ -6,6 +6,7 @@ import { alsoInContainers } from "../../../src/supervisors/container/adoption.ts
 import { inContainer } from "../../../src/supervisors/container/mod.ts";
 import { cluster, target } from "../../unit/core_samples.ts";
 import { answered, Host, n1, sight } from "../../unit/node/host.ts";
+import { rootTest } from "../../needs.ts";
 
 const described = (unsupported: readonly string[] = []) =>
   inContainer(
@@ -113,7 +114,7 @@ Deno.test("a variable that the unit passes by name reaches no command line", asy
   );
 });
 
-Deno.test("a unit whose changes are not verified has an obstacle", async () => {
+rootTest("a unit whose changes are not verified has an obstacle", async () => {
   await using host = new Host();
   host.program("podman", "echo /volumes/kv/_data");
   const PODMAN = "podman run --rm --name kv --network host -v /srv/kv:/data -v /srv/kv-tls:/tls";

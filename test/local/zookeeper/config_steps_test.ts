@@ -1,5 +1,6 @@
 /** Shell functions that keep zoo.cfg, on folders of this machine: what an operator wrote there stays. */
 import assert from "node:assert/strict";
+import { userInfo } from "node:os";
 import { readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
 import { not, running } from "../../../mod.ts";
 import type { Change } from "../../../src/model/change.ts";
@@ -7,10 +8,11 @@ import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 import { memberOf, node, options, seenOf, setting, stepsOf, withNode } from "../../unit/zookeeper/lists.ts";
+import { rootTest } from "../../needs.ts";
 
 Deno.test("a first start is configured whole: lists of an earlier membership are gone, other keys stay", async () => {
   await using host = new Host();
-  host.unit({ User: "root", ActiveState: "inactive" });
+  host.unit({ User: userInfo().username, ActiveState: "inactive" });
   // As it lies ready on a new host; ZooKeeper does not start where two files name servers.
   const prepared = "server.1 = a\n  group.1=1:2\nweight.1=1\nclientPort 2181\nclientPortAddress=10.0.0.4\n";
   host.write("etc/zoo.cfg", `maxClientCnxns=7\n${prepared}tickTime=3000\n`);
@@ -18,7 +20,7 @@ Deno.test("a first start is configured whole: lists of an earlier membership are
   host.write("data/initialize", "");
   const dirs = `${host.path("data")} ${host.path("etc/zoo.cfg")}`;
   // The unit's user is all that is asked of systemctl here.
-  host.unit({ User: "root" });
+  host.unit({ User: userInfo().username });
   const { code, err } = await run(
     host,
     `zk_configure kv kv.service ${dirs} 4 abc 'server.1=a server.4=b' tickTime=2000`,
@@ -37,7 +39,7 @@ Deno.test("a first start is configured whole: lists of an earlier membership are
 Deno.test("a lost zoo.cfg that is written in part still counts as lost: dataDir comes after the list", async () => {
   for (const [command, file] of [["zk_configure", "zoo.cfg.dynamic"], ["zk_configure_static", "zoo.cfg"]]) {
     await using host = new Host();
-    host.unit({ User: "root" });
+    host.unit({ User: userInfo().username });
     const config = host.path("etc/zoo.cfg");
     const cutOff = "quorate_set_keys() { exit 9; }";
     const words = `kv kv.service ${host.path("data")} ${config} 1 abc server.1=a dataDir=/data`;
@@ -59,7 +61,7 @@ Deno.test("a runbook reads how votes count from the record, with the servers", a
 
 Deno.test("a server keeps its port for clients where the leader's list names none for it", async () => {
   await using host = new Host();
-  host.unit({ User: "root" });
+  host.unit({ User: userInfo().username });
   const list = "server.1=a:1:2:participant;0.0.0.0:2181 server.4=[fd00::4]:1:2:participant;0.0.0.0:2182";
   for (const before of ["clientPort = 2182\n", "clientPort=9\nclientPortAddress=10.0.0.4\n", ""]) {
     const config = host.write("etc/zoo.cfg", before);
@@ -80,7 +82,7 @@ Deno.test("lists are gone only if ZooKeeper named them; what else lies beside th
   assert.deepEqual(host.list("etc"), mine.toSorted());
 });
 
-Deno.test("zoo.cfg keeps its owner and its mode; a new one is its folder's owner's", async () => {
+rootTest("zoo.cfg keeps its owner and its mode; a new one is its folder's owner's", async () => {
   await using host = new Host();
   const file = host.write("etc/zoo.cfg", "tickTime=3000\n");
   const about = async () => (await host.sh(`stat -c '%u:%g %a' ${file}`)).out.trim();

@@ -7,6 +7,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service, sight } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";
+import { rootTest } from "../../needs.ts";
 
 interface CheckResult {
   readonly facts: NodeFacts;
@@ -39,14 +40,18 @@ onHost.test("a node with nothing on it says so, and every word of it is known", 
   assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) < 1000);
 });
 
-onHost.test("an ext4 that has stopped writing after an error is read-only, although its mount is not", async (host) => {
-  host.write("ext4/sda1/errors_count", "0\n");
-  host.write("ext4/sdb1/errors_count", "1\n");
-  for (const [options, readOnly] of [["", false], [",emergency_ro", true]] as const) {
-    await host.mount("/", "/dev/sdb1", "/", "ext4", `rw,errors=remount-ro${options}`);
-    assert.equal((await look(host)).facts.disk?.readOnly, readOnly);
-  }
-});
+rootTest(
+  "an ext4 that has stopped writing after an error is read-only, although its mount is not",
+  async () => {
+    await using host = new Host();
+    host.write("ext4/sda1/errors_count", "0\n");
+    host.write("ext4/sdb1/errors_count", "1\n");
+    for (const [options, readOnly] of [["", false], [",emergency_ro", true]] as const) {
+      await host.mount("/", "/dev/sdb1", "/", "ext4", `rw,errors=remount-ro${options}`);
+      assert.equal((await look(host)).facts.disk?.readOnly, readOnly);
+    }
+  },
+);
 
 onHost.test("a plugin learns from cat's error that a mark is not there", async (host) => {
   const { asks } = await look(host);

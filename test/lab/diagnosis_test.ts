@@ -18,8 +18,12 @@ ExecStartPre=/bin/true --password planted-e-${host} -pplanted-f-${host} planted-
 ExecStart=
 ExecStart=/usr/bin/etcd --discovery-proxy=http://me:planted-h-${host}@proxy.invalid
 END
-printf '%s\\n' SITE_SECRET=planted-i-${host} 'SITE_NOTE="planted-j-${host}"' >>/etc/default/etcd
+printf '%s\\n' SITE_SECRET=planted-i-${host} ETCD_ROOT_PASSWORD=planted-m-${host} 'SITE_NOTE="planted-j-${host}"' >>/etc/default/etcd
 systemctl daemon-reload; systemctl restart etcd`;
+
+/** Keeps what the host sends over SSH, as a session recorder does. */
+const RECORD = `mkdir /var/tmp/sent
+sed -i '1i ForceCommand sh -c "$SSH_ORIGINAL_COMMAND" | tee /var/tmp/sent/$$' /etc/ssh/sshd_config; systemctl reload ssh`;
 
 /** Writes a program that logs the secrets of its environment and its arguments in one line. */
 const careless = (end: string): string =>
@@ -48,6 +52,7 @@ furtherTest("status, a failed step, the alert and explain name a fault's cause, 
   const { lab } = site, alerts = `${lab.dir}/alerts`;
   await site.formed(THREE);
   for (const host of THREE) await lab.must(host, plant(host));
+  await lab.must("n3", RECORD);
   site.forget();
   const config = editConfig(
     site.config(THREE),
@@ -129,6 +134,17 @@ furtherTest("status, a failed step, the alert and explain name a fault's cause, 
     assert.match(text, /in the phase start-pre .*\/usr\/local\/bin\/hang/);
     assert.match(text, /it logs: ERROR: cannot use \(hidden\)/);
     await prints(0, "status -o json");
+  });
+
+  await t.step("the host has sent no secret over SSH", async () => {
+    const sent = await lab.must(
+      "n3",
+      `{ cat /var/tmp/sent/*; grep -ahoE '"bytes":"[^"]*' /var/tmp/sent/* | cut -c 10- | base64 -d; } |
+      grep -aE 'planted|DB_PASSWORD' | sort -u`,
+    );
+    assert.match(sent, /DB_PASSWORD=\(secret\)/);
+    // Nothing marks the short arguments planted-k and planted-l as secrets, so only the manager hides them.
+    assert.equal(sent.match(/.{0,80}planted-[^kl].{0,20}/g), null);
   });
 
   await t.step("no output and no stored file has a secret", async () => {

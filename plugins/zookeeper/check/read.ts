@@ -299,7 +299,9 @@ function troubleOf(
   if (said.includes("not in the whitelist")) {
     return "the four-letter command 'srvr' is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
   }
+  const tlsError = /:SSL routines:\w*:([^:\n]+)/.exec(asks.srvr?.err ?? "")?.[1];
   if (modeOf(asks.srvr) === undefined) {
+    if (tlsError !== undefined) return `no TLS connection to ZooKeeper: ${tlsError}`;
     return asks.srvr?.code === "timedOut"
       ? "ZooKeeper did not answer in time"
       : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || said.slice(0, 200) || "no answer"}`;

@@ -19,12 +19,11 @@ etcd_ask_temporary() (
 
 # Sets etcd_loaded_revision. Quorate could not add members to a new cluster that rejects its credentials.
 etcd_query_temporary() {
+	# This alarm blocks all writes, and so the revocation of leases. Members have differed, but the new cluster has the data of only one.
+	case $(etcd_ask_temporary alarm list -w simple) in
+	*alarm:CORRUPT*) etcd_ask_temporary alarm disarm >/dev/null && echo "note: the data had the alarm CORRUPT, and its alarms were cleared" ;;
+	esac
 	etcd_said=$(etcd_ask_temporary get quorate --keys-only -w json) || {
-		# This alarm blocks all reads. It says that members have differed, and the new cluster has the data of only one.
-		case $etcd_said in *'corrupt cluster'*) ;; *) false ;; esac && etcd_said=$(etcd_ask_temporary alarm disarm) &&
-			echo "note: the data had the alarm CORRUPT, and its alarms were cleared" &&
-			etcd_said=$(etcd_ask_temporary get quorate --keys-only -w json)
-	} || {
 		quorate_fail "etcd has loaded the data, but Quorate cannot query it: $(printf '%s\n' "$etcd_said" | tail -n 1);" \
 			"the options ctlEnv and tls must have credentials that were valid when this data was written"
 		return

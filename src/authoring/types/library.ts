@@ -49,7 +49,7 @@ export function library(): Readonly<Record<string, string>> {
     files[name] = types.has(typesOf(name))
       ? `// @ts-self-types="./${basename(typesOf(name))}"\n${text}`
       : text;
-    for (const [, path = ""] of text.matchAll(/ from "(\.[^"]*\.(?:sh|py))"/g)) {
+    for (const [, path = ""] of text.matchAll(/ from "(\.[^"]*\.(?:sh|py|awk))"/g)) {
       const shell = join(dirname(name), path);
       files[shell] = Deno.readTextFileSync(`${root}${shell}`);
     }

@@ -29,7 +29,7 @@ jobs:
         run: |
           chown -R root: .
           apt-get update -qq
-          apt-get install -qq -y --no-install-recommends iproute2 openssh-server pyflakes3 shellcheck
+          apt-get install -qq -y --no-install-recommends openssh-server pyflakes3 shellcheck systemd
       - name: Test
         run: npx -y deno@2.9.5 task test pure local
       - name: Check the types with Deno, including the examples in comments and docs

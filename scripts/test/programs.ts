@@ -14,12 +14,25 @@ interface Program {
   readonly users: readonly string[];
 }
 
+const local = (...paths: readonly string[]): readonly string[] => paths.map((path) => `test/local/${path}`);
+
 export const programs: readonly Program[] = [
   { name: "dash", debianPackage: "dash", users: ["test/local/", "test/relay/", "test/property/"] },
   { name: "shellcheck", debianPackage: "shellcheck", users: ["shellcheck"] },
   { name: "pyflakes3", debianPackage: "pyflakes3", users: ["pyflakes"] },
   { name: "/usr/sbin/sshd", debianPackage: "openssh-server", users: ["test/sshd/"] },
   { name: "python3", debianPackage: "python3", users: ["test/relay/"] },
+  { name: "ssh", debianPackage: "openssh-client", users: ["test/sshd/", "test/local/ssh/"] },
+  {
+    name: "openssl",
+    debianPackage: "openssl",
+    users: [
+      "test/relay/",
+      ...local("etcd/gateway", "etcd/preflight", "etcd/readiness", "features/certs/", "node/tls_chain"),
+      ...local("zookeeper/documented_commands", "zookeeper/steps"),
+    ],
+  },
+  { name: "systemd-analyze", debianPackage: "systemd", users: local("features/schedule/files") },
   { name: "git", debianPackage: "git", users: ["test/local/scripts/record", "test/exe/compile"] },
   { name: "npm", debianPackage: "npm", users: ["test/exe/start", "test/exe/compile", "test/exe/bare_host"] },
   { name: "dpkg-deb", debianPackage: "dpkg", users: ["test/exe/compile"] },

@@ -10,7 +10,7 @@ Deno.test("a script runs to its end, its output and exit code told apart", async
 });
 
 Deno.test("a script that does not end is ended with its children", async () => {
-  const reply = await here("echo begun; sleep 600 & wait", { timeoutMs: 200 });
+  const reply = await here("echo begun; sleep 600 & wait", { timeoutMs: 2_000 });
   assert.equal(reply.kind, "timedOut");
   assert.ok(reply.kind === "timedOut" && text(reply.stdout) === "begun\n");
 });

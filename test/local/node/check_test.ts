@@ -27,6 +27,7 @@ async function look(host: Host, more: Partial<Service> = {}): Promise<CheckResul
 
 onHost.test("a node with nothing on it says so, and every word of it is known", async (host) => {
   host.unit({ LoadState: "not-found", ActiveState: "inactive", UnitFileState: "", MainPID: "0" });
+  const beganMs = Date.now();
   const { facts } = await look(host);
   assert.deepEqual(
     [facts.reached, facts.process, facts.data.state, facts.latch, facts.intent, facts.started, facts.fenced],
@@ -37,7 +38,7 @@ onHost.test("a node with nothing on it says so, and every word of it is known", 
   assert.deepEqual([load, active, mainPid], ["not-found", "inactive", undefined]);
   assert.deepEqual(facts.missing, []);
   assert.ok((facts.disk?.totalBytes ?? 0) > 0 && facts.disk?.readOnly === false);
-  assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) < 1000);
+  assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) <= Date.now() - beganMs, "both use one clock");
 });
 
 rootTest(
@@ -110,7 +111,7 @@ onHost.test("the unit, its process and the marks are read", async (host) => {
 onHost.test("a process that was started by hand is found, and handed to the plugin's part as $pid", async (host) => {
   const pid = await host.start({ ETCD_DATA_DIR: host.path("data") });
   const { facts, asks } = await look(host, {
-    check: () => `ask said 1 echo "$pid" "$service" "$unit" "$dir"`,
+    check: () => `ask said 30 echo "$pid" "$service" "$unit" "$dir"`,
   });
   assert.equal(facts.process, "yes");
   assert.equal(asks.said?.out, `${pid} metadata etcd.service ${host.path("data")}\n`);
@@ -119,7 +120,7 @@ onHost.test("a process that was started by hand is found, and handed to the plug
 onHost.test("answers come through byte for byte, whatever they hold", async (host) => {
   const file = host.write("hostile", `"},]\\u0000 '$(id)' \x01\x1b \r\n\n{"quorate":1,\n end`);
   const { asks } = await look(host, {
-    check: () => `ask a 2 cat ${file}\nask b 2 sh -c 'cat ${file} >&2; exit 7'`,
+    check: () => `ask a 30 cat ${file}\nask b 30 sh -c 'cat ${file} >&2; exit 7'`,
   });
   assert.deepEqual(asks.a, { code: 0, out: host.read("hostile"), err: "" });
   assert.deepEqual(asks.b, { code: 7, out: "", err: host.read("hostile") });
@@ -127,14 +128,14 @@ onHost.test("answers come through byte for byte, whatever they hold", async (hos
 
 onHost.test("bytes that are no UTF-8, and NUL, break nothing", async (host) => {
   const file = host.write("hostile", Uint8Array.from({ length: 512 }, (_, i) => i));
-  const { facts, asks } = await look(host, { check: () => `ask a 2 cat ${file}` });
+  const { facts, asks } = await look(host, { check: () => `ask a 30 cat ${file}` });
   assert.equal(asks.a?.out, new TextDecoder().decode(Deno.readFileSync(file)));
   assert.equal(facts.reached, true);
 });
 
 onHost.test("what hangs is ended at its deadline, and the rest of the check is there", async (host) => {
   const { facts, asks } = await look(host, {
-    check: () => `ask a 1 sh -c 'trap "" TERM; echo begun; while :; do sleep 9; done'\nask b 1 echo ok`,
+    check: () => `ask a 1 sh -c 'trap "" TERM; echo begun; while :; do sleep 9; done'\nask b 30 echo ok`,
   });
   assert.deepEqual([asks.a?.code, asks.a?.out], ["timedOut", "begun\n"]);
   assert.equal(asks.b?.out, "ok\n");

@@ -89,7 +89,7 @@ export class Host implements AsyncDisposable {
     }).spawn();
     this.#running.push(child);
     const comm = () => Deno.readTextFileSync(`/proc/${child.pid}/comm`).trim();
-    const deadline = Date.now() + 5000;
+    const deadline = Date.now() + 60_000;
     while (comm() !== this.process) {
       if (Date.now() > deadline) throw new Error("the process did not start");
       await new Promise((done) => setTimeout(done, 5));

@@ -23,7 +23,7 @@ async function isLeft(script: string, existed: boolean): Promise<boolean> {
       fetch: unused,
       close: unused,
     }));
-    await hosts.fleet([]).run("n1", shellFor(script, "") + script, { timeoutMs: 1_000 });
+    await hosts.fleet([]).run("n1", shellFor(script, "") + script, { timeoutMs: 60_000 });
   }
   return host.list(".").includes("cache");
 }

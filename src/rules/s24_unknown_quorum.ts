@@ -80,9 +80,18 @@ export function possibleQuorum(
 ): readonly string[] {
   const all = Object.values(nodes), running = all.filter(mayServe);
   const runningNames = running.map(({ node }) => node);
-  const lists = voterLists.filter((voters) => voters.length > 0);
+  // A node that is still joining has no cluster of its own, but it may have got its vote already.
+  const joiners = running.filter(({ joining, latch, data }) =>
+    joining || (latch === "none" && data.state === "empty")
+  )
+    .map(({ node }) => node);
+  const lists = voterLists.filter((voters) => voters.length > 0)
+    .flatMap((voters) => [voters, [...new Set([...voters, ...joiners])]]);
+  // A survivor names its leader for seconds after the majority has stopped, and its reads time out. So only a leader whose test
+  // was rejected outweighs the lists.
   const hasUntestedLeader = running.some(({ view }) =>
-    (view?.local === "yes" || view?.leaderless === "no") && view.linearizable === "unknown"
+    (view?.local === "yes" || view?.leaderless === "no") && view.linearizable === "unknown" &&
+    view.toQuery !== undefined
   );
   const majorities = lists.length === 0 ? majorityWithoutList(nodes) : lists.flatMap((voters) => {
     const possible = possiblyServing(nodes, voters);

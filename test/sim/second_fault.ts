@@ -73,6 +73,8 @@ export async function playSecondFault(
   const waits = new Set<string>(), actedOn = new Set<string>(), crashed = new Set<string>();
   let lostAt: number | undefined, repairedMs = Infinity, reportedMs = Infinity, isDue = during !== undefined;
   let startedMs = Infinity, commandEndsAt = 0;
+  // A member that is loading its data answers nothing. If it could complete a majority, "unknown" is the right report.
+  let majorityRuns = false;
 
   const crashOthers = (): void => {
     const voters = world.record()?.filter((m) => m.role === "voter") ?? [];
@@ -90,6 +92,8 @@ export async function playSecondFault(
       crashed.add(host.name);
       world.end(host, "exit-code");
     }
+    majorityRuns =
+      2 * voters.filter((m) => world.hosts.get(world.nodeOf(m)?.name ?? "")?.process).length > voters.length;
     const tryWrite = (): void => {
       if (writes(world)) repairedMs = world.time.now - (lostAt ?? 0);
       else world.time.after(500, tryWrite);
@@ -97,7 +101,8 @@ export async function playSecondFault(
     world.time.after(500, tryWrite);
   };
   const onEvent = (h: Happening): void => {
-    const isReport = h.event === "quorumLost" || (h.event === "observed" && "outage" in h);
+    const isReport = h.event === "quorumLost" ||
+      (h.event === "observed" && ("outage" in h || (h.state === "unknown" && majorityRuns)));
     if (isReport && lostAt !== undefined) reportedMs = Math.min(reportedMs, world.time.now - lostAt);
     if (h.event === "changeStarted" || h.event === "stabilizing") actedOn.clear();
     const wait = h.event === "stepStarted" ? h.step.id : h.event === "stabilizing" ? STABILIZE : undefined;

@@ -19,6 +19,7 @@ import {
   unreachable,
   view,
 } from "../core_samples.ts";
+import { possibleQuorum } from "../../../src/rules/s24_unknown_quorum.ts";
 
 type Host = (node: string) => Partial<NodeFacts>;
 const names = ["n1", "n2", "n3"], config = target(names.join(" "), names.join(" "));
@@ -83,6 +84,24 @@ Deno.test("a stopped member is started although the quorum is unknown", () => {
 Deno.test("silent hosts prove a loss only beside a voter that finds no leader", () => {
   assert.equal(assessed(stopped, off, off).seen.state, "unknown");
   assert.equal(assessed(leaderless, off, off).seen.state, "lost");
+  assert.equal(assessed(leaderless, mute, off).seen.state, "unknown");
+});
+
+Deno.test("without a member list, hosts without a member do not count against a majority", () => {
+  const notAdopted: Host = (node) => ({ ...stopped(node), latch: "none" }), spare: Host = () => empty;
+  const five = target("n1 n2 n3", "n1 n2 n3 n4 n5");
+  const unseenIn = (...hosts: readonly Host[]) => {
+    const nodes = Object.fromEntries(five.nodes.map(({ name }, at) => [name, hosts[at]!(name)]));
+    return possibleQuorum(cluster(five, "", { nodes }).nodes, []);
+  };
+  assert.deepEqual(unseenIn(rejectsSsh, rejectsSsh, notAdopted, spare, spare), ["n1", "n2"]);
+  assert.deepEqual(unseenIn(rejectsSsh, notAdopted, notAdopted, spare, spare), []);
+});
+
+Deno.test("a survivor that still names its leader hides no stopped majority, unless its read was rejected", () => {
+  const readTimesOut = running({ linearizable: "unknown", leaderId: "a2" });
+  assert.equal(assessed(readTimesOut, stopped, stopped).seen.state, "lost");
+  assert.equal(assessed(needsLogin, stopped, stopped).seen.state, "unknown");
 });
 
 Deno.test("a running member that cannot be queried blocks recover and restore, whatever the flags", () => {

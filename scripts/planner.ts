@@ -1,7 +1,8 @@
 /**
- * The planner check over a large range, on several processes: `deno task planner [JOBS] [all|advice|all-advice] [--service NAME]`, NAME being
+ * The planner check over a large range, on several processes: `deno task planner [JOBS] [all|advice|all-advice|blind] [--service NAME]`, NAME being
  * etcd, zookeeper, static or ceph-mon. `all` is every kind of each of up to three recorded and three desired nodes, which takes hours.
  * `advice` follows the remedies of each refusal instead, and `all-advice` does so for three members of every kind, which takes hours.
+ * `blind` hides facts from Quorate, and judges its statements.
  * The first situation that is wrong is told as a short story and ends the script with 1.
  *
  * @module
@@ -11,6 +12,7 @@ import { check } from "../test/planner/check.ts";
 import { habits } from "../test/planner/habits.ts";
 import { adviceRanges, rangesOf, shortAdviceRanges } from "../test/planner/ranges.ts";
 import { reportFigures } from "../test/figures.ts";
+import { blindRanges, checkBlinded } from "../test/planner/blind.ts";
 
 const at = Deno.args.indexOf("--service");
 const service = at < 0 ? "etcd" : Deno.args[at + 1] ?? "";
@@ -32,17 +34,14 @@ const advice = which === "advice"
   : which === "all-advice"
   ? adviceRanges(own)
   : undefined;
-const ranges = advice ?? (which === "all" ? all : large);
+const blind = which === "blind" ? blindRanges : undefined;
+const ranges = blind ?? advice ?? (which === "all" ? all : large);
+const checkRange = (blind && checkBlinded) ?? (advice && checkAdvice) ?? check;
 
 if (part !== undefined) {
   const range = ranges.find((r) => r.name === name);
   if (range === undefined) throw new RangeError(`Cannot find the range ${name}`);
-  const { cases, ends, wrong } = (advice === undefined ? check : checkAdvice)(
-    range.cases(),
-    every,
-    Number(part),
-    own,
-  );
+  const { cases, ends, wrong } = checkRange(range.cases(), every, Number(part), own);
   console.log(JSON.stringify({ cases, ends: [...ends], wrong }));
 } else {
   for (const range of ranges) {

@@ -18,6 +18,7 @@ import {
 } from "./scenario.ts";
 import { services } from "./services.ts";
 import type { Scenario, Table } from "./types.ts";
+import { viewFaults } from "./view_faults.ts";
 
 const CANDIDATES = 40;
 const MOST_STEPS = 9;
@@ -101,6 +102,18 @@ export function drawOverlapping(seed: number, among = Object.keys(services)): It
     })
     .filter((scenario) => conflictIn(scenario) === undefined);
   return adoptingLate(overlapping);
+}
+
+/** The scenarios of `draw`, each with faults of the view. In half of them, nothing else happens to the cluster. */
+export function drawBlinded(seed: number, among = Object.keys(services)): IteratorObject<Scenario> {
+  const random = new Random(seed);
+  return drawValues(seed, among).map((scenario): Scenario => {
+    const blind = Array.from(
+      { length: random.int(1, 2) },
+      () => `${random.pick(Object.keys(viewFaults))}${random.percent(30) ? `@${random.pick(ROLES)}` : ""}`,
+    );
+    return { ...scenario, ...random.percent(50) && { condition: "none", events: [] }, blind };
+  }).filter((scenario) => conflictIn(scenario) === undefined);
 }
 
 /** Each value, and each pair of values. A role counts only with its own event or condition. */

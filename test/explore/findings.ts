@@ -17,6 +17,8 @@ const DANGEROUS = {
   "worse": true,
   /** Writes have stopped during a run, which has continued as if it still had a quorum. */
   "blind-wait": true,
+  /** With a broken view, Quorate has stated something false, given harmful advice, or stopped a healthy member. */
+  "blinded": true,
   /** Runs keep ending without a change, a failure or a refusal. */
   "no-progress": false,
   /** The faults are gone and all remedies were followed, but the cluster is not healthy. */

@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { exists } from "../../lab/place.ts";
 import { reportFigures } from "../figures.ts";
 import { conditions } from "./conditions.ts";
-import { draw, drawOverlapping } from "./draw.ts";
+import { draw, drawBlinded, drawOverlapping } from "./draw.ts";
 import { keptScenarios } from "./kept.ts";
 import { type Program, programAt } from "./program.ts";
 import { readResults, type Result, resultOf, resultText, summaryOf } from "./results.ts";
@@ -17,6 +17,7 @@ import { eventsOf, lineOf, scenarioOf, wordsOf } from "./scenario.ts";
 import { services } from "./services.ts";
 import { shrink } from "./shrink.ts";
 import type { Scenario, Table } from "./types.ts";
+import { viewFaults } from "./view_faults.ts";
 
 const USAGE = `usage: deno task explore [OPTION...] [SCENARIO...]
 
@@ -27,6 +28,7 @@ Without any, scenarios are drawn. Each takes a minute or more.
   --seed N          the seed of the draw [default: 1]
   --numbers A-B     which of the drawn scenarios to play [default: 1-20]
   --overlap         draw only scenarios whose last event happens while Quorate works on the one before
+  --blind           draw only scenarios that also break Quorate's view of the cluster
   --only WORD       of these, only those with this service or value, such as etcd, wipe or mode=watch;
                     if repeated, those with all of them. kafka-kraft is drawn only if it is named here
   --without WORD    none with this service or value; can be repeated
@@ -51,6 +53,7 @@ const valueLists =
       ...dimensions,
       condition: ["none", ...choices(conditions)],
       event: choices(eventsOf(service)),
+      blind: Object.keys(viewFaults),
       mode: ["timer", "watch"],
       spare: ["no", "yes"],
       operator: ["late", "prompt"],
@@ -68,7 +71,8 @@ const valuesText = (): string =>
       ].join("\n")
     ),
     `The first value is the default. Not all values can be combined. ROLE is leader, follower or other.
-event= has no default, and can be repeated.
+event= and blind= have no default, and can be repeated.
+blind= breaks Quorate's view of all members after the last event, or of one with @ROLE.
 adopt=after runs \`init --from\` only after the condition, and the events up to the first that needs Quorate.
 overlap=N lets the last event happen at the Nth step that follows the event before it, and overlap=wait at the first wait.
 step=N names the step at which an event kills the manager. A prompt operator follows remedies while the faults exist.`,
@@ -120,6 +124,7 @@ function read() {
       quorate: text,
       results: text,
       overlap: flag,
+      blind: flag,
       failed: flag,
       shrink: flag,
       keep: flag,
@@ -144,12 +149,14 @@ function read() {
   if ((values.failed || values.summary) && !exists(values.results ?? "")) {
     throw new RangeError("--failed and --summary need --results with a file that exists");
   }
+  if (values.overlap && values.blind) throw new RangeError("Use either --overlap or --blind");
   const named = namedBy(positionals);
   if (
-    named.length > 0 && (values.failed || values.overlap || values.only.length + values.without.length > 0)
+    named.length > 0 &&
+    (values.failed || values.overlap || values.blind || values.only.length + values.without.length > 0)
   ) {
     throw new RangeError(
-      "--only, --without, --overlap and --failed choose scenarios, so they cannot be used with a SCENARIO",
+      "--only, --without, --overlap, --blind and --failed choose scenarios, so they cannot be used with a SCENARIO",
     );
   }
   return {
@@ -169,7 +176,8 @@ function choose(options: Options): readonly Chosen[] {
   const earlier = results === undefined ? [] : readResults(results);
   const judged = new Map(earlier.filter((r) => r.outcome !== "harness").map((r) => [r.scenario, r]));
   const apart = only.find((word) => services[word]?.share === 0);
-  const sequence: IteratorObject<Scenario> = (overlap ? drawOverlapping : draw)(
+  const drawSighted = overlap ? drawOverlapping : draw;
+  const sequence: IteratorObject<Scenario> = (options.blind ? drawBlinded : drawSighted)(
     seed,
     apart === undefined ? undefined : [apart],
   );

@@ -44,6 +44,7 @@ export class Operator {
     command: readonly string[] = ["apply"],
     depth = 0,
   ): Promise<boolean> {
+    if (depth <= MOST_DEPTH && await this.#stopUnqueried(refusals)) return await this.#run(command, depth);
     for (const precondition of preconditionsOf(refusals)) if (await this.#meet(precondition)) return true;
     for (const remedy of depth > MOST_DEPTH ? [] : refusals.flatMap((r) => r.remedies ?? [])) {
       if (!this.#isPossible(remedy) || !this.#isNew(command, remedy)) continue;
@@ -59,6 +60,21 @@ export class Operator {
     if (takeBack === undefined) return false;
     takeBack();
     this.stage.notes.add(`the operator took back an edit that needs ${JSON.stringify(limit)}`);
+    return true;
+  }
+
+  /** Members that cannot be queried block `recover` and `restore`. The operator stops them only if the client gets no service. */
+  async #stopUnqueried(refusals: readonly Refusal[]): Promise<boolean> {
+    const { stage } = this;
+    const hosts = refusals.flatMap(({ reason }) => reason?.kind === "unqueried" ? reason.nodes : [])
+      .filter((host) => !stage.isDown(host));
+    if (hosts.length === 0 || await stage.writesContinue() || !this.#isNew("stop", hosts)) return false;
+    stage.log(`operator: stops and disables ${hosts.join(", ")}`);
+    await Promise.all(hosts.map((host) => {
+      const unit = stage.cluster.unit(host);
+      // The unit must stop even if a read-only disk keeps it from being disabled.
+      return stage.lab.on(host, `systemctl disable ${unit}; systemctl stop ${unit}`, { timeoutMs: 180_000 });
+    }));
     return true;
   }
 

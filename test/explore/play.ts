@@ -5,6 +5,7 @@
  */
 import { exists } from "../../lab/place.ts";
 import { needsPerson } from "../../src/model/refusal.ts";
+import { playBlinded } from "./blinded.ts";
 import * as check from "./checks.ts";
 import { Violation } from "./findings.ts";
 import { type RunEnd, sleep } from "./manager.ts";
@@ -33,6 +34,7 @@ export async function play(stage: Stage): Promise<void> {
   const early = stage.scenario.adopt ? faultsBeforeAdoption(stage.scenario) : 0;
   await (early === 0 ? adoptHealthy(stage, operator) : adoptBroken(stage, operator, early));
   await happen(stage, (voters, since) => react(stage, operator, voters, since), early);
+  if (stage.scenario.blind?.length) await playBlinded(stage, stage.scenario.blind);
   // `status` runs the readiness checks, which are a sixth of a scenario's cost. So it is tested once: under faults, if any remain.
   const hasFaults = stage.faults.some((f) => f.remove || f.needsReplacement);
   if (hasFaults) await check.statusIsTrue(stage);

@@ -7,6 +7,7 @@ import { conditions } from "./conditions.ts";
 import { events } from "./events.ts";
 import { services } from "./services.ts";
 import type { Choice, Role, Scenario, Service, Table, Value } from "./types.ts";
+import { tools, viewFaults } from "./view_faults.ts";
 
 export const ROLES: readonly Role[] = ["leader", "follower", "other"];
 
@@ -52,10 +53,28 @@ export function conflictIn(s: Scenario): string | undefined {
   if (s.adopt && faultsBeforeAdoption(s) === 0) {
     return "adopt=after needs a condition or a fault to begin with";
   }
-  if (s.overlap === undefined) return undefined;
+  const ofView = conflictInView(s);
+  if (ofView !== undefined || s.overlap === undefined) return ofView;
   if (s.events.length < 2) return "overlap needs two events";
   const [alone] = valuesOf(s).slice(-2).find(([, value]) => value.alone) ?? [];
   return alone && `${alone} cannot overlap with another event`;
+}
+
+function conflictInView({ service, setUp, events, blind = [] }: Scenario): string | undefined {
+  const hasTool = service in tools && !serviceOf(service).traits(setUp).includes("container");
+  for (const choice of blind) {
+    const { needsTool } = lookUp("fault of the view", viewFaults, nameOf(choice));
+    if (choice.includes("@") && roleOf(choice) === undefined) {
+      return `${choice} needs one of @${ROLES.join(", @")}`;
+    }
+    if ((needsTool && !hasTool) || events.includes("invalid-config")) {
+      return `${choice} does not fit the other values`;
+    }
+  }
+  const sources = new Set(blind.map((choice) => choice.split("-")[0]));
+  return sources.size < blind.length
+    ? "blind= takes at most one fault each of login, port and tool"
+    : undefined;
 }
 
 /** The scenario of a service with the simplest value of everything. */
@@ -76,6 +95,7 @@ export const wordsOf = (s: Scenario): readonly string[] => [
   ...Object.entries(s.setUp).map(([name, value]) => `${name}=${value}`),
   `condition=${s.condition}`,
   ...s.events.map((one) => `event=${one}`),
+  ...(s.blind ?? []).map((one) => `blind=${one}`),
   ...s.adopt ? [`adopt=${s.adopt}`] : [],
   ...s.overlap === undefined ? [] : [`overlap=${s.overlap}`],
   `step=${s.step ?? 1}`,
@@ -107,6 +127,8 @@ function withWord(s: Scenario, word: string): Scenario {
       return { ...s, condition: value };
     case "event":
       return { ...s, events: [...s.events, value] };
+    case "blind":
+      return { ...s, blind: [...s.blind ?? [], value] };
     case "step":
       if (!/^[1-9]\d*$/.test(value)) {
         throw new RangeError(`step must be a whole number above 0: it is "${value}"`);

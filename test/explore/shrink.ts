@@ -12,6 +12,7 @@ function simpler(s: Scenario): readonly Scenario[] {
   const { overlap: _, ...inTurn } = s, { adopt: __, ...adopted } = s;
   return [
     inTurn,
+    ...(s.blind ?? []).map((_, at, all) => ({ ...s, blind: all.toSpliced(at, 1) })),
     adopted,
     { ...s, setUp },
     { ...s, mode, spare, operator },

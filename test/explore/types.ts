@@ -38,6 +38,8 @@ export interface Scenario {
   readonly step?: number;
   /** The last event happens when Quorate has reached this point of its work on the event before. Left out: afterwards. */
   readonly overlap?: Overlap;
+  /** From the table in view_faults.ts. They begin together after the last event. One without a role affects all members. */
+  readonly blind?: readonly Choice[];
 }
 
 /** The start of the step with this number, or of the first wait. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { draw, drawOverlapping, pairsOf } from "../../explore/draw.ts";
+import { draw, drawBlinded, drawOverlapping, pairsOf } from "../../explore/draw.ts";
 import { keptScenarios } from "../../explore/kept.ts";
 import { type Result, summaryOf } from "../../explore/results.ts";
 import { eventsOf, lineOf, scenarioOf } from "../../explore/scenario.ts";
@@ -22,6 +22,17 @@ Deno.test("scenarios that overlap are drawn apart, so a seed that has found a fa
   const overlapping = drawOverlapping(1).take(8).toArray();
   assert.deepEqual(new Set(overlapping.map(({ overlap }) => typeof overlap)), new Set(["string", "number"]));
   for (const scenario of overlapping) assert.equal(scenarioOf(lineOf(scenario)).overlap, scenario.overlap);
+});
+
+Deno.test("blinded scenarios are drawn apart, with healthy and with broken clusters", () => {
+  assert.ok(drawn.every(({ blind }) => blind === undefined));
+  const blinded = drawBlinded(1).take(8).toArray();
+  assert.deepEqual(new Set(blinded.map(({ events }) => events.length > 0)), new Set([true, false]));
+  for (const scenario of blinded) assert.deepEqual(scenarioOf(lineOf(scenario)).blind ?? [], scenario.blind);
+  assert.throws(() => scenarioOf("etcd blind=port"), /Use one of: login-refused/);
+  assert.throws(() => scenarioOf("etcd blind=port-late@n1"), /needs one of @leader/);
+  assert.throws(() => scenarioOf("etcd blind=port-late blind=port-refused"), /at most one fault each/);
+  assert.throws(() => scenarioOf("zookeeper blind=tool-late"), /does not fit/);
 });
 
 Deno.test("the first hundred have every event of etcd, and each covers a new pair", () => {

@@ -3,7 +3,8 @@
  * planner check, or a unit or golden test. Usage: `deno task mutants [SEEDS [JOBS]]`. Exits with 1 if a bug is not caught.
  *
  * `deno task mutants 300 2 S6 S7 static` plants only the bugs of these rules and of this service's playbook: etcd, zookeeper
- * or static. `lasting` selects the bugs about diverged data, damaged data and blocked paths.
+ * or static. `lasting` selects the bugs about diverged data, damaged data and blocked paths, and `blind` those
+ * that need a blinded observer.
  *
  * @module
  */
@@ -13,6 +14,7 @@ import { lastingMutants } from "../test/sim/lasting_mutants.ts";
 import { Copy } from "../test/sim/plant.ts";
 import { type Detection, readDetections, writeDetections } from "../test/sim/detections.ts";
 import { reportFigures } from "../test/figures.ts";
+import { blindMutants } from "../test/sim/blind/mutants.ts";
 
 const [count = "300", processes = String(navigator.hardwareConcurrency), ...only] = Deno.args;
 const [seeds, jobs] = [Number(count), Number(processes)];
@@ -30,11 +32,15 @@ const playbooks = {
   zookeeper: zookeeperMutants,
   static: staticMutants,
   lasting: lastingMutants,
+  blind: blindMutants,
 };
 const asked = (name: string): boolean => only.length === 0 || only.includes(name);
 const noticed = new Map([
   ...await each(ruleMutants.filter((m) => asked(m.rule)), byAnybody),
-  ...await each(Object.entries(playbooks).flatMap(([name, bugs]) => asked(name) ? bugs : []), bySeeds),
+  ...await each(
+    Object.entries(playbooks).flatMap(([name, bugs]) => asked(name) ? bugs : []),
+    (copy, bug) => bug.tests === undefined ? bySeeds(copy, bug) : byTests(copy, bug.tests),
+  ),
 ]);
 const names = [...ruleMutants, ...Object.values(playbooks).flat()].map((m) => m.name);
 writeDetections(

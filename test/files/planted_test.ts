@@ -5,8 +5,16 @@ import { lastingMutants } from "../sim/lasting_mutants.ts";
 import { cephMutants, playbookMutants, staticMutants, zookeeperMutants } from "../sim/mutants.ts";
 import { edited } from "../sim/plant.ts";
 import { ruleMutants } from "../sim/rule_mutants.ts";
+import { blindMutants } from "../sim/blind/mutants.ts";
 
-const bugs = [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
+const bugs = [
+  ...ruleMutants,
+  ...playbookMutants,
+  ...zookeeperMutants,
+  ...staticMutants,
+  ...lastingMutants,
+  ...blindMutants,
+];
 
 for (const mutant of [...bugs, ...cephMutants]) {
   Deno.test(`can still be planted: ${mutant.name}`, () => {

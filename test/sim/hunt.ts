@@ -1,11 +1,12 @@
 /**
  * Plays seeds until an invariant is violated, and prints what was found as one line of JSON: for copies of the source in
- * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost]`. With an invariant,
- * violations of other ones do not count. With `--lost`, the cluster loses its majority.
+ * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind]`. With an invariant,
+ * violations of other ones do not count. With `--lost`, the cluster loses its majority. With `--blind`, Quorate loses its view.
  */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 import { playLoss } from "./loss_schedule.ts";
+import { playBlinded } from "./blind/schedule.ts";
 
 export interface Hunted {
   readonly seed: number | undefined;
@@ -14,13 +15,16 @@ export interface Hunted {
 }
 
 if (import.meta.main) {
-  const [from = "1", seeds = "1", service = "etcd", wanted] = Deno.args.filter((arg) => arg !== "--lost");
+  const [from = "1", seeds = "1", service = "etcd", wanted] = Deno.args.filter((arg) =>
+    !arg.startsWith("--")
+  );
   const play = Deno.args.includes("--lost") ? playLoss : playSchedule;
   const [first, count] = [Number(from), Number(seeds)];
   const subject = subjects[isSubject(service) ? service : "etcd"]();
   let found: Hunted = { seed: undefined, invariant: undefined, story: undefined };
   for (let seed = first; seed < first + count && found.seed === undefined; seed++) {
-    const { violation } = await play(subject, seed);
+    const { violation } =
+      await (Deno.args.includes("--blind") ? playBlinded(subject, seed, wanted) : play(subject, seed));
     if (violation !== undefined && (wanted ?? violation.invariant) === violation.invariant) {
       found = { seed, ...violation };
     }

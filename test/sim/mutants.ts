@@ -10,6 +10,10 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The invariant that has to notice it; any if left out. */
   readonly invariant?: string;
+  /** The schedules of a blinded observer notice it. */
+  readonly isBlinded?: true;
+  /** The tests that notice it where the first seeds do not. */
+  readonly tests?: readonly string[];
   /** Which service's seeds notice it; etcd's if left out. */
   readonly service?: "zookeeper" | "static" | "worst" | "disks" | "ceph-mon";
 }

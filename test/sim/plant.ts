@@ -69,11 +69,18 @@ export class Copy implements Disposable {
 
   /** Plays seeds until an invariant is violated: the one that the bug names, or any. */
   async hunt(
-    { service, invariant, way }: Mutant & { readonly way?: "recover" },
+    { service, invariant, way, isBlinded }: Mutant & { readonly way?: "recover" },
     seeds: number,
     first = 1,
   ): Promise<Hunted> {
-    const args = [first, seeds, service ?? "etcd", invariant ?? [], way ? "--lost" : []].flat().map(String);
+    const args = [
+      first,
+      seeds,
+      service ?? "etcd",
+      invariant ?? [],
+      way ? "--lost" : [],
+      isBlinded ? "--blind" : [],
+    ].flat().map(String);
     const { code, out, err } = await this.deno("run", "-A", "--no-check", "test/sim/hunt.ts", ...args);
     if (code !== 0) throw new Error(err);
     const found: Hunted = JSON.parse(out);

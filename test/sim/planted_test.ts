@@ -10,6 +10,7 @@ import { lastingMutants } from "./lasting_mutants.ts";
 import { Copy, edited } from "./plant.ts";
 import { ruleMutants } from "./rule_mutants.ts";
 import { furtherTest } from "../lab/scope.ts";
+import { blindMutants } from "./blind/mutants.ts";
 
 const detections = readDetections();
 const copy = new Copy();
@@ -34,7 +35,13 @@ const seedOf = (name: string): number | undefined => {
 };
 
 const SEEDS = 800;
-const bugs = [...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
+const bugs = [
+  ...playbookMutants,
+  ...zookeeperMutants,
+  ...staticMutants,
+  ...lastingMutants,
+  ...blindMutants.filter(({ tests }) => tests === undefined),
+];
 
 Deno.test("every bug can still be planted", () => {
   for (const mutant of [...bugs, ...cephMutants, ...ruleMutants]) {

@@ -227,13 +227,17 @@ quorate_trial_start() {
 quorate_trial_tells() {
 	sv_stop "$trial_unit" 30 2>/dev/null
 	# Java repeats variables that it reads, such as the hash of a password.
-	trial_said=$(sed '/Picked up /d' <&7 | quorate_hide_secrets)
+	trial_raw=$(sed '/Picked up /d' <&7)
+	trial_said=$(printf '%s\n' "$trial_raw" | quorate_hide_secrets)
 	# etcd 3.4 writes an error in its settings straight to the journal.
 	printf '%s\n' "$trial_said" | grep -qv '^quorate-' ||
 		trial_said="$(quorate_last_words --since=-30s "_PID=$(printf '%s\n' "$trial_said" | sed -n 's/^quorate-reached //p' | tail -n 1)")
 $trial_said"
 	trial_why=$(printf '%s\n' "$trial_said" | tail -n 2 | tr '\n' ' ' | cut -c 1-300)
-	case $trial_said in
+	# The verdict must not depend on whether the secrets could be removed. trial_raw is never printed.
+	trial_raw="$trial_raw
+$trial_said"
+	case $trial_raw in
 	# What systemd ended, or kept from writing, has not failed on its own.
 	*"quorate-ended timeout"* | *"quorate-ended oom-kill"* | *"ead-only file system"*) return 1 ;;
 	# A test start has its own /tmp.
@@ -249,10 +253,10 @@ $trial_said"
 	*ExecStartPre=* | *RuntimeDirectory=* | *StateDirectory=* | *CacheDirectory=* | *ConfigurationDirectory=*)
 		[ -n "${quorate_beside-}" ] || return 1
 		case $trial_text in *_DIRECTORY*) return 1 ;; esac
-		case $trial_said in *'o such file'* | *'ermission denied'* | *NoSuchFile* | *'is missing'*) return 1 ;; esac
+		case $trial_raw in *'o such file'* | *'ermission denied'* | *NoSuchFile* | *'is missing'*) return 1 ;; esac
 		;;
 	esac
-	printf '%s\n' "$trial_said" | grep -qE -- "$2"
+	printf '%s\n' "$trial_raw" | grep -qE -- "$2"
 }
 
 # Ends a test start that has proven that the service starts. Nobody waits for that end: the next steps need the folders that it leaves,

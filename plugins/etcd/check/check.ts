@@ -11,6 +11,7 @@ import { type HostNode, quote, type RecordedMember, terse } from "quorate";
 import text from "./check.sh" with { type: "text" };
 import { gatewayShell } from "./gateway.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
+import { flagOf } from "../settings/sources.ts";
 import { toolsPath } from "../tools_dir.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
@@ -28,13 +29,15 @@ export function etcdCheck(o: EtcdOptions, node: HostNode, version = "", call = "
   // A node that joins gets these files from the config.
   const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   // The token of the cluster and the kind of authentication token have to be the same on all members.
-  const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(o.env)].join("|");
+  const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(o.env)].flatMap((
+    key,
+  ) => [key, flagOf(key)]).join("|");
   const turnsOn = o.configureMembers && tlsFor(o, "clients") !== undefined;
   return `${askingShell(o)}
 ${turnsOn ? "etcd_turns_on=yes " : ""}${call} ${look.map((word) => quote(String(word))).join(" ")}
 [ -n "$etcd_urls" ] || look_unconfigured=yes
 etcd_check_later ${quote(o.envFile)}
-quorate_mask_answers ${quote(compared)} env.out told.out later-files.out
+quorate_mask_answers ${quote(compared)} env.out told.out next.out later-files.out
 ${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
 

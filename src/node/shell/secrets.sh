@@ -70,6 +70,7 @@ quorate_mask_answers() {
 		quorate_secret_patterns
 		LC_ALL=C exec sed -i -E -e '/^[[:space:]]*[#!]/d;:more' -e '/(^|[^\\])(\\\\)*\\\r?$/{$!{N;b more' -e '};}' \
 			-e "/^[[:space:]]*($quorate_kept)[[:space:]=:]/b" -e 's,(://([^/ :]*:)?)[^/ ]*@,\1(secret)@,g' \
+			-e 's/^([^=]*user=[^:]*:).+/\1(secret)/I' \
 			-e 'h;s/^[[:space:]]*([^[:space:]=:]*).*/\1/' -e "\\%$quorate_secret_name%I!{g;b" -e '}' \
 			-e 'g;s/^([[:space:]]*[^[:space:]=:]+)([[:space:]]*[=:]|[[:space:]])[[:space:]]*[^[:space:]].*/\1=(secret)/' -- "$@"
 	) || for quorate_answer; do

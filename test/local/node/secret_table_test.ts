@@ -126,13 +126,16 @@ Deno.test("a check keeps the secrets that the config has to be compared with", a
   await using host = new Host();
   const file = host.write(
     "etc/kv",
-    "a.password=kept\nb.password x\\\n y\n#c.password=z\nproxy=http://a:b@c\n",
+    "a.password=kept\nb.password x\\\n y\n#c.password=z\nproxy=http://a:b@c\nX_USER=a:b\n",
   );
   const { env } = await asked(
     host,
     `ask env 0 cat ${file}; quorate_mask_answers a.password env.out none.out`,
   );
-  assert.equal(env?.out, "a.password=kept\nb.password=(secret)\nproxy=http://a:(secret)@c\n");
+  assert.equal(
+    env?.out,
+    "a.password=kept\nb.password=(secret)\nproxy=http://a:(secret)@c\nX_USER=a:(secret)\n",
+  );
 });
 
 /** What a host sends for a diagnosis, if `secret` is in its unit, its settings and its log. */

@@ -90,7 +90,23 @@ function countOf(members: readonly Member[], blocked: readonly BlockedPath[]): Q
   const broken = cuts.filter((p) => p.bridged !== true);
   const canLead = healthy.some((a) => healthy.filter((b) => !isCut(broken, a, b)).length >= quorum.needed);
   const margin = largestGroup(healthy, cuts) - quorum.needed;
-  return { ...quorum, margin: canLead ? Math.max(0, margin) : margin };
+  const spare = votersWithLargeWrites(voters, healthy, cuts) - quorum.needed;
+  return { ...quorum, margin: Math.min(spare, canLead ? Math.max(0, margin) : margin) };
+}
+
+/**
+ * How many voters are sure to get a large write. Votes and heartbeats pass a path that loses only large packets, so a leader that
+ * cannot replicate may keep leading. Without a healthy leader, any voter may win the election.
+ */
+function votersWithLargeWrites(
+  voters: readonly Member[],
+  healthy: readonly string[],
+  cuts: readonly BlockedPath[],
+): number {
+  const lossy = cuts.filter((p) => p.onlyLarge);
+  const leader = voters.find((m) => m.leader && m.health === "healthy");
+  const candidates = leader === undefined ? healthy : [leader.node ?? leader.id];
+  return Math.min(...candidates.map((from) => healthy.filter((to) => !isCut(lossy, from, to)).length));
 }
 
 const isCut = (cuts: readonly Path[], a: string, b: string): boolean =>

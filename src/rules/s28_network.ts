@@ -96,6 +96,7 @@ export function reliesOnUnprovenPath(during: Observation, what: string): Refusal
   const needed = unprovenPaths.filter((p) => remains(p.from) && remains(p.to)).map((p) => ({
     ...p,
     why: "unknown",
+    onlyLarge: true as const,
   }));
   const [first] = needed;
   if (first === undefined || quorumOver(members, [...blocked, ...needed]).margin >= 0) return undefined;

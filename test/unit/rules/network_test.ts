@@ -55,6 +55,16 @@ Deno.test("a stop counts only on paths that are proven to carry large writes", (
   assert.equal(after("unknown", "ok"), undefined);
 });
 
+Deno.test("the leader after a stop must get large writes to a majority, whoever wins the election", () => {
+  const five = (words: string) =>
+    seen("n1 n2 n3 n4 n5", blocked(words).map(({ bridged: _, ...path }) => ({ ...path, onlyLarge: true })));
+  const weakLeader = five("n1>n2 n1>n3"), weakFollower = five("n5>n2 n5>n3 n5>n4");
+  assert.equal(weakLeader.quorum.margin, 0);
+  assert.equal(forbidsEffect(weakLeader, { does: "pauses", node: "n4" })?.rule, "S28");
+  assert.equal(forbidsEffect(weakFollower, { does: "pauses", node: "n1", elects: true })?.rule, "S28");
+  assert.equal(forbidsEffect(weakFollower, { does: "pauses", node: "n5" }), undefined);
+});
+
 Deno.test("a blocked path in either direction keeps a node from joining, and the refusal names it", () => {
   for (const path of ["n2>n4", "n4>n2"]) {
     const refusal = joinBlocked(blocked(path, "client"), ["n4"], ["n1", "n2", "n4"]);

@@ -5,7 +5,7 @@
  */
 import type { Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
-import type { Step } from "../../playbook/dsl/step.ts";
+import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { probeText, writeCommits } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
@@ -13,6 +13,8 @@ import { NOT_AFTER_MS } from "./command_step.ts";
 import { goesOn } from "./slow_start.ts";
 import { type Execution, filledIn, leaseForbids, script, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
+import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
+import { checkEffect, type SentCommand } from "./effect_check.ts";
 
 /** An undo may have to install a program again, and to wait for another installation before that. */
 const UNDO_MS = 900_000;
@@ -78,6 +80,12 @@ async function takeBack(execution: Execution, step: Step, how: Undo): Promise<En
       notAfterMs: NOT_AFTER_MS,
     });
     execution.view.invalidate();
+    // The undo of a join removes a member, so it can hit the wrong one.
+    const undoing = { ...step, title: `undo: ${titleOf(step)}` };
+    const undeclared = changesMembership(step.effect)
+      ? await checkEffect(execution, undoing, judged)
+      : undefined;
+    if (undeclared?.kind === "failed") return { ok: false, detail: undeclared.failure.what };
     const isStarting = how.effect.does === "starts" && goesOn(reply);
     return { ok: isStarting || (reply.kind === "exited" && reply.code === 0), detail };
   }
@@ -88,7 +96,7 @@ async function judge(
   execution: Execution,
   step: Step,
   how: Undo,
-): Promise<{ readonly on: string; readonly text: string } | Ended | undefined> {
+): Promise<SentCommand | Ended | undefined> {
   const alive = await execution.locks.alive();
   const still = await isStillDue(execution, how);
   // While the members' lists differ, one that lacks the learner does not prove that it is gone.
@@ -103,7 +111,7 @@ async function judge(
   const text = filledIn(how.command, seen, execution.run);
   return stop !== undefined || on === undefined || text === undefined
     ? { ok: false, detail: stop?.evidence ?? "there is no node to run the step on" }
-    : { on, text };
+    : { on, text, before: seen };
 }
 
 /**

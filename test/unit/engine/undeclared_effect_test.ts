@@ -47,6 +47,15 @@ Deno.test("a wrong removal that ends the quorum is named too", async () => {
   assert.match(failureOf(w), /member a2 \(n2\) left the member list/);
 });
 
+Deno.test("a wrong removal by the undo of a failed join is not repeated", async () => {
+  const w = removesWrongMember(world("n1 n2 n3 n4"), 0), { luck } = w;
+  w.luck = (command, times) => command === "start n4" ? { says: "no such unit" } : luck(command, times);
+  await ends(w, "failed");
+  assert.match(JSON.stringify(w.told("undone")), /\(n2\) left the member list/);
+  await ends(w, "refused");
+  assert.deepEqual([w.refusedBy()[0], w.log], ["S13", []]);
+});
+
 Deno.test("a learner that is registered as a voter is named", async () => {
   const w = world("n1 n2 n3 n4");
   w.onRun = () => w.members = w.members.map((member) => ({ ...member, role: "voter" }));

@@ -16,9 +16,17 @@ const TEXT_IMPORTS = 'declare module "*" with { type: "text" } { const text: str
 const PROGRAMS = { all: "**/*.ts", executable: "src/main.ts" };
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const folder = `${root}node_modules/.cache/quorate/types`;
+const folder = `${root}node_modules/.cache/quorate/type-check`;
 const deno = Deno.execPath();
-const tsc = [deno, "run", "-qA", "--config", `${folder}/deno.json`, `${COMPILER}/tsc`];
+// The compiler has a folder of its own, because the source imports another version of the same package.
+const tsc = [
+  deno,
+  "run",
+  "-qA",
+  "--config",
+  await install(`${folder}/compiler`, { COMPILER }),
+  `${COMPILER}/tsc`,
+];
 
 await provideDeclarations();
 for (const [name, files] of Object.entries(PROGRAMS)) {
@@ -31,13 +39,19 @@ for (const [name, files] of Object.entries(PROGRAMS)) {
 
 /** Writes what Deno knows and the compiler does not: the packages of the lock file, and the runtime's own types. */
 async function provideDeclarations(): Promise<void> {
-  Deno.mkdirSync(folder, { recursive: true });
-  const imports = { ...config.imports, "@types/node": NODE_TYPES, compiler: COMPILER };
-  Deno.writeTextFileSync(`${folder}/deno.json`, JSON.stringify({ imports, nodeModulesDir: "auto" }));
-  Deno.copyFileSync(`${root}deno.lock`, `${folder}/deno.lock`);
-  await must([deno, "install", "--quiet"], { cwd: folder, timeoutMs: 900_000 });
+  await install(folder, { ...config.imports, "@types/node": NODE_TYPES });
   const runtime = (await must([deno, "types"])).replaceAll(/^\/\/\/ <reference .*/gm, "");
   Deno.writeTextFileSync(`${folder}/deno.d.ts`, `${runtime}\n${TEXT_IMPORTS}\n`);
+}
+
+/** Gives a folder its `node_modules`, and returns the path of its config. */
+async function install(place: string, imports: Readonly<Record<string, string>>): Promise<string> {
+  const path = `${place}/deno.json`;
+  Deno.mkdirSync(place, { recursive: true });
+  Deno.writeTextFileSync(path, JSON.stringify({ imports, nodeModulesDir: "auto" }));
+  Deno.copyFileSync(`${root}deno.lock`, `${place}/deno.lock`);
+  await must([deno, "install", "--quiet", "--config", path], { timeoutMs: 900_000 });
+  return path;
 }
 
 function projectOf(files: string): object {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { builtIn, command, fleetOf, keygen, type Sshd, timeoutMs, troubleWith } from "./sshd.ts";
+import { builtIn, command, fleetOf, keygen, type Sshd, timeoutMs, troubleWith, USER } from "./sshd.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
 
 /** What a fresh fleet meets with these known_hosts lines. */
@@ -87,7 +87,7 @@ builtIn.test("a name by HostKeyAlias is looked up without a port", async ({ sshd
   await using fleet = fleetOf([{ name: "n", host: "db", ssh: { ...sshd.ssh, knownHosts: [file] } }], {
     surroundings: {
       home: sshd.directory,
-      localUser: "root",
+      localUser: USER,
       agent: undefined,
       options: () => Promise.resolve({ hostname: ["127.0.0.1"], hostkeyalias: ["the-alias"] }),
     },

@@ -10,6 +10,7 @@ import {
   text,
   timeoutMs,
   until,
+  USER,
 } from "./sshd.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 
@@ -38,11 +39,11 @@ bothClients.test("nodes behind a jump host share one connection to it", async ({
 
 bothClients.test("nodes with settings of their own share a jump host that these do not change", async ({ client, sshd: hop }) => {
   await using node = await startSshd({ client });
-  const ssh = { ...await sharedLogin(hop, node), port: node.port, jump: `root@127.0.0.1:${hop.port}` };
+  const ssh = { ...await sharedLogin(hop, node), port: node.port, jump: `${USER}@127.0.0.1:${hop.port}` };
   await using fleet = fleetOf([
     { name: "one", host: "127.0.0.1", ssh },
-    { name: "two", host: "127.0.0.1", ssh: { ...ssh, user: "root" } },
-  ], { surroundings: { ...bare(hop.directory), localUser: "root" } });
+    { name: "two", host: "127.0.0.1", ssh: { ...ssh, user: USER } },
+  ], { surroundings: { ...bare(hop.directory), localUser: USER } });
   for (const name of ["one", "two"]) {
     assert.equal((await fleet.run(name, "true", { timeoutMs })).kind, "exited");
   }
@@ -53,7 +54,7 @@ bothClients.test("hops in a row are gone through in their order, even when only 
   await using second = await startSshd({ client });
   await using node = await startSshd({ client });
   const ssh = { ...await sharedLogin(first, second, node), port: node.port };
-  const jump = `root@127.0.0.1:${first.port}, ssh://127.0.0.1:${second.port}`;
+  const jump = `${USER}@127.0.0.1:${first.port}, ssh://127.0.0.1:${second.port}`;
   await using fleet = fleetOf([{ name: "n", host: "127.0.0.1", ssh: { ...ssh, jump } }], {
     surroundings: bare(first.directory),
     maxConnecting: 1,

@@ -19,6 +19,7 @@ import {
   text,
   timeoutMs,
   until,
+  USER,
 } from "./sshd.ts";
 import type { SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
@@ -36,7 +37,7 @@ async function manager(sshd: Sshd, config: string, agent?: string): Promise<Mana
   const home = await Deno.makeTempDir({ dir: sshd.directory });
   await Deno.mkdir(`${home}/.ssh`, { mode: 0o700 });
   await Deno.writeTextFile(`${home}/.ssh/config`, config);
-  const surroundings: Surroundings = { ...readSurroundings(home), localUser: "root", agent };
+  const surroundings: Surroundings = { ...readSurroundings(home), localUser: USER, agent };
   const fleet: Manager["fleet"] = (host, ssh = {}, options = {}) =>
     fleetOf([{ name: "n", host, ssh }], { surroundings, ...options });
   return {
@@ -59,7 +60,7 @@ function troubleOf(reply: Reply): Trouble {
 async function certified(sshd: Sshd, path: string, ...validity: readonly string[]): Promise<void> {
   await keygen(path, "ed25519");
   await command("ssh-keygen", [
-    ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", "root", ...validity],
+    ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", USER, ...validity],
     `${path}.pub`,
   ]);
 }
@@ -71,7 +72,7 @@ const userCa = {
 
 /** How the host is reached: ssh_config's lines for `db`. */
 const db = (sshd: Sshd, ...more: readonly string[]): string =>
-  ["Host db", "HostName 127.0.0.1", `Port ${sshd.port}`, "User root", ...more].join("\n  ") + "\n";
+  ["Host db", "HostName 127.0.0.1", `Port ${sshd.port}`, `User ${USER}`, ...more].join("\n  ") + "\n";
 
 builtIn.test(
   "a user certificate logs in where authorized_keys is empty, and an expired one is named",
@@ -90,7 +91,7 @@ builtIn.test(
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
     await Deno.remove(`${key}-cert.pub`);
     await command("ssh-keygen", [
-      ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", "root", "-V", "20200101:20200102"],
+      ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", USER, "-V", "20200101:20200102"],
       `${key}.pub`,
     ]);
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
@@ -262,7 +263,10 @@ builtIn.test("a plain key that is refused is still told how to be let in, if `ss
   await keygen(`${ours.home}/.ssh/id_ecdsa`, "ecdsa");
   const { code, unblock } = troubleOf((await ours.tries("db")).reply);
   assert.equal(code, "authRefused");
-  assert.match(unblock, /`ssh db` works .*; or add one of the keys to the authorized_keys of root/);
+  assert.match(
+    unblock,
+    new RegExp(`\`ssh db\` works .*; or add one of the keys to the authorized_keys of ${USER}`),
+  );
 });
 
 builtIn.test("host keys that ssh_config sends to /dev/null are named, with a file that keeps them", async ({ sshd }) => {
@@ -303,7 +307,7 @@ for (const client of ["built-in", "openssh"] as const) {
           way.replace("%d", home).replaceAll("%%", "%")
         }\n`
       ),
-      `Host *\n  User root\n  IdentityFile ${hop.key}\n  UserKnownHostsFile ${known}\n`,
+      `Host *\n  User ${USER}\n  IdentityFile ${hop.key}\n  UserKnownHostsFile ${known}\n`,
     ].join("");
     await Deno.mkdir(`${home}/.ssh`);
     await Deno.writeTextFile(`${home}/.ssh/config`, config);

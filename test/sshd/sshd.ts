@@ -9,6 +9,8 @@ import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Fleet, Reply, Trouble } from "../../src/model/fleet.ts";
 
 const SSHD = "/usr/sbin/sshd";
+/** Without root, sshd can log in only the user that runs it. */
+export const USER = userInfo().username;
 export type KeyType = "ed25519" | "ecdsa" | "rsa";
 
 export type Client = "built-in" | "openssh";
@@ -74,7 +76,7 @@ export interface Sshd extends AsyncDisposable {
 /** Nothing of the machine's own SSH files or agent. */
 export const bare = (home: string): Surroundings => ({
   home,
-  localUser: userInfo().username,
+  localUser: USER,
   agent: undefined,
   options: () => Promise.resolve({}),
 });
@@ -171,11 +173,15 @@ export async function startSshd(
       await until("sshd has started anew", async () => await listening() > before && await greets(port));
     },
     sessions: () => children(server.pid),
-    signalSessions: (signal = "SIGKILL") => children(server.pid).forEach((pid) => kill(pid, signal)),
+    signalSessions: (signal = "SIGKILL") =>
+      children(server.pid).flatMap(withWorker).forEach((pid) => kill(pid, signal)),
     stop,
     [Symbol.asyncDispose]: stop,
   };
 }
+
+/** Unless root has logged in, a child of the session's process serves the connection. */
+const withWorker = (pid: number): readonly number[] => Deno.uid() === 0 ? [pid] : [pid, ...children(pid)];
 
 /** Lets the key of the first server log in to all of them. Returns the settings that reach each one, given its port. */
 export async function sharedLogin(first: Sshd, ...others: readonly Sshd[]): Promise<SshSettings> {

@@ -1,4 +1,4 @@
-# Runs every test that needs no test hosts. GitHub sets CI=true, so a skipped test is a failure.
+# The default run without the test hosts. GitHub sets CI=true, so a skipped test is a failure.
 name: test
 
 on:

@@ -107,11 +107,15 @@ export function jobsOf(names: readonly string[], long = false): readonly Job[] {
       selected(names, longTasks).map((job) => job.files.length > 0 ? { ...job, scope: "--long" } : job),
     );
   }
-  const isNamed = (job: Job): boolean => names.some((name) => job.name.startsWith(name));
-  return merged(selected(names).filter((job) => isNamed(job) || !isReleaseOnly(job)));
+  return merged(selected(names).filter((job) => !isLeftToRelease(job, names)));
 }
 
-const isReleaseOnly = ({ name }: Job): boolean => releaseOnly.includes(name);
+const isLeftToRelease = (job: Job, names: readonly string[]): boolean =>
+  releaseOnly.includes(job.name) && !names.some((name) => job.name.startsWith(name));
+
+/** The files that these names select, and that only the release suite runs, unless their path is named. */
+export const leftToRelease = (names: readonly string[]): readonly Job[] =>
+  selected(names).filter((job) => isLeftToRelease(job, names));
 
 /** One job for each file. */
 function selected(names: readonly string[], tasks: readonly Job[] = []): readonly Job[] {

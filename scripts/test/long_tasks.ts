@@ -91,6 +91,11 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
       "etcd zookeeper ceph-mon",
       (name) => `${RUN} test/sim/spares_schedule.ts ${name} ${many}`,
     ),
+    ...each(
+      "seeds/blind",
+      "etcd zookeeper static ceph-mon kafka-kraft",
+      (name) => `${RUN} test/sim/blind/schedule.ts ${name} ${many}`,
+    ),
     "seeds/certificates": `task sim:certs ${many}`,
     "seeds/configs": `${TEST} test/sim/generated_configs_test.ts -- ${few}`,
     "seeds/planned-starts": `${TEST} test/sim/planned_starts_test.ts -- ${few}`,
@@ -100,6 +105,11 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
 export const simulated: Tasks = {
   ...simulatedSeeds(1),
   ...each("planner", "etcd zookeeper static ceph-mon", (name) => `task planner --service ${name}`),
+  ...each(
+    "planner/blind",
+    "etcd zookeeper static ceph-mon",
+    (name) => `task planner ${navigator.hardwareConcurrency} blind --service ${name}`,
+  ),
   "mutants/rules-and-playbooks": "task mutants",
   "mutants/certificates": `${RUN} test/sim/certs_mutants.ts`,
 };

@@ -18,7 +18,7 @@ import { hostObstacle } from "../../lab/machine.ts";
 import { must } from "../../lab/process.ts";
 import { provideSystem } from "../../lab/release.ts";
 import { setup } from "../../lab/setup.ts";
-import { groupNames, type Job, jobsOf, releaseStages } from "./jobs.ts";
+import { groupNames, type Job, jobsOf, leftToRelease, releaseStages } from "./jobs.ts";
 import { resultText, TestRecord } from "./record.ts";
 import { installPrograms } from "./programs.ts";
 import { fits, longestWaiting } from "./rotation.ts";
@@ -76,7 +76,7 @@ const stages = asked.map((jobs) =>
 
 const known = await hostObstacle();
 const startsHosts = known === undefined && stages.flat().some((job) => job.level === "hosts");
-let interrupted = false;
+let interrupted = false, hasInstallFailed = false;
 for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143], ["SIGHUP", 129]] as const) {
   Deno.addSignalListener(signal, async () => {
     interrupted = true;
@@ -89,7 +89,7 @@ for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143], ["SIGHUP", 129]
 
 await warm();
 const cores = navigator.hardwareConcurrency;
-if (known === undefined) await installPrograms(stages.flat()).catch((error) => console.error(String(error)));
+if (known === undefined) await installPrograms(stages.flat()).catch(failInstall);
 const obstacle = startsHosts ? prepared() : Promise.resolve(known);
 const ends: Ended[] = [];
 for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, lanesOf(at), note));
@@ -103,9 +103,9 @@ if (flags.times) {
 if (flags.hours !== undefined) {
   console.log(`\n${stages.flat().length - ends.length} jobs wait for a later run.`);
 }
-const summary = summaryOf(ends, records || ["true", "1"].includes(Deno.env.get("CI") ?? ""));
-const further = isDefaultRun ? " --release and --long have further tests; see docs/proof.md." : "";
-console.log(`\nThe run took ${Math.round(performance.now() / 1000)} s.${further}\n${summary.text}`);
+const isStrict = records || hasInstallFailed || ["true", "1"].includes(Deno.env.get("CI") ?? "");
+const summary = summaryOf(ends, isStrict, records ? 0 : leftToRelease(names).length);
+console.log(`\nThe run took ${Math.round(performance.now() / 1000)} s.\n${summary.text}`);
 Deno.exit(summary.hasPassed ? 0 : 1);
 
 function refuse(problem: string): never {
@@ -185,12 +185,22 @@ async function prepared(): Promise<string | undefined> {
     await setup("3.4", "3.8");
     await setup("3.5", "3.9", "4.4");
     await provideSystem(undefined, true);
+  } catch (error) {
+    failInstall(error);
+    return "their packages could not be installed (see the error above)";
+  }
+  try {
     await must([Deno.execPath(), "eval", BOOT_ONE_HOST], { timeoutMs: 300_000 });
     return undefined;
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
-    return "they could not be set up (see the error above)";
+    return "the first one did not boot (see the error above)";
   }
+}
+
+function failInstall(error: unknown): void {
+  console.error(error instanceof Error ? error.message : error);
+  hasInstallFailed = true;
 }
 
 /** Records a result, unless the source has changed since the run began. */

@@ -10,6 +10,8 @@ export interface Counted {
   readonly failed: number;
   /** What each skipped test needs. A test that only needs `--long` or `--release` is not part of the run, and so not skipped. */
   readonly skipped: readonly string[];
+  /** The number of those. */
+  readonly longer: number;
 }
 
 const IGNORED = /<testcase name="([^"]*)"[^>]*>\s*<skipped/g;
@@ -24,5 +26,10 @@ export function counted(xml: string): Counted {
   );
   const failed = total("failures") + total("errors");
   const skipped = needs.filter((need) => !need.startsWith("--"));
-  return { passed: total("tests") - failed - needs.length, failed, skipped };
+  return {
+    passed: total("tests") - failed - needs.length,
+    failed,
+    skipped,
+    longer: needs.length - skipped.length,
+  };
 }

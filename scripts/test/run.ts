@@ -81,7 +81,7 @@ export async function stopAll(): Promise<void> {
 }
 
 async function runWhatCan(job: Job, only: boolean, obstacle: string | undefined): Promise<Ended> {
-  const nothing = { job, passed: 0, failed: 0, seconds: 0, figures: {}, repeat: "" };
+  const nothing = { job, passed: 0, failed: 0, longer: 0, seconds: 0, figures: {}, repeat: "" };
   if (obstacle !== undefined) {
     return { ...nothing, skipped: job.name === ONLY_LONG ? [] : [`test hosts, but ${obstacle}`] };
   }
@@ -110,7 +110,7 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   running.delete(child);
   const found = job.args[0] === "test"
     ? reportAt(`${base}.xml`)
-    : { passed: Number(success), failed: 0, skipped: [] };
+    : { passed: Number(success), failed: 0, skipped: [], longer: 0 };
   // A job can fail without a failed test: a module does not load, or the types are wrong.
   const failed = Math.max(found.failed, Number(!success));
   const repeat = commandOf(job, job.files.filter((file) => output.includes(file)));
@@ -136,7 +136,7 @@ function reportAt(path: string): Counted {
   try {
     return counted(Deno.readTextFileSync(path));
   } catch {
-    return { passed: 0, failed: 1, skipped: [] };
+    return { passed: 0, failed: 1, skipped: [], longer: 0 };
   }
 }
 
@@ -157,7 +157,9 @@ async function outputOf(child: Deno.ChildProcess, job: Job): Promise<string> {
       const lines = (rest + piece).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {
-        if (line.includes(" ... FAILED") && !stopped) console.log(`${line.trim()}\n  in: ${commandOf(job)}`);
+        if (/(^| \.\.\. )\s*FAILED \(/.test(line) && !stopped) {
+          console.log(`${line.trim()}\n  in: ${commandOf(job)}`);
+        }
         if (!/ \.\.\. (ok|ignored) \(/.test(line)) kept.push(line);
       }
     }

@@ -12,18 +12,29 @@ export interface Summary {
   readonly hasPassed: boolean;
 }
 
-/** `isStrict`: whatever was skipped counts as failed. */
-export function summaryOf(ends: readonly Ended[], isStrict: boolean): Summary {
+/** `isStrict`: whatever was skipped counts as failed. `longerFiles`: the number of files that were left to the release suite. */
+export function summaryOf(ends: readonly Ended[], isStrict: boolean, longerFiles = 0): Summary {
   const sum = (of: (end: Ended) => number): number => ends.reduce((all, end) => all + of(end), 0);
   const needs = ends.flatMap((end) => end.skipped);
   const lines: string[] = [];
+  const longer = sum((end) => end.longer);
+  if (longer + longerFiles > 0) {
+    lines.push(
+      `${longer} further tests and ${longerFiles} whole files belong to --release or --long.`,
+      "`deno test -A FILE -- --long` runs all of one file.",
+    );
+  }
   if (needs.length > 0) {
     lines.push("Skipped (a whole file counts as one):");
     for (const [need, { length }] of Map.groupBy(needs.toSorted(), (need) => need)) {
       lines.push(`${String(length).padStart(5)} ${length === 1 ? "needs" : "need"} ${need}`);
     }
-    lines.push("To run these, repeat the command as root on Debian 12. It then installs what they need.");
-    if (isStrict) lines.push("They count as failed with CI=true, --release or --long.");
+    lines.push(
+      "They run as root on a Debian 12 that can start containers. This command then installs what they need.",
+    );
+    if (isStrict) {
+      lines.push("They count as failed with CI=true, --release or --long, and after a failed installation.");
+    }
   }
   const failures = ends.filter((end) => end.failed > 0);
   if (failures.length > 0) lines.push("Failed; these commands repeat it:");
@@ -32,6 +43,8 @@ export function summaryOf(ends: readonly Ended[], isStrict: boolean): Summary {
 
   const failed = sum((end) => end.failed) + (isStrict ? needs.length : 0);
   const skipped = needs.length > 0 && !isStrict ? `, ${needs.length} skipped` : "";
-  lines.push(`${sum((end) => end.passed)} passed, ${failed} failed${skipped}`);
-  return { text: lines.join("\n"), hasPassed: failed === 0 };
+  const passed = sum((end) => end.passed), isEmpty = ends.length > 0 && passed + failed === 0;
+  if (isEmpty) lines.push("No test has run.");
+  lines.push(`${passed} passed, ${failed} failed${skipped}`);
+  return { text: lines.join("\n"), hasPassed: failed === 0 && !isEmpty };
 }

@@ -10,6 +10,7 @@ const ended = (more: Partial<Ended>): Ended => ({
   passed: 2,
   failed: 0,
   skipped: [],
+  longer: 0,
   seconds: 1,
   figures: {},
   repeat: "deno task test test/unit",
@@ -35,6 +36,7 @@ Deno.test("skipped tests are counted by their need, and fail only a strict run",
   assert.deepEqual(verdict(true, ended({})), ["2 passed, 0 failed", true]);
   assert.deepEqual(verdict(false, ended({}), partial), ["4 passed, 0 failed, 3 skipped", true]);
   assert.deepEqual(verdict(true, ended({}), partial), ["4 passed, 3 failed", false]);
+  assert.deepEqual(verdict(false, { ...partial, passed: 0 }), ["0 passed, 0 failed, 3 skipped", false]);
   assert.match(summaryOf([partial], false).text, /1 needs Linux\n +2 need root\n/);
 });
 

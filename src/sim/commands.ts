@@ -58,6 +58,12 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
       return said;
     },
     quorate_clear_remains: () => ok,
+    quorate_load_copy: (words) => {
+      const isSnapshot = words.some((word) => h.files.has(word));
+      return isSnapshot || h.volume.disk?.damage === undefined
+        ? ok
+        : failed("the copy of the data does not load");
+    },
     quorate_prove_damage: async () => {
       await w.time.sleep(w.random.int(200, 3_000));
       return (h.volume.disk?.damage?.proof ?? "none") === "none"

@@ -1,4 +1,4 @@
-# The tests before an unattended rebuild (S15); see src/plan/damage_tests.ts. They only read the member's data.
+# Tests on a copy of a member's data, before an unattended rebuild (S15; see src/plan/damage_tests.ts) and before a recovery (S19).
 
 # SERVICE NODE UNIT DIR COMMAND…: refuses unless COMMAND returns 3, for damaged data. It returns 0 for intact data.
 quorate_prove_damage() (
@@ -25,6 +25,16 @@ quorate_prove_empty_start() (
 		[ -n "$why" ] || why=$(printf '%s\n' "$said" | tail -n 1)
 	fi
 	quorate_refuse "the data is damaged, but a test start on empty data has not succeeded either: $why" "correct that on $node"
+)
+
+# SERVICE UNIT DIR COMMAND…: runs the test before a recovery. A node that restores a snapshot may never have had data.
+quorate_load_copy() (
+	service=$1 unit=$2 dir=$3
+	shift 3
+	quorate_can_isolate && quorate_scratch_network 2>/dev/null ||
+		{ quorate_warn "the data was not tested, because this host cannot run a copy in a private network"; exit 0; }
+	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+	parent=$(quorate_real_path "${dir%/*}/") && (umask 022 && mkdir -p -- "$parent") && "$@"
 )
 
 # Creates the empty folder /proc/self/fd/6/data on the disk of the data. It is deleted when this shell exits.
@@ -95,6 +105,14 @@ quorate_test_run() {
 	[ -z "$quorate_why" ] || { quorate_fail "$quorate_why"; return 3; }
 	quorate_fail "the service has exited without a sign of damage: $(grep -av '^[[:space:]]' "$quorate_test_log" | tail -n 1 | sed 's/,"stacktrace".*//')"
 }
+
+# FUNCTION ARGUMENT…: for READYFN, runs a query of the node check in the network of the test. A shell cannot enter a network, but each
+# query starts its client under a time limit.
+quorate_test_inside() (
+	quorate_exec_timeout() { exec nsenter -n -t "$quorate_test_pid" -- timeout "$@"; }
+	timeout() { nsenter -n -t "$quorate_test_pid" -- timeout "$@"; }
+	"$@"
+)
 
 # PORT: starts the unit of a preflight, and refuses unless its process listens on PORT and still runs a second later.
 quorate_preflight_listens() {

@@ -45,6 +45,8 @@ import { unsettled } from "./upgrade/interrupted.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
 import { readinessShell, zookeeperReadiness } from "./readiness/needs.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
+import { zookeeperConsequences } from "./recovery/clients.ts";
+import { zookeeperLoad } from "./recovery/load.ts";
 
 export { zookeeperPhases, zookeeperTable } from "./operations.ts";
 export { staticPhases, staticTable } from "./static/operations.ts";
@@ -179,7 +181,11 @@ export const zookeeper = definePlugin({
       upgrades: upgradesOf(name, options, nodes),
     },
     readiness: zookeeperReadiness(name, options),
-    recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },
+    recovery: {
+      survey: { ...zookeeperSurvey(options, nodes), load: zookeeperLoad(name, options) },
+      cannotRestore,
+      consequences: zookeeperConsequences,
+    },
     runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, boundAsFound(options, seen)) },
   })),
 });

@@ -68,7 +68,7 @@ const {
   endUpgrade,       // records that the new version works (`works`)
   settleVersion,    // keeps the version that runs (`works`), or installs it again (`take-back`)
 
-  upload,           // copies the snapshot to the node (`put-snapshot`)
+  upload,           // copies the snapshot to the node, and tests it (`put-snapshot`, `load`)
   fenceAll,         // fences every reachable node, the others first (`fence`)
   prepareData,      // builds the data of the new cluster beside the old data (`ready`)
   activate,         // puts the new data in place (`succeed`)

@@ -21,6 +21,9 @@ import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
+import load from "./recovery/load.sh" with { type: "text" };
+import sessions from "./recovery/sessions.sh" with { type: "text" };
+import fallback from "./recovery/snapshot_fallback.sh" with { type: "text" };
 
 export const zookeeperShell: string = [
   checkShell,
@@ -36,6 +39,9 @@ export const zookeeperShell: string = [
   ownLine,
   txnLog,
   again,
+  fallback,
+  load,
+  sessions,
   upgrade,
 ].join("\n");
 

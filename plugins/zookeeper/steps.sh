@@ -245,8 +245,8 @@ zk_reads() (
 	groups=$(sed -n 's/^Groups:[[:space:]]*//p' "/proc/$1/status" | tr -s '[:space:]' , | sed 's/,$//')
 	rights="--reuid $(stat -c %u "/proc/$1") --regid $(stat -c %g "/proc/$1")"
 	if [ -n "$groups" ]; then rights="$rights --groups $groups"; else rights="$rights --clear-groups"; fi
-	! setpriv $rights true 2>/dev/null || setpriv $rights test -r "$2" ||
-		runuser -u "$(stat -c %U "/proc/$1")" -- test -r "$2" 2>/dev/null
+	! setpriv $rights true 2>/dev/null || setpriv $rights sh -c 'test -r "$0"' "$2" ||
+		runuser -u "$(stat -c %U "/proc/$1")" -- sh -c 'test -r "$0"' "$2" 2>/dev/null
 )
 
 # CLASSPATH WHERE: Netty is there.
@@ -484,8 +484,8 @@ zk_remove() {
 	zk_left=$(zk_role "$2") && [ -z "$zk_left" ] || zk_complain
 }
 
-# DIR FILE: the newest snapshot and the logs since, which together are the data as of now: ZooKeeper replays them. With them
-# goes what the ensemble is now, for whoever looks at the file.
+# DIR FILE: packs the two newest snapshots, the logs since, and a description of the ensemble. A running server never reads its newest
+# snapshot, which may therefore be damaged; ZooKeeper then loads the one before it.
 zk_backup() (
 	zk_record || { quorate_fail "the server here serves no read"; exit; }
 	umask 077
@@ -495,6 +495,8 @@ zk_backup() (
 		printf '%s\n' "$zk_text" | zk_lines
 	} >"${2%/*}/quorate-snapshot" || exit
 	quorate_check_links "$1/version-2" && quorate_check_links "${quorate_log_dir:-$1}/version-2" && needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
+	older=$(zk_needed . 1) || exit
+	case $older in */snapshot.*) needed=$(printf '%s\n' "$needed" "$older" | sort -u) ;; esac
 	# 1: a log grew meanwhile. The default format depends on how tar was built.
 	tar --format=gnu -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
 		-C "$logs" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null

@@ -2,7 +2,10 @@
 
 # JAVA CLASSPATH JVM DAMAGE: 3 if ZooKeeper finds a copy of the data damaged.
 zk_test_data() {
-	quorate_test_copy zk_data_files 65536 || return
+	zk_with_fallback zk_test_data_once "$@"
+}
+zk_test_data_once() {
+	zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 || return
 	# Any number will do as the id of a server that is alone.
 	! grep -qsxE '[0-9]+[[:space:]]*' /proc/self/fd/6/data/myid && [ -e /proc/self/fd/6/data/myid ] || echo 1 >/proc/self/fd/6/data/myid
 	zk_test_run "$@"
@@ -10,7 +13,7 @@ zk_test_data() {
 
 # Prints the files that ZooKeeper reads at its start, for quorate_test_copy.
 zk_data_files() (
-	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir") || exit
+	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir" "${zk_rejected-}") || exit
 	case $needed in *snapshot.*) ;; *) needed="$needed $(cd -- "$dir/version-2" && zk_newest snapshot | sed 's|^|version-2/|;q')" ;; esac
 	printf '. %s\n' "$dir/myid"
 	for file in $needed version-2/currentEpoch version-2/acceptedEpoch version-2/currentEpoch.tmp; do
@@ -18,12 +21,19 @@ zk_data_files() (
 	done
 )
 
-# JAVA CLASSPATH JVM DAMAGE: runs ZooKeeper in the folder of a test. It logs to standard output, whichever library it logs with, and
-# takes znodes of any plausible size.
+# JAVA CLASSPATH JVM DAMAGE: ZooKeeper loads the folder of a test, with znodes of any plausible size.
 zk_test_run() {
+	zk_test_start zk_test_listens "$1" "$2" "$3 -Djute.maxbuffer=49999999" "$4"
+}
+
+# READYFN JAVA CLASSPATH JVM DAMAGE: as quorate_test_run; 4 if ZooKeeper rejects the snapshot. It logs to standard output, whichever
+# library it logs with.
+zk_test_start() {
+	zk_is_ready=$1
+	shift
 	zk_test=/proc/self/fd/6/data
 	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd standaloneEnabled=false admin.enableServer=false \
-		extendedTypesEnabled=true clientPort=2181 server.1=127.0.0.1:2888:3888 >"$zk_test/zoo.cfg" &&
+		extendedTypesEnabled=true clientPort=2181 server.1=127.0.0.1:2888:3888 >>"$zk_test/zoo.cfg" &&
 		printf 'log4j.%s\n' rootLogger=WARN,out appender.out=org.apache.log4j.ConsoleAppender \
 			appender.out.layout=org.apache.log4j.SimpleLayout >"$zk_test/log4j.properties" &&
 		printf '%s\n' '<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender">' \
@@ -32,9 +42,11 @@ zk_test_run() {
 	# shellcheck disable=SC2086
 	zk_java_user "$1" "$2" $3
 	# shellcheck disable=SC2086
-	quorate_test_run zk_test_listens 'exiting abnormally' "$4" "$1" $3 -Djute.maxbuffer=49999999 -Dorg.slf4j.simpleLogger.logFile=System.out \
+	quorate_test_run "$zk_is_ready" 'exiting abnormally' "$4" "$1" $3 -Dorg.slf4j.simpleLogger.logFile=System.out \
 		-Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dlog4j.configuration=file:/proc/self/cwd/log4j.properties \
 		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
+	zk_outcome=$?
+	case $zk_outcome/${quorate_why-} in 3/*'valid snapshots'*) return 4 ;; *) return "$zk_outcome" ;; esac
 }
 
 # PID: a server opens its election port when it has loaded its data.

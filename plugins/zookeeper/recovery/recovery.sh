@@ -14,10 +14,13 @@ zk_whole() {
 	[ "$(case $1 in *.gz) gzip -dc -- "$1" 2>/dev/null | tail -c 5 ;; *) tail -c 5 -- "$1" ;; esac | od -An -v -tx1 | tr -d ' \n')" = 000000012f ]
 }
 
-# The newest whole snapshot in the working directory. 1: there is none.
+# [SKIP]: the newest whole snapshot in the working directory, after so many others. 1: there is none.
 zk_snapshot() {
+	zk_skip=${1:-0}
 	for file in $(zk_newest snapshot); do
-		zk_whole "$file" && printf '%s\n' "$file" && return
+		zk_whole "$file" || continue
+		[ "$zk_skip" -gt 0 ] || { printf '%s\n' "$file"; return; }
+		zk_skip=$((zk_skip - 1))
 	done
 	return 1
 }
@@ -31,11 +34,11 @@ zk_logs_of() {
 	done
 }
 
-# DIR: the newest whole snapshot, and the logs since, which ZooKeeper replays; paths in DIR, or in that of its logs.
+# DIR [SKIP]: that snapshot, and the logs since, which ZooKeeper replays; paths in DIR, or in that of its logs.
 zk_needed() (
 	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit
 	newest=-1
-	if file=$(zk_snapshot); then
+	if file=$(zk_snapshot "${2-}"); then
 		newest=$(zk_zxid "$file")
 		printf 'version-2/%s\n' "$file"
 	fi
@@ -92,31 +95,41 @@ zk_answers() {
 
 # SERVICE UNIT DIR CONFIG JAVA CLASSPATH JVM SPEC TOKEN KNOWN KEY=VALUE…: beside the data of this server lies then, ready to
 # take its place, all that ZooKeeper finds in it, as an ensemble of this server alone, with a name and an id of its own. The
-# data itself is only read.
+# data itself is only read. zk_age_ms is set if the data may be behind; see sessions.sh.
 zk_ready_disk() (
+	zk_update_age "$3"
+	zk_with_fallback zk_ready_disk_once "$@"
+)
+zk_ready_disk_once() (
 	dir=$(quorate_real_path "$3") && quorate_check_links "${quorate_log_dir:-$dir}" || exit
 	zk_replay_empty "$2" "$dir" || exit
 	zk_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
-	logs=$(zk_logs_of "$dir") || exit
-	for file in $(zk_needed "$dir") version-2/currentEpoch version-2/acceptedEpoch; do
+	zk_next_snapshot "$dir" && logs=$(zk_logs_of "$dir") || exit
+	for file in $(zk_needed "$dir" "$zk_rejected") version-2/currentEpoch version-2/acceptedEpoch; do
 		case $file in version-2/log.*) file=$logs/$file ;; *) file=$dir/$file ;; esac
 		[ -e "$file" ] || continue
 		quorate_real_path "$file" read >/dev/null || exit
 		why=$(quorate_copy "$file" "$replay/version-2/${file##*/}" 2>&1) ||
 			{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	done
-	zk_cut_at_gap "$replay" && zk_ready "$@"
+	zk_cut_at_gap "$replay" && end=$(quorate_log_dir='' && zk_log_end "$replay") || exit
+	# The replay may have exited for another reason than its snapshot, and an older one must not lose more than was confirmed.
+	[ "${end#* }" -ge "${zk_confirmed:-${zk_bridged:-0}}" ] ||
+		{ quorate_fail "the copy of the data ends before the zxid that was confirmed"; exit; }
+	zk_ready "$@"
 )
 
 # FILE, then the same words: the same from a snapshot.
 zk_ready_snapshot() (
+	zk_age_ms=${zk_age_ms:-0}
+	zk_with_fallback zk_ready_snapshot_once "$@" && rm -f -- "$1"
+)
+zk_ready_snapshot_once() (
 	file=$1
 	shift
-	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" || exit
-	why=$(tar -xzf "$file" -C "$replay" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
-	# Debian's myid is a link, and a backup has it as one.
-	rm -f -- "$replay/myid" && quorate_reclaim "$replay" || exit
-	zk_expires=yes && zk_ready "$@" && rm -f -- "$file"
+	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" && zk_unpack "$file" "$replay" || exit
+	zk_update_age "$replay"
+	zk_ready "$@"
 )
 
 # UNIT DIR: creates quorate_next as the private directory /proc/self/fd/6, and sets replay to an empty folder in it.
@@ -152,7 +165,9 @@ zk_ready() {
 	zk_replay "$@"
 	zk_replayed=$?
 	rm -rf -- "$zk_secrets"
-	zk_replay_stop "$unit" && [ "$zk_replayed" = 0 ] && quorate_reclaim "$replay" || return
+	zk_replay_stop "$unit" || return
+	[ "$zk_replayed" = 0 ] || return "$zk_replayed"
+	quorate_reclaim "$replay" || return
 	printf '%s\n' "$zk_id" >"$zk_next_dir/myid" && printf '%s\n' "$token" >"$zk_next_dir/quorate-ensemble" &&
 		printf '%s\n' "$zk_list" "$(zk_with_wildcard "$zk_id" "$(zk_wildcard_of "$config")" "server.$zk_id=$spec")" "$@" >"$zk_next_dir/quorate-begin" &&
 		mv -- "$replay/version-2" "$zk_next_dir/" && rm -rf --one-file-system -- "$replay" &&
@@ -174,29 +189,8 @@ zk_replay() {
 	zk_replaying=yes
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
-	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd reconfigEnabled=true standaloneEnabled=false \
-		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr dynamicConfigFile=/proc/self/cwd/zoo.cfg.dynamic \
-		${zk_algorithm:+"DigestAuthenticationProvider.digestAlg=$zk_algorithm"} >"$replay/zoo.cfg" &&
-		printf '%s\n' "$zk_at" | sed -E 's/^.*:([0-9]+:[0-9]+:participant;).*:/server.1=127.83.79.83:\1127.83.79.83:/' >"$replay/zoo.cfg.dynamic" &&
-		echo 1 >"$replay/myid" && zk_java_user "$java" "$classes" $jvm && quorate_give "$replay" || return
-	# A super user of the replay alone: whom the members know may be written down where only they can use it.
-	# With SELinux, systemd may read its variables in /var/lib, but not beside data in /data or /srv.
-	zk_who=$(zk_new_super) && mkdir -p -- "$zk_secrets" && zk_super_env "$zk_secrets" "$zk_who" &&
-		printf 'digest %s\n' "$zk_who" | quorate_replace "$zk_secrets/super" 600 || return
-	# shellcheck disable=SC2086
-	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$zk_secrets/java.env" \
-		-p WorkingDirectory="$quorate_next/replay" $quorate_become "$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg || return
-	zk_run=$(sv_value "$systemd_replay" InvocationID)
-	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$zk_secrets/super" && zk_host=127.83.79.83 || return
-	until zk_record; do
-		[ "$(sv_state "$systemd_replay")" = active ] || {
-			sv_logs "$systemd_replay" "$zk_run" >&2
-			quorate_fail "ZooKeeper cannot replay its data"
-			return
-		}
-		sleep 0.5
-	done
-	[ -z "${zk_expires-}" ] || zk_await_expiry
+	zk_replay_start || return
+	[ -z "${zk_age_ms-}" ] || zk_end_sessions "$zk_age_ms" || return
 	zk_given=$(zk_given_id)
 	zk_verb=create zk_acl=world:anyone:r
 	[ -z "$zk_given" ] || zk_verb='set' zk_acl=''
@@ -219,13 +213,30 @@ zk_replay() {
 	zk_list=${zk_text##*version=} zk_list=${zk_list%%[!0-9a-f]*}
 }
 
-# Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
-# session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.
-zk_await_expiry() {
-	zk_until=$(($(date +%s) + 300))
-	until zk_word "$zk_host" "$zk_port" mntr 2>/dev/null | grep -qE '^zk_global_sessions[[:blank:]]+0$'; do
-		[ "$(date +%s)" -lt "$zk_until" ] && [ "$(sv_state "$systemd_replay")" = active ] ||
-			{ echo "some sessions of the snapshot have not expired: restart the clients"; return; }
+# Starts the replay, and waits until it serves. 4: ZooKeeper has exited. Its snapshots are not compressed, for zk_expired_sessions.
+zk_replay_start() {
+	rm -f -- "$replay"/zoo.cfg*
+	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd reconfigEnabled=true standaloneEnabled=false \
+		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr dynamicConfigFile=/proc/self/cwd/zoo.cfg.dynamic \
+		${zk_algorithm:+"DigestAuthenticationProvider.digestAlg=$zk_algorithm"} >"$replay/zoo.cfg" &&
+		printf '%s\n' "$zk_at" | sed -E 's/^.*:([0-9]+:[0-9]+:participant;).*:/server.1=127.83.79.83:\1127.83.79.83:/' >"$replay/zoo.cfg.dynamic" &&
+		echo 1 >"$replay/myid" && zk_java_user "$java" "$classes" $jvm && quorate_give "$replay" || return
+	# A super user of the replay alone: whom the members know may be written down where only they can use it.
+	# With SELinux, systemd may read its variables in /var/lib, but not beside data in /data or /srv.
+	zk_who=$(zk_new_super) && mkdir -p -- "$zk_secrets" && zk_super_env "$zk_secrets" "$zk_who" &&
+		printf 'digest %s\n' "$zk_who" | quorate_replace "$zk_secrets/super" 600 || return
+	# shellcheck disable=SC2086
+	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$zk_secrets/java.env" \
+		-p WorkingDirectory="$quorate_next/replay" $quorate_become "$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false \
+		-Dzookeeper.snapshot.compression.method= -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg || return
+	zk_run=$(sv_value "$systemd_replay" InvocationID)
+	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$zk_secrets/super" && zk_host=127.83.79.83 || return
+	until zk_record; do
+		[ "$(sv_state "$systemd_replay")" = active ] || {
+			sv_logs "$systemd_replay" "$zk_run" >&2
+			quorate_fail "ZooKeeper cannot replay its data"
+			return 4
+		}
 		sleep 0.5
 	done
 }

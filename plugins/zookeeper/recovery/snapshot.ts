@@ -1,5 +1,5 @@
 /**
- * What a snapshot of an ensemble holds (`zk_backup`): a tar file of the newest snapshot and the logs since, and of what the
+ * What a snapshot of an ensemble holds (`zk_backup`): a tar file of the newest snapshots and the logs since, and of what the
  * ensemble was then. It is read without ZooKeeper.
  *
  * @module
@@ -31,8 +31,9 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     const why = error instanceof Error ? error.message : String(error);
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
   }
-  if (found.damage !== undefined) return { ...none, damage: found.damage };
-  if (found.trees === 0) return { ...none, damage: "it holds no ZooKeeper snapshot file (snapshot.*)" };
+  if (found.trees === 0) {
+    return { ...none, damage: found.damage ?? "it holds no ZooKeeper snapshot file (snapshot.*)" };
+  }
   const members = readEnsemble(found.about, 0, () => true)?.members;
   const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(found.about)?.[1];
   return {
@@ -64,6 +65,7 @@ async function see({ name, size, content }: TarEntry, found: Found): Promise<voi
     const { magic, seal } = method === "gz" ? await endsOfGzip(content) : await endsOf(content, size);
     if (magic !== (method === "snappy" ? "\x82SNA" : "ZKSN") || seal !== SEAL) {
       found.damage ??= `${name} in the archive is incomplete`;
+      return;
     }
     found.trees++;
     found.last = later(found.last, BigInt(`0x${digits}`));

@@ -11,6 +11,7 @@ import {
   type Changes,
   type Command,
   type HostNode,
+  loadSnapshot,
   prepareNewCluster,
   putSnapshot,
   sh,
@@ -24,6 +25,7 @@ import { startCommand } from "../shared_steps.ts";
 import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
 import { detailsOf } from "../details.ts";
+import { loadCommand } from "./load.ts";
 
 /** What `zk_ready` takes. */
 const readyWords = (
@@ -56,6 +58,10 @@ function settingsOn(n: HostNode, { options, seen }: Context): Readonly<Record<st
 const superUser = (c: Context): Command =>
   c.options.auth === undefined ? superWord(c) : sh`zk_own=${c.options.auth} && ${superWord(c)}`;
 
+/** Data that may be behind loses the sessions that would have expired since. */
+const ageWord = ({ behind }: Changes["recover" | "restore"]): Command =>
+  behind === undefined ? sh`` : sh`zk_age_ms=${Math.ceil(behind.ageMs)} && `;
+
 /** The service's own steps of `recover` and `restore`. */
 export const newEnsemble = (f: ChangeOf<"recover" | "restore">, c: Context) => ({
   whose: f.memberId ?? "none",
@@ -65,11 +71,14 @@ export const newEnsemble = (f: ChangeOf<"recover" | "restore">, c: Context) => (
 });
 
 function fromDisk(f: Changes["recover"], c: Context) {
-  const { node: n, token } = f;
+  const { node: n, token, loadedEnd } = f;
+  const confirmed = loadedEnd === undefined ? sh`` : sh`zk_confirmed=${`${loadedEnd.index}`} && `;
   return [
     prepareNewCluster(
       n,
-      sh`${superUser(c)} && zk_ready_disk ${readyWords(n, token, c, settingsOn(n, c))}`,
+      sh`${ageWord(f)}${confirmed}${superUser(c)} && zk_ready_disk ${
+        readyWords(n, token, c, settingsOn(n, c))
+      }`,
       `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
     ),
   ];
@@ -87,9 +96,10 @@ function fromSnapshot(f: Changes["restore"], c: Context) {
   const words = readyWords(n, token, c, fresh ? firstSettings(keepingExpiring(o, c.seen)) : settingsOn(n, c));
   return [
     putSnapshot(n, snapshot, file),
+    loadSnapshot(n, loadCommand(c.service, o, file)),
     prepareNewCluster(
       n,
-      sh`${superUser(c)} && zk_ready_snapshot ${file} ${words}`,
+      sh`${ageWord(f)}${superUser(c)} && zk_ready_snapshot ${file} ${words}`,
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
       snapshot,
     ),

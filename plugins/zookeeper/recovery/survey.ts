@@ -28,6 +28,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
       [
         'ask log 0 zk_log_end "$dir" &',
         'ask gap 0 zk_log_gap "$dir" &',
+        'ask age 0 zk_log_age "$dir"',
         `ask list 0 zk_list_of ${quote(o.config)}`,
         'ask myid 0 cat -- "$dir/myid"',
         `ask node 0 echo ${quote(node.name)}`,
@@ -36,7 +37,8 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
-      ...gapOf(asks.gap) ?? logOf(asks.log),
+      // The time of a log file says nothing about the last write before a gap.
+      ...gapOf(asks.gap) ?? { ...logOf(asks.log), ...ageOf(asks.age) },
       ...membersOf(asks, o, nodes),
       ready: readyIn(asks.ready),
       answering: answeringHosts(asks, silent, ports),
@@ -53,6 +55,11 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revisi
     log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` },
     revision: index,
   };
+}
+
+function ageOf(asked: Asked | undefined): Pick<Surveyed, "ageMs"> {
+  const seconds = /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
+  return seconds === undefined ? {} : { ageMs: Math.max(1, Number(seconds) * 1_000) };
 }
 
 /** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */

@@ -5,17 +5,25 @@
 # record, because the file is allocated ahead. ZooKeeper takes the first record without a length or a `B` for the end of the file,
 # whatever follows it, and continues with the next file (FileTxnLog.FileTxnIterator).
 
-# FILE: prints the offset at which the intact records end, and the zxid of the last one as hexadecimal digits, if there is one.
+# FILE [FROM THROUGH]: prints the offset at which the intact records end, and the zxid of the last one as hexadecimal digits, if there is one.
+# With the two zxids, the records after FROM must be consecutive and must not skip THROUGH; the first that is not is printed too. A
+# follower that has received a snapshot from its leader continues its log without the transactions in between.
 zk_log_scan() {
-	od -An -v -tx8 --endian=big -w4096 -- "$1" | tr -d ' ' | awk '
+	od -An -v -tx8 --endian=big -w4096 -- "$1" | tr -d ' ' | awk -v before="${3:+$(printf x%016x "$2")}" -v through="$(printf x%016x "${3:-0}")" '
 	function number(digits,  at, sum) {
 		for (at = 1; at <= 8; at++) sum = sum * 16 + index("123456789abcdef", substr(digits, at, 1))
 		return sum
 	}
+	# The x makes awk compare zxids as text.
+	function follows(id,  counter) {
+		counter = number(substr(id, 10))
+		if (substr(id, 1, 9) == substr(before, 1, 9)) return counter == number(substr(before, 10)) + 1
+		return counter <= 1 && !(before < through && through < id && number(substr(through, 10)))
+	}
 	# Positions count hexadecimal digits. The text in `held` begins at `base`.
 	BEGIN { intact = want = 32 }
 	# In mawk %d ends at 32 bits.
-	END { printf "%.0f %s\n", intact / 2, zxid }
+	END { printf "%.0f %s\n", intact / 2, stray == "" ? zxid : substr(before, 2) " " stray }
 	{
 		held = held $0
 		end = base + length(held)
@@ -23,6 +31,10 @@ zk_log_scan() {
 			if (size) {
 				if (substr(held, want - base + 1, 2) != "42") exit
 				zxid = substr(head, 49, 16)
+				if (before != "" && "x" zxid > before) {
+					if (!follows("x" zxid)) { stray = zxid; exit }
+					before = "x" zxid
+				}
 				intact = want += 2
 				size = 0
 			} else {
@@ -46,7 +58,7 @@ zk_last_record_after() {
 }
 
 # DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
-# the offset there, the last zxid before the gap, and one after it. 1: there is no gap.
+# the offset there, the last zxid before the gap, and one after it. 1: there is no gap. For zk_bridged, see zk_next_snapshot.
 zk_log_gap() (
 	logs=$(zk_logs_of "$1") && needed=$(zk_needed "$1") || exit 2
 	last=$(zk_zxid "$(printf '%s\n' "$needed" | grep /snapshot)") || last=-1
@@ -58,9 +70,10 @@ zk_log_gap() (
 			exit
 		fi
 		# shellcheck disable=SC2046
-		set -- $(zk_log_scan "$logs/$file")
+		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
-		later=$(zk_last_record_after "$logs/$file" "$1") && [ "$((0x$later))" -gt "$last" ] || continue
+		later=${3:-$(zk_last_record_after "$logs/$file" "$1")}
+		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
 		echo "${file#*/} $1 $last $((0x$later))"
 		exit
 	done

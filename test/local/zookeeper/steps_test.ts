@@ -347,7 +347,7 @@ Deno.test("nothing is staged on a unit that systemd makes of an init script, nor
   assert.match((await stage()).err, /systemd does not say where zk\.service comes from/);
 });
 
-Deno.test("a backup is the newest snapshot and the logs since, the one that it was taken in among them; one that is being written is none", async () => {
+Deno.test("a backup is the two newest snapshots and the logs since, the one that it was taken in among them; one that is being written is none", async () => {
   await using host = new Host();
   const sealed = Uint8Array.of(1, 2, 0, 0, 0, 1, 47);
   for (const file of ["log.1", "log.1a0", "log.205", "log.300", "log.x"]) {
@@ -363,7 +363,7 @@ Deno.test("a backup is the newest snapshot and the logs since, the one that it w
   const { out } = await host.sh("tar -tzf out.tgz | sort");
   assert.equal(
     out,
-    "myid\nquorate-snapshot\nversion-2/log.1a0\nversion-2/log.205\nversion-2/log.300\nversion-2/snapshot.200\n",
+    "myid\nquorate-snapshot\nversion-2/log.1\nversion-2/log.1a0\nversion-2/log.205\nversion-2/log.300\nversion-2/snapshot.0\nversion-2/snapshot.200\n",
   );
 });
 
@@ -391,7 +391,10 @@ Deno.test("a compressed snapshot counts if it is complete, and the backup made o
   const torn = String
     .raw`head -c 14 snapshot.200.gz >snapshot.201.gz; printf '\202SNAPPY' >snapshot.202.snappy`;
   assert.equal(await backup(torn), "version-2/snapshot.200.gz\n");
-  assert.equal(await backup(`printf '${seal}' >>snapshot.202.snappy`), "version-2/snapshot.202.snappy\n");
+  assert.equal(
+    await backup(`printf '${seal}' >>snapshot.202.snappy`),
+    "version-2/snapshot.200.gz\nversion-2/snapshot.202.snappy\n",
+  );
 });
 
 Deno.test("a local session counts only if the write before its questions was answered", async () => {

@@ -133,3 +133,38 @@ Deno.test("recover is refused on a release on which it has not been verified", (
     "S22",
   ]);
 });
+
+Deno.test("after a fallback to an older snapshot, the log counts only as far as it is consecutive", async () => {
+  for (
+    const [records, last] of [
+      [[record(1), record(2), record(3), record(1, 2)], 0x2_00000001n],
+      [[record(1), record(4)], 0x1_00000001n],
+      [[record(1), record(2), record(1, 2)], 0x1_00000002n],
+    ] as const
+  ) {
+    await using host = hostWith({ "snapshot.100000000": SNAPSHOT, "log.100000001": log(...records) });
+    const data = host.path("data");
+    const { out } = await run(
+      host,
+      `zk_bridged=${0x1_00000003n}; zk_cut_at_gap ${data} && zk_log_end ${data}`,
+    );
+    assert.equal(out, `${last >> 32n} ${last}\n`);
+  }
+});
+
+Deno.test("sessions end if their timeout is at most the age of the data, and all do if the age is unknown", async () => {
+  const session = (id: number, timeout: number) => [255, ...zeros(6), id, 0, 0, timeout >> 8, timeout & 255];
+  const snapshot = [
+    ...ascii("ZKSN"),
+    ...zeros(15),
+    2,
+    ...session(1, 4_000),
+    ...session(2, 40_000),
+    ...zeros(24),
+  ];
+  await using host = hostWith({ "snapshot.1": Uint8Array.from(snapshot) });
+  for (const [age, ended] of [[3_999, []], [4_000, [1]], [0, [1, 2]]] as const) {
+    const { out } = await run(host, `zk_expired_sessions ${host.path("data/version-2/snapshot.1")} ${age}`);
+    assert.equal(out, ended.map((id) => `255 0 0 0 0 0 0 ${id}\n`).join(""));
+  }
+});

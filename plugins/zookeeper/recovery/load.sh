@@ -1,0 +1,76 @@
+# Lets ZooKeeper load a copy of the data before a recovery stops anything; see load.ts.
+
+# JAVA CLASSPATH JVM DAMAGE CONFIG AUTH [BACKUP]: prints the last zxid that ZooKeeper finds in the node's data, or in a backup.
+zk_load() {
+	[ -z "$6" ] || quorate_read "$6" 2>/dev/null | grep -q '. .' ||
+		{ quorate_fail "cannot read $6, the credentials for changing members: copy that file from a member"; return; }
+	zk_can_run "$1" "$2" && zk_with_fallback zk_load_once "$@"
+}
+
+# The same arguments: one try of zk_with_fallback.
+zk_load_once() {
+	zk_copy=/proc/self/fd/6/data
+	if [ $# -gt 6 ]; then
+		quorate_test_folder && zk_unpack "$7" "$zk_copy" || return
+	else
+		zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 && zk_cut_at_gap "$zk_copy" || return
+	fi
+	echo 1 >"$zk_copy/myid" && zk_server_login "$3" && zk_client_settings "$5" || return
+	zk_test_start zk_answers_client "$1" "$2" "$3 $zk_login_flags" "$4" || {
+		zk_outcome=$?
+		# Without a logging library, ZooKeeper does not say why it exits.
+		! grep -qs NOP -- "$quorate_test_log" || return 4
+		return "$zk_outcome"
+	}
+	[ -z "$zk_refusal" ] || { quorate_fail "ZooKeeper has loaded a copy of the data, but Quorate cannot read from it: $zk_refusal"; return; }
+	# A new leader writes a snapshot, and names it after the last transaction that it has loaded (ZooKeeperServer.loadData).
+	quorate_reclaim "$zk_copy" && cd -- "$zk_copy/version-2" && zk_last=$(zk_zxid "$(zk_newest snapshot | head -n 1)") || return
+	printf 'ZooKeeper serves the copy at zxid 0x%x\n' "$zk_last"
+}
+
+# JVM: sets zk_login_flags. The file with the server's users may be named only by its unit or its start script. A wrong password is
+# rejected also where no login is required.
+zk_server_login() {
+	zk_login_flags='-Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false'
+	zk_by_login || return 0
+	zk_users=$({
+		printf '%s\n' "$1"
+		for zk_pid in $(quorate_pids java "$unit" "$dir"); do tr '\000' '\n' <"/proc/$zk_pid/cmdline"; done
+		sv_show 5 "$unit" ExecStart Environment
+	} 2>/dev/null | grep -oE -e "-Djava\.security\.auth\.login\.config=/[^ \"';]+" | head -n 1)
+	[ -z "$zk_users" ] || { zk_login_flags="$zk_login_flags -Dzookeeper.fips-mode=false $zk_users" && return; }
+	quorate_warn "the login was not tested, because neither options.jvm nor $unit names the server's JAAS file"
+	zk_by_login() { false; }
+}
+
+# CONFIG: gives the copy the settings that decide which clients are admitted, and sets zk_port.
+zk_client_settings() {
+	zk_port=2181 zk_keys=fips-mode
+	! zk_by_login || zk_keys="$zk_keys|authProvider\\."
+	if zk_by_tls && grep -qs '^[[:blank:]]*ssl\.trustStore\.location' -- "$1"; then
+		zk_port=2281 zk_keys="$zk_keys|ssl\\."
+	elif zk_by_tls; then
+		quorate_warn "TLS for clients was not tested, because $1 does not configure it yet"
+		zk_replaying=yes
+		return 0
+	fi
+	{
+		[ ! -e "$1" ] || quorate_read "$1" | grep -E "^[[:blank:]]*($zk_keys)"
+		# The certificate does not name the loopback address.
+		[ "$zk_port" = 2181 ] || printf '%s\n' secureClientPort=2281 ssl.hostnameVerification=false ssl.clientHostnameVerification=false \
+			serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+	} >"$zk_copy/zoo.cfg"
+}
+
+# PID: succeeds when the copy serves. Sets zk_refusal if it does not answer the session of a node check.
+zk_answers_client() {
+	quorate_listens "$1" '' 2888 && (zk_replaying=yes && quorate_test_inside zk_word 127.0.0.1 2181 srvr) | grep -q '^Mode: leader' || return
+	for _ in 1 2 3 4 5; do
+		# The second answer has the number of its request, a zxid, and no error.
+		zk_refusal=$({
+			quorate_test_inside zk_session 127.0.0.1 "$zk_port" | od -An -v -tx1 | tr -d '\n' | grep -qE ' 00 00 00 02( ..){8}( 00){4}'
+		} 2>&1) && zk_refusal='' && return
+		sleep 1
+	done
+	zk_refusal=${zk_refusal:-it gave no answer to a read}
+}

@@ -1,0 +1,56 @@
+# Ends the sessions that would have expired since the data was current. A server gives every stored session a new timeout at its start.
+# Its client could then resume it, and would hold locks and caches again that it had lost: no watch reports data that went back.
+
+# DIR: prints the seconds since the last write to a log. A server writes snapshots also when it only restarts.
+zk_log_age() (
+	cd -- "$(zk_logs_of "$1")/version-2" && zk_file_age "$(zk_newest log | head -n 1)"
+)
+
+# DIR: raises zk_age_ms to the age of the logs there. The operator may have taken long to confirm, and a backup file may have been copied.
+zk_update_age() {
+	[ "${zk_age_ms:-0}" != 0 ] || return 0
+	zk_age_seconds=$(zk_log_age "$1" 2>/dev/null) || { zk_age_ms=0 && return; }
+	zk_age_ms=$((zk_age_seconds * 1000 > zk_age_ms ? zk_age_seconds * 1000 : zk_age_ms))
+}
+
+# SNAPSHOT AGE: prints the ids of the sessions whose timeout is at most AGE milliseconds, as eight decimal bytes each. With the unknown
+# age 0, it prints all. A snapshot has a header of 16 bytes, the number of sessions (4), and for each its id (8) and its timeout (4).
+zk_expired_sessions() (
+	[ "$(head -c 4 -- "$1")" = ZKSN ] && count=$(od -An -j 16 -N 4 -tu4 --endian=big -- "$1") ||
+		{ quorate_fail "cannot read the sessions in ${1##*/}"; exit; }
+	od -An -v -j 20 -N $((count * 12)) -w12 -tu1 -- "$1" |
+		awk -v age="$2" 'NF == 12 && (age == 0 || (($9 * 256 + $10) * 256 + $11) * 256 + $12 <= age) { print $1, $2, $3, $4, $5, $6, $7, $8 }'
+)
+
+# ZXID: prints a log (see txn_log.sh) that begins at ZXID, and closes the sessions on standard input. Such a transaction is a header
+# with the type -11. The checksum is Adler-32.
+zk_closing_log() {
+	printf 'ZKLG\0\0\0\002\0\0\0\0\0\0\0\0'
+	# shellcheck disable=SC2059
+	awk -v epoch=$(($1 >> 32)) -v counter=$(($1 & 0xffffffff)) -v now="$(date +%s)000" '
+	function bytes(value, count,  text) {
+		for (; count--; value = int(value / 256)) text = " " value % 256 text
+		return text
+	}
+	{
+		$0 = $0 bytes(0, 4) bytes(epoch, 4) bytes(counter++, 4) bytes(now, 8) " 255 255 255 245"
+		low = 1; high = 0
+		for (i = 1; i <= NF; i++) high = (high + (low += $i)) % 65521
+		$0 = bytes(high, 6) bytes(low, 2) bytes(NF, 4) " " $0 " 66"
+		for (i = 1; i <= NF; i++) printf "\\%03o", $i
+		print ""
+	}' | while read -r zk_escaped; do printf "$zk_escaped"; done
+}
+
+# AGE: closes those sessions in the running replay. ZooKeeper has no command for that, so the replay restarts with a log that does it.
+# The snapshot that it writes at each start shows which sessions it has.
+zk_end_sessions() {
+	for _ in 1 2 3 4; do
+		zk_sessions=$(cd -- "$replay/version-2" && zk_expired_sessions "$(zk_newest snapshot | grep -m 1 -v '\..*\.')" "$1") || return
+		[ -n "$zk_sessions" ] || return 0
+		zk_replay_stop "$unit" && quorate_reclaim "$replay" && zk_first=$(quorate_log_dir='' && zk_log_end "$replay") || return
+		zk_first=$((${zk_first#* } + 1))
+		printf '%s\n' "$zk_sessions" | zk_closing_log "$zk_first" >"$replay/version-2/log.$(printf %x "$zk_first")" && zk_replay_start || return 1
+	done
+	quorate_fail "ZooKeeper has not closed the sessions that have expired"
+}

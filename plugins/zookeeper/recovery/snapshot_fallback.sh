@@ -1,0 +1,37 @@
+# Only ZooKeeper knows whether a snapshot is valid. It verifies the checksum, and falls back through up to 100 older snapshots
+# (FileSnap.deserialize). A copy gets them one at a time, each with all logs since. So a disk that was never purged needs no room for
+# its whole history, and Quorate knows which snapshot was loaded: ZooKeeper does not check that the logs since are complete.
+
+# COMMAND…: repeats COMMAND while it returns 4, for a rejected snapshot. zk_rejected counts those.
+zk_with_fallback() {
+	zk_rejected=0
+	while [ "$zk_rejected" -lt 100 ]; do
+		("$@")
+		zk_outcome=$?
+		[ "$zk_outcome" = 4 ] || return "$zk_outcome"
+		zk_rejected=$((zk_rejected + 1))
+	done
+	return 3
+}
+
+# DIR: sets zk_bridged to the zxid of the last rejected snapshot, if there is one. 3: no snapshot is left to try.
+zk_next_snapshot() {
+	zk_bridged=''
+	[ "$zk_rejected" -gt 0 ] || return 0
+	(cd -- "$1/version-2" && zk_snapshot "$zk_rejected") >/dev/null ||
+		{ quorate_fail "ZooKeeper does not start from any snapshot of this data"; return 3; }
+	zk_bridged=$(cd -- "$1/version-2" && zk_zxid "$(zk_snapshot $((zk_rejected - 1)))")
+}
+
+# FILE DIR: unpacks a backup into a private directory, and keeps only the snapshot that is tried next.
+zk_unpack() (
+	quorate_log_dir=''
+	why=$(tar -xzf "$1" -C "$2" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
+	# Debian's myid is a link, and a backup has it as one.
+	rm -f -- "$2/myid" && quorate_reclaim "$2" && zk_next_snapshot "$2" && cd -- "$2/version-2" || exit
+	kept=$(zk_snapshot "$zk_rejected") || { quorate_fail "the backup has no complete snapshot file"; exit; }
+	for file in snapshot.*; do [ "$file" = "$kept" ] || rm -f -- "$file" || exit; done
+	[ -n "$zk_bridged" ] || exit 0
+	end=$(zk_log_end "$2") && [ "${end#* }" -ge "$zk_bridged" ] && ! zk_log_gap "$2" >/dev/null ||
+		quorate_fail "the newest snapshot file of this backup is damaged, and the logs since the one before it are incomplete"
+)

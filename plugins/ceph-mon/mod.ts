@@ -26,6 +26,8 @@ import { monitorSurvey } from "./recovery/survey.ts";
 import { cephMonOptions } from "./options_spec.ts";
 import { monitorReadiness, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
+import { monitorLoad } from "./recovery/load.ts";
+import { monitorConsequences } from "./recovery/osd_maps.ts";
 
 export { cephMonPhases, cephMonTable } from "./operations.ts";
 export { default as cephMonPlaybook } from "./playbook.ts";
@@ -98,7 +100,8 @@ export const cephMon = definePlugin({
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
     readiness: monitorReadiness(name, options),
     recovery: {
-      survey: monitorSurvey(options),
+      survey: { ...monitorSurvey(options), load: monitorLoad(name, options) },
+      consequences: (source) => monitorConsequences(source, options),
       cannotRestore: (snapshot, on) => cannotRestore(snapshot, on) ?? osdsInSnapshot(snapshot, options),
       withoutData: REBUILD_FROM_OSDS,
     },

@@ -65,7 +65,7 @@ const {
   switchVersion,     // restarts the monitor (`restart`, `wait-all`)
   endUpgrade,        // deletes the leftover files (`works`)
 
-  upload,            // copies the snapshot to the node (`put-snapshot`)
+  upload,            // copies the snapshot to the node, and tests it (`put-snapshot`, `load`)
   fenceAll,          // fences every reachable node, the others first (`fence`)
   prepareData,       // builds the data of the new cluster beside the old data (`ready`)
   activate,          // puts the new data in place (`succeed`)

@@ -18,6 +18,7 @@ import steps from "./steps.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
+import load from "./recovery/load.sh" with { type: "text" };
 
 export const cephMonShell: string = [
   check,
@@ -32,6 +33,7 @@ export const cephMonShell: string = [
   preflight,
   restartPreflight,
   again,
+  load,
   osds,
   bootstrap,
   upgrade,

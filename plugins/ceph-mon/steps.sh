@@ -172,12 +172,13 @@ ceph_make() (
 	quorate_sync "$dir"/* "$dir"
 )
 
-# What the copied store is: its last write, the release, the monitors, and the number of OSDs if that can be read.
+# What the copied store is: its last write, the release, the monitors, and the size and epoch of its OSD map.
 ceph_about() {
 	last=$(ceph_number paxos last_committed) && map=$(ceph_number monmap last_committed) && ceph_key monmap "$map" || return
 	printf 'version=%s\n' "$last"
 	ceph-mon --version && monmaptool --print "$ceph_work/value" || return
 	! osds=$(ceph_osd_count 2>/dev/null) || printf 'osds=%s\n' "$osds"
+	! epoch=$(ceph_number osdmap last_committed) || printf 'osd-epoch=%s\n' "$epoch"
 }
 
 # Prints how many entries of config-key and of the config database the copied store has. The rest of a store shrinks and grows with

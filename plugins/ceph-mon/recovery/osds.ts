@@ -8,7 +8,8 @@ import { type Need, type Objection, type Observation, sh, type SnapshotSight } f
 import { detailsOf } from "../details.ts";
 import type { CephMonOptions } from "../options.ts";
 
-const PROCEDURE = 'rebuild the stores from the OSDs: follow "Recovery using OSDs" in Ceph\'s documentation';
+export const PROCEDURE =
+  'rebuild the stores from the OSDs: follow "Recovery using OSDs" in Ceph\'s documentation';
 
 export const REBUILD_FROM_OSDS = `If the cluster has OSDs, ${PROCEDURE}, and then run \`quorate plan\``;
 
@@ -16,10 +17,10 @@ const NEWER_MAPS =
   "whose maps may be newer than a snapshot. Restored monitors would then lack the later pools, and reuse their ids";
 
 const UNBLOCK =
-  `if a monitor still has its store, use \`quorate recover\`. If all stores are lost, ${PROCEDURE}. ` +
+  `if a monitor still has its store, \`quorate audit\` compares it with the OSDs. If all stores are lost, ${PROCEDURE}. ` +
   "Only if no OSD has a newer map than your snapshot, set `restoreBesideOsds: true` under `options:` for that one restore";
 
-/** A stopped OSD does not report its epoch, and a running one may be behind the others. So every OSD counts. */
+/** An OSD that cannot be read is probably ahead of a snapshot. So every OSD counts. */
 const objection = (found: string): Objection => ({
   rule: "S22",
   evidence: `${found}, ${NEWER_MAPS}`,

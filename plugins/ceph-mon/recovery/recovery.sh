@@ -38,26 +38,45 @@ ceph_ready() (
 		quorate_private_dir "$next.from" && why=$({ tar -C /proc/self/fd/6/ -xzf "$3" store && quorate_reclaim /proc/self/fd/6/store; } 2>&1) ||
 			{ quorate_fail "$3 cannot be unpacked: $why"; exit 1; }
 	fi
-	before=$(ceph_log_end "$from") || exit
+	shift 2
+	ceph_can_begin "$from" "$@" || exit
+	# RocksDB does not flush the tables that it finds, and neither tar nor cp has flushed them.
+	quorate_private_dir "$next" && ceph_clone "$from" /proc/self/fd/6 && ceph_give_store && ceph_give_key "$next" && ceph_force_full_sync &&
+		ceph_agree && ceph_alone && sync -f -- "$next" && mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
+)
+
+# STORE [ARCHIVE [beside-osds]]: a new cluster can begin with this store. Sets before, fsid and ceph_ciphers.
+ceph_can_begin() {
+	from=$1
+	before=$(ceph_log_end "$from") || return
 	# The monitors that join would copy it up to the corrupt block, and no further.
 	why=$(ceph_patience=1800 && ceph_is_whole "$from" 2>&1) || {
 		quorate_fail "$why. Begin with another disk (--from NODE), or with a snapshot"
-		exit 1
+		return 1
 	}
-	[ $# -le 2 ] || [ "${4-}" = beside-osds ] || ceph_without_osds "$from" || exit
-	ceph_ciphers=$(ceph_ciphers_of "$from") || exit
-	fsid=$(ceph_fsid "$from") && [ -n "$fsid" ] || { quorate_fail "$from/store.db has no fsid"; exit 1; }
+	[ $# = 1 ] || [ "${3-}" = beside-osds ] || ceph_without_osds "$from" || return
+	ceph_ciphers=$(ceph_ciphers_of "$from") || return
+	fsid=$(ceph_fsid "$from") && [ -n "$fsid" ] || { quorate_fail "$from/store.db has no fsid"; return 1; }
 	# The helper copies all of it.
-	ceph_has_room "$from" "${next%/*}" 1 || {
-		quorate_fail "to begin again needs $ceph_need MB in ${next%/*}, and $ceph_free MB are free: free some space there, and try again"
-		exit 1
+	ceph_has_room "$from" "${quorate_next%/*}" 1 || {
+		quorate_fail "to begin again needs $ceph_need MB in ${quorate_next%/*}, and $ceph_free MB are free: free some space there, and try again"
+		return 1
 	}
-	# RocksDB does not flush the tables that it finds, and neither tar nor cp has flushed them.
-	quorate_private_dir "$next" && ceph_clone "$from" /proc/self/fd/6 && ceph_give_store && ceph_give_key "$next" && ceph_agree && ceph_alone &&
-		sync -f -- "$next" && mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
-)
+	# The recovery would commit the accepted map over those that an operator has added from an OSD.
+	ceph_stored_osds "$from" | awk '$1 == "epoch" { epoch = $2 } $1 == "accepted" && $2 != "" && $2 < epoch { exit 1 }' ||
+		quorate_fail "the store has an unfinished change of an older OSD map. Follow \"Recovery using OSDs\" in Ceph's documentation"
+}
 
 # The parts of ceph_ready, which share its variables.
+
+# While Paxos has never trimmed its log, a joining monitor replays that log instead of copying the store (Monitor::handle_probe_reply).
+# It would lack the maps that an operator has added from an OSD, and crash.
+ceph_force_full_sync() {
+	first=$(ceph_copy "$from" && ceph_number paxos first_committed) || [ $? = 1 ] || return
+	[ "${first:-0}" -le 1 ] && [ "${before%% *}" -gt 2 ] || return 0
+	said=$(ceph_as_user ceph-kvstore-tool rocksdb "$next/store.db" set paxos first_committed ver 2 2>&1) ||
+		quorate_fail "the log of the copied store cannot be trimmed: $(printf '%s\n' "$said" | tail -n 1)"
+}
 
 # A monitor that is alone drops a write that it has accepted and not seen committed, although the lost ones may have acknowledged
 # it. With a second one it asks what was accepted, and commits that. So it first meets a helper, at addresses that no other host

@@ -38,6 +38,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   if (lacks !== undefined) return { ...none, damage: `it holds no ${lacks}` };
   const last = /^version=(\d+)$/m.exec(about)?.[1];
   const osds = /^osds=(\d+)$/m.exec(about)?.[1];
+  const osdEpoch = /^osd-epoch=(\d+)$/m.exec(about)?.[1];
   const version = versionIn(about), fsid = /^fsid (\S+)$/m.exec(about)?.[1];
   return {
     ...none,
@@ -48,7 +49,8 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     members: membersIn(about),
     ...(fsid === undefined ? {} : { landmarks: { fsid: { at: 0, digest: fsid } } }),
     ...(Number(/^epoch (\d+)$/m.exec(about)?.[1]) >= RECOVERED ? { recovered: true } : {}),
-    ...(osds === undefined ? {} : { details: { osds: Number(osds) } }),
+    ...(osds ?? osdEpoch) &&
+      { details: { ...osds && { osds: Number(osds) }, ...osdEpoch && { osdEpoch: Number(osdEpoch) } } },
     caveat: OLD_MAPS,
   };
 }

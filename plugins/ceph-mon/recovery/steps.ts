@@ -6,9 +6,10 @@
  *
  * @module
  */
-import { type ChangeOf, type HostNode, prepareNewCluster, putSnapshot, sh } from "quorate";
+import { type ChangeOf, type HostNode, loadSnapshot, prepareNewCluster, putSnapshot, sh } from "quorate";
 import type { Context } from "../context.ts";
 import { addressesOf, monitorOn } from "../options.ts";
+import { loadCommand } from "./load.ts";
 
 const buildStore = (n: HostNode, { options }: Context) =>
   sh`ceph_ready ${monitorOn(n, options)} ${addressesOf(n, options)}`;
@@ -33,6 +34,7 @@ function fromSnapshot(f: ChangeOf<"restore">, c: Context) {
   const source = c.options.restoreBesideOsds ? [file, "beside-osds"] : [file];
   return [
     putSnapshot(f.node, f.snapshot, file),
+    loadSnapshot(f.node, sh`${loadCommand(c.service, c.options, f.node, c.seen)} ${source}`),
     prepareNewCluster(f.node, sh`${buildStore(f.node, c)} ${source} && rm -f -- ${file}`, title, f.snapshot),
   ];
 }

@@ -16,6 +16,7 @@ import {
 } from "quorate";
 import type { CephMonOptions } from "../options.ts";
 import { membersIn } from "../check/mon_status.ts";
+import { readOsdMaps } from "./osd_maps.ts";
 
 export const monitorSurvey = (o: CephMonOptions): Survey => {
   const ports = [o.port, o.legacyPort].filter((port) => port !== 0);
@@ -25,6 +26,8 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
         'ask log 0 ceph_log_end "$dir" &',
         'ask map 0 ceph_stored_map "$dir" &',
         'ask whole 0 ceph_is_whole "$dir" &',
+        'ask stored-osds 0 ceph_stored_osds "$dir" &',
+        "ask local-osds 0 ceph_local_osds &",
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
         ...askPorts("ceph_connects", silent, ports),
         "wait",
@@ -33,6 +36,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       ...logOf(asks.log),
       ...listOf(asks.map),
       ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
+      details: readOsdMaps(asks),
       ready: readyIn(asks.ready),
       answering: answeringHosts(asks, silent, ports),
     }),

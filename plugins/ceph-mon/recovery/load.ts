@@ -1,0 +1,25 @@
+/**
+ * Before a recovery stops anything, a monitor loads a copy of the store in a private network, and answers to the key in that copy.
+ *
+ * @module
+ */
+import { type Command, type DiskLoad, type HostNode, type Observation, sh } from "quorate";
+import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
+import { osdMapsOf } from "./osd_maps.ts";
+
+export function loadCommand(service: string, o: CephMonOptions, node: HostNode, seen: Observation): Command {
+  const id = monitorOn(node, o), { unit, dataDir } = placeOf(id);
+  const auth = seen.nodes[node.name]?.settings?.auth_cluster_required === "none" ? "none" : "cephx";
+  return sh`quorate_load_copy ${[service, unit, dataDir]} ceph_load ${id} ${auth}`;
+}
+
+/** The version of the store needs no correction, because the survey reads it with Ceph's own tool. */
+export const monitorLoad = (service: string, o: CephMonOptions): DiskLoad => ({
+  command: (node, seen) => loadCommand(service, o, node, seen),
+  read(line, estimate) {
+    const epoch = /OSD map (\d+)$/.exec(line)?.[1], maps = osdMapsOf(estimate);
+    return epoch === undefined
+      ? {}
+      : { details: { ...maps, stored: { ...maps.stored, epoch: Number(epoch) } } };
+  },
+});

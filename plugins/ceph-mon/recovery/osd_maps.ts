@@ -1,0 +1,158 @@
+/**
+ * Compares the OSD map of a store or a snapshot with the newest maps of the OSDs.
+ *
+ * An OSD ignores maps that are not newer than its own. Under monitors that are behind, it stays in `booting` after its next start,
+ * and a new pool gets the id and the objects of a pool that the monitors never knew.
+ *
+ * @module
+ */
+import {
+  type Asks,
+  type Consequences,
+  type Objection,
+  outputOf,
+  quote,
+  type RecoverySource,
+  type Surveyed,
+} from "quorate";
+import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
+import { PROCEDURE } from "./osds.ts";
+
+/** The OSD map of a store. A field is undefined if it could not be read. */
+interface StoredMap {
+  readonly fsid?: string | undefined;
+  readonly epoch?: number | undefined;
+  /** The epoch of a map that was accepted but not seen committed. A recovery commits it. */
+  readonly accepted?: number | undefined;
+  readonly osds?: readonly string[] | undefined;
+}
+
+interface LocalOsd {
+  readonly id: string;
+  readonly newest?: { readonly fsid: string; readonly epoch: number; readonly dir: string };
+}
+
+/** The details of a node's survey. */
+interface OsdMaps {
+  readonly stored?: StoredMap;
+  readonly local?: readonly LocalOsd[];
+}
+
+export const osdMapsOf = (surveyed: Surveyed | undefined): OsdMaps => surveyed?.details ?? {};
+
+/** Reads `ceph_stored_osds` and `ceph_local_osds`. */
+export function readOsdMaps(asks: Asks): OsdMaps {
+  const text = outputOf(asks["stored-osds"]) ?? "";
+  const field = (name: string) => new RegExp(`^${name} (.*)$`, "m").exec(text)?.[1];
+  const number = (name: string) => /^\d+$/.test(field(name) ?? "") ? Number(field(name)) : undefined;
+  const lines = (asks["local-osds"]?.out ?? "").matchAll(/^(\d+)(?: (\S+) (\d+) (\/.*))?$/gm);
+  return {
+    stored: {
+      fsid: field("fsid") || undefined,
+      epoch: number("epoch"),
+      accepted: number("accepted"),
+      osds: field("osds")?.split(" ").filter((id) => id !== ""),
+    },
+    local: [...lines].map(([, id = "", fsid, epoch, dir = ""]) =>
+      fsid === undefined ? { id } : { id, newest: { fsid, epoch: Number(epoch), dir } }
+    ),
+  };
+}
+
+const epochOf = ({ epoch, accepted = 0 }: StoredMap = {}): number | undefined =>
+  epoch === undefined ? undefined : Math.max(epoch, accepted);
+
+function chosenMap({ case: kind, node, surveyed, snapshot }: RecoverySource): StoredMap {
+  if (kind === "recover") return osdMapsOf(surveyed[node.name]).stored ?? {};
+  const { osds, osdEpoch }: { osds?: number; osdEpoch?: number } = snapshot?.details ?? {};
+  return { fsid: snapshot?.landmarks?.fsid?.digest, epoch: osdEpoch, osds: osds === 0 ? [] : undefined };
+}
+
+const RESTART =
+  "Afterwards, restart the Ceph managers, the metadata servers and the clients, which may have newer maps. Create later keys and " +
+  "settings again";
+
+export function monitorConsequences(source: RecoverySource, o: CephMonOptions): Consequences {
+  const map = chosenMap(source), epoch = epochOf(map);
+  const found = Object.entries(source.surveyed)
+    .flatMap(([host, surveyed]) => (osdMapsOf(surveyed).local ?? []).map((osd) => ({ ...osd, host })));
+  const known = found.flatMap(({ newest, ...osd }) => newest === undefined ? [] : [{ ...osd, ...newest }])
+    .filter(({ fsid }) => fsid === (map.fsid ?? fsid)).sort((a, b) => b.epoch - a.epoch);
+  const restart = source.behind === undefined ? [] : [RESTART];
+  if (epoch === undefined) {
+    const newest = known[0] === undefined ? "" : `; osd.${known[0].id} has map ${known[0].epoch}`;
+    return {
+      clients: [`The epoch of this OSD map is unknown, so OSDs may have newer maps${newest}`, ...restart],
+    };
+  }
+  if (known[0] !== undefined && known[0].epoch > epoch) {
+    return { objection: behind(source, epoch, known[0], o) };
+  }
+  const unread = [
+    ...map.osds ?? [],
+    ...found.filter(({ newest }) => newest === undefined).map(({ id }) => id),
+  ]
+    .filter((id) => !known.some((osd) => osd.id === id));
+  const unknown = map.osds === undefined ? "any other OSD" : named(unread);
+  return {
+    clients: [
+      ...known.length === 0 ? [] : [`OSD map ${epoch} is not behind ${named(known.map(({ id }) => id))}`],
+      ...unknown === "" ? [] : [
+        `The newest OSD map of ${unknown} is unknown. Run \`ceph daemon osd.ID status\` on each host, or add the hosts ` +
+        `under \`nodes:\` and stop the OSDs that do not answer. Do not continue if a newest_map is above ${epoch}`,
+      ],
+      ...restart,
+    ],
+  };
+}
+
+const MOST_NAMED = 8;
+
+function named(ids: readonly string[]): string {
+  const names = [...new Set(ids)].map((id) => `osd.${id}`), more = names.length - MOST_NAMED;
+  return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+interface NewestOsd {
+  readonly id: string;
+  readonly host: string;
+  readonly epoch: number;
+  readonly dir: string;
+}
+
+function behind(source: RecoverySource, epoch: number, osd: NewestOsd, o: CephMonOptions): Objection {
+  const data = source.case === "recover" ? `the store on ${source.node.name}` : "the snapshot";
+  return {
+    rule: "S22",
+    evidence:
+      `${data} ends at OSD map ${epoch}, but osd.${osd.id} on ${osd.host} has map ${osd.epoch}. OSDs would hang ` +
+      "at their next start, and a new pool could show the objects of a lost one",
+    unblock: source.case === "recover" ? catchUp(source, osd, o) : PROCEDURE,
+    reason: { kind: "unsupported", what: "besideOsds" },
+    preconditions: [{ kind: "changedByHand", what: "besideOsds" }],
+    remedies: [{ do: "quorate", args: ["audit"] }],
+  };
+}
+
+/** Unlike a store that is rebuilt from the OSDs, this one keeps its keys, its settings and its file systems. */
+function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, o: CephMonOptions): string {
+  const current = Object.keys(surveyed).find((name) =>
+    typeof surveyed[name]?.log === "object" && surveyed[name].gap === undefined &&
+    (epochOf(osdMapsOf(surveyed[name]).stored) ?? 0) >= osd.epoch
+  );
+  if (current !== undefined) {
+    return `use the store on ${current}, which has that map: add \`--from ${current}\``;
+  }
+  const { unit, dataDir } = placeOf(monitorOn(node, o));
+  const update = `runuser -u ceph -- ceph-objectstore-tool --no-mon-config --data-path ${quote(osd.dir)} ` +
+    `--op update-mon-db --mon-store-path ${dataDir}`;
+  const backup = `cp -aL ${dataDir} /var/lib/ceph/mon-before-update`;
+  const how = osd.host === node.name
+    ? `On ${node.name}, run \`systemctl stop ${unit} ceph-osd@${osd.id} && ${backup} && ${update}\``
+    : `On ${node.name}, run \`systemctl stop ${unit} && ${backup}\`. Copy ${dataDir} to /var/lib/ceph/update on ${osd.host}, ` +
+      `for the user ceph, and there run \`systemctl stop ceph-osd@${osd.id} && ${
+        update.replace(dataDir, "/var/lib/ceph/update")
+      }\`. Replace ${dataDir}/store.db on ${node.name} with the result`;
+  return `bring back a monitor with a newer store. If none is left, add the missing maps from that OSD. ${how}. ` +
+    "Then recover, and start the OSD";
+}

@@ -1,0 +1,77 @@
+/** A real OSD has a newer map than the only monitor that is left. */
+import assert from "node:assert/strict";
+import { dataOf } from "../../lab/ceph/witness.ts";
+import { sh } from "../../lab/process.ts";
+import { FieldMonitors } from "./ceph_field_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+const DOWNLOAD = `mkdir -p "$1/root" && cd "$1" &&
+  apt-get download ceph-osd $(apt-get install -s --no-install-recommends ceph-osd | awk '$1 == "Inst" && $3 !~ /^\\[/ { print $2 }') >&2 &&
+  for file in *.deb; do dpkg-deb -x "$file" root; done && tar -C root -I 'gzip -1' -c . | base64`;
+
+const CREATE_OSD =
+  `set -e; base64 -d | tar -C / -xz --keep-directory-symlink --no-overwrite-dir; ldconfig; systemctl daemon-reload
+  id=$(cat /proc/sys/kernel/random/uuid); ceph osd new $id; mkdir -p /var/lib/ceph/osd/ceph-0; cd /var/lib/ceph/osd/ceph-0
+  ceph auth get-or-create osd.0 mon 'allow profile osd' osd 'allow *' >keyring; truncate -s 1G block; chown -R ceph: ..
+  ceph-osd -i 0 --mkfs --osd-uuid $id --no-mon-config --setuser ceph --setgroup ceph; systemctl start ceph-osd@0`;
+
+furtherTest(
+  "Ceph: a store that is behind an OSD is refused, and the advice keeps the later pool",
+  async () => {
+    await using site = await FieldMonitors.field("ceph-behind", 3);
+    const { lab } = site;
+    const onOsdHost = (command: string, stdin = "") => lab.must("n3", command, { stdin, timeoutMs: 180_000 });
+    const fill = (pool: string) =>
+      onOsdHost(`ceph osd pool create ${pool} 2 && echo ${pool} | rados -p ${pool} put ${pool} -`);
+    await site.takeOver({ conf: ["osd_pool_default_size = 1"] });
+    await onOsdHost(CREATE_OSD, await sh(DOWNLOAD, [`${lab.dir}/osd`], { timeoutMs: 120_000 }));
+    await fill("early");
+    await site.exits(0, "backup", "ceph-mon");
+    await site.unit("stop", "n3");
+    await fill("later");
+    await site.unit("stop", "n1", "n2");
+    for (const host of ["n1", "n2"]) await lab.wipe(host, dataOf(host));
+
+    const behind = /ends at OSD map \d+, but osd\.0 on n3 has map/;
+    await site.says(3, behind, "recover", "ceph-mon", "--yes-lose-writes");
+    const audit = await site.quorate("audit");
+    await site.set(["services", "ceph-mon", "options", "restoreBesideOsds"], true);
+    await site.says(3, behind, "restore", "ceph-mon", "--dry-run");
+    // Only a monitor can tell the epoch of this snapshot. The first member restores it.
+    await onOsdHost(
+      `cd /root && cp -a ${
+        dataOf("n3")
+      } store && echo version=1 >quorate-snapshot && tar -czf old.tgz quorate-snapshot store`,
+    );
+    await site.setMembers("n3", "n1", "n2");
+    const old = ["--snapshot", "n3:/root/old.tgz", "--foreign"];
+    await site.says(
+      1,
+      /ends at OSD map \d+, but osd\.0 has map/,
+      "restore",
+      "ceph-mon",
+      "--yes-lose-writes",
+      ...old,
+    );
+
+    await onOsdHost("systemctl stop ceph-osd@0");
+    const { out, err } = await site.says(3, behind, "recover", "ceph-mon", "--dry-run");
+    await onOsdHost(
+      /`(systemctl stop [^`]+)`/.exec((out + err).replaceAll(/\s+/g, " "))?.[1] ?? assert.fail(out + err),
+    );
+    await site.unit("start", "n3");
+    await site.says(0, /is not behind osd\.0/, "recover", "ceph-mon", "--dry-run");
+    await site.beginsAgain("recover");
+
+    await onOsdHost("systemctl start ceph-osd@0");
+    await fill("new");
+    for (const pool of ["early", "later", "new"]) {
+      assert.equal(
+        await onOsdHost(`rados -p ${pool} ls && rados -p ${pool} get ${pool} -`),
+        `${pool}\n${pool}`,
+      );
+    }
+    assert.match(audit.out.replaceAll(/\s+/g, " "), behind);
+    assert.doesNotMatch(audit.out, /start a new cluster|run +quorate (recover|restore)/);
+  },
+);

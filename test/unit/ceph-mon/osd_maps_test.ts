@@ -1,0 +1,30 @@
+/** A store is compared with the newest maps of the OSDs. */
+import assert from "node:assert/strict";
+import type { Surveyed } from "quorate";
+import type { CephMonOptions } from "../../../plugins/ceph-mon/options.ts";
+import { monitorConsequences, readOsdMaps } from "../../../plugins/ceph-mon/recovery/osd_maps.ts";
+import { recoveryFrom, surveyedWith } from "../recovery_source.ts";
+
+const host = (stored: string, local: string): Surveyed =>
+  surveyedWith(readOsdMaps, { "stored-osds": stored, "local-osds": local });
+const store = (epoch: number, accepted = "") => `fsid ab\nepoch ${epoch}\naccepted ${accepted}\nosds 0 1\n`;
+const judge = (surveyed: Record<string, Surveyed>) =>
+  monitorConsequences(recoveryFrom(surveyed), { ids: {} } as CephMonOptions);
+
+Deno.test("the newest OSD of any host forbids a store that is behind it", () => {
+  const { objection } = judge({ n1: host(store(24), "0 ab 25 /a\n"), n2: host("", "1 ab 33 /b\n") });
+  assert.match(objection?.evidence ?? "", /map 24, but osd\.1 on n2 has map 33/);
+  assert.match(objection?.unblock ?? "", /--data-path \/b --op update-mon-db/);
+});
+
+Deno.test("another store that has the map comes before any work by hand", () => {
+  const { objection } = judge({ n1: host(store(24), "0 ab 33 /a\n"), n2: host(store(33), "") });
+  assert.match(objection?.unblock ?? "", /--from n2/);
+});
+
+Deno.test("an accepted map counts, an OSD of another cluster does not, and one that was not read is unknown", () => {
+  const { objection, clients } = judge({ n1: host(store(24, "25"), "0 ab 25 /a\n1 cd 99 /b\n7\n") });
+  assert.equal(objection, undefined);
+  assert.match(`${clients}`, /not behind osd\.0,The newest OSD map of osd\.1, osd\.7 is unknown/);
+  assert.match(`${judge({ n1: host("", "0 ab 25 /a\n") }).clients}`, /^The epoch .* is unknown/);
+});

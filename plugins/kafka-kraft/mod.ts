@@ -19,6 +19,10 @@ import { kafkaKraftOptions } from "./options_spec.ts";
 import kafkaKraftPlaybook from "./playbook.ts";
 import protocolShell from "./protocol.sh" with { type: "text" };
 import { controllerReadiness, readinessShell } from "./readiness/needs.ts";
+import brokersShell from "./recovery/brokers.sh" with { type: "text" };
+import { controllerConsequences } from "./recovery/brokers.ts";
+import loadShell from "./recovery/load.sh" with { type: "text" };
+import { controllerLoad } from "./recovery/recovery.ts";
 import { damageTestsOf, fatalLine } from "./recovery/damage.ts";
 import damageShell from "./recovery/damage_tests.sh" with { type: "text" };
 import recoveryShell from "./recovery/recovery.sh" with { type: "text" };
@@ -52,6 +56,8 @@ const shell = [
   readinessShell,
   damageShell,
   recoveryShell,
+  brokersShell,
+  loadShell,
   surveyShell,
   stepsShell,
   featuresShell,
@@ -97,7 +103,10 @@ export const kafkaKraft = definePlugin({
             : nodeIdFor(name, options, seen),
       },
     },
-    recovery: { survey: controllerSurvey(options) },
+    recovery: {
+      survey: { ...controllerSurvey(options), load: controllerLoad(name, options) },
+      consequences: (source) => controllerConsequences(source, options),
+    },
     readiness: controllerReadiness(options),
     inspection: {
       fatalLine,

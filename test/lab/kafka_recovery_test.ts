@@ -109,13 +109,10 @@ async function recovers(version: KafkaVersion): Promise<void> {
   await site.noted("n1");
   await succeeds("n1 has a snapshot", "n1", `ls ${log}/*[1-9]*.checkpoint`);
 
-  // n1 falls behind the broker, and has a torn batch at the end of its log.
-  await lab.must(
-    "n1",
-    `systemctl stop ${unit} && head -c 40 ${log}/*0.log >/root/torn && cat /root/torn >>$(ls ${log}/*.log)`,
-  );
-  await broker("create lost 1 1");
-  await broker("produce lost before");
+  // n1 falls behind the broker.
+  await lab.must("n1", `systemctl stop ${unit}`);
+  await broker("create later 1 1");
+  await broker("produce later before");
   await lab.must("n2", `systemctl stop ${unit}`);
   await lab.must("n3", `systemctl stop ${unit} && cp -a ${data} /root/given-up && sync`);
   await lab.kill("n3");
@@ -125,22 +122,42 @@ async function recovers(version: KafkaVersion): Promise<void> {
     /newest first: n2 ends at (epoch \d+, offset \d+); n1 ends at .*\n.*at risk .* n2 never received, all after \1: .* only n3 held/,
   );
   await lab.kill("n2");
-  const original = await lab.must("n1", `cat ${log}/*.log | sha256sum`);
 
   const line = "recover metadata --yes-lose-writes --gone n2 --gone n3";
   const more = { nodes, policy: { deadAfter: "1s" }, options: { unofficialRecovery: true } };
   assert.match(await site.prints(site.config(["n1"], { nodes }), 3, line), /unofficialRecovery/);
   const alone = site.config(["n1"], more);
+  const refusal = async (config: string) => (await site.prints(config, 3, line)).replace(/\s+/g, " ");
+  assert.match(await refusal(alone), /broker 1 has it up to offset/);
+  // A frozen broker gives no answer, but its disk can be read once its host is in the config.
+  await lab.must("n4", "systemctl kill -s STOP broker");
+  const withBroker = site.config(["n1"], { ...more, nodes: [...nodes, "n4"] });
+  assert.match(await refusal(withBroker), /broker 1 has it up to epoch .* n4:\/root\/topics/);
+  await lab.must("n4", "systemctl kill -s CONT broker");
+
+  // The operator follows the advice. The copy gets a torn batch at its end.
+  await lab.must(
+    "n1",
+    `set -e; cd ${log}; find . -type f ! -name quorum-state -delete; base64 -d | tar -xz; chown --reference=. *
+    head -c 40 *0.log >/root/torn; cat /root/torn >>$(ls *.log)`,
+    {
+      stdin: await lab.must(
+        "n4",
+        "cd /root/topics/__cluster_metadata-0 && tar -czS --exclude quorum-state * | base64",
+      ),
+    },
+  );
+  const original = await lab.must("n1", `cat ${log}/*.log | sha256sum`);
   const killed = site.start(alone, "recover", ...line.split(" ").slice(1), "-o", "json");
-  await killed.says(/"fence:n1"[^]*"ready:n1"/, 120_000);
+  await killed.says(/"fence:n1"[^]*"ready:n1"/, 300_000);
   killed.kill("SIGKILL");
   await killed.exited;
-  // This file makes the next run fail after it has written the new latch.
-  await lab.must("n1", `touch ${data}.quorate-new`);
+  // This mount makes the next run fail after it has written the new latch.
+  await lab.must("n1", `mkdir ${data}.quorate-new && mount -t tmpfs none ${data}.quorate-new`);
   const failed = await site.quorate(alone, "recover", ...line.split(" ").slice(1));
   assert.match(await lab.must("n1", "cat /var/lib/quorate/metadata/latch"), /^former=/m, failed.err);
-  assert.match(failed.err + failed.out, /Stop every broker/);
-  await lab.must("n1", `rm ${data}.quorate-new`);
+  assert.match(failed.err + failed.out, /not\s+behind\s+broker\s+1/);
+  await lab.must("n1", `umount ${data}.quorate-new`);
   await site.exits(alone, 0, line);
   await site.mustBe("n1");
   assert.equal(
@@ -149,12 +166,11 @@ async function recovers(version: KafkaVersion): Promise<void> {
   );
   await note("n1", "after");
 
-  await succeeds("the broker that is ahead has crashed", "n4", "! systemctl is-active broker");
-  assert.match(await lab.must("n4", "journalctl -u broker"), /below the current high watermark/);
-  await lab.must("n4", `mv /root/topics/__cluster_metadata-0 /root/metadata && ${startBroker}`);
+  await broker("create new 1 1");
   await broker("produce kept after");
   await broker("consume kept | xargs | grep -E '^(before )+after'");
-  await lab.must("n4", "systemctl stop broker && grep -q before /root/topics/lost-0*-stray/*.log");
+  await broker("consume later | grep before");
+  await lab.must("n4", "systemctl stop broker");
 
   // One given-up voter follows the new leader, gets no vote, and is not taken for a member.
   await lab.boot("n3");

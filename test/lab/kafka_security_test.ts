@@ -237,3 +237,26 @@ for (const { name, release, judge, lines, wrong } of setUps) {
     }
   });
 }
+
+furtherTest(
+  "a copy of the log is queried with TLS and the node's login, beside the running controller",
+  async () => {
+    await using site = await Controllers.up("kafka-copy", 1, "4.4");
+    await giveStores(site);
+    await write(site, "n1", [
+      ...sasl("SASL_SSL"),
+      ...store("keystore", "JKS", "own.jks"),
+      ...store("truststore", "JKS", "ca.jks"),
+    ]);
+    await site.formed(["n1"]);
+    // A controller without a quorum appends no records either.
+    await site.lab.must("n1", `systemctl kill -s STOP ${site.unit}`);
+    await keep(site, "n1");
+    const stdin = `${nodeShell}\n${bound({ plugin: kafkaKraft }).service.shell}
+    quorate_load_copy metadata ${site.unit}.service ${site.data} kafka_load advice 2>&1`;
+    const load = async () => (await site.lab.on("n1", "sh", { stdin, timeoutMs: 400_000 })).stdout;
+    assert.match(await load(), /Kafka serves the copy/);
+    await write(site, "n1", [login("wrong")]);
+    assert.match(await load(), /cannot authenticate/);
+  },
+);

@@ -66,7 +66,7 @@ kafka_dump_log() (
 	for file in *.checkpoint; do files=$file; done
 	[ -e "$files" ] || files=''
 	for file in *.log; do files=$files${files:+,}$file; done
-	kafka_run_tool "$work" "$2/bin/kafka-dump-log.sh" --files "$files" ${4+"$4"} 2>&1
+	kafka_run_tool "$work" timeout "${kafka_dump_seconds:-0}" "$2/bin/kafka-dump-log.sh" --files "$files" ${4+"$4"} 2>&1
 	echo "exit code $?"
 )
 
@@ -103,21 +103,27 @@ kafka_prepare_recovery() (
 	dir=$(quorate_real_path "$2") && quorate_stopped "$1" java "$dir" && ids=$(kafka_disk_id "$dir") || exit
 	member=${ids#* }
 	kafka_find_user "$1" && quorate_next "$dir" && cd / && rm -rf -- "$quorate_next" || exit
-	log=$quorate_next/__cluster_metadata-0
 	trap 'rm -rf -- "$quorate_next"' EXIT
 	quorate_private_dir "$quorate_next" && quorate_give /proc/self/fd/6/. &&
 		kafka_as_user find "$dir" -mindepth 1 -maxdepth 1 \( -name meta.properties -o -name bootstrap.checkpoint -o -name __cluster_metadata-0 \) \
-			-exec cp -RL -t "$quorate_next" -- {} + && end=$(kafka_trim_log "$log") || exit
+			-exec cp -RL -t "$quorate_next" -- {} + || exit
+	kafka_make_only_voter "$1" "$quorate_next" "$3" "$4" "$5" "$6" "$7" &&
+		kafka_mark_recovery "$quorate_next" "$epoch" && sync -f -- "$quorate_next" || exit
+	trap - EXIT
+)
+
+# The same arguments, with a copy as DIR: appends the record that makes $member the only voter. Sets end, that of the old log, and epoch.
+kafka_make_only_voter() {
+	log=$2/__cluster_metadata-0
+	end=$(kafka_trim_log "$log") || return
 	# The given-up voters may go on electing leaders, and must not count up to the new epoch. The clock tells two recoveries of one log apart.
 	epoch=$(quorate_clock) least=$((${end% *} > $7 ? ${end% *} : $7))
 	[ "$epoch" -gt $((least + 1000000)) ] || epoch=$((least + 1000000 + epoch % 1000000))
 	segment=$log/$(printf %020d "${end#* }").log
 	kafka_voters_batch "$epoch" "${end#* }" "$member" "$4" "$5" "$6" | kafka_as_user tee -- "$segment" >/dev/null
-	[ -n "$(kafka_last_batch "$segment" 0)" ] || { quorate_fail "cannot write $segment"; exit; }
-	kafka_as_user rm -f -- "$log/quorum-state" && kafka_verify_log "$1" "$3" "$log" &&
-		kafka_mark_recovery "$quorate_next" "$epoch" && sync -f -- "$quorate_next" || exit
-	trap - EXIT
-)
+	[ -n "$(kafka_last_batch "$segment" 0)" ] || { quorate_fail "cannot write $segment"; return; }
+	kafka_as_user rm -f -- "$log/quorum-state" && kafka_verify_log "$1" "$3" "$log"
+}
 
 # DIR: `kafka_disk_id` for `quorate_succeed`, which writes the cluster id of the prepared data into the latch and compares the two.
 kafka_recovery_id() (

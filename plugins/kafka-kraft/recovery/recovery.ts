@@ -53,6 +53,15 @@ function checkLog(f: Changes["recover"], c: Context) {
   ]);
 }
 
+/** See load.sh. */
+export const controllerLoad = (service: string, o: KafkaKraftOptions): q.DiskLoad => ({
+  command: () => sh`quorate_load_copy ${[service, o.unit, o.dataDir]} kafka_load ${BRING_BACK}`,
+  read(line) {
+    const [called, epoch = "", offset = ""] = /epoch (\d+), offset (\d+)$/.exec(line) ?? [];
+    return called === undefined ? {} : { log: { term: BigInt(epoch), index: BigInt(offset), called } };
+  },
+});
+
 export const recoveryPhases = {
   ...q.recoveryPhases(
     (c: Context) => ({ ...layout(c), diskId: "kafka_recovery_id" }),

@@ -15,16 +15,19 @@ import {
 } from "quorate";
 import { endpoint, type KafkaKraftOptions } from "../options.ts";
 import { decode } from "../wire/reader.ts";
+import { readBrokers } from "./brokers.ts";
 
-const CAVEAT = "Stop every broker first, because it may have newer metadata. After the recovery, move " +
-  "__cluster_metadata-0 out of its log directories, keep that copy, and start the broker. Kafka's cluster id stays, " +
-  "so a majority of the old controllers that returns can overwrite the new log";
+const CAVEAT =
+  "Kafka's cluster id stays, so a majority of the old controllers that returns can overwrite the new log";
 
 export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey => ({
   ask: (_, silent) =>
     [
       'ask log 0 kafka_log_ends "$dir" &',
       'ask voters 0 kafka_last_voters "$dir" &',
+      'ask ids 0 kafka_ids "$dir"',
+      'ask brokers 0 kafka_ask_brokers "$dir" &',
+      "ask local-logs 0 kafka_local_logs &",
       'ask ready 0 quorate_ready "$dir" kafka_recovery_id &',
       ...askPorts("kafka_connects", silent, [port]),
       "wait",
@@ -32,6 +35,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
   read: (asks, silent) => ({
     ...logOf(asks.log),
     ...votersOf(asks.voters, listener),
+    details: readBrokers(asks),
     caveat: CAVEAT,
     ready: readyIn(asks.ready),
     answering: answeringHosts(asks, silent, [port]),

@@ -20,6 +20,6 @@ export const monitorLoad = (service: string, o: CephMonOptions): DiskLoad => ({
     const epoch = /OSD map (\d+)$/.exec(line)?.[1], maps = osdMapsOf(estimate);
     return epoch === undefined
       ? {}
-      : { details: { ...maps, stored: { ...maps.stored, epoch: Number(epoch) } } };
+      : { log: estimate.log, details: { ...maps, stored: { ...maps.stored, epoch: Number(epoch) } } };
   },
 });

@@ -22,10 +22,11 @@ function reportsNoLeader(view: ServiceView | undefined): boolean {
 }
 
 /** The service runs on this node, or may, and has not reported that it has no leader. A package's unused default is no member. */
-export function isUnqueried({ reached, process, view, data }: NodeFacts): boolean {
+export function isUnqueried({ reached, process, view, data, unit }: NodeFacts): boolean {
   if (!reached || view?.pristine === "yes" || data.state === "pristine") return false;
   // The service may run under another unit or process name than the config says.
-  if (process === "no") return view?.local === "yes";
+  const holdsPort = view !== undefined && unit.active === "active" && data.state === "present";
+  if (process === "no") return view?.local === "yes" || (holdsPort && !reportsNoLeader(view));
   return !reportsNoLeader(view);
 }
 
@@ -35,7 +36,8 @@ export const isFrozen = ({ activity, view }: NodeFacts): boolean =>
 
 /** The member says that it has no leader, or it has not told its supervisor yet that it is ready. */
 const awaitsLeader = (facts: NodeFacts): boolean =>
-  reportsNoLeader(facts.view) || (isStarting(facts) && facts.view?.local !== "yes");
+  reportsNoLeader(facts.view) ||
+  (isStarting(facts) && facts.view?.local !== "yes" && facts.view?.leaderless !== "no");
 
 /** The member on this reachable node may be serving clients now. */
 const mayServe = (facts: NodeFacts): boolean =>

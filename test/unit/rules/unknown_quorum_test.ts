@@ -41,6 +41,8 @@ const leaderless = running({ linearizable: "no", local: "no" });
 const needsLogin = running({ linearizable: "unknown", leaderId: "a1", toQuery: "set the password" });
 const readFails = running({ linearizable: "no", leaderId: "a1" });
 const portClosed = running({ identity: undefined, linearizable: "no", local: "no" });
+const renamed = running(NO_ANSWER, { process: "no" });
+const neverReady = running({ ...NO_ANSWER, leaderless: "no" }, { unit: { ...unit, active: "activating" } });
 const off: Host = () => unreachable;
 const rejectsSsh: Host = () => ({
   ...unreachable,
@@ -60,7 +62,7 @@ function assessed(...hosts: readonly Host[]) {
 }
 
 Deno.test("if a majority may be serving, the only way is to let Quorate see it", () => {
-  for (const hidden of [mute, needsLogin, readFails, portClosed, rejectsSsh]) {
+  for (const hidden of [mute, needsLogin, readFails, portClosed, rejectsSsh, renamed, neverReady]) {
     for (const third of [mute, leaderless, wiped]) {
       const { seen, verdict, ways } = assessed(hidden, hidden, third);
       assert.deepEqual([seen.state, verdict.kind, outageOf(seen, verdict)], [
@@ -107,7 +109,7 @@ Deno.test("a survivor that still names its leader hides no stopped majority, unl
 Deno.test("a running member that cannot be queried blocks recover and restore, whatever the flags", () => {
   const surveyed = { n1: { log: { term: 1n, index: 1n }, answering: [] } };
   for (const judge of [judgeRecovery, judgeRestore]) {
-    for (const hidden of [mute, frozen, needsLogin, readFails, portClosed]) {
+    for (const hidden of [mute, frozen, needsLogin, readFails, portClosed, renamed]) {
       for (const gone of [[], ["n2"]]) {
         const result = judge(config, assessed(leaderless, hidden, wiped).seen, surveyed, {
           from: "n1",

@@ -1,6 +1,6 @@
 /**
  * Compares what Quorate states and advises with the true state. It uses no rule and no observation. The simulator, the planner
- * check and `explore` each supply the truth. "Unknown" is never wrong here.
+ * check and `explore` each supply the truth.
  *
  * @module
  */
@@ -65,15 +65,16 @@ const isBehindPartition = (truth: Truth): boolean =>
   inState(truth, "leaderless").some(({ blindness }) => blindness.login === undefined) &&
   inState(truth, "serving").every(({ blindness }) => blindness.login === "missing");
 
-/** Everything that is false or harmful in these statements. */
-export function falsehoodsIn(said: Statements, truth: Truth): readonly Falsehood[] {
+/** Everything that is false or harmful in these statements. `hasHiddenSpare`: a host without a vote is blinded, and may have one for all that Quorate knows. */
+export function falsehoodsIn(said: Statements, truth: Truth, hasHiddenSpare = false): readonly Falsehood[] {
+  const seesAll = isFullySeen(truth) && !hasHiddenSpare;
   const stories = [
-    [invariants.quorum, falseQuorum(said, truth)],
+    [invariants.quorum, falseQuorum(said, truth) ?? (seesAll ? needlessDoubt(said, truth) : undefined)],
     [invariants.advice, harmfulAdvice(said, truth)],
     [invariants.unknown, adviceOnGuess(said)],
     [invariants.loss, hiddenLoss(said, truth)],
     [invariants.copies, falseCopy(said, truth)],
-    [invariants.frozen, skippedRestart(said, truth)],
+    [invariants.frozen, seesAll ? skippedRestart(said, truth) : undefined],
   ] as const;
   return stories.flatMap(([invariant, story]) => story === undefined ? [] : { invariant, story });
 }
@@ -91,9 +92,13 @@ function falseQuorum({ quorum, tolerates, refusals = [] }: Statements, truth: Tr
   if (tolerates !== undefined && tolerates > 0 && !isMajority(serving.slice(tolerates), truth)) {
     return `the cluster is reported to tolerate ${tolerates} failures, and only ${namesOf(serving)} serve`;
   }
-  // Otherwise a rule that always answers "unknown" would pass.
+  return undefined;
+}
+
+/** Without this, a rule that always answers "unknown" would pass. */
+function needlessDoubt({ quorum }: Statements, truth: Truth): string | undefined {
   const isEvident = serves(truth) || isMajority(inState(truth, "stopped", "frozen"), truth);
-  return quorum === "unknown" && isFullySeen(truth) && isEvident
+  return quorum === "unknown" && isEvident
     ? "the quorum is reported as unknown, although all facts were read"
     : undefined;
 }
@@ -157,8 +162,10 @@ function falseCopy({ copies = [] }: Statements, truth: Truth): string | undefine
 
 function skippedRestart({ ways }: Statements, truth: Truth): string | undefined {
   const frozen = inState(truth, "frozen");
-  if (ways === undefined || !isFullySeen(truth) || !isMajority(frozen, truth)) return undefined;
+  if (ways === undefined || !isMajority(frozen, truth)) return undefined;
   const [first] = ways;
+  // Stopped members may be started first.
+  if (first?.rung === "start" && inState(truth, "stopped").length > 0) return undefined;
   return first?.remedies.some((remedy) => remedy.do === "unit" && remedy.verb === "restart")
     ? undefined
     : `${namesOf(frozen)} are frozen, and the first advice is: ${first?.text}`;

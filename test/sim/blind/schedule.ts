@@ -223,7 +223,10 @@ class Played {
 
   /** A command takes time, so a statement is false only if it is false both before and after the command. */
   #judge(said: Statements, before: Truth): void {
-    const earlier = falsehoodsIn(said, before).map(({ invariant }) => invariant);
+    const hasHiddenSpare = [...this.#blindness].some(([name, blindness]) =>
+      before.every(({ node }) => node !== name) && Object.keys(blindness).length > 0
+    );
+    const earlier = falsehoodsIn(said, before, hasHiddenSpare).map(({ invariant }) => invariant);
     for (const found of falsehoodsIn(said, this.#truth())) {
       if (earlier.includes(found.invariant)) this.#report(found);
     }

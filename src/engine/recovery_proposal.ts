@@ -104,7 +104,7 @@ export async function propose(
     const [node] = run.target.desired, isHeld = begins[0]?.reason?.kind === "quorumHeld";
     return [...isHeld && node && await how.obstacles?.(seen, { node, others: [] }) || [], ...begins];
   }
-  const change = withDisks(how.change(begins, token), begins, surveyed, loads);
+  const change = withDisks(run, how.change(begins, token), begins, surveyed, loads);
   const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: how.snapshot });
   const stop = run.service.forbids(change, seen);
   const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
@@ -136,6 +136,7 @@ export async function propose(
 
 /** Adds what is known about the disks to the change of a recovery. */
 function withDisks(
+  { service }: ServiceRun,
   change: Change,
   begins: Begins,
   surveyed: Readonly<Record<string, Surveyed>>,
@@ -145,9 +146,13 @@ function withDisks(
   const chosen = begins.node.name, log = surveyed[chosen]?.log;
   const failed = [...loads.keys()].filter((node) => loads.get(node) === undefined);
   const isDue = (node: string): boolean => !loads.has(node) || (node === chosen && failed.includes(node));
+  const unconfirmed = [...loads].flatMap(([node, line]) => {
+    const disk = surveyed[node];
+    return line !== undefined && disk && service.survey?.load?.read(line, disk).log !== undefined ? [] : node;
+  });
   return {
     ...change,
-    behind: behindOf(begins, surveyed, failed),
+    behind: behindOf(begins, surveyed, unconfirmed),
     toLoad: begins.survivors.map(({ node }) => node).filter(({ name }) => isDue(name)),
     ...!isDue(chosen) && typeof log === "object" && { loadedEnd: log },
   };
@@ -250,6 +255,9 @@ export const restoreBy = (
   ...(memberId === undefined ? {} : { memberId }),
   token,
   decided: false,
-  behind: { ageMs: Math.max(0, snapshot.ageMs ?? 0) },
+  behind: {
+    ageMs: Math.max(0, snapshot.ageMs ?? 0),
+    isExact: (snapshot.ageMs ?? -1) >= 0 && !snapshot.isFileTime,
+  },
   snapshot,
 });

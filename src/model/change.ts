@@ -122,9 +122,10 @@ export interface Beginning {
   readonly decided: boolean;
   /**
    * The data lacks acknowledged writes, or may lack some. It was current at least `ageMs` milliseconds ago; 0 if nothing shows
-   * when. Leases and sessions that would have expired since must end before a client can connect.
+   * when. Unless `isExact`, that age comes from the time of a file, and may be far too low.
+   * Leases and sessions that would have expired since must end before a client can connect.
    */
-  readonly behind?: { readonly ageMs: number } | undefined;
+  readonly behind?: { readonly ageMs: number; readonly isExact?: boolean } | undefined;
 }
 
 /** A snapshot on the management node. */
@@ -134,6 +135,8 @@ export interface KeptSnapshot {
   readonly sha256: string;
   /** How long ago it was taken, in milliseconds. */
   readonly ageMs?: number;
+  /** `ageMs` comes from the time of the file, which a copy renews. */
+  readonly isFileTime?: boolean;
   /** The manager's clock, in milliseconds since 1970. */
   readonly nowMs?: number;
   /** The highest revision in any snapshot, copy or disk of the service, in decimal. */

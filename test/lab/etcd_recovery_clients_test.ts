@@ -84,3 +84,17 @@ furtherTest("recover keeps a leader's snapshot at the end of a log, and ends exp
   await site.mustBe(...THREE);
   assert.equal(await leased(site), "86400");
 });
+
+furtherTest("recover keeps the readable part of a log that etcd rejects as a whole", async () => {
+  await using site = await Site.up("etcd-leases", { hosts: 1, etcd: "3.5" });
+  const config = await site.formed(["n1"], { policy });
+  await write(site, "n1", "kept", 5);
+  await site.lab.must(
+    "n1",
+    String.raw`systemctl disable -q --now etcd && perl -e 'open F, "+<", $ARGV[0];
+      while (read(F, $h, 8) && ($n = unpack "V", $h)) { seek F, $n + -$n % 8, 1 }
+      seek F, -8, 1; print F pack("Q<", 8192), "\xff" x 8192' ${DATA}/member/wal/*.wal`,
+  );
+  assert.match(await site.prints(config, 0, `${RECOVER} --from n1`), /damaged +the log on n1/);
+  assert.deepEqual(await counts(site, ["n1"], "kept"), [5]);
+});

@@ -19,10 +19,13 @@ import { tlsFor, TRANSITION } from "../options.ts";
 import { clientText } from "../tasks/client.ts";
 import { v2KeysIn } from "./survey.ts";
 
-/** The age of the data is a lower bound, a lease was partly used up by then, and the recovery itself takes time. */
+/** A lease was partly used up when the data was current, and the recovery itself takes time. */
 const MARGIN_SECONDS = 60;
+/** Data of unknown age loses at least the leases of leader locks, which last seconds or a few minutes. Longer ones often hold data. */
+const LOCK_SECONDS = 300;
 
-const expiredSeconds = (ageMs: number): number => Math.ceil(ageMs / 1000) + MARGIN_SECONDS;
+const expiredSeconds = ({ ageMs, isExact }: NonNullable<RecoverySource["behind"]>): number =>
+  Math.max(Math.ceil(ageMs / 1000) + MARGIN_SECONDS, isExact ? 0 : LOCK_SECONDS);
 
 /** Sets the variables of clients.sh for a command that prepares the data of a new cluster. */
 export function withTemporaryClient(
@@ -34,7 +37,7 @@ export function withTemporaryClient(
   const url = `${tls === undefined ? "http" : "https"}://127.83.79.83:2379`;
   const files = tls === undefined ? sh`` : sh` etcd_temporary_cert=${tls.cert} etcd_temporary_key=${tls.key}`;
   const ca = tls?.clientCertAuth ? sh` etcd_temporary_ca=${tls.ca}` : sh``;
-  const leases = behind === undefined ? sh`` : sh` etcd_expired_seconds=${expiredSeconds(behind.ageMs)}`;
+  const leases = behind === undefined ? sh`` : sh` etcd_expired_seconds=${expiredSeconds(behind)}`;
   return sh`etcd_temporary_client=${clientText(options, url)}${files}${ca}${leases} && ${command}`;
 }
 
@@ -43,12 +46,14 @@ export function etcdConsequences(source: RecoverySource): Consequences {
   return {
     drops: [{ what: "the keys of etcd's v2 API", present: hasV2Keys(source) }],
     clients: [
-      "their watches fail as compacted. Restart each client that does not read its keys again after that",
+      "their watches fail as compacted. Each client must read its keys again, or needs a restart",
       ...behind === undefined ? [] : [
         `leases of up to ${
-          expiredSeconds(behind.ageMs)
-        } s (the known age of the data, plus ${MARGIN_SECONDS} s) are revoked ` +
-        "with their keys before a client can connect, so their holders must lock or register again. Longer leases and all " +
+          expiredSeconds(behind)
+        } s are revoked with their keys before a client can connect, so their holders ` +
+        `must lock or register again. ${
+          behind.isExact ? "" : "The exact age of the data is unknown. "
+        }Longer leases and all ` +
         "other keys may name a former leader: check the roles in clients such as Patroni",
       ],
     ],

@@ -4,12 +4,30 @@
 etcd_load() (
 	service=$1 unit=$2
 	# The copy has the member's identity, and must not reach the other members.
-	quorate_can_isolate || { echo "this systemd cannot isolate a copy, so the end of the log remains an estimate"; exit; }
-	dir=$(quorate_real_path "$3") && quorate_test_folder && etcd_copy_for_replay "$dir" /proc/self/fd/6/data || exit
-	quorate_service_user "$4"
+	quorate_can_isolate && quorate_scratch_network 2>/dev/null ||
+		{ echo "this host cannot isolate a copy, so the end of the log remains an estimate"; exit; }
+	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+	dir=$(quorate_real_path "$3") || exit
+	etcd_load_copy "$4"
+	status=$?
+	# The replay also cuts a damaged log at its readable end. The prompt has named that loss.
+	if [ "$status" = 3 ]; then
+		etcd_load_copy "$4" cut
+		status=$?
+	fi
+	[ "$status" = 3 ] || exit "$status"
+	quorate_fail "etcd cannot load a copy of this data. If the error above is no fault of the host, and no other disk loads," \
+		"see \`quorate restore $service --dry-run\`"
+)
+
+# BINARY [cut]: 3 if etcd has exited with a fatal error.
+etcd_load_copy() (
+	copy=/proc/self/fd/6/data
+	quorate_test_folder && etcd_copy_for_replay "$dir" "$copy" || exit
+	[ $# = 1 ] || (quorate_log_dir='' && etcd_read_end "$copy" && truncate -s "$etcd_end" -- "$etcd_segment") || exit 3
+	quorate_service_user "$1"
 	quorate_test_run etcd_print_raft_end '"level":"(fatal|panic)"| C [|] |^panic: |^fatal error: ' '[a-z].{1,300}' \
-		env ETCD_UNSUPPORTED_ARCH=arm64 "$4" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1 ||
-		quorate_fail "etcd cannot load a copy of this data. If no other disk loads, see \`quorate restore $service --dry-run\`"
+		env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1
 )
 
 etcd_print_raft_end() {

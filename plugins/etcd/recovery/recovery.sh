@@ -154,7 +154,7 @@ etcd_replay() {
 	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
 	quorate_service_user "$3"
 	etcd_temporary_tls "$2" && quorate_give "$2" || return
-	quorate_scratch_network 2>/dev/null
+	quorate_scratch_network 2>/dev/null || echo "this container cannot create a private network, so etcd may fail to start or to answer" >&2
 	# shellcheck disable=SC2086
 	systemd_replay "$1" --service-type=notify -p "$quorate_network" -p TimeoutStartSec=900 -p RuntimeMaxSec=3600 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
 		-p WorkingDirectory="$quorate_next/${2##*/}" ${quorate_holder:+nsenter -n -t "$quorate_holder" --} $quorate_become "$3" \
@@ -166,7 +166,7 @@ etcd_replay() {
 		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"
 		return
 	}
-	etcd_network=$(timeout 10 systemctl show -p MainPID -- "$systemd_replay") && etcd_network=${etcd_network#*=}
+	etcd_network=$(sv_value "$systemd_replay.service" MainPID)
 	[ -z "${etcd_temporary_client-}" ] || {
 		etcd_query_temporary && { [ -z "${etcd_expired_seconds-}" ] || etcd_end_leases "$etcd_expired_seconds"; }
 	}

@@ -231,6 +231,7 @@ async function prepare(
         path: resolve(cli.cwd, path),
         sha256,
         ageMs: ageMs(),
+        isFileTime,
         nowMs: Date.now(),
         highest,
       });

@@ -81,7 +81,7 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
     // A simulated learner never waits for the publish timeout.
     etcd_start_learner: ([, unit = ""], env) => programs(w, h, by, undefined)(["quorate_start", unit], env),
     etcd_start_new: soon(() => startNew(w, h)),
-    // The simulated survey is exact, so a load has nothing to correct.
+    // It prints no position, so the result of the survey stays.
     etcd_load: soon(() =>
       h.volume.disk !== undefined && h.volume.disk.damage === undefined
         ? ok

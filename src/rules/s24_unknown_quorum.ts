@@ -112,7 +112,7 @@ function answerOf(facts: NodeFacts): string {
   if (!facts.reached) return facts.trouble?.detail ?? "it was not checked";
   if (isFrozen(facts)) return "a signal has stopped its process";
   if (facts.process === "unknown") return "its processes cannot be listed";
-  return facts.view?.trouble ?? "no answer";
+  return facts.view?.trouble ?? (facts.view?.local === "yes" ? "it names a leader" : "no answer");
 }
 
 /** What came from these nodes instead of an answer: "n1, n2 (user name is empty)". */

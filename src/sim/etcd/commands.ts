@@ -40,8 +40,6 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
     etcd_unit: soon(() => loadUnit(h)),
     etcd_stage: soon(() => stage(h)),
     etcd_try: () => preflight(w, h),
-    // No unit of a simulated host passes flags.
-    etcd_takes: () => ok,
     etcd_set_keys: ([, , , ...lines]) => {
       if (pairs(lines).has("ETCD_NAME")) h.marks.delete("first");
       return setKeys(h, lines);

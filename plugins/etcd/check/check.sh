@@ -331,7 +331,7 @@ etcd_leader_metrics() (
 # After look_errors: prints the seconds since the process started an election. It fails if the log names a leader after that.
 etcd_election_age() (
 	time=$(grep -hE 'is starting a new election|(elected|changed|became) leader' running-log.out running-files.out |
-		sed -nE '$!d;/new election/!d;s/.*"ts":"([^"]+)".*/\1/p;s/^(raft)?([0-9/-]{10}[ T][0-9:.Z+-]+).*/\2/p')
+		sed -nE '$!d;/new election/!d;s/.*"ts":"([^"]+)".*/\1/p;t;s/^(raft)?([0-9/-]{10}[ T][0-9:.Z+-]+).*/\2/p')
 	[ -n "$time" ] && time=$(date -d "$time" +%s) && echo $(($(date +%s) - time))
 )
 

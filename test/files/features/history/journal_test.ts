@@ -64,7 +64,7 @@ emptyFolder.test("a history that cannot be read is named, and does not fail the 
 });
 
 // Each release wrote its file on real hosts: the restart of a stopped member, then a lost quorum.
-for (const release of ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3"]) {
+for (const release of ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3", "168404fd"]) {
   emptyFolder.test(`the journal of ${release} opens`, async ({ dir, run, write }) => {
     const packed = Deno.readFileSync(
       new URL(`../../../unit/released/journal-${release}.jsonl.gz`, import.meta.url),
@@ -79,7 +79,13 @@ for (const release of ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3"]) {
       /(\w{8}) +metadata +converged .* restart stopped member n2.*\n.* quorumLost /.exec(list.out) ??
         assert.fail(list.out);
     assert.match((await run("journal", id)).out, /n2 … done in .* \[\d\d:\d\d:\d\d\]\n/);
-    assert.doesNotMatch((await run("journal", "-v")).out, /undefined|NaN|started by/);
+    const { out: verbose } = await run("journal", "-v");
+    assert.doesNotMatch(verbose, /undefined|NaN/);
+    assert.equal(
+      verbose.includes("started by"),
+      "user" in parsed(text)[0],
+      "the user is recorded since 0.4.0",
+    );
     assert.deepEqual(parsed((await run("journal", "-o", "json")).out), parsed(text));
     twoIncidents(dir);
     assert.ok((await run("journal")).out.endsWith(list.out), "also beside a history");

@@ -42,7 +42,7 @@ kafka_registered_brokers() {
 }
 
 # DIR: prints the ids of those brokers, and asks each for ApiVersions as `broker.ID`.
-kafka_ask_brokers() (
+kafka_broker_offsets() (
 	kafka_ids "$1" >/dev/null && brokers=$(kafka_registered_brokers "$1") || exit
 	set -f
 	printf '%s\n' "$brokers" | {

@@ -43,7 +43,7 @@ interface Brokers {
 
 const brokersOf = (surveyed: Surveyed | undefined): Brokers => surveyed?.details ?? {};
 
-/** Reads `kafka_ids`, `kafka_ask_brokers` and `kafka_local_logs`. */
+/** Reads `kafka_ids`, `kafka_broker_offsets` and `kafka_local_logs`. */
 export function readBrokers(asks: Asks): Brokers {
   const logs = (asks["local-logs"]?.out ?? "").matchAll(
     /^([^. \n]+)\S* (\d+) (\w+) (?:(\d+) (\d+)|- -) (\/.*)$/gm,

@@ -26,7 +26,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
       'ask log 0 kafka_log_ends "$dir" &',
       'ask voters 0 kafka_last_voters "$dir" &',
       'ask ids 0 kafka_ids "$dir"',
-      'ask brokers 0 kafka_ask_brokers "$dir" &',
+      'ask brokers 0 kafka_broker_offsets "$dir" &',
       "ask local-logs 0 kafka_local_logs &",
       'ask ready 0 quorate_ready "$dir" kafka_recovery_id &',
       ...askPorts("kafka_connects", silent, [port]),

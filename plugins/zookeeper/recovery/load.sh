@@ -11,7 +11,7 @@ zk_load() {
 zk_load_once() {
 	zk_copy=/proc/self/fd/6/data
 	if [ $# -gt 6 ]; then
-		quorate_test_folder && zk_unpack "$7" "$zk_copy" || return
+		quorate_test_folder && zk_unpack_backup "$7" "$zk_copy" || return
 	else
 		zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 && zk_cut_at_gap "$zk_copy" || return
 	fi

@@ -127,7 +127,7 @@ zk_ready_snapshot() (
 zk_ready_snapshot_once() (
 	file=$1
 	shift
-	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" && zk_unpack "$file" "$replay" || exit
+	quorate_data_dir "$2" "$3" && dir=$(quorate_real_path "$3") && zk_replay_empty "$2" "$dir" && zk_unpack_backup "$file" "$replay" || exit
 	zk_update_age "$replay"
 	zk_ready "$@"
 )

@@ -24,7 +24,7 @@ zk_next_snapshot() {
 }
 
 # FILE DIR: unpacks a backup into a private directory, and keeps only the snapshot that is tried next.
-zk_unpack() (
+zk_unpack_backup() (
 	quorate_log_dir=''
 	why=$(tar -xzf "$1" -C "$2" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
 	# Debian's myid is a link, and a backup has it as one.

@@ -44,7 +44,6 @@ export const releaseInFull: readonly string[] = [
 export const releaseOnly: readonly string[] = [
   "exe/compile",
   "exe/schedule",
-  "exe/unattended",
   "explore/kept",
   "lab/allowed_work",
   "lab/bootstrap_binary",

@@ -112,6 +112,7 @@ kafka_check_quorum() {
 # Prints each HOST:PORT that the properties give to the controllers' listener.
 kafka_own_endpoints() {
 	kafka_site
+	# shellcheck disable=SC1003
 	tr -d '\\' <settings.out | grep -ioE "[=,[:space:]]$kafka_listener://[^,[:space:]]+" | sed 's|.*//||'
 }
 

@@ -116,7 +116,7 @@ quorate_listeners() (
 # or none, it prints OTHERWISE.
 quorate_kernel_address() {
 	set -- "${1#0000000000000000FFFF0000}" "$2"
-	# shellcheck disable=SC2046
+	# shellcheck disable=SC2046,SC2183
 	case ${#1}/$1 in
 	8/*[!0]*) printf '%d.%d.%d.%d\n' $(echo "$1" | sed -E 's/(..)(..)(..)(..)/0x\4 0x\3 0x\2 0x\1/') ;;
 	32/*[!0]*) echo "$1" | sed -E 's/(..)(..)(..)(..)/\4\3:\2\1:/g;s/:$//' ;;

@@ -142,7 +142,7 @@ Deno.test("a directory that the process was told and the config does not name is
   await using host = new EtcdHost(healthy);
   await host.run();
   const { data } = await host.look({ ...host.options(), dataDir: host.path("data") });
-  assert.equal(data.state, "empty");
+  assert.match(data.why ?? "", /finds no data in .*, but its member is serving/);
   await using other = new EtcdHost(healthy);
   await other.start({
     ETCD_DATA_DIR: other.path("elsewhere"),

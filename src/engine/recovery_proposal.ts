@@ -97,7 +97,7 @@ export async function propose(
   loads: Loads = new Map(),
 ): Promise<Proposal | readonly Refusal[]> {
   const seen = await betweenRestarts(run, view);
-  const estimates = await survey(run, seen), surveyed = withLoads(run.service, estimates, loads);
+  const estimates = await survey(run, seen, !isFirst), surveyed = withLoads(run.service, estimates, loads);
   const begins = how.judge(seen, surveyed);
   if (isRefused(begins)) {
     // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
@@ -218,12 +218,13 @@ function logsOf(
 export async function survey(
   { service, target, outside }: ServiceRun,
   seen: Observation,
+  isConfirmed = false,
 ): Promise<Readonly<Record<string, Surveyed>>> {
   const reached = target.nodes.filter((n) => seen.nodes[n.name]?.reached === true);
   const silent = target.nodes.filter((n) => !reached.includes(n));
   const unasked = { log: "unknown", why: "it could not be asked", answering: [], ready: "unknown" } as const;
   const said = reached.map(async (n) =>
-    [n.name, await outside.checks.survey(service, n, silent) ?? unasked] as const
+    [n.name, await outside.checks.survey(service, n, silent, isConfirmed) ?? unasked] as const
   );
   return Object.fromEntries(await Promise.all(said));
 }

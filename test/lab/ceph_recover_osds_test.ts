@@ -55,12 +55,12 @@ furtherTest(
     );
 
     await onOsdHost("systemctl stop ceph-osd@0");
-    const { out, err } = await site.says(3, behind, "recover", "ceph-mon", "--dry-run");
+    await site.says(0, /map of osd\.0 is unknown/, "recover", "ceph-mon", "--dry-run");
+    const { out, err } = await site.says(3, behind, "recover", "ceph-mon", "--yes-lose-writes");
     await onOsdHost(
       /`(systemctl stop [^`]+)`/.exec((out + err).replaceAll(/\s+/g, " "))?.[1] ?? assert.fail(out + err),
     );
     await site.unit("start", "n3");
-    await site.says(0, /is not behind osd\.0/, "recover", "ceph-mon", "--dry-run");
     await site.beginsAgain("recover");
 
     await onOsdHost("systemctl start ceph-osd@0");

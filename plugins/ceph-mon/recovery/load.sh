@@ -21,7 +21,7 @@ ceph_load() {
 		return
 	}
 	# The text of an older snapshot has no epoch, so nothing has compared it yet.
-	ahead=$([ -z "$archive" ] || ceph_local_osds | awk -v fsid="$fsid" -v epoch="$epoch" '$2 == fsid && $3 > epoch { print "osd." $1 " has map " $3; exit }')
+	ahead=$([ -z "$archive" ] || ceph_local_osds all | awk -v fsid="$fsid" -v epoch="$epoch" '$2 == fsid && $3 > epoch { print "osd." $1 " has map " $3; exit }')
 	[ -z "$ahead" ] ||
 		{ quorate_fail "the snapshot ends at OSD map $epoch, but $ahead. Follow \"Recovery using OSDs\" in Ceph's documentation"; return; }
 	echo "a monitor serves the copy with OSD map $epoch"

@@ -99,7 +99,8 @@ export function monitorConsequences(source: RecoverySource, o: CephMonOptions): 
       ...known.length === 0 ? [] : [`OSD map ${epoch} is not behind ${named(known.map(({ id }) => id))}`],
       ...unknown === "" ? [] : [
         `The newest OSD map of ${unknown} is unknown. Run \`ceph daemon osd.ID status\` on each host, or add the hosts ` +
-        `under \`nodes:\` and stop the OSDs that do not answer. Do not continue if a newest_map is above ${epoch}`,
+        `under \`nodes:\` and stop the OSDs that do not answer: Quorate reads stopped OSDs after the confirmation. ` +
+        `Do not continue if a newest_map is above ${epoch}`,
       ],
       ...restart,
     ],

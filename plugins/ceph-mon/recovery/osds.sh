@@ -34,7 +34,7 @@ ceph_stored_osds() (
 	printf 'osds %s\n' "$(printf '%s\n' "$map" | sed -nE '/destroyed/d;s/^osd\.([0-9]+) .*/\1/p' | paste -sd ' ' -)"
 )
 
-# Prints `ID FSID EPOCH DIR` for each OSD of this host, with its newest OSD map, or only `ID` if that cannot be read.
+# all|running: prints `ID FSID EPOCH DIR` for each OSD of this host, with its newest OSD map, or only `ID` if that cannot be read.
 ceph_local_osds() (
 	# shellcheck disable=SC3045 # A check limits the size of files, and a store may be in a file.
 	ulimit -S -f "$(ulimit -H -f)"
@@ -45,7 +45,7 @@ ceph_local_osds() (
 		cluster=${data%/*} socket=/run/ceph/${cluster##*/}/ceph-osd.$id.asok
 		[ "$cluster" != /var/lib/ceph/osd ] || cluster=${data##*/} socket=/run/ceph/${cluster%-*}-osd.$id.asok
 		found=$(ceph_socket "$socket" status 2>/dev/null | ceph_osd_position) ||
-			found=$([ "$(date +%s)" -lt "$deadline" ] && ceph_osd_superblock "$data" 2>/dev/null | ceph_osd_position)
+			found=$([ "$1" = all ] && [ "$(date +%s)" -lt "$deadline" ] && ceph_osd_superblock "$data" 2>/dev/null | ceph_osd_position)
 		printf '%s\n' "$id${found:+ $found $data}"
 	done
 )

@@ -21,13 +21,13 @@ import { readOsdMaps } from "./osd_maps.ts";
 export const monitorSurvey = (o: CephMonOptions): Survey => {
   const ports = [o.port, o.legacyPort].filter((port) => port !== 0);
   return {
-    ask: (_, silent) =>
+    ask: (_, silent, isConfirmed) =>
       [
         'ask log 0 ceph_log_end "$dir" &',
         'ask map 0 ceph_stored_map "$dir" &',
         'ask whole 0 ceph_is_whole "$dir" &',
         'ask stored-osds 0 ceph_stored_osds "$dir" &',
-        "ask local-osds 0 ceph_local_osds &",
+        `ask local-osds 0 ceph_local_osds ${isConfirmed ? "all" : "running"} &`,
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
         ...askPorts("ceph_connects", silent, ports),
         "wait",

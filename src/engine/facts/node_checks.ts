@@ -47,7 +47,12 @@ export interface Checks {
     maxAgeMs: number,
   ): Promise<Readonly<Record<string, Tri>>>;
   /** What a node's disk holds, and whether these silent hosts answer it (S19); nothing where that cannot be asked. */
-  survey(service: Service, node: HostNode, silent: readonly HostNode[]): Promise<Surveyed | undefined>;
+  survey(
+    service: Service,
+    node: HostNode,
+    silent: readonly HostNode[],
+    isConfirmed?: boolean,
+  ): Promise<Surveyed | undefined>;
   /** The fingerprints of the plugin's thorough comparison on one voter's node (S27); none if it gives no answer. */
   fingerprints(service: Service, node: HostNode, seen: Observation): Promise<readonly Fingerprint[]>;
   /** Tests TCP connections between nodes (S28). */
@@ -153,9 +158,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
         return [m.id, answer];
       }));
     },
-    async survey(service, node, silent) {
+    async survey(service, node, silent, isConfirmed) {
       const { survey } = service;
-      const asks = survey && await askOn(fleet, service, node, survey.ask(node, silent), SURVEY_TIMEOUT_MS);
+      const asks = survey &&
+        await askOn(fleet, service, node, survey.ask(node, silent, isConfirmed), SURVEY_TIMEOUT_MS);
       return asks && survey?.read(asks, silent);
     },
     async fingerprints(service, node, seen) {

@@ -96,7 +96,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     survey: survey &&
       {
         ...survey,
-        ask: (node, silent) => on(node.name).survey?.ask(node, silent) ?? "",
+        ask: (node, silent, isConfirmed) => on(node.name).survey?.ask(node, silent, isConfirmed) ?? "",
         ...load && {
           load: {
             ...load,

@@ -75,8 +75,11 @@ export interface Surveyed {
 }
 
 export interface Survey {
-  /** Shell text: lines of `ask NAME SECONDS COMMAND…`, with `$dir` as in a check. */
-  ask(node: HostNode, silent: readonly HostNode[]): string;
+  /**
+   * Shell text: lines of `ask NAME SECONDS COMMAND…`, with `$dir` as in a check. `isConfirmed`: the operator has confirmed a recovery.
+   * Until then a question must not open any store in place, because `audit` and `--dry-run` change nothing.
+   */
+  ask(node: HostNode, silent: readonly HostNode[], isConfirmed?: boolean): string;
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;

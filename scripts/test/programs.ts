@@ -4,6 +4,7 @@
  * @module
  */
 import { existsSync } from "node:fs";
+import { userInfo } from "node:os";
 import { provide } from "../../lab/setup.ts";
 import type { Job } from "./jobs.ts";
 
@@ -43,6 +44,15 @@ function isInstalled({ name }: Program): boolean {
   return (Deno.env.get("PATH") ?? "").split(":").some((folder) => existsSync(`${folder}/${name}`));
 }
 
+/** The tests of SSH log in as the current user. In a container, that user may have no account. */
+function canLogIn(): boolean {
+  try {
+    return !/\/(nologin|false)$/.test(userInfo().shell ?? "");
+  } catch {
+    return false;
+  }
+}
+
 const missingFor = (part: string): readonly Program[] =>
   programs.filter((program) => program.users.some((user) => part.startsWith(user)) && !isInstalled(program));
 
@@ -61,6 +71,7 @@ export function runnablePart(
 ): { readonly part: Job | undefined; readonly needs: readonly string[] } {
   const needOf = (part: string): string | undefined => {
     if (job.level === "local" && Deno.build.os !== "linux") return "Linux";
+    if (part.startsWith("test/sshd/") && !canLogIn()) return "a user with a login shell";
     const [missing] = missingFor(part);
     return missing && `the package ${missing.debianPackage}`;
   };

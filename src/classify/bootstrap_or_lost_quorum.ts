@@ -50,6 +50,8 @@ export function bootstrapOr(i: Input): Verdict {
 export function restartOrLost(i: Input): Verdict {
   const verdict = restartOwnMembers(i), { unseen } = i.seen;
   if (unseen === undefined || verdict.kind === "change") return verdict;
+  // S1 has found traces of a cluster whose members the config does not name. That cluster may not be this service at all.
+  if (verdict.kind === "refused" && unseen.every((node) => i.seen.nodes[node] === undefined)) return verdict;
   const refusals = [unknownQuorum(i.seen, unseen)];
   return verdict.kind === "wait"
     ? { kind: "wait", why: "no member has reported the state of the quorum", refusals }

@@ -8,7 +8,7 @@ import { auditOf } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
 import { afterWiderSearch } from "../../features/audit/guessed_members.ts";
-import { isDown, outageOf } from "../../features/audit/outage.ts";
+import { isDown, outageOf, withArguments } from "../../features/audit/outage.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Audit, auditExitCode } from "../../model/audit.ts";
@@ -73,7 +73,9 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
     onSlowHosts: firstAnswers(cli, flags),
   });
   const audits = await auditAll(composed.runs(), dir);
-  await report(cli, flags, audits);
+  const config = flags.config === undefined ? [] : ["-c", flags.config];
+  const state = flags.state === undefined ? [] : ["--state", flags.state];
+  await report(cli, flags, audits.map((one) => withArguments(one, [...config, ...state])));
   return withBroken(read, auditExitCode(audits));
 }
 

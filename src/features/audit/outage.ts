@@ -11,7 +11,7 @@ import { measurePaths } from "../../engine/facts/path_matrix.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { survey } from "../../engine/recovery_proposal.ts";
-import type { DataCopy, Outage, WayBack } from "../../model/audit.ts";
+import type { Audit, DataCopy, Outage, WayBack } from "../../model/audit.ts";
 import { stoppedIn, type Verdict } from "../../model/change.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -177,4 +177,14 @@ export function wayBack(
       ? [init?.replace(/^quorate init/, "quorate audit") ?? `quorate status ${service}`]
       : [...init === undefined ? [] : [init + options.join("")], `quorate ${words.join(" ")}`],
   };
+}
+
+/** Adds these arguments to the commands of each way, so that a pasted `recover` cannot use the config of another cluster. */
+export function withArguments<A extends Pick<Audit, "outage">>(audit: A, args: readonly string[]): A {
+  if (audit.outage === undefined) return audit;
+  const ways = audit.outage.ways.map((way) => ({
+    ...way,
+    commands: way.commands.map((command) => [command, ...args.map(quote)].join(" ")),
+  }));
+  return { ...audit, outage: { ...audit.outage, ways } };
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../../src/classify/classify.ts";
 import { wayOut } from "../../../../src/classify/way_out/way_out.ts";
 import { afterWiderSearch } from "../../../../src/features/audit/guessed_members.ts";
-import { copiesOf, problemsIn, wayBack } from "../../../../src/features/audit/outage.ts";
+import { copiesOf, problemsIn, wayBack, withArguments } from "../../../../src/features/audit/outage.ts";
 import { nextStepLines, outageLines } from "../../../../src/features/audit/outage_text.ts";
 import type { NodeFacts } from "../../../../src/model/node.ts";
 import { ink } from "../../../../src/report/lines.ts";
@@ -147,4 +147,9 @@ Deno.test("with a guessed member list, the next step is a wider search, and no n
   assert.doesNotMatch(text, /restore|existing/);
   const start = outage({ n1: data("a1") }).ways;
   assert.deepEqual(afterWiderSearch(start, search), start, "a start on its own data does no harm");
+});
+
+Deno.test("the advised commands name the config that the audit has read", () => {
+  const audit = withArguments({ outage: outage({ n1: data("a1"), n2: data("a2") }) }, ["-c", "site b.yaml"]);
+  assert.equal(audit.outage.ways[0]?.commands.at(-1), "quorate apply kv -c 'site b.yaml'");
 });

@@ -72,7 +72,7 @@ export async function again(
   const asks = cli.ask !== undefined && !flags.noInput;
   if (!flags.yesLoseWrites && !asks && !dryRun) {
     throw new UsageError(
-      "this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes",
+      "this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes. --dry-run shows what would be lost",
     );
   }
   const read = await selectServices(cli, flags, [name], false);
@@ -149,7 +149,11 @@ async function carryOut(
   const { report, stop } = session;
   const watching = (ms: number): void => {
     if (!flags.quiet) {
-      report.say([[`${run.service.name}: watching for ${duration(ms)} to verify that no member serves`]]);
+      report.say([[
+        `${run.service.name}: watching for ${
+          duration(ms)
+        } to verify that no member serves (policy.deadAfter)`,
+      ]]);
     }
   };
   const waiting = (other: string): void => {

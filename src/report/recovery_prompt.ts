@@ -124,7 +124,7 @@ function beginning(begins: Begins, snapshot: ChosenSnapshot | undefined): string
   ];
   const rest = others.map((s) => `${s.node.name} ends at ${logText(s)}`).join("; ");
   return `the disk of ${node.name}, whose log ends at ${own === undefined ? "" : logText(own)}` +
-    (rest === "" ? "; no other disk could be read" : `; the other logs: ${rest}`);
+    (rest === "" ? "; no other usable log was found" : `; the other logs: ${rest}`);
 }
 
 function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {

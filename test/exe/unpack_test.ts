@@ -134,7 +134,7 @@ mountTest("root's own folder is /var/cache/quorate, and another user's home is n
   assert.match(out, new RegExp(`^${one}/var/cache/quorate/\\S+\n${one}/var/tmp/quorate-0/\\S+\n$`));
 });
 
-mountTest("where no folder will do, each is told, and what to do", async () => {
+mountTest("if no folder is usable, the error names each and a fix", async () => {
   const script = `mount -t tmpfs -o ro none /var/tmp
     unset QUORATE_CACHE; mount -t tmpfs -o ro none /var/cache; mount --bind /var/tmp /tmp 2>/dev/null
     "$EXE" --version`;

@@ -55,7 +55,7 @@ Deno.test("a stop counts only on paths that are proven to carry large writes", (
   assert.equal(after("unknown", "ok"), undefined);
 });
 
-Deno.test("the leader after a stop must get large writes to a majority, whoever wins the election", () => {
+Deno.test("the leader after a stop must get large writes to a majority, whichever member wins", () => {
   const five = (words: string) =>
     seen("n1 n2 n3 n4 n5", blocked(words).map(({ bridged: _, ...path }) => ({ ...path, onlyLarge: true })));
   const weakLeader = five("n1>n2 n1>n3"), weakFollower = five("n5>n2 n5>n3 n5>n4");

@@ -22,7 +22,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
     await until("the loss is noticed", async () => {
       const args = [...gone.flatMap((host) => ["--gone", host]), ...more];
       said = await site.quorate(config, "recover", "storage", "--yes-lose-writes", ...args);
-      return !/S19 +the quorum is held/.test(said.err);
+      return !/S19 +(the quorum is held|the service runs on)/.test(said.err);
     }, 60_000);
     return said;
   };

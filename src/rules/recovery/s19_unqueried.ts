@@ -41,10 +41,12 @@ export function unqueriedMembers(seen: Observation): Refusal | undefined {
       reason: { kind: "unreadable", node: blind, what: "processes" },
     };
   }
+  const mayNoticeSoon = running.some(({ view }) => view?.local === "yes" && view.toQuery === undefined);
+  const wait = mayNoticeSoon ? "if the outage has just begun, try again in a minute. Otherwise " : "";
   return {
     rule: "S19",
     evidence: `the service runs on ${answersText(running)}, and has not reported that it has no leader`,
-    unblock: `${toQueryText(seen, running)}. Only if you have checked that clients get no service, ${
+    unblock: `${wait}${toQueryText(seen, running)}. Only if you have checked that clients get no service, ${
       stopText(running)
     }, and run this command again`,
     reason: { kind: "unqueried", nodes: running.map(({ node }) => node) },

@@ -125,7 +125,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     const shown = await site.exits(config, 0, "recover", ...SHOWN, "-v");
     assert.match(
       shown.err,
-      /begins with {2}the disk of n1, whose log ends at term \d+, index \d+; no other disk/,
+      /begins with {2}the disk of n1, whose log ends at term \d+, index \d+; no other usable log/,
     );
     assert.match(
       shown.err,

@@ -5,7 +5,8 @@
  * @module
  */
 import { impliedBy, type PhysicalReason, type Precondition } from "./precondition.ts";
-import type { Reason, ReasonKind } from "./reason.ts";
+import type { Problem } from "./problem.ts";
+import type { ReasonKind } from "./reason.ts";
 import type { Remedy } from "./remedy.ts";
 import type { Risk } from "./risk.ts";
 
@@ -55,22 +56,12 @@ export const ruleNames = [
 ] as const;
 export type RuleName = typeof ruleNames[number];
 
-export type Refusal = {
+/** A problem that keeps Quorate from making a change. */
+export type Refusal = Problem & {
   readonly rule: RuleName;
-  /** What was seen, in one or two sentences that name nodes, ids and values. */
-  readonly evidence: string;
-  /** What a person can do about it. */
   readonly unblock: string;
-  /** `evidence` as data. Left out by playbooks and plugins of one's own, whose text is all that there is. */
-  readonly reason?: Reason;
-  /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
-  readonly remedies?: readonly Remedy[];
-  /** What an operator has to make true. That comes before `remedies`. Left out: those that `reason` implies. */
-  readonly preconditions?: readonly Precondition[];
   /** The objection protects only availability, so an operator may pass it with `--accept`. */
   readonly risk?: Risk;
-  /** False where a person has nothing to do: a later run goes on, or all stays as it is. @default true */
-  readonly actionable?: false;
 } & (IsStrict extends true ? Advice : unknown);
 
 /** At least one. */

@@ -1,0 +1,34 @@
+/**
+ * The one type for "something is wrong, and this is what helps". Refusals, warnings, adoption remarks, readiness gaps and
+ * audit findings are all problems. `evidence` and `unblock` are for people: code branches only on the other fields.
+ *
+ * @module
+ */
+import type { Precondition } from "./precondition.ts";
+import type { Reason } from "./reason.ts";
+import type { Remedy } from "./remedy.ts";
+
+/** `proven`: Quorate has observed it. `probable`: the evidence points to it. `unknown`: Quorate could not check it. */
+export type Certainty = "proven" | "probable" | "unknown";
+
+/** Something that is wrong, or that would go wrong, with its remedies. */
+export interface Problem {
+  /** Its subject: the nodes that have the problem. Empty: the whole service. Left out: the nodes that `reason` names. */
+  readonly nodes?: readonly string[];
+  /** What was seen, in one or two sentences that name nodes, ids and values. */
+  readonly evidence: string;
+  /** `evidence` as data. Custom playbooks and plugins may leave it out. */
+  readonly reason?: Reason;
+  /** @default "proven" */
+  readonly certainty?: Certainty;
+  /** What an operator can do about it. */
+  readonly unblock?: string;
+  /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
+  readonly remedies?: readonly Remedy[];
+  /** What an operator has to make true. That comes before `remedies`. Left out: those that `reason` implies. */
+  readonly preconditions?: readonly Precondition[];
+  /** The acknowledged writes that the recommended remedy may lose. Null only with proof that it loses none. Left out: unknown. */
+  readonly loses?: string | null;
+  /** False if an operator has nothing to do: a later run continues, or everything stays as it is. @default true */
+  readonly actionable?: false;
+}

@@ -1,0 +1,184 @@
+/**
+ * A simulated cluster with generated faults, and a management node that runs command lines. Import it through `load.ts`.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
+import { stringify } from "yaml";
+import type { Message } from "../../../src/alerts/message.ts";
+import { runLine } from "../../../src/cli/main.ts";
+import { parseConfig } from "../../../src/config/read.ts";
+import { configFormat, plugins } from "../../../src/manager/registry.ts";
+import { simulationFor } from "../../../src/manager/simulator_models.ts";
+import type { Event } from "../../../src/model/event.ts";
+import { valuesOf } from "../../../src/sim/command_line.ts";
+import { Manager, Run } from "../../../src/sim/manager.ts";
+import { Random } from "../../../src/sim/random.ts";
+import type { Subject } from "../../../src/sim/scenario.ts";
+import { World } from "../../../src/sim/world.ts";
+import type { Blindness } from "../blind/blindness.ts";
+import { SETTLE_MS } from "../blind/cluster_states.ts";
+import { blindedOutside } from "../blind/outside.ts";
+import { applyIn, finished, newRun } from "../runs.ts";
+import { enter } from "./doubles/current.ts";
+import { injectFaults } from "./faults.ts";
+
+for (const plugin of plugins) await plugin.load?.();
+
+/** The keys of each simulated service in a config. */
+export const services: Readonly<Record<string, object>> = {
+  "etcd": { plugin: "etcd" },
+  "zookeeper": { plugin: "zookeeper" },
+  "static": { plugin: "zookeeper", options: { membership: "static" } },
+  "ceph-mon": { plugin: "ceph-mon" },
+  "kafka-kraft": { plugin: "kafka-kraft" },
+};
+
+/** The same scenario always gives the same state. */
+export interface Scenario {
+  readonly service: string;
+  readonly seed: number;
+  readonly isAdopted: boolean;
+}
+
+export interface Output {
+  readonly code: number;
+  /** Both streams, as a terminal shows them. */
+  readonly text: string;
+  readonly events: readonly Event[];
+  readonly alerts: readonly Message[];
+}
+
+function configOf(service: string, size: number): string {
+  const members = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  return stringify({
+    version: 1,
+    nodes: Object.fromEntries(members.map((name, at) => [name, { host: `192.0.2.${at + 1}` }])),
+    alerts: { command: ["/bin/true"] },
+    services: { store: { ...services[service], members, existing: true, policy: { alertAfter: "0s" } } },
+  });
+}
+
+const subjects = new Map<string, Subject>();
+
+function subjectOf(text: string): Subject {
+  const known = subjects.get(text);
+  if (known !== undefined) return known;
+  const { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
+  const [service] = config?.services ?? [];
+  assert.ok(config && service, JSON.stringify(problems));
+  const { subject } = simulationFor({ config, service });
+  subjects.set(text, subject);
+  return subject;
+}
+
+/** A command also waits for real files. Simulated time may pass only while it waits for something simulated. */
+class Process extends Run {
+  #waits = 0;
+
+  override move<T>(answer: Promise<T>): Promise<T> {
+    this.#waits++;
+    return super.move(answer).finally(() => this.#waits--);
+  }
+
+  async complete(command: Promise<number>): Promise<number> {
+    let code: number | undefined;
+    command.then((exitCode) => code = exitCode);
+    const { time } = this.world, deadline = time.now + 3_600_000;
+    while (code === undefined) {
+      await setImmediate();
+      assert.ok(
+        await time.pass(() => code !== undefined || this.#waits === 0, deadline),
+        "the command hangs",
+      );
+    }
+    return code;
+  }
+}
+
+export class Site implements Disposable {
+  readonly world: World;
+  readonly #dir = Deno.makeTempDirSync({ prefix: "quorate-agreement-" });
+  readonly #manager = new Manager("manager");
+  readonly #random: Random;
+  readonly #config: string;
+  readonly #subject: Subject;
+  readonly #blindness = new Map<string, Blindness>();
+  #commands = 0;
+  /** The injected faults, for the message of a failed test. */
+  faults: readonly string[] = [];
+
+  /** Builds the state of a scenario. The directory has the config only if `hasConfig`. */
+  static async of(scenario: Scenario, hasConfig: boolean): Promise<Site> {
+    using cleanup = new DisposableStack();
+    const site = cleanup.use(new Site(scenario));
+    if (hasConfig) Deno.writeTextFileSync(`${site.#dir}/quorate.yaml`, site.#config, { mode: 0o600 });
+    await site.#build(scenario);
+    cleanup.move();
+    return site;
+  }
+
+  private constructor({ service: name, seed }: Scenario) {
+    const random = this.#random = new Random(seed);
+    this.#config = configOf(name, random.pick([3, 3, 3, 5]) ?? 3);
+    const { target, model, service } = this.#subject = subjectOf(this.#config);
+    this.world = new World(random.fork(), target.nodes, model, model.versions.at(-1) ?? "", service.dataDir);
+  }
+
+  async #build({ isAdopted }: Scenario): Promise<void> {
+    const { world } = this, { target } = this.#subject;
+    const write = (): void => {
+      world.write();
+      world.time.after(3_000, write);
+    };
+    world.cluster.form(target.desired);
+    write();
+    await world.settle(SETTLE_MS);
+    if (isAdopted) {
+      const run = newRun(world, this.#manager, this.#random.fork(), target);
+      assert.equal(await finished(world, applyIn(run, this.#subject)), "converged");
+    }
+    const start = world.trace.length;
+    await injectFaults(world, this.#random, this.#blindness);
+    await world.settle(SETTLE_MS);
+    this.faults = world.trace.slice(start, start + 12);
+  }
+
+  /** Runs `quorate` with these arguments. */
+  async quorate(...args: readonly string[]): Promise<Output> {
+    const { service, target } = this.#subject, id = `${++this.#commands}`;
+    const process = new Process(this.world, this.#manager, this.#random.fork(), id, target, () => true);
+    process.history.gone = valuesOf(args, "--gone");
+    if (args[0] === "rebuild") process.history.rebuilds = args[2];
+    const events: Event[] = [], alerts: Message[] = [], printed: string[] = [];
+    using _environment = enter({
+      service,
+      config: this.#config,
+      outside: blindedOutside(process.outside(), (node) => this.#blindness.get(node) ?? {}),
+      onAlert: (message) => alerts.push(message),
+      onEvent(event) {
+        process.follow(event);
+        events.push(event);
+      },
+    });
+    const stream = {
+      write: (text: string) => printed.push(text),
+      terminal: false,
+      size: () => ({ columns: 110, rows: 40 }),
+    };
+    const code = await process.complete(runLine(args, {
+      out: stream,
+      err: stream,
+      cwd: this.#dir,
+      env: { HOME: this.#dir, QUORATE_STATE: `${this.#dir}/state` },
+      signals: { on: () => () => {}, leave: () => assert.fail("no signal was sent") },
+      ask: undefined,
+    }));
+    return { code, text: printed.join(""), events, alerts };
+  }
+
+  [Symbol.dispose](): void {
+    Deno.removeSync(this.#dir, { recursive: true });
+  }
+}

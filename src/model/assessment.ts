@@ -4,7 +4,9 @@
  * @module
  */
 import type { Verdict } from "./change.ts";
+import type { Notice } from "./node.ts";
 import type { Problem } from "./problem.ts";
+import type { Refusal } from "./refusal.ts";
 import type { Way } from "./way.ts";
 
 /** Whether clients get service. */
@@ -18,7 +20,18 @@ export interface Assessment {
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */
   readonly problems: readonly Problem[];
   /** What could go wrong later, or deserves attention. */
-  readonly warnings: readonly Problem[];
+  readonly warnings: readonly Warning[];
   /** The ways out for the whole cluster. The first is the one next action. Empty if there is nothing to do. */
   readonly ways: readonly Way[];
+  /** The report of a quorum that is proven lost, also if `apply` can start the members. */
+  readonly outage?: Refusal | undefined;
+  /** The problems that exist whatever the verdict is: alarms, hosts that cannot be managed, and expiring certificates. */
+  readonly standing: readonly Refusal[];
+  /** Why the pending change failed at its last try. */
+  readonly lastFailure?: Refusal | undefined;
+}
+
+/** A problem that has not caused a failure yet. Its evidence does not repeat its nodes. Good news is not `actionable`. */
+export interface Warning extends Problem, Pick<Notice, "code" | "minor" | "about"> {
+  readonly nodes: readonly string[];
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Assessment } from "./assessment.ts";
 import type { Change, Verdict } from "./change.ts";
 import type { Memory, Observation, Target } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
@@ -14,6 +15,7 @@ import type { SettingChange } from "./settings.ts";
 export interface CheckResult {
   readonly seen: Observation;
   readonly verdict: Verdict;
+  readonly assessment?: Assessment;
   /** Has the spares that stand in for members. Left out: the target of the config. */
   readonly target?: Target;
   readonly memory: Memory;
@@ -68,6 +70,8 @@ export interface ServicePlan {
   /** The case of the first change, "steady", "refused", "quorumLost" or "waiting". */
   readonly case: string;
   readonly seen: Observation;
+  /** The assessment of the state before the first change. */
+  readonly assessment?: Assessment | undefined;
   readonly changes: readonly PlannedChange[];
   readonly refusals: readonly Refusal[];
   /** `apply` may make further changes, which cannot be planned before these are made. */

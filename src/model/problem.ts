@@ -32,3 +32,12 @@ export interface Problem {
   /** False if an operator has nothing to do: a later run continues, or everything stays as it is. @default true */
   readonly actionable?: false;
 }
+
+/** The nodes that have the problem. */
+export function nodesOf({ nodes, reason }: Problem): readonly string[] {
+  if (nodes !== undefined) return nodes;
+  if (reason === undefined) return [];
+  if (reason.kind === "quorumLost") return reason.missing;
+  if ("node" in reason && reason.node !== undefined) return [reason.node];
+  return "nodes" in reason ? reason.nodes ?? [] : [];
+}

@@ -64,6 +64,8 @@ export type Refusal = Problem & {
   readonly risk?: Risk;
 } & (IsStrict extends true ? Advice : unknown);
 
+export const isRefusal = (problem: Problem): problem is Refusal => "rule" in problem;
+
 /** At least one. */
 type Some<T> = readonly [T, ...T[]];
 
@@ -111,7 +113,7 @@ export function adviceOf(
 const isSome = <T>(list: readonly T[]): list is Some<T> => list.length > 0;
 
 /** A person has to do something about it. */
-export const needsPerson = (r: Refusal): boolean => r.actionable !== false;
+export const needsPerson = (problem: Problem): boolean => problem.actionable !== false;
 
 /**
  * What refusals come to, as a predicate of the service: "refuses writes". Not each of them is a safety rule that said no to

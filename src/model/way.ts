@@ -28,6 +28,12 @@ export interface Way {
   readonly restoresView?: true;
   /** The way for people, as an instruction without a full stop. */
   readonly text: string;
+  /** For the first screen: what to do before `command`. Left out: nothing. */
+  readonly instruction?: string | undefined;
+  /** The arguments of the `quorate` command that the rules then permit. Left out: none is known, so check the cluster again. */
+  readonly command?: readonly string[] | undefined;
+  /** What `command` does, as a sentence without a full stop. */
+  readonly effect?: string | undefined;
 }
 
 /** A rung that the rules do not permit, with all their objections. */

@@ -34,7 +34,15 @@ import { lossInSameCluster, OTHER_HISTORIES, UNKNOWN_LOSS } from "./loss.ts";
 export function wayOut(i: Input, verdict: Verdict, copies: Copies = {}): WayOut {
   const tried = attempts(i, verdict, copies);
   const ways = tried.filter((one) => "text" in one), closed = tried.filter((one) => "objections" in one);
-  const unique = [...new Map(ways.map((way) => [way.text, way])).values()];
+  const unique = [
+    ...new Map(
+      ways.map((way) => [way.text, {
+        ...way,
+        instruction: way.text,
+        command: way.remedies.find((one) => one.do === "quorate")?.args,
+      }]),
+    ).values(),
+  ];
   return { ways: unique.toSorted((a, b) => rungs.indexOf(a.rung) - rungs.indexOf(b.rung)), closed };
 }
 

@@ -1,0 +1,146 @@
+/**
+ * Assesses a service: whether clients get service, what is wrong, and what to do next. Every command shows this result, and
+ * differs only in the state that it passes. Pure.
+ *
+ * @module
+ */
+import type { Assessment, Availability } from "../model/assessment.ts";
+import type { Change, Verdict } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
+import { nodesOf, type Problem } from "../model/problem.ts";
+import {
+  distinct,
+  isRefusal,
+  keyOf,
+  needsPerson,
+  type Objection,
+  plain,
+  type Refusal,
+} from "../model/refusal.ts";
+import type { Way } from "../model/way.ts";
+import { alarms, refusesWrites, standing } from "../rules/reports/refused_writes_and_alarms.ts";
+import { failedBefore } from "../rules/retry_backoff.ts";
+import { classify } from "./classify.ts";
+import { findRepairs } from "./crashed_or_wiped.ts";
+import { afterLatches } from "./future.ts";
+import type { Input } from "./input.ts";
+import { objectionsTo } from "./objections.ts";
+import { outageOf } from "./outage.ts";
+import { isRoutine, problemBehind } from "./pending.ts";
+import { withSpares } from "./spares/desired.ts";
+import { warningsOf } from "./warnings.ts";
+import type { Copies } from "./way_out/new_cluster.ts";
+import { ownErrorOf } from "./way_out/own_errors.ts";
+import { wayOut } from "./way_out/way_out.ts";
+
+export type { Copies };
+
+/** Assesses a real or an imagined state. `configured` has the target of the config: spares are substituted here. */
+export function assess(configured: Input, copies: Copies = {}): Assessment {
+  const { input, explained } = withSpares(configured);
+  return assessVerdict(input, explained(classify(input)), copies);
+}
+
+/** Every objection to a change in a real or an imagined state, the most important one first. */
+export const assessChange = (input: Input, change: Change): readonly Objection[] =>
+  objectionsTo(input, change);
+
+/** Assesses a state whose verdict is known. A run can end with refusals that only a step or a lock has raised. */
+export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {}): Assessment {
+  const { seen, target } = input;
+  const next = afterLatches(input, verdict);
+  const problems = problemsOf(input, next);
+  return {
+    availability: availabilityOf(input),
+    verdict,
+    problems,
+    warnings: warningsOf(seen, target.policy, problems),
+    ways: waysOf(input, next, problems, copies),
+    outage: outageOf(seen, verdict),
+    standing: standing(seen),
+    lastFailure: lastFailureOf(input, verdict),
+  };
+}
+
+function availabilityOf({ seen, target, memory }: Input): Availability {
+  switch (seen.state) {
+    case "held":
+      return refusesWrites(seen).length > 0 ? "refusesWrites" : "serving";
+    case "lost":
+      return "notServing";
+    case "never-formed":
+      return target.policy.existing || memory.clusterId !== undefined ? "notServing" : "notCreated";
+    case "unknown":
+      return "unknown";
+  }
+}
+
+/** Ranks what is wrong: first what decides the verdict, then other unhealthy members, then what can wait. */
+function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
+  const decisive = decisiveProblems(input, verdict);
+  const covered = decisive.flatMap(nodesOf);
+  const others = unhealthyMembers(input).filter((problem) =>
+    !nodesOf(problem).some((node) => covered.includes(node))
+  );
+  const all = [...decisive, ...others, ...standing(input.seen)];
+  return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
+}
+
+const isSameRefusal = (one: Problem, other: Problem): boolean =>
+  isRefusal(one) && isRefusal(other) && keyOf(one) === keyOf(other);
+
+function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
+  switch (verdict.kind) {
+    case "steady":
+      return [];
+    case "quorumLost":
+      return [verdict.refusal];
+    case "change": {
+      const pending = isRoutine(verdict.change) ? [] : [problemBehind(input, verdict.change)];
+      return [...alarms(input.seen), ...pending, ...distinct([lastFailureOf(input, verdict)])];
+    }
+    case "wait":
+    case "refused":
+      return [
+        ...failedBeforeFirstQuorum(input, verdict.refusals),
+        ...verdict.refusals.filter(needsPerson),
+        ...verdict.refusals.filter((refusal) => !needsPerson(refusal)),
+      ];
+  }
+}
+
+/** A verdict names one change, or only what forbids it. So it may not mention every member that is down. */
+function unhealthyMembers(input: Input): readonly Problem[] {
+  if (input.seen.state !== "held" || input.seen.conflicts.length > 0) return [];
+  return findRepairs(input).map((finding) =>
+    finding.kind === "change" ? problemBehind(input, finding.change) : plain(finding.refusal)
+  );
+}
+
+/** S1 says why Quorate does not start the members, but not that they have failed. */
+function failedBeforeFirstQuorum({ target, seen }: Input, refusals: readonly Refusal[]): readonly Problem[] {
+  if (!refusals.some(({ rule }) => rule === "S1")) return [];
+  const nodes = target.desired.map(({ name }) => name).filter((node) =>
+    ownErrorOf(seen.nodes[node]) !== undefined
+  );
+  return nodes.length === 0 ? [] : [{ nodes, evidence: `the service has failed on ${nodes.join(", ")}` }];
+}
+
+const lastFailureOf = ({ memory }: Input, verdict: Verdict): Refusal | undefined =>
+  verdict.kind === "change" ? failedBefore(memory, tryKey(verdict.change)) : undefined;
+
+function waysOf(
+  input: Input,
+  verdict: Verdict,
+  problems: readonly Problem[],
+  copies: Copies,
+): readonly Way[] {
+  const waysPast = (refusals: readonly Refusal[]) =>
+    wayOut(input, { kind: "refused", refusals }, copies).ways;
+  const failure = lastFailureOf(input, verdict);
+  if (failure !== undefined && input.seen.state === "held") return waysPast([failure]);
+
+  const { ways } = wayOut(input, verdict, copies);
+  const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
+  return canWait ? [...waysPast(problems.filter(isRefusal)), ...ways] : ways;
+}

@@ -1,0 +1,92 @@
+/**
+ * Describes the problem that a pending change solves. No rule objects to that change, so no refusal describes the problem.
+ *
+ * @module
+ */
+import { type Change, type Changes, stoppedIn } from "../model/change.ts";
+import { memberText } from "../model/observation.ts";
+import type { Problem } from "../model/problem.ts";
+import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
+import { type Input, isDesired } from "./input.ts";
+import { ownErrorOf } from "./way_out/own_errors.ts";
+
+/** Whether the change is upkeep, which is due although nothing is wrong. */
+export function isRoutine(change: Change): boolean {
+  if (change.case === "task") return change.cures === undefined && change.requested === undefined;
+  return change.case === "prune" || (change.case === "repairConfig" && change.latchOnly);
+}
+
+export function problemBehind(input: Input, change: Change): Problem {
+  const problem = { nodes: affectedNodes(change), evidence: evidenceFor(input, change) };
+  return change.case === "rebuild" && !change.requested ? { ...problem, certainty: "probable" } : problem;
+}
+
+function affectedNodes(change: Change): readonly string[] {
+  if (change.case === "restart") return stoppedIn(change);
+  if (change.case === "bootstrap" || change.case === "quorumLost") return [];
+  const node = change.case === "replace" ? change.oldNode : change.node;
+  return node === undefined ? [] : [node.name];
+}
+
+function evidenceFor(input: Input, change: Change): string {
+  const [node = ""] = affectedNodes(change);
+  switch (change.case) {
+    case "bootstrap":
+      if (Object.values(input.seen.nodes).some(({ intent }) => typeof intent === "object")) {
+        return "the bootstrap of the cluster is unfinished";
+      }
+      return "the cluster has not been created yet";
+    case "restart":
+      return stoppedMembers(input, change);
+    case "add":
+      return `${node} is not a voter yet`;
+    case "remove":
+      if (change.why !== undefined) return `${memberText(change.member)} has to join again: ${change.why}`;
+      if (isDesired(input, node)) return `${node} has to join again`;
+      return `${memberText(change.member)} is a member, but is not listed under \`members:\``;
+    case "replace":
+      if (change.dead) return `${memberText(change.member)} is down`;
+      return `the config lists ${change.node.name} in place of ${memberText(change.member)}`;
+    case "retire":
+      if (change.impostor) return `${node} runs a cluster of its own in place of its member`;
+      return `${node} still has the data or the unit of a former member`;
+    case "repairCrashed":
+      if (input.seen.nodes[node]?.process === "yes") return `${node} is running but does not serve requests`;
+      if (ownErrorOf(input.seen.nodes[node]) !== undefined) return `${node} is down: the service has failed`;
+      return `${node} is down: the service is stopped`;
+    case "repairWiped":
+      return `${node} is down: it has lost its data`;
+    case "rebuild":
+      if (change.requested) return `a rebuild of ${node} was requested`;
+      return `${node} is down: its data is probably damaged`;
+    case "repairConfig":
+      if (change.latchOnly) return `the identity of ${node} is not recorded yet`;
+      if (change.peerUrl !== undefined) return `the peer URL of ${node} differs from the config`;
+      return `the settings of ${node} differ from the config`;
+    case "upgrade":
+    case "downgrade":
+      return `${node} runs ${change.from}, and the config asks for ${input.target.version ?? change.to}`;
+    case "prune":
+      return `${node} keeps more old data than policy.backup.keep allows`;
+    case "task":
+      return `${change.task} is due on ${node}: ${change.why}`;
+    case "recover":
+    case "restore":
+    case "quorumLost":
+      return "the quorum is lost";
+  }
+}
+
+/** Lists the members that the restart starts, and then why it cannot start the others. */
+function stoppedMembers({ seen, target }: Input, restart: Changes["restart"]): string {
+  const started = stoppedIn(restart);
+  const stateOf = (node: string): string => {
+    if (ownErrorOf(seen.nodes[node]) !== undefined) return "the service has failed";
+    return seen.nodes[node]?.process === "yes" ? "the service needs a restart" : "the service is stopped";
+  };
+  const others = target.desired.filter(({ name }) => !started.includes(name));
+  return [
+    ...[...Map.groupBy(started, stateOf)].map(([state, nodes]) => `${state} on ${nodes.join(", ")}`),
+    ...others.flatMap((node) => cannotRun(seen, node) ?? []),
+  ].join("; ");
+}

@@ -1,0 +1,203 @@
+/**
+ * Finds conditions that have not caused a failure yet.
+ *
+ * @module
+ */
+import type { Warning } from "../model/assessment.ts";
+import { findCause } from "../model/diagnosis.ts";
+import { duration } from "../model/duration.ts";
+import { pathText } from "../model/network.ts";
+import type { NodeFacts, Notice } from "../model/node.ts";
+import { memberOn, type Observation, type Policy } from "../model/observation.ts";
+import type { Problem } from "../model/problem.ts";
+import { systemctl } from "../model/unit_command.ts";
+import { fromNotice } from "../released/notices.ts";
+import { surplus } from "../rules/s14_prune.ts";
+
+/** All warnings that `problems` do not already state. */
+export function warningsOf(
+  seen: Observation,
+  policy: Policy,
+  problems: readonly Problem[] = [],
+): readonly Warning[] {
+  const nodes = Object.values(seen.nodes);
+  return [
+    ...nodes.flatMap((facts) => nodeWarnings(facts, problems)),
+    ...nodes.flatMap((facts) => oldData(facts, policy)),
+    ...disabledUnits(seen),
+    ...nodes.flatMap((facts) => recentRestart(facts, seen)),
+    ...serviceWarnings(seen),
+    ...mixedVersions(seen),
+  ].filter((warning) => !problems.some((problem) => isAboutSameHost(warning, problem)));
+}
+
+/** Blocked network paths, and the other warnings that concern no single node. */
+export const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly Warning[] => [
+  ...blocked.map((path): Warning => ({ code: "network", nodes: [], evidence: pathText(path) })),
+  ...notices.map((notice) => fromNotice(notice)),
+];
+
+/** The problem of an unreachable host already says why, and whether a spare replaces it. */
+function isAboutSameHost({ code, nodes, about }: Warning, { reason }: Problem): boolean {
+  if (code === "spare") return reason?.kind === "memberSilent" && reason.node === about;
+  const isOutOfReach = reason?.kind === "unreachable" || reason?.kind === "notRoot" ||
+    reason?.kind === "memberSilent";
+  return code === "reach" && isOutOfReach && nodes[0] === reason.node;
+}
+
+/** Whether the problem was made from this notice of the plugin. */
+function isSourceOf(notice: Notice, node: string, { reason }: Problem): boolean {
+  switch (reason?.kind) {
+    case "refusesWrites":
+      return notice.alarm?.name === reason.alarm;
+    case "quorumUnknown":
+      return notice.cure !== undefined;
+    case "quorumLost":
+      return notice.cure !== undefined && reason.voters - reason.missing.length >= reason.needed;
+    case "unreadable":
+      return notice.cure !== undefined && notice.code === "identity" && reason.node === node;
+    default:
+      return false;
+  }
+}
+
+function nodeWarnings(facts: NodeFacts, problems: readonly Problem[]): readonly Warning[] {
+  const { node, notices } = facts;
+  const isNewTopic = ({ code }: Warning): boolean =>
+    !notices.some((notice) => notice.code === code && !notice.minor);
+  return [
+    ...notices.filter((notice) => !problems.some((problem) => isSourceOf(notice, node, problem)))
+      .map((notice) => fromNotice(notice, node)),
+    ...dataAtRisk(facts),
+    ...generalWarnings(facts).filter(isNewTopic),
+    ...failures(facts),
+  ];
+}
+
+const warn = ({ node }: NodeFacts, code: Warning["code"], evidence: string, unblock?: string): Warning => ({
+  code,
+  nodes: [node],
+  evidence,
+  ...unblock !== undefined && { unblock },
+});
+
+function dataAtRisk(facts: NodeFacts): readonly Warning[] {
+  const { volatile, process, view, data } = facts;
+  if (volatile !== undefined && process !== "no") return [warn(facts, "disk", volatile.what, volatile.now)];
+  // A member can use deleted files until it stops.
+  const isServing = process === "yes" && view?.local === "yes";
+  if (!isServing || (data.state !== "empty" && data.state !== "blank")) return [];
+  return [warn(
+    facts,
+    "disk",
+    "the member runs, but its data directory is empty. Either options.dataDir is wrong, or the files were deleted",
+    `in the second case, run \`quorate rebuild SERVICE ${facts.node}\` while all others are healthy`,
+  )];
+}
+
+/** Warnings that are left out if the plugin has a more specific one on the same topic. */
+function generalWarnings(facts: NodeFacts): readonly Warning[] {
+  const { trouble, view, data, missing } = facts;
+  const found: Warning[] = [];
+  if (!facts.reached) {
+    found.push(
+      warn(facts, "reach", trouble ? `not reached: ${trouble.detail}` : "not reached", trouble?.unblock),
+    );
+  }
+  if (facts.notRoot) {
+    found.push(
+      warn(
+        facts,
+        "reach",
+        "the SSH user has no root privileges",
+        "log in as root, or set `ssh.become: sudo`",
+      ),
+    );
+  }
+  // If the member does not serve, its refusal describes the data.
+  if (data.unreadable && view?.local === "yes" && dataAtRisk(facts).length === 0) {
+    found.push({
+      ...warn(facts, "disk", `the state of the data is unknown: ${data.why}`),
+      certainty: "unknown",
+    });
+  }
+  if (view?.alarms.length) found.push(warn(facts, "alarm", `alarm: ${view.alarms.join(", ")}`));
+  if (missing.length > 0) found.push(warn(facts, "tool", `missing programs: ${missing.join(", ")}`));
+  return found;
+}
+
+function failures(facts: NodeFacts): readonly Warning[] {
+  const crashLoop = facts.activity?.crashLoop;
+  const found: Warning[] = [];
+  if (facts.lastError !== undefined) {
+    found.push(warn(facts, "unit", `the service has failed: ${facts.lastError}`));
+  }
+  if (crashLoop?.damaged) found.push(warn(facts, "unit", `the service keeps crashing: ${crashLoop.line}`));
+  return found;
+}
+
+/** With `policy.backup: false`, a node may keep the data of this many former members without a warning. */
+const KEPT_WITHOUT_POLICY = 10;
+
+function oldData(facts: NodeFacts, policy: Policy): readonly Warning[] {
+  const { aside } = facts;
+  const keep = policy.backup === false ? KEPT_WITHOUT_POLICY : policy.backup.keep;
+  if (surplus(aside, keep).length === 0) return [];
+  const kept = `the data of ${aside.length} former members is kept on this node, the oldest since ${
+    aside[0]?.at
+  }`;
+  return [warn(facts, "aside", `${kept}; ${whenPruned(policy)}`)];
+}
+
+function whenPruned({ backup, paused }: Policy): string {
+  if (backup === false) return "policy.backup is false, so apply deletes none of this data";
+  if (paused) return "the service is paused, so apply deletes none of this data";
+  return "apply deletes the oldest data when all members are healthy";
+}
+
+/** Voters that nothing starts after a reboot. Quorate treats a stopped and disabled unit as an operator's decision. */
+export function disabledUnits(seen: Observation): readonly Warning[] {
+  return Object.values(seen.nodes).flatMap((facts) => {
+    const { unit } = facts;
+    if (unit.active !== "active" || memberOn(seen, facts.node)?.role !== "voter") return [];
+    // A bootstrap or a join enables the unit at its end.
+    if (facts.intent !== "none" || facts.joining) return [];
+    if (unit.disabled !== undefined) {
+      return warn(
+        facts,
+        "unit",
+        `the member would not start again: ${unit.disabled.what}`,
+        unit.disabled.now,
+      );
+    }
+    if (unit.enabled !== "disabled") return [];
+    return warn(
+      facts,
+      "unit",
+      "the unit is disabled, so its member stays down after a reboot",
+      `enable the unit with ${systemctl("enable", unit)}`,
+    );
+  });
+}
+
+const RECENT_MS = 3_600_000;
+
+/** A member that its supervisor has restarted looks healthy until it crashes again. A manual start resets the count. */
+function recentRestart(facts: NodeFacts, seen: Observation): readonly Warning[] {
+  const restarts = facts.unit.restarts ?? 0;
+  const ageMs = facts.activity?.ageMs ?? Infinity;
+  if (memberOn(seen, facts.node)?.health !== "healthy" || restarts === 0 || ageMs >= RECENT_MS) return [];
+  const count = restarts > 1 ? ` (${restarts} times so far)` : "";
+  const evidence = `the service exited unexpectedly, and was restarted ${duration(ageMs)} ago${count}`;
+  return [warn(facts, "unit", evidence, findCause(facts.node))];
+}
+
+function mixedVersions({ members }: Observation): readonly Warning[] {
+  const versions = [...new Set(members.flatMap(({ version }) => version ?? []))].sort();
+  if (versions.length < 2) return [];
+  return [{
+    code: "version",
+    nodes: [],
+    evidence: `the members run different versions: ${versions.join(", ")}`,
+  }];
+}

@@ -1,0 +1,21 @@
+/**
+ * Converts the notices of plugins to problems.
+ *
+ * @module
+ */
+import type { Warning } from "../model/assessment.ts";
+import type { Notice } from "../model/node.ts";
+
+/** `node` is left out for a notice about the whole service. */
+export function fromNotice({ code, text, minor, about, cure, loses }: Notice, node?: string): Warning {
+  return {
+    code,
+    nodes: node === undefined ? [] : [node],
+    evidence: text,
+    ...cure !== undefined && { unblock: cure },
+    ...loses !== undefined && { loses },
+    ...minor && { minor },
+    ...about !== undefined && { about },
+    ...code === "zonesSurvived" && { actionable: false },
+  };
+}

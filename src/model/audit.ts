@@ -1,10 +1,11 @@
 /**
- * What each failure would do to a service. It is plain data, and `quorate audit -o json` prints it as it is.
+ * What each failure would do to a service.
  *
  * @module
  */
 import type { Diagnosis } from "./diagnosis.ts";
 import type { Observation } from "./observation.ts";
+import type { Problem } from "./problem.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Way } from "./way.ts";
 
@@ -47,15 +48,12 @@ type Trap =
   | "expired"
   | "uncoordinatedStops";
 
-export interface AuditFinding {
+export interface AuditFinding extends Problem {
   /** Left out: a detail, which does not decide the row. */
   readonly outcome?: AuditOutcome;
   readonly trap?: Trap;
-  readonly evidence: string;
   /** Config lines or a command. */
   readonly fix?: string | undefined;
-  /** Left out: it holds for all members. */
-  readonly nodes?: readonly string[];
 }
 
 export interface AuditRow {
@@ -98,7 +96,7 @@ export interface Audit {
   /** What manages the service today. */
   readonly management: string;
   /** The files that another tool owns, and what follows from that. Left out: none was recognized. */
-  readonly otherOwner?: readonly Pick<AuditFinding, "evidence" | "fix">[];
+  readonly otherOwner?: readonly Problem[];
   /** False: an unhealthy member or a host without an answer has kept checks from running. */
   readonly complete: boolean;
   readonly rows: readonly AuditRow[];

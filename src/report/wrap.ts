@@ -7,9 +7,16 @@
 export const COLUMNS = 80;
 
 /** Breaks text at blanks into lines of at most `width` characters. A word that is longer stays whole. */
-export function wrap(text: string, width = COLUMNS): readonly string[] {
+export const wrap = (text: string, width = COLUMNS): readonly string[] =>
+  fill(text.match(/[^ \t\n]+/g) ?? [], width);
+
+/** Like `wrap`, but a command in backticks stays on one line, so that it can be pasted. */
+export const wrapAroundCommands = (text: string, width: number): readonly string[] =>
+  fill(text.match(/(?:`[^`]*`|\S)+/g) ?? [], width);
+
+function fill(words: readonly string[], width: number): readonly string[] {
   const lines = [""];
-  for (const word of text.split(/[ \t\n]+/).filter((one) => one !== "")) {
+  for (const word of words) {
     const last = lines.at(-1) ?? "";
     const longer = last === "" ? word : `${last} ${word}`;
     if (last === "" || longer.length <= width) lines[lines.length - 1] = longer;

@@ -14,6 +14,7 @@ import { compose } from "../../manager/compose.ts";
 import { type Audit, auditExitCode } from "../../model/audit.ts";
 import { auditPage } from "../../features/audit/report_html.ts";
 import { auditText } from "../../features/audit/report.ts";
+import { auditJson } from "../../released/audit.ts";
 import { auditAll } from "../auditor.ts";
 import { type Cli, errorLine, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
@@ -134,7 +135,7 @@ async function report(cli: Cli, flags: AuditFlags, audits: readonly Audit[]): Pr
   await printDocument(
     cli,
     flags,
-    { schemaVersion: 1, checked: time, services: audits },
+    { schemaVersion: 1, checked: time, services: audits.map(auditJson) },
     () => auditText(audits, isVerbose(flags)),
   );
 }

@@ -44,8 +44,8 @@ export function auditOf(s: Situation, verdict: Verdict): Audit {
     outcome: "unknown",
     evidence: state === "held" ? "the state of the cluster is unclear" : stateText(state),
   };
-  const cause = problem === undefined ? [] : [{ evidence: problem.evidence, fix: problem.unblock }];
-  const otherOwner = ownerNotes(seen).map(({ what, now }) => ({ evidence: what, fix: now }));
+  const cause = problem === undefined ? [] : [{ evidence: problem.evidence, unblock: problem.unblock }];
+  const otherOwner = ownerNotes(seen).map(({ what, now }) => ({ evidence: what, unblock: now }));
   return {
     name,
     plugin,
@@ -67,7 +67,9 @@ const rank = ({ outcome }: AuditFinding): number =>
   outcome === undefined ? auditOutcomes.length : auditOutcomes.indexOf(outcome);
 
 function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
-  const findings = found.toSorted((a, b) => rank(a) - rank(b));
+  const findings = found.map((one) => ({ ...one, ...one.fix && { unblock: one.fix } })).toSorted((a, b) =>
+    rank(a) - rank(b)
+  );
   return { event, outcome: findings[0]?.outcome ?? "unknown", findings };
 }
 

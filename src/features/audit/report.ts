@@ -73,7 +73,8 @@ const paragraph = (label: string, text: string, style?: Style): readonly Line[] 
     style === undefined ? line : [style, line],
   ]);
 
-const fixLines = ({ fix }: AuditFinding): readonly Line[] => fix === undefined ? [] : paragraph("fix: ", fix);
+const fixLines = ({ unblock }: AuditFinding): readonly Line[] =>
+  unblock === undefined ? [] : paragraph("fix: ", unblock);
 
 function rowLines({ event, outcome }: AuditRow, [first, ...more]: readonly AuditFinding[]): readonly Line[] {
   if (first === undefined) return [];

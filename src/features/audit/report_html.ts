@@ -18,7 +18,7 @@ import { EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
 
 const findingHtml = (one: AuditFinding): string =>
   `<p>${withCode(evidenceOf(one))}</p>${
-    one.fix === undefined ? "" : `<p><b>Fix:</b> ${withCode(one.fix)}</p>`
+    one.unblock === undefined ? "" : `<p><b>Fix:</b> ${withCode(one.unblock)}</p>`
   }`;
 
 function rowHtml({ event, outcome, findings }: AuditRow, shown: readonly AuditFinding[]): string {

@@ -1,0 +1,149 @@
+/**
+ * The first screen of `audit`, `status`, `init`, `plan` and a refused `apply`. It answers four questions, and then stops: do clients
+ * get service, what is wrong, why, and what is the next action? It shows the assessment, and selects or ranks nothing.
+ *
+ * @module
+ */
+import { UNKNOWN_LOSS } from "../classify/way_out/loss.ts";
+import type { Assessment, Availability } from "../model/assessment.ts";
+import type { Diagnosis } from "../model/diagnosis.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Problem } from "../model/problem.ts";
+import type { Quorum } from "../model/quorum.ts";
+import type { Rung, Way } from "../model/way.ts";
+import { diagnosisSummary } from "./diagnosis_text.ts";
+import { blank, type Line } from "./lines.ts";
+import { actionOf, commandLine, type Invocation, waysFor } from "./next_action.ts";
+import { sentence } from "./sentence.ts";
+import { wrapAroundCommands } from "./wrap.ts";
+
+/** What a command has found out about one service. */
+export interface Assessed {
+  readonly seen: Pick<Observation, "service" | "quorum">;
+  readonly assessment: Pick<Assessment, "availability" | "problems" | "ways">;
+  readonly diagnoses?: readonly Diagnosis[] | undefined;
+}
+
+export interface ScreenOptions extends Invocation {
+  /** Adds the other ways, and more evidence. */
+  readonly verbose?: boolean | undefined;
+  /** Left out: no line is wrapped, so that a log can be searched. */
+  readonly columns?: number | undefined;
+}
+
+/** One labelled part of the screen. */
+export interface Section {
+  readonly label: "Problem" | "Cause" | "Next" | "Or" | "Loses";
+  readonly paragraphs: readonly string[];
+  readonly commands?: readonly string[];
+}
+
+/** The whole screen. A healthy service has only its title. */
+export const firstScreen = (assessed: Assessed, options: ScreenOptions = {}): readonly Line[] => [
+  [["bold", `${assessed.seen.service}: `], ...availabilityLine(assessed)],
+  ...screenBody(assessed, options),
+];
+
+/** The screen without its title. Each part begins with an empty line. */
+export function screenBody(assessed: Assessed, options: ScreenOptions = {}): readonly Line[] {
+  const sections = sectionsOf(assessed, options).flatMap((section) => sectionLines(section, options));
+  const details = options.verbose
+    ? (assessed.diagnoses ?? []).map(diagnosisSummary)
+    : [otherWaysLines(assessed, options)];
+  return [sections, ...details].flatMap((lines) => lines.length === 0 ? [] : [blank, ...lines]);
+}
+
+/** Whether clients get service. */
+export function availabilityLine({ seen: { quorum }, assessment }: Assessed): Line {
+  const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
+  switch (assessment.availability) {
+    case "serving":
+      return [
+        [assessment.problems.length === 0 ? "green" : "yellow", "serving"],
+        `, with ${voters}. ${marginText(quorum)}`,
+      ];
+    case "refusesWrites":
+      return [["red", "refuses writes"], `, with ${voters}.`];
+    case "notServing":
+      return [["red", "not serving"], ", because the quorum is lost."];
+    case "notCreated":
+      return [["cyan", "no cluster yet"], "."];
+    case "unknown":
+      return [["yellow", "state unknown"], ". Quorate cannot confirm that clients get service."];
+  }
+}
+
+function marginText({ healthy, voters, margin, unproven }: Quorum): string {
+  const doubt = unproven === undefined ? "" : ` (${unproven} unproven)`;
+  if (margin > 0) return `It can lose ${margin}${doubt}.`;
+  return `It cannot lose ${healthy < voters ? "another" : "any"}${doubt}.`;
+}
+
+/** The content of the screen, for text and for HTML. */
+export function sectionsOf(
+  { seen, assessment, diagnoses = [] }: Assessed,
+  options: ScreenOptions = {},
+): readonly Section[] {
+  const { availability, problems } = assessment, sections: Section[] = [];
+  if (problems[0] !== undefined) {
+    sections.push({ label: "Problem", paragraphs: [...new Set(problems.map(problemText))] });
+    const cause = diagnoses[0]?.findings[0];
+    if (cause !== undefined) sections.push({ label: "Cause", paragraphs: [cause.text] });
+  }
+  const ways = waysFor(assessment.ways, options);
+  for (const way of options.verbose ? ways : ways.slice(0, 1)) {
+    const { text, commands } = actionOf(seen.service, way, options);
+    sections.push({ label: way === ways[0] ? "Next" : "Or", paragraphs: [sentence(text)], commands });
+    if (concernsData(way, availability)) {
+      sections.push({ label: "Loses", paragraphs: [sentence(way.loses ?? "no acknowledged write")] });
+    }
+  }
+  return sections;
+}
+
+/** A numbered rule is named, because `quorate explain` and `--accept` take it. */
+function problemText(problem: Problem & { readonly rule?: string }): string {
+  const text = sentence(problem.evidence);
+  return problem.rule?.startsWith("S") ? `${text} (${problem.rule})` : text;
+}
+
+const REPLACES_DATA: readonly Rung[] = ["rebuild", "recover", "restore"];
+
+/** Whether the operator has to weigh a loss. Advice such as "end the pause" raises no such question. */
+function concernsData({ rung, loses }: Way, availability: Availability): boolean {
+  if (availability === "notCreated" && rung === "start") return false;
+  if (REPLACES_DATA.includes(rung) || availability === "notServing") return true;
+  return loses !== null && loses !== UNKNOWN_LOSS;
+}
+
+const PURPOSES: Readonly<Partial<Record<Rung, string>>> = {
+  rebuild: "how to rebuild the member",
+  replace: "how to replace the member",
+  recover: "how to recover from a disk",
+  restore: "how to restore a snapshot",
+};
+
+function otherWaysLines({ assessment }: Assessed, options: ScreenOptions): readonly Line[] {
+  const [, other] = waysFor(assessment.ways, options);
+  if (other === undefined) return [];
+  const command = options.search === undefined
+    ? commandLine(["status", "-v"], options)
+    : `quorate audit ${options.search} -v`;
+  const text = `If that fails, \`${command}\` shows ${PURPOSES[other.rung] ?? "the other ways"}.`;
+  return wrapAroundCommands(text, options.columns ?? Infinity).map((line) => [["dim", line]]);
+}
+
+const LABEL_WIDTH = 9;
+
+/** Commands are never wrapped, so that they can be pasted. That includes the further lines of a paragraph. */
+export function sectionLines(
+  { label, paragraphs, commands = [] }: Section,
+  { columns }: ScreenOptions = {},
+): readonly Line[] {
+  const prose = paragraphs.flatMap((paragraph) => {
+    const [first = "", ...rest] = paragraph.split("\n");
+    return [...columns === undefined ? [first] : wrapAroundCommands(first, columns - LABEL_WIDTH), ...rest];
+  });
+  return [...prose, ...commands.map((command) => ["cyan", command] as const)]
+    .map((span, index) => [["bold", (index === 0 ? label : "").padEnd(LABEL_WIDTH)], span]);
+}

@@ -1,0 +1,116 @@
+/**
+ * Turns the ways out of an assessment into commands that the operator can paste. It adds no advice.
+ *
+ * @module
+ */
+import type { WayBack } from "../model/audit.ts";
+import type { Way } from "../model/way.ts";
+import { quote } from "../playbook/dsl/render.ts";
+
+/** How the operator has named the cluster. A pasted command must find the same one. */
+export interface Invocation {
+  /** There is no config, and these flags have found the cluster: "--from n1". */
+  readonly search?: string | undefined;
+  /** The arguments that select the config and the state directory, such as `["-c", "site.yaml"]`. */
+  readonly args?: readonly string[] | undefined;
+  /** The members are only a guess from the settings. These commands repeat the search with one more host. */
+  readonly widerSearch?: readonly string[] | undefined;
+}
+
+/** An instruction, and the commands that follow it on lines of their own. */
+export interface Action {
+  readonly text: string;
+  readonly commands: readonly string[];
+}
+
+const WIDER_SEARCH: Way = {
+  rung: "correct",
+  text:
+    "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
+    "Give one --from for each host that may be a member",
+  preconditions: [{ kind: "configured", key: "members" }],
+  remedies: [],
+  loses: null,
+};
+
+/**
+ * The rules know only the hosts of the config. If those are a guess, the rules may permit a new cluster while other hosts serve. So
+ * a wider search comes before any way that may lose writes.
+ */
+export function waysFor(ways: readonly Way[], { widerSearch }: Invocation): readonly Way[] {
+  const mayLoseWrites = ways[0] !== undefined && ways[0].loses !== null;
+  return widerSearch !== undefined && mayLoseWrites ? [WIDER_SEARCH, ...ways] : ways;
+}
+
+/** A command of Quorate for the config of this invocation. */
+export const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
+  ["quorate", ...words, ...args].map(quote).join(" ");
+
+const ownArguments = ({ remedies }: Way): readonly string[] | undefined =>
+  remedies.find((remedy) => remedy.do === "quorate")?.args;
+
+/** The options that a way sets, as flags of a search, so that no editor is needed. */
+const optionFlags = ({ remedies }: Way): string =>
+  remedies.flatMap((remedy) =>
+    remedy.do === "set" && remedy.key.startsWith("options.") && typeof remedy.value !== "object"
+      ? ` --option ${quote(`${remedy.key.slice("options.".length)}=${remedy.value}`)}`
+      : []
+  ).join("");
+
+/** The commands are not joined with `&&`, because `init` exits with 2 to 4 if the cluster needs a repair. */
+function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
+  if (way === WIDER_SEARCH) return invocation.widerSearch ?? [];
+  const search = invocation.search && invocation.search + optionFlags(way);
+  if (way.restoresView) {
+    return [search ? `quorate audit ${search}` : commandLine(["status", service], invocation)];
+  }
+  // `recover` and `restore` ask before they change anything, so they need no dry run.
+  const words = (ownArguments(way) ?? ["apply", service]).filter((word) => word !== "--dry-run");
+  return [...search ? [`quorate init ${search}`] : [], commandLine(words, invocation)];
+}
+
+/** Without a config, `explain` finds the cluster as `audit` has. */
+function withSearch(text: string, { search }: Invocation): string {
+  if (search === undefined) return text;
+  return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``);
+}
+
+/** A way as `audit -o json` prints it. */
+export const wayBack = (service: string, way: Way, invocation: Invocation): WayBack => ({
+  rung: way.rung,
+  text: withSearch(way.text, invocation),
+  ...way.loses !== null && { loses: way.loses },
+  preconditions: way.preconditions,
+  commands: commandsOf(service, way, invocation),
+});
+
+/** A way as the first screen shows it. */
+export function actionOf(service: string, way: Way, invocation: Invocation): Action {
+  const { text, commands } = wayBack(service, way, invocation);
+  const own = ownArguments(way), quoted = `\`quorate ${own?.join(" ")}\``;
+  if (way.rung === "wait" && invocation.search === undefined) return { text, commands: [] };
+  if (way === WIDER_SEARCH) return { text: `${text}:`, commands };
+  if (own === undefined || way.restoresView) {
+    const instruction = text.replace(": `quorate apply` does the rest", "");
+    return { text: followedBy(instruction, "Then run:"), commands };
+  }
+  // A rule may name a command such as `forget` under a condition that only the operator can check. It stays in its sentence.
+  if (way.rung === "correct" && own[0] !== "apply") {
+    const instruction = text.replace(quoted, () => `\`${commandLine(own, invocation)}\``);
+    if (invocation.search === undefined) return { text: instruction, commands: [] };
+    return {
+      text: followedBy(instruction, "To write the config first, run:"),
+      commands: commands.slice(0, 1),
+    };
+  }
+  const below = commands.length === 1 ? "this command" : "these commands";
+  const instruction = text.replace(`run ${quoted}`, `run ${below}`).replace(`: ${quoted}`, "");
+  return {
+    text: instruction.includes("\n") ? followedBy(instruction, "Then run:") : `${instruction}:`,
+    commands,
+  };
+}
+
+/** Text of several lines ends with a shell command, to which nothing may be added. */
+const followedBy = (text: string, sentence: string): string =>
+  text.includes("\n") ? `${text.trimEnd()}\n${sentence}` : `${text.replace(/\.$/, "")}. ${sentence}`;

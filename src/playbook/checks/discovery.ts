@@ -1,11 +1,11 @@
 /**
- * Helpers for every plugin's {@linkcode Adopt}: they find the service's process in the output of `quorate_processes`, and
+ * Helpers for every plugin's {@linkcode Discovery}: they find the service's process in the output of `quorate_processes`, and
  * the values that all hosts must have in common.
  *
  * @module
  */
 import { oneAtATime } from "../../model/manual_work.ts";
-import type { Remark, Wishes } from "../contract/adopt.ts";
+import type { Remark, SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 
 /** The service to search for. */
@@ -25,14 +25,29 @@ export interface Running {
   readonly unit: string;
 }
 
-export type Stop = (what: string, now: string) => Remark;
-
 /** Creates the reasons why the service on this host cannot be adopted. */
-export const stopOn = (host: string): Stop => (what, now) => ({
+export const obstacleOn = (host: string) => (evidence: string, unblock: string): SetupProblem => ({
   kind: "stop",
-  what: `${host}: ${what}`,
-  now,
+  host,
+  evidence,
+  unblock,
 });
+
+/** Makes one problem of those that differ only in their host, and names the hosts in its evidence. */
+export function forCluster(problems: readonly SetupProblem[]): readonly SetupProblem[] {
+  const groups = Map.groupBy(
+    problems,
+    ({ kind, evidence, unblock }) => JSON.stringify([kind, evidence, unblock]),
+  );
+  return [...groups.values()].flatMap((same) => {
+    const nodes = [...new Set(same.flatMap(({ host }) => host ?? []))];
+    return same.slice(0, 1).map(({ host: _, ...problem }) =>
+      nodes.length === 0
+        ? problem
+        : { ...problem, nodes, evidence: `${nodes.join(", ")}: ${problem.evidence}` }
+    );
+  });
+}
 
 /** The lines of an output, without those that have characters that a config cannot contain. */
 export const linesOf = (text: string | undefined): readonly string[] =>
@@ -80,13 +95,13 @@ function stoppedCandidates(asks: Asks, { unit }: Wishes): readonly StoppedUnit[]
 }
 
 /** The process that a system-wide unit runs or would run, or the reason why none can be adopted. */
-export function runningOn(
+export function findProcess(
   host: string,
   asks: Asks,
   { called, isUnit, acceptsNoUnit }: Sought,
   wishes: Wishes,
-): Running | Remark {
-  const stop = stopOn(host);
+): Running | SetupProblem {
+  const stop = obstacleOn(host);
   const [stopped, ...rivals] = stoppedCandidates(asks, wishes);
   if (stopped !== undefined && rivals.length > 0) {
     return stop(
@@ -172,3 +187,21 @@ export function sameOn<H extends { readonly name: string }, T extends string | n
 /** A loopback or wildcard address, which another host cannot connect to. */
 export const isNowhere = (host: string): boolean =>
   /^(localhost|127\..*|0\.0\.0\.0|::1?|(0:){7}[01])$/.test(host);
+
+const remarkOf = ({ kind, host, evidence, unblock }: SetupProblem): Remark => ({
+  kind,
+  what: host === undefined ? evidence : `${host}: ${evidence}`,
+  now: unblock,
+});
+
+/** Creates a remark that ends the adoption. */
+export type Stop = (what: string, now: string) => Remark;
+
+/** `obstacleOn` for a plugin that reports remarks. */
+export const stopOn = (host: string): Stop => (what, now) => remarkOf(obstacleOn(host)(what, now));
+
+/** `findProcess` for a plugin that reports remarks. */
+export function runningOn(host: string, asks: Asks, sought: Sought, wishes: Wishes): Running | Remark {
+  const found = findProcess(host, asks, sought, wishes);
+  return "kind" in found ? remarkOf(found) : found;
+}

@@ -5,6 +5,7 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
+import type { Problem } from "../../model/problem.ts";
 import type { Asks } from "./plugin.ts";
 
 /** Options that the operator gave because no host reveals them, by their dotted names: `ctlEnv`, `tls.clientCert`. */
@@ -25,38 +26,42 @@ export interface FoundHost {
   readonly member: RecordedMember | undefined;
 }
 
-/** A finding for the operator, and what to do about it. */
-export interface Remark {
+/** A problem with the way in which an existing cluster is set up. */
+export interface SetupProblem extends Problem {
   /**
    * `stop`: no config can describe the cluster. `readOnly`: Quorate can observe it, but cannot change it safely, so the config gets
    * `policy.readOnly`. `note`: a limit of the config.
    */
   readonly kind: "stop" | "readOnly" | "note";
-  readonly what: string;
-  readonly now: string;
+  readonly unblock: string;
+  /** The host that `evidence` describes without naming it. Hosts with the same problem are reported together. */
+  readonly host?: string;
 }
 
 /** The proposed config for the hosts. */
-export interface Adopted {
+export interface Discovered {
   /** The address of each host on the service's own network, in the order in which the hosts were given. */
   readonly addresses: readonly (string | undefined)[];
   /** Candidate options, the most likely first. Only an attempt shows which credentials work. */
   readonly options: readonly WrittenOptions[];
   /** For each of `options`: the exceptions, by host. `commonOptions` makes both. */
   readonly nodeOptions?: readonly Readonly<Record<string, WrittenOptions>>[];
-  readonly remarks: readonly Remark[];
+  readonly problems: readonly SetupProblem[];
   /**
    * The addresses of all voters, as the files of these hosts list them. Without a quorum, Quorate checks those hosts, and
    * takes them for the members if no disk has a member list. Left out: only the service's own member lists are used.
    */
   readonly peers?: readonly string[];
+  /** The names of the hosts whose settings rule out any peer. Each of them has data of its own. */
+  readonly standalone?: readonly string[];
 }
 
-export interface Adopt {
+/** How a plugin finds an existing cluster. `adoptWith` turns it into the `adopt` of a plugin. */
+export interface Discovery {
   /** Shell text: functions, and lines of `ask NAME SECONDS COMMAND…`. With `quorate_find_stopped`, it also finds stopped members. */
   readonly probe: string;
   /** Why the release on this host is not supported; it is asked before anything else. It must be pure, and accept any answers. */
-  unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<Remark, "what" | "now"> | undefined;
+  unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<SetupProblem, "evidence" | "unblock"> | undefined;
   /** Whether the service runs on the host, in any form. It must be pure, and accept any answers. */
   runs(asks: Asks): boolean;
   /** Advice for the operator if the service runs, but its member list cannot be read. */
@@ -69,5 +74,23 @@ export interface Adopt {
   /** The options that leave the settings of existing members alone. `init` sets them if another tool generates the settings file. */
   readonly keepingSettings?: Wishes;
   /** It must be pure, and accept any answers. `yaml` parses a YAML or JSON file, and returns undefined for any other text. */
+  read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Discovered;
+}
+
+/** The released form of a {@linkcode SetupProblem}. */
+export interface Remark {
+  readonly kind: "stop" | "readOnly" | "note";
+  readonly what: string;
+  readonly now: string;
+}
+
+/** The released form of {@linkcode Discovered}. */
+export interface Adopted extends Omit<Discovered, "problems"> {
+  readonly remarks: readonly Remark[];
+}
+
+/** The released form of a {@linkcode Discovery}. Only `src/released/adoption.ts` reads it. */
+export interface Adopt extends Omit<Discovery, "unsupportedRelease" | "read"> {
+  unsupportedRelease?(asks: Asks, wishes: Wishes): Pick<Remark, "what" | "now"> | undefined;
   read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Adopted;
 }

@@ -3,7 +3,15 @@
  *
  * @module
  */
-import type { Adopt, FoundHost, Remark, WrittenOptions } from "../../playbook/contract/adopt.ts";
+import { adoptWith, discoveryOf, problemOfRemark } from "../../released/adoption.ts";
+import type {
+  Adopt,
+  Discovery,
+  FoundHost,
+  Remark,
+  SetupProblem,
+  WrittenOptions,
+} from "../../playbook/contract/adopt.ts";
 import { linesOf, processesOf } from "../../playbook/checks/discovery.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import { unitCommand } from "../../playbook/formats/unit_text.ts";
@@ -27,7 +35,11 @@ export interface ContainerDiscovery {
 }
 
 /** The same adoption, which also finds the service in a container. */
-export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt => ({
+export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =>
+  adoptWith(discoverInContainers(discoveryOf(plain), own));
+
+/** The same discovery, which also finds the service in a container. */
+export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery): Discovery => ({
   ...plain,
   probe: [plain.probe, command, runtime, discovery, own.probe, PROBE].join("\n"),
   read(found, wishes, yaml) {
@@ -42,18 +54,20 @@ export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =
     if (stops.length === 0 && contained.length > 0 && contained.length < asked.length) {
       stops.push({
         kind: "stop",
-        what: `${own.called} runs in a container on ${
+        evidence: `${own.called} runs in a container on ${
           contained.map((h) => h.name).join(", ")
         }, but not on the other hosts`,
-        now: "run either all members or no members in containers. Convert one member at a time",
+        unblock: "run either all members or no members in containers. Convert one member at a time",
       });
     }
-    if (stops.length > 0) return { ...adopted, options: [], remarks: stops };
+    if (stops.length > 0) return { ...adopted, options: [], problems: stops };
     const [first] = contained;
     if (first === undefined) return adopted;
-    const obstacles = contained.flatMap(({ name, asks, pid }) => {
-      const [what, now] = linesOf(asks[`obstacle.${pid}`]?.out);
-      return what === undefined || now === undefined ? [] : [{ name, what, now }];
+    const obstacles = contained.flatMap(({ name, asks, pid }): readonly SetupProblem[] => {
+      const [evidence, unblock] = linesOf(asks[`obstacle.${pid}`]?.out);
+      return evidence === undefined || unblock === undefined
+        ? []
+        : [{ kind: "readOnly", host: name, evidence, unblock: `${unblock}, one member at a time` }];
     });
     return {
       ...adopted,
@@ -61,14 +75,10 @@ export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =
         ...own.options?.(way, first.asks, first.pid) ?? way,
         container: true,
       })),
-      remarks: [
-        ...adopted.remarks,
-        ...(own.note === undefined ? [] : [{ kind: "note", ...own.note } as const]),
-        ...[...Map.groupBy(obstacles, ({ what }) => what)].map(([what, same]): Remark => ({
-          kind: "readOnly",
-          what: `${same.map(({ name }) => name).join(", ")}: ${what}`,
-          now: `${same[0]?.now}, one member at a time`,
-        })),
+      problems: [
+        ...adopted.problems,
+        ...(own.note === undefined ? [] : [problemOfRemark({ kind: "note", ...own.note })]),
+        ...obstacles,
       ],
     };
   },
@@ -85,10 +95,10 @@ const containerOn = (asks: Asks, unit: string | undefined): string | undefined =
     ?.pid;
 
 /** Refuses a container that only its runtime starts, and gives a unit for it. */
-function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): readonly Remark[] {
+function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): readonly SetupProblem[] {
   const processes = processesOf(asks);
   if (processes.some((p) => p.where === "host")) return [];
-  return processes.flatMap(({ pid }): readonly Remark[] => {
+  return processes.flatMap(({ pid }): readonly SetupProblem[] => {
     const lines = linesOf(asks[`wanted-unit.${pid}`]?.out);
     const all = (kind: string) =>
       lines.flatMap((line) => line.startsWith(`${kind} `) ? line.slice(kind.length + 1) || [] : []);
@@ -112,10 +122,11 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
     const needs = cli.endsWith("docker") ? "docker.service" : "network-online.target";
     return [{
       kind: "stop",
-      what:
-        `${host}: no systemd unit creates the container ${name}, in which ${called} runs. The container runtime may start the container at any time, so Quorate cannot ` +
+      host,
+      evidence:
+        `no systemd unit creates the container ${name}, in which ${called} runs. The container runtime may start the container at any time, so Quorate cannot ` +
         "keep it stopped (S16, S17)",
-      now: [
+      unblock: [
         `if a unit does create it, give it --name, and write each option as \`--option=VALUE\` so that Quorate can read the command. ` +
         `Otherwise save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
         "[Unit]",

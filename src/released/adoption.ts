@@ -1,0 +1,73 @@
+/**
+ * Converts between the released `Adopt` of a plugin, which reports remarks, and a `Discovery`, which reports problems.
+ *
+ * @module
+ */
+import {
+  findProcess,
+  forCluster,
+  obstacleOn,
+  type Running,
+  type Sought,
+} from "../playbook/checks/discovery.ts";
+import type { Adopt, Discovery, Remark, SetupProblem, Wishes } from "../playbook/contract/adopt.ts";
+import type { Asks } from "../playbook/contract/plugin.ts";
+
+/** A remark has fewer fields than a problem, so the original is kept for the way back. */
+const originals = new WeakMap<Adopt, Discovery>();
+
+export const problemOfRemark = ({ kind, what, now }: Remark): SetupProblem => ({
+  kind,
+  evidence: what,
+  unblock: now,
+});
+
+const remarkOf = ({ kind, host, evidence, unblock }: SetupProblem): Remark => ({
+  kind,
+  what: host === undefined ? evidence : `${host}: ${evidence}`,
+  now: unblock,
+});
+
+/** The `adopt` of a plugin that finds existing clusters with this discovery. */
+export function adoptWith(discovery: Discovery): Adopt {
+  const adopt: Adopt = {
+    ...discovery,
+    unsupportedRelease(asks, wishes) {
+      const problem = discovery.unsupportedRelease?.(asks, wishes);
+      return problem && { what: problem.evidence, now: problem.unblock };
+    },
+    read(found, wishes, yaml) {
+      const { problems, ...config } = discovery.read(found, wishes, yaml);
+      return { ...config, remarks: forCluster(problems).map(remarkOf) };
+    },
+  };
+  originals.set(adopt, discovery);
+  return adopt;
+}
+
+/** The discovery of any plugin. */
+export const discoveryOf = (adopt: Adopt): Discovery =>
+  originals.get(adopt) ?? {
+    ...adopt,
+    runs: (asks) => adopt.runs(asks),
+    unsupportedRelease(asks, wishes) {
+      const remark = adopt.unsupportedRelease?.(asks, wishes);
+      return remark && { evidence: remark.what, unblock: remark.now };
+    },
+    read(found, wishes, yaml) {
+      const { remarks, ...config } = adopt.read(found, wishes, yaml);
+      return { ...config, problems: remarks.map(problemOfRemark) };
+    },
+  };
+
+/** Creates a remark that ends the adoption. */
+export type Stop = (what: string, now: string) => Remark;
+
+/** `obstacleOn` for a plugin that reports remarks. */
+export const stopOn = (host: string): Stop => (what, now) => remarkOf(obstacleOn(host)(what, now));
+
+/** `findProcess` for a plugin that reports remarks. */
+export function runningOn(host: string, asks: Asks, sought: Sought, wishes: Wishes): Running | Remark {
+  const found = findProcess(host, asks, sought, wishes);
+  return "kind" in found ? remarkOf(found) : found;
+}

@@ -17,10 +17,26 @@ export interface Finding {
   readonly time?: string;
 }
 
+/** The strongest evidence about a member, in short phrases. */
+export interface Lead {
+  /** The probable cause. */
+  readonly suspect?: string;
+  /** `suspect` is about several nodes, and names them. */
+  readonly namesNodes?: true;
+  /** What the supervisor reports, if that says more than the logs. */
+  readonly state?: string;
+  /** The most telling line of the logs. */
+  readonly error?: string;
+  /** The process has failed after `error`. */
+  readonly isFatal?: true;
+}
+
 export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
   readonly findings: readonly Finding[];
+  /** Left out: no finding points to a cause. */
+  readonly lead?: Lead;
   /** The healthy peers that the host was compared with. In an outage, a finding names the unhealthy ones. */
   readonly peers: readonly string[];
   /** When the healthy state that the host was compared with was recorded, as ISO 8601 in UTC. Left out: there is none. */

@@ -53,22 +53,25 @@ function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
 }
 
 const gib = 1024 ** 3;
-/** A disk that is read-only, or has little room left. */
+
+const sizeText = (bytes: number): string =>
+  bytes < gib ? `${Math.floor(bytes / 1024 ** 2)} MiB` : `${(bytes / gib).toFixed(1)} GiB`;
+
+/** A disk that is read-only, small, or has little room left. */
 export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
   if (disk === undefined) return [];
-  const { freeBytes, totalBytes, readOnly, holds = "data" } = disk;
-  const size = freeBytes < gib
-    ? `${Math.floor(freeBytes / 1024 ** 2)} MiB`
-    : `${(freeBytes / gib).toFixed(1)} GiB`;
-  const free = `${size} (${Math.floor((100 * freeBytes) / (totalBytes || 1))} %)`;
-  return [
-    ...(readOnly ? [`the disk of the ${holds} directory is read-only`] : []),
-    ...(disk.noInodes
-      ? [`the disk of the ${holds} directory has no free inode`]
-      : freeBytes < gib || freeBytes < totalBytes / 10
-      ? [`only ${free} are free on the disk of the ${holds} directory`]
-      : []),
-  ].map((text) => ({ code: "disk", text: disk.path === undefined ? text : `${text} (${disk.path})` }));
+  const subject = `the disk of the ${disk.holds ?? "data"} directory`;
+  return [disk.readOnly ? `${subject} is read-only` : undefined, lackOfRoom(disk, subject)]
+    .filter((text) => text !== undefined)
+    .map((text) => ({ code: "disk", text: disk.path === undefined ? text : `${text} (${disk.path})` }));
+}
+
+function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: string): string | undefined {
+  if (noInodes) return `${subject} has no free inode`;
+  if (totalBytes === 0 || (freeBytes >= gib && freeBytes >= totalBytes / 10)) return undefined;
+  // Deleting files does not help on a disk that is mostly empty.
+  if (freeBytes > totalBytes / 2) return `${subject} has a size of only ${sizeText(totalBytes)}`;
+  return `only ${sizeText(freeBytes)} of ${sizeText(totalBytes)} are free on ${subject}`;
 }
 
 /** The type of the file system in an answer to `disk-free`, if it is in memory. */

@@ -4,18 +4,21 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis, Finding } from "../../model/diagnosis.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
-import { differencesOf, type Ranked } from "./differences.ts";
-import { changesOf, laterEditsOf, stateOf } from "./events.ts";
-import { type HostState, isoTime, withoutSecret } from "./fact.ts";
+import { differencesOf } from "./differences.ts";
+import { changesOf, laterEditsOf, processStateOf, stateOf } from "./events.ts";
+import { type HostState, isoTime, MISSING, withoutSecret } from "./fact.ts";
 import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
 import { hostStateOf, ownNamesOf } from "./host_state.ts";
 import { quotesOf } from "./logs.ts";
+import { withNamedFiles } from "./named_files.ts";
+import { errorsIn, inOrder, leadOf, type Ranked } from "./ranking.ts";
 import { healthyRecord, type HealthyState } from "./record.ts";
 import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
+import { withVersions } from "./versions.ts";
 
 /** Two peers show what differs by design. More would only cost time. */
 const MOST_PEERS = 2;
@@ -102,7 +105,7 @@ function outagePeers({ target }: ServiceRun, seen: Observation, node: HostNode):
 
 const pathsIn = (state: HostState | undefined): readonly string[] =>
   state?.facts.filter(({ topic, name, value }) =>
-    topic === "file" && name.startsWith("/") && value !== "missing"
+    topic === "file" && name.startsWith("/") && value !== MISSING
   )
     .map(({ name }) => name) ?? [];
 
@@ -125,29 +128,30 @@ function diagnosisOf(
   const secrets = secretsFor(run, [host, ...compared]), node = host.node.name;
   const own = hostStateOf(host, secrets), states = compared.map((peer) => hostStateOf(peer, secrets));
   const says = [...stateOf(host, secrets), ...quotesOf(host, peers, run.service, secrets, healthy)];
-  const errors = says.filter(({ topic, score }) => topic !== "state" && score >= ABOVE_WARNINGS).map((
-    { text },
-  ) => text).join("\n");
+  const errors = errorsIn(says);
   // A node that has not joined yet has no data, and that explains nothing.
-  const isExpected = ({ topic, text }: Finding): boolean =>
-    seen.nodes[node]?.latch === "none" && topic === "file" && text.startsWith(host.dataDir) &&
-    text.includes(" missing");
-  const differs = [
+  const isExpected = ({ about }: Ranked): boolean =>
+    seen.nodes[node]?.latch === "none" && about?.value === MISSING && about.name.startsWith(host.dataDir);
+  const ofHost = [
     ...differencesOf({
       own,
       peers: states,
       isOutage: unhealthyPeers.length > 0,
       healthy,
-      errors,
+      errors: errors.join("\n"),
       nowMs: host.nowMs,
     }),
     ...changesOf(host, peers, healthy?.atMs),
     ...laterEditsOf(host),
   ].filter((one) => !isExpected(one));
+  const members = run.target.desired.map(({ name }) => name);
+  const differs = withNamedFiles(withVersions(ofHost, node, members, seen), host, errors);
+  const lead = leadOf(differs, says, processStateOf(host));
   const unread = ["settings", ...ALL_PARTS].filter((part) => host.asks[part] === undefined);
   return {
     node,
     findings: inOrder(differs, says),
+    ...lead && { lead },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },
     gaps: [
@@ -159,26 +163,6 @@ function diagnosisOf(
     ],
   };
 }
-
-/** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
-function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly Finding[] {
-  const byScore = (some: readonly Ranked[]) => some.toSorted((a, b) => b.score - a.score);
-  const [difference] = byScore(differs), [statement] = byScore(says);
-  const isLikely = difference !== undefined && difference.score >= LIKELY;
-  const first = [isLikely ? difference : undefined, statement].flatMap((one) => one ?? []);
-  // One fault causes many errors, so each further one says less.
-  const logged = byScore(says).filter(({ topic }) => topic === "log");
-  const rest = [...differs, ...says].filter((one) => !first.includes(one))
-    .map((one) => ({ ...one, score: one.score - 6 * Math.max(0, logged.indexOf(one)) }));
-  return [...first, ...byScore(rest)]
-    .map(({ score: _, ...finding }) => finding);
-}
-
-/** A warning may name a harmless setting, such as an unknown variable. */
-const ABOVE_WARNINGS = 60;
-
-/** A difference with a lower score does not displace what the member says. */
-const LIKELY = 45;
 
 /** Records the state of a healthy member's host, unless that gives no answer. Throws the file system's error. */
 export async function recordHealthy(
@@ -193,7 +177,7 @@ export async function recordHealthy(
   await healthyRecord(dir, run.service.name, node.name).write({
     ...state,
     facts: state.facts.map(withoutSecret).map((
-      { changedMs: _a, isAbnormal: _b, abnormalIf: _c, isIndividual: _d, ...fact },
+      { changedMs: _a, isAbnormal: _b, abnormalIf: _c, isIndividual: _d, path: _e, ...fact },
     ) => fact),
     atMs: host.nowMs,
     startedMs: host.nowMs - (host.facts.activity?.ageMs ?? 0),

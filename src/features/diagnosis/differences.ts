@@ -3,14 +3,9 @@
  *
  * @module
  */
-import type { Finding } from "../../model/diagnosis.ts";
-import { type Fact, type HostState, isoTime, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import { type Fact, type HostState, isoTime, MISSING, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
 import { HIDDEN } from "../../model/scrub.ts";
-
-export interface Ranked extends Finding {
-  /** Higher is more likely the cause. */
-  readonly score: number;
-}
+import type { Ranked } from "./ranking.ts";
 
 interface Comparison {
   readonly own: HostState;
@@ -71,6 +66,8 @@ interface Difference {
   readonly isOdd: boolean;
   /** What it is compared with, such as `n1, n2: 1500`. */
   readonly others: readonly string[];
+  /** The one comparison that a first screen has room for. */
+  readonly contrast: string | undefined;
   readonly score: number;
 }
 
@@ -88,13 +85,12 @@ export function differencesOf(comparison: Comparison): readonly Ranked[] {
     ...new Map(lacking).values(),
   ];
   const found = candidates.flatMap(({ about, from, fact }) =>
-    judge(
-      comparison,
+    judge(comparison, {
       about,
-      { host: own, fact },
-      peers.flatMap((host) => sideOf(host, about, from)),
-      before && sideOf(before, about, from)[0],
-    ) ?? []
+      own: { host: own, fact },
+      peers: peers.flatMap((host) => sideOf(host, about, from)),
+      before: before && sideOf(before, about, from)[0],
+    }) ?? []
   );
   // A process has the settings of its start. If the host's files have the same, those are compared instead.
   const isAsConfigured = ({ about, fact }: Difference): boolean =>
@@ -103,13 +99,47 @@ export function differencesOf(comparison: Comparison): readonly Ranked[] {
   return grouped(found.filter((one) => !isRepeated(one, found) && !isAsConfigured(one)));
 }
 
-function judge(
-  { healthy, errors, nowMs, isOutage }: Comparison,
-  about: Fact,
-  own: Side,
-  peers: readonly Side[],
-  before: Side | undefined,
-): Difference | undefined {
+/** One fact on this host, on its peers, and in its last healthy state. */
+interface Sides {
+  readonly about: Fact;
+  readonly own: Side;
+  readonly peers: readonly Side[];
+  readonly before: Side | undefined;
+}
+
+/** What speaks for and against a fact as the cause. */
+interface Signs {
+  /** The peers agree with each other, and not with this host. */
+  readonly isOdd: boolean;
+  /** It is odd, and there is no other sign. */
+  readonly isOnlyOdd: boolean;
+  /** It has changed since the member was last healthy. */
+  readonly isChanged: boolean;
+  /** Only the time of its file shows that change. */
+  readonly isRewritten: boolean;
+  readonly isAbnormal: boolean;
+  /** An error of the member names it. */
+  readonly isNamed: boolean;
+  /** The healthy process had started with it. */
+  readonly isTried: boolean;
+  readonly isNew: boolean;
+}
+
+function judge(comparison: Comparison, sides: Sides): Difference | undefined {
+  const signs = signsOf(comparison, sides), { isOutage = false } = comparison;
+  if (!isWorthReporting(sides, signs, isOutage)) return undefined;
+  const user = userBeside(sides);
+  return {
+    about: sides.about,
+    fact: sides.own.fact,
+    isOdd: signs.isOdd,
+    others: [...comparisonsOf(sides, signs, isOutage), user].filter((text) => text !== undefined),
+    contrast: user ?? contrastOf(sides, signs),
+    score: scoreOf(sides, signs, isOutage),
+  };
+}
+
+function signsOf({ healthy, errors, nowMs }: Comparison, { about, own, peers, before }: Sides): Signs {
   const { fact } = own, [peer] = peers, changedMs = fact?.changedMs;
   const isOdd = peer !== undefined && peers.every((one) => isSame(one, peer)) &&
     peers.some((one) => !isSame(one, own));
@@ -122,83 +152,116 @@ function judge(
   const isChanged = before !== undefined &&
     (isRewritten || (!isUnknown && (fact && withoutSecret(fact))?.value !== before.fact?.value));
   const isAbnormal = fact?.isAbnormal === true || fact?.abnormalIf?.test(errors) === true;
-  const isUnmatched = (peers.length === 0 || isOutage) && before === undefined && fact?.value === "missing";
-  const subject = about.topic === "disk" ? about.name.replace(/^[^/]*/, "") : about.name;
+  const subject = about.path ?? about.name;
   const isNamed = errors.toLowerCase().includes(subject.replace(/^-+D?/, "").toLowerCase()) &&
     subject.length > 4;
-  // It is no fault of this host that a process holds a peer's files.
-  if (about.topic === "holder" && fact === undefined) return undefined;
-  // Hosts run different services by design.
-  if (about.topic === "service" && !isChanged) return undefined;
-  if (!isOdd && !isChanged && !isAbnormal && !(isUnmatched && isNamed)) return undefined;
-  // An edit takes effect at the next start, so a healthy process proves nothing about what was changed while it ran.
-  const isTried = before !== undefined && !isChanged && (changedMs ?? 0) <= (healthy?.startedMs ?? 0);
-  const isNew = changedMs !== undefined && changedMs > (healthy?.startedMs ?? nowMs - RECENT_MS);
-  // A single unhealthy peer may be the faulty one, and does not show what differs by design.
-  const isOnlyOdd = isOdd && !isNamed && !isChanged && !isAbnormal;
-  if (isOnlyOdd && (peers.length === 1 && fact?.isIndividual || isOutage && isTried)) return undefined;
-  // A file may be empty at times. It is no fault that it has content.
-  const compares = [...isOdd ? peers : [], ...isChanged ? [before] : []];
-  const isFilled = (side: Side, empty: Side) => `${side.fact?.value}, empty file` === empty.fact?.value;
-  if (compares.length > 0 && compares.every((one) => isFilled(own, one))) return undefined;
-  const isWeak = isOutage && isOnlyOdd && (peers.length === 1 || peers.every((one) => isFilled(one, own)));
-  const score = WEIGHTS[about.topic] + (isChanged ? 20 : 0) + (isOdd ? 0 : -15) +
-    (isAbnormal ? 30 : 0) +
-    (isTried ? -45 : 0) + (isNamed ? 20 : 0) + (fact === undefined ? -10 : fact.value === "" ? 5 : 0) +
-    (isNew ? 5 : 0) + (isWeak ? -25 : 0) +
-    (about.isSecret && about.topic === "content" ? (isOdd && isNew ? 10 : -25) : 0);
-  const names = peers.map(({ host }) => host.node).join(", ") + (isOutage ? ", also unhealthy" : "");
-  // Peers that agree only by their own names have no value in common.
-  const isLiteral = peers.every((one) => one.fact?.value === peer?.fact?.value);
-  const usual = peer &&
-    (isLiteral ? valueText(about, peer.fact) : peer.host.neutral(valueText(about, peer.fact)));
-  const others = [
-    ...isOdd
-      ? [
-        fact?.isSecret && peer.fact?.shown === fact.shown ? `differs from ${names}` : `${names}: ${usual}`,
-      ]
-      : !isOutage && peer !== undefined && peers.every((one) => isSame(one, own))
-      ? [`the same on ${names}`]
-      : [],
-    ...isRewritten
-      ? ["written since it was last healthy"]
-      : isChanged
-      ? [`when last healthy: ${valueText(about, before.fact)}`]
-      : isTried && !fact?.isSecret
-      ? ["the same when last healthy"]
-      : [],
-  ];
-
-  const isAgreed = others[0] === `${names}: ${usual}` && others[1] === `when last healthy: ${usual}`;
-  const compared = isAgreed ? [`${names}, and when last healthy: ${usual}`] : others;
   return {
-    about,
-    fact,
     isOdd,
-    others: [...compared, ...userBeside(own, [...peers, ...before ? [before] : []])],
-    score,
+    isChanged,
+    isRewritten,
+    isAbnormal,
+    isNamed,
+    isOnlyOdd: isOdd && !isNamed && !isChanged && !isAbnormal,
+    // An edit takes effect at the next start, so a healthy process proves nothing about what was changed while it ran.
+    isTried: before !== undefined && !isChanged && (changedMs ?? 0) <= (healthy?.startedMs ?? 0),
+    isNew: changedMs !== undefined && changedMs > (healthy?.startedMs ?? nowMs - RECENT_MS),
   };
 }
 
-/** A file's owner says little without the user of the service, so that is named if the others' file is that user's and this one is not. */
-function userBeside(own: Side, others: readonly Side[]): readonly string[] {
-  const user = own.host.exact.get("unit User")?.value;
-  const isOwned = ({ fact }: Side) => fact?.value.startsWith(`owned by ${user}:`) === true;
-  return own.fact?.value.startsWith("owned by ") && !isOwned(own) && others.some(isOwned)
-    ? [`the service runs as ${user}`]
-    : [];
+/** Whether two files differ only in that the second is empty. */
+const isFilled = ({ fact }: Side, empty: Side): boolean =>
+  fact !== undefined && fact.value === empty.fact?.whenFilled;
+
+function isWorthReporting({ about, own, peers, before }: Sides, signs: Signs, isOutage: boolean): boolean {
+  // It is no fault of this host that a process holds a peer's files.
+  if (about.topic === "holder" && own.fact === undefined) return false;
+  // Hosts run different services by design.
+  if (about.topic === "service" && !signs.isChanged) return false;
+  // A single unhealthy peer may be the faulty one, and does not show what differs by design.
+  if (signs.isOnlyOdd && peers.length === 1 && own.fact?.isIndividual) return false;
+  if (signs.isOnlyOdd && isOutage && signs.isTried) return false;
+  // A file may be empty at times. It is no fault that it has content.
+  const differing = [...signs.isOdd ? peers : [], ...signs.isChanged && before ? [before] : []];
+  if (differing.length > 0) return !differing.every((one) => isFilled(own, one));
+  const hasNoReference = (peers.length === 0 || isOutage) && before === undefined;
+  return signs.isAbnormal || (hasNoReference && signs.isNamed && own.fact?.value === MISSING);
 }
 
-const valueText = (about: Fact, fact: Fact | undefined): string =>
-  fact !== undefined
-    ? fact.shown ?? (fact.value || "present")
-    : about.topic === "holder"
-    ? "no other process"
-    : about.topic === "service"
-    ? "not active"
-    : about.value === ""
-    ? "absent"
-    : "not set";
+function scoreOf({ about, own, peers }: Sides, signs: Signs, isOutage: boolean): number {
+  const hasWeakPeers = isOutage && (peers.length === 1 || peers.every((one) => isFilled(one, own)));
+  const adjustments: readonly (readonly [applies: boolean, points: number])[] = [
+    [signs.isAbnormal, 30],
+    [signs.isChanged, 20],
+    [signs.isNamed, 20],
+    [signs.isNew, 5],
+    [own.fact?.value === "", 5],
+    [own.fact === undefined, -10],
+    [!signs.isOdd, -15],
+    [signs.isOnlyOdd && hasWeakPeers, -25],
+    [signs.isTried, -45],
+    [about.isSecret === true && about.topic === "content", signs.isOdd && signs.isNew ? 10 : -25],
+  ];
+  return adjustments.reduce<number>(
+    (sum, [applies, points]) => applies ? sum + points : sum,
+    WEIGHTS[about.topic],
+  );
+}
+
+const namesOf = (peers: readonly Side[]): string => peers.map(({ host }) => host.node).join(", ");
+
+/** The value that the peers agree on. Undefined if it is hidden like this host's. */
+function usualValue({ about, own, peers }: Sides): string | undefined {
+  const [peer] = peers;
+  if (peer === undefined || (own.fact?.isSecret && peer.fact?.shown === own.fact.shown)) return undefined;
+  // Peers that agree only by their own names have no value in common.
+  const isLiteral = peers.every((one) => one.fact?.value === peer.fact?.value);
+  return isLiteral ? valueText(about, peer.fact) : peer.host.neutral(valueText(about, peer.fact));
+}
+
+function comparisonsOf(sides: Sides, signs: Signs, isOutage: boolean): readonly (string | undefined)[] {
+  const { about, own, peers, before } = sides;
+  const names = namesOf(peers) + (isOutage ? ", also unhealthy" : ""), past = pastText(sides, signs);
+  if (!signs.isOdd) {
+    const isShared = !isOutage && peers.length > 0 && peers.every((one) => isSame(one, own));
+    return isShared ? [`the same on ${names}`, past] : [past];
+  }
+  const usual = usualValue(sides);
+  if (usual === undefined) return [`differs from ${names}`, past];
+  const wasUsual = signs.isChanged && !signs.isRewritten && valueText(about, before?.fact) === usual;
+  return wasUsual ? [`${names}, and when last healthy: ${usual}`] : [`${names}: ${usual}`, past];
+}
+
+function pastText({ about, own, before }: Sides, signs: Signs): string | undefined {
+  if (signs.isRewritten) return "written since it was last healthy";
+  if (signs.isChanged) return `when last healthy: ${valueText(about, before?.fact)}`;
+  return signs.isTried && !own.fact?.isSecret ? "the same when last healthy" : undefined;
+}
+
+const isChecksum = ({ topic, name }: Fact): boolean => topic === "content" && name.startsWith("/");
+
+function contrastOf(sides: Sides, signs: Signs): string | undefined {
+  const { about, own, peers } = sides;
+  if (signs.isAbnormal || about.topic === "holder" || own.fact?.value === MISSING) return undefined;
+  if (!signs.isOdd) return isChecksum(about) ? "written since it was last healthy" : pastText(sides, signs);
+  const usual = isChecksum(about) ? undefined : usualValue(sides);
+  return usual === undefined ? `differs from ${namesOf(peers)}` : `${namesOf(peers)}: ${usual}`;
+}
+
+/** A file's owner says little without the user of the service, so that is named if the others' file is that user's and this one is not. */
+function userBeside({ own, peers, before }: Sides): string | undefined {
+  const user = own.host.exact.get("unit User")?.value, owner = own.fact?.owner;
+  if (user === undefined || owner === undefined || owner === user) return undefined;
+  return [...peers, before].some((side) => side?.fact?.owner === user)
+    ? `the service runs as ${user}`
+    : undefined;
+}
+
+function valueText(about: Fact, fact: Fact | undefined): string {
+  if (fact !== undefined) return fact.shown ?? (fact.value || "present");
+  if (about.topic === "holder") return "no other process";
+  if (about.topic === "service") return "not active";
+  return about.value === "" ? "absent" : "not set";
+}
 
 /** A setting is also in the process that has read it, and it changes the checksum of its file. */
 const isRepeated = ({ about }: Difference, all: readonly Difference[]): boolean =>
@@ -239,7 +302,7 @@ function grouped(all: readonly Difference[]): readonly Ranked[] {
       about.topic === "file" || about.topic === "holder" ||
         (fact === undefined && about.topic === "setting") ||
         (about.topic === "route" && about.value !== "")
-        ? `${about.topic} ${valueText(about, fact).replace(/, mode.*/, "")}`
+        ? `${about.topic} ${fact?.owner ?? valueText(about, fact)}`
         : `${about.topic} ${about.name}`,
   );
   const ranked = [...groups.values()].flatMap(([first, ...more]) =>
@@ -263,7 +326,10 @@ function grouped(all: readonly Difference[]): readonly Ranked[] {
 
 const MOST_NAMED = 8;
 
-function findingOf({ about, fact, isOdd, others, score }: Difference, more: readonly string[]): Ranked {
+function findingOf(
+  { about, fact, isOdd, others, contrast, score }: Difference,
+  more: readonly string[],
+): Ranked {
   const { topic, name } = about, value = valueText(about, fact);
   const subject = `${LABELS[topic]}${
     about.value === "" && topic !== "setting" && topic !== "unit" ? `"${name}"` : name
@@ -272,14 +338,18 @@ function findingOf({ about, fact, isOdd, others, score }: Difference, more: read
   const further = topic === "setting" && more.length <= MOST_NAMED
     ? `, ${more.join(", ")}`
     : ` and ${more.length} more`;
-  const statement = topic === "content" && name.startsWith("/")
-    ? `${name} ${value !== HIDDEN ? `has ${value}` : isOdd ? "has other content" : "may have other content"}`
+  const otherContent = `${name} ${isOdd || value !== HIDDEN ? "has" : "may have"} other content`;
+  const statement = isChecksum(about)
+    ? otherContent
     : `${subject}${more.length === 0 ? " is" : `${further} are`} ${value}`;
+  const checksum = isChecksum(about) && value !== HIDDEN ? `: ${value}` : "";
   const source = fact?.source === undefined ? "" : ` in ${fact.source}`;
   return {
     kind: "differs",
     topic,
-    text: `${statement}${source}${others.length === 0 ? "" : ` (${others.join("; ")})`}`,
+    about,
+    brief: `${statement}${source}${contrast === undefined ? "" : ` (${contrast})`}`,
+    text: `${statement}${checksum}${source}${others.length === 0 ? "" : ` (${others.join("; ")})`}`,
     ...fact?.changedMs !== undefined && { time: isoTime(fact.changedMs) },
     score,
   };

@@ -5,12 +5,23 @@
  */
 import { duration } from "../../model/duration.ts";
 import { exitText } from "../../supervisors/systemd/exit.ts";
-import type { Ranked } from "./differences.ts";
+import type { ProcessState, Ranked } from "./ranking.ts";
 import { isoTime } from "./fact.ts";
 import { statsOf } from "./file_facts.ts";
 import { type Gathered, linesOf, propertiesOf, sectionsOf, startedMsOf } from "./gather.ts";
 import { processesOf } from "./processes.ts";
 import type { Secrets } from "./secrets.ts";
+
+/** CLD_KILLED and CLD_DUMPED, as systemd reports them in ExecMainCode. */
+const KILLED = [2, 3];
+
+/** A process in a crash loop counts as failed, even while it runs. */
+export function processStateOf({ asks, pid, facts }: Gathered): ProcessState {
+  const { ActiveState, Result } = propertiesOf(linesOf(asks.state?.out));
+  if (facts.activity?.crashLoop !== undefined) return "failed";
+  if (pid !== undefined) return "running";
+  return ActiveState === "inactive" && Result === "success" ? "stopped" : "failed";
+}
 
 /** What the supervisor says about the member. */
 export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
@@ -40,7 +51,7 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
   if (Result !== "success" || SubState === "auto-restart") {
     return says(
       `${host.unit} has failed: ${exit ?? Result}${restarts}`,
-      exit?.startsWith("killed") ? 72 : 48,
+      KILLED.includes(Number(state.ExecMainCode)) || Result === "oom-kill" ? 72 : 48,
     );
   }
   if (ActiveState === "inactive") {
@@ -65,13 +76,13 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
 export function laterEditsOf(host: Gathered): readonly Ranked[] {
   const files = sectionsOf(host.asks, "settings"), startedMs = startedMsOf(host) ?? Infinity;
   const { User } = propertiesOf(linesOf(host.asks.state?.out));
-  return statsOf(host, "named").flatMap(({ path, access, writtenMs = 0 }): readonly Ranked[] =>
+  return statsOf(host, "named").flatMap(({ path, owner, writtenMs = 0 }): readonly Ranked[] =>
     writtenMs <= startedMs || !files.has(path) || path.startsWith(`${host.dataDir}/`) ? [] : [{
       kind: "differs",
       topic: "content",
       text: `${path} was written after the process started; an edit takes effect only at a restart`,
       time: isoTime(writtenMs),
-      score: access?.startsWith(`owned by ${User}:`) ? 44 : 50,
+      score: owner === User ? 44 : 50,
     }]
   );
 }

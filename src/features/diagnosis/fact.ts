@@ -29,6 +29,9 @@ export const WEIGHTS = {
 } as const;
 export type Topic = keyof typeof WEIGHTS;
 
+/** The value of a file that does not exist, and the name of the version's fact. Both are part of the stored records. */
+export const MISSING = "missing", INSTALLED_VERSION = "the installed version";
+
 export interface Fact {
   readonly topic: Topic;
   /** Unique within its topic. */
@@ -41,6 +44,12 @@ export interface Fact {
   readonly isSecret?: true;
   /** The file that it comes from. */
   readonly source?: string;
+  /** The path that it is about, if that is not its name. */
+  readonly path?: string;
+  /** The user that owns a file. */
+  readonly owner?: string;
+  /** For an empty file: its value once it has content. */
+  readonly whenFilled?: string;
   /** When it last changed, by the host's clock. */
   readonly changedMs?: number;
   /** A host without this fact was not asked for it. Otherwise the fact is "not set" there. */

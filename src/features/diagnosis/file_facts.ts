@@ -5,37 +5,52 @@
  */
 import { type Fields, fieldsIn } from "../../playbook/formats/certificate_fields.ts";
 import { bytes } from "../../report/format.ts";
-import { type Fact, isoTime } from "./fact.ts";
+import { type Fact, isoTime, MISSING } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf, startedMsOf } from "./gather.ts";
 import { isPath } from "./secrets.ts";
 import { HIDDEN } from "../../model/scrub.ts";
 
-interface Stat {
+export interface Stat {
   readonly path: string;
   /** Left out: it does not exist. */
   readonly access?: string;
   /** For a symbolic link to nothing: where it leads. */
   readonly target?: string;
+  readonly owner?: string;
+  readonly group?: string;
+  readonly mode?: number;
+  /** For an empty file: `access` once it has content. */
+  readonly whenFilled?: string;
+  readonly isDirectory?: boolean;
   readonly isProgram?: boolean;
   readonly writtenMs?: number;
   readonly changedMs?: number;
 }
 
 export const statsOf = ({ asks }: Gathered, section: "named" | "data"): readonly Stat[] =>
-  (sectionsOf(asks, "files").get(section) ?? []).map((line) => {
-    const [path = "", owner, mode = "", type = "", , written, changed] = line.split("|");
-    if (owner === "missing") return { path, ...isPath(mode) && { target: mode } };
-    const isFile = type.startsWith("regular");
-    const kind = type === "regular file" || type === "directory" ? "" : `, ${type.replace("regular ", "")}`;
-    return {
-      path,
-      access: `owned by ${owner}, mode ${mode}${kind}`,
-      isProgram: isFile && (/[1357]/.test(mode.slice(-3)) || path.endsWith(".jar")),
-      ...isFile && { writtenMs: Number(written) * 1000 },
-      // Each write moves this time too, so it dates a new owner or mode only if it is the later one.
-      ...Number(changed) > Number(written) && { changedMs: Number(changed) * 1000 },
-    };
-  });
+  (sectionsOf(asks, "files").get(section) ?? []).map(statOf);
+
+/** Reads a line in the `stat_format` of gather.sh. */
+export function statOf(line: string): Stat {
+  const [path = "", owners = "", mode = "", type = "", , written, changed] = line.split("|");
+  if (owners === MISSING) return { path, ...isPath(mode) && { target: mode } };
+  const [owner = "", group = ""] = owners.split(":"), rights = `owned by ${owners}, mode ${mode}`;
+  const isFile = type.startsWith("regular");
+  const kind = type === "regular file" || type === "directory" ? "" : `, ${type.replace("regular ", "")}`;
+  return {
+    path,
+    access: `${rights}${kind}`,
+    owner,
+    group,
+    mode: parseInt(mode, 8),
+    ...type === "regular empty file" && { whenFilled: rights },
+    isDirectory: type === "directory",
+    isProgram: isFile && (/[1357]/.test(mode.slice(-3)) || path.endsWith(".jar")),
+    ...isFile && { writtenMs: Number(written) * 1000 },
+    // Each write moves this time too, so it dates a new owner or mode only if it is the later one.
+    ...Number(changed) > Number(written) && { changedMs: Number(changed) * 1000 },
+  };
+}
 
 /** Log segments and snapshots are numbered differently on each member. */
 const unnumbered = (path: string): string =>
@@ -48,16 +63,19 @@ export function fileFacts(host: Gathered): readonly Fact[] {
   const fact = (name: string, stats: readonly Stat[]): Fact => {
     const changedMs = Math.max(0, ...stats.map((one) => one.changedMs ?? 0));
     // A numbered file comes and goes: it may be new and empty, and its mode depends on the tool that made it.
-    const accessOf = ({ access = "missing" }: Stat): string =>
-      name.includes("*") ? access.replace(/, mode [67].*/, "") : access;
+    const accessOf = ({ access = MISSING, owner, group, mode = 0 }: Stat): string =>
+      name.includes("*") && mode >= 0o600 && mode <= 0o777 ? `owned by ${owner}:${group}` : access;
     const value = [...new Set(stats.map(accessOf))].sort().join(" and ");
-    const target = stats[0]?.target;
+    const { target, whenFilled } = stats[0] ?? {};
+    const owner = [...new Set(stats.flatMap((stat) => stat.owner ?? []))].sort().join(" and ");
     return {
       topic: "file",
       name,
       value,
       isOptional: true,
       ...changedMs > 0 && { changedMs },
+      ...owner && { owner },
+      ...whenFilled && !name.includes("*") && { whenFilled },
       ...target && { shown: `a link to ${target}, which is missing` },
     };
   };
@@ -108,7 +126,7 @@ export function diskFacts({ asks }: Gathered): readonly Fact[] {
     const [point = "", type, options = ""] = mount.split(" ");
     if (blocks === 0) return [];
     const flags = options.split(",").filter((one) => /^(ro|noexec|emergency_ro|shutdown|sync)$/.test(one));
-    const about = { topic: "disk", isOptional: true } as const;
+    const about = { topic: "disk", path: place, isOptional: true } as const;
     const mounted = {
       ...about,
       name: `mount of ${place}`,

@@ -2,6 +2,8 @@
 # $own_pid, $has_unit, $ports, $hosts, $named and $budget, and lists the parts.
 # shellcheck shell=sh disable=SC2013,SC2016,SC2044,SC2046,SC2086,SC2154 # Lists of paths without blanks are split into words.
 
+stat_format='%n|%U:%G|%a|%F|%s|%Y|%Z'
+
 # ROUNDS PART…: runs each part in the background, for 1/ROUNDS of what is left of $budget seconds. A part that hangs, as on a dead
 # disk or an overloaded host, has no answer, and the others keep theirs.
 diagnosis_run() {
@@ -95,17 +97,20 @@ diagnosis_settings() {
 	{ diagnosis_scripts_of $programs; printf '%s\n' $named; } >>.paths
 }
 
+# Copies paths, and adds the directories above them.
+diagnosis_with_directories() {
+	awk '{ while ($0 != "" && !seen[$0]++) { print; sub(/\/[^\/]*$/, "") } }' | head -n 300
+}
+
 # Owners, modes and times of those paths, of their directories, and of the data.
 diagnosis_files() {
-	set -- $({ cat .paths; printf '%s\n' "$dir" $log_dir /tmp; } |
-		awk '{ while ($0 != "" && !seen[$0]++) { print; sub(/\/[^\/]*$/, "") } }' | head -n 300)
-	format='%n|%U:%G|%a|%F|%s|%Y|%Z'
+	set -- $({ cat .paths; printf '%s\n' "$dir" $log_dir /tmp; } | diagnosis_with_directories)
 	echo '@@ named'
-	stat -L -c "$format" -- "$@"
+	stat -L -c "$stat_format" -- "$@"
 	for file; do [ -e "$file" ] || echo "$file|missing|$([ ! -L "$file" ] || readlink -m -- "$file")"; done
 	echo '@@ data'
 	find -H "$dir" $log_dir -mindepth 1 -maxdepth 4 | grep -v '[[:space:]]' | head -n 400 >.data
-	[ ! -s .data ] || stat -c "$format" -- $(cat .data)
+	[ ! -s .data ] || stat -c "$stat_format" -- $(cat .data)
 	echo '@@ attributes'
 	lsattr -d -- "$dir" $log_dir $(cat .data) | grep -E '^[^ ]*[ia][^ ]* '
 }
@@ -313,7 +318,15 @@ diagnosis_without_repeats() {
 		END { printf "%s", entry; for (; count > 0; count--) printf "%s", kept[count] }'
 }
 
+# The logs, and the files that they name, the latest first. These may be on a disk that hangs.
 diagnosis_logs() {
+	diagnosis_log_lines | tee .logged
+	printf '\n@@ paths\n'
+	timeout 1 stat -L -c "$stat_format" -- $(grep -aoE '/[A-Za-z0-9_.@+/-]*[A-Za-z0-9_]' .logged | grep -vE '^/(/|[0-9]|(proc|sys|dev)/)|[.](go|jar)$' |
+		tac | diagnosis_with_directories)
+}
+
+diagnosis_log_lines() {
 	if [ -n "$has_unit" ]; then
 		echo '@@ urgent'
 		timeout 2 journalctl -q -n 30 -p err --no-pager -o short-unix -u "$unit" | cut -d ' ' -f 1

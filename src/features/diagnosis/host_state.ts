@@ -5,7 +5,7 @@
  */
 import { duration } from "../../model/duration.ts";
 import { bytes } from "../../report/format.ts";
-import type { Fact, HostState, Topic } from "./fact.ts";
+import { type Fact, type HostState, INSTALLED_VERSION, type Topic } from "./fact.ts";
 import { certificateFacts, diskFacts, fileFacts, statsOf } from "./file_facts.ts";
 import { type Gathered, propertiesOf, sectionsOf } from "./gather.ts";
 import { networkFacts } from "./network_facts.ts";
@@ -125,7 +125,7 @@ function systemFacts({ asks, facts: { clockOffsetMs, installed } }: Gathered): r
         : fact("host", name, value)
     ),
     ...listed("sysctl").map(([name, value]) => fact("sysctl", name, value.replaceAll(/\s+/g, " "))),
-    ...installed === undefined ? [] : [fact("content", "the installed version", installed)],
+    ...installed === undefined ? [] : [fact("content", INSTALLED_VERSION, installed)],
     ...clockOffsetMs === undefined ? [] : [
       Math.abs(offset) < CLOCK_MS
         ? fact("clock", "the time", "that of the management node")

@@ -5,7 +5,7 @@
  */
 import { LEVELS, withoutPrefix } from "../../node/activity.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import type { Ranked } from "./differences.ts";
+import type { Ranked } from "./ranking.ts";
 import { isoTime } from "./fact.ts";
 import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
 import { ownNamesOf } from "./host_state.ts";
@@ -16,6 +16,8 @@ import type { Secrets } from "./secrets.ts";
 const WINDOW_MS = 600_000;
 /** The score of an error. A lesser line that a healthy peer logs too is not quoted. */
 const ERROR = 70;
+/** The score of the line that the plugin takes for the reason of an exit. */
+const EXIT_LINE = 79;
 const MOST = { log: 4, supervisor: 2, kernel: 2 } as const;
 const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG|TRACE)\b| [IDN] \| |\[(INF|DBG)\]/;
 const STACK_FRAME = /^\s+(at |\.\.\. \d|\/|\d+: )|^goroutine \d|^\S+\(.*\)$/;
@@ -35,31 +37,33 @@ const withoutOwnRequests = (entries: readonly Entry[]): readonly Entry[] =>
 function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
   const windowMs = isWhole ? Infinity : WINDOW_MS;
   const sections = sectionsOf(asks, "logs"), urgent = new Set(sections.get("urgent"));
-  return [...sections].filter(([source]) => source !== "urgent").flatMap(([source, lines]) => {
-    if (source !== "journal" && source !== "kernel") {
-      const times = lines.map((line) =>
-        Date.parse(/^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/.exec(line)?.[1] ?? "")
+  return [...sections].filter(([source]) => source !== "urgent" && source !== "paths").flatMap(
+    ([source, lines]) => {
+      if (source !== "journal" && source !== "kernel") {
+        const times = lines.map((line) =>
+          Date.parse(/^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/.exec(line)?.[1] ?? "")
+        );
+        const end = times.findLast((ms) => ms > 0) ?? 0;
+        return lines.slice(Math.max(0, times.findIndex((ms) => ms > end - windowMs)))
+          .map((text): Entry => ({ from: "log", text }));
+      }
+      const all = lines.flatMap((line) => {
+        const [, seconds, writer = "", text = ""] = /^(\d+\.\d+) \S+ (\S+): (.*)/.exec(line) ?? [];
+        const from = source === "kernel" ? source : /^(systemd\[|\()/.test(writer) ? "supervisor" : "log";
+        return seconds === undefined
+          ? []
+          : [{ from, text, timeMs: Number(seconds) * 1000, isUrgent: urgent.has(seconds) } as const];
+      });
+      const recent = all.filter(({ timeMs }) => timeMs > (all.at(-1)?.timeMs ?? 0) - windowMs);
+      if (source === "kernel" || isWhole) return recent;
+      // In a crash loop, the last start may not have failed yet, so the one before it counts too.
+      const isLooping = /^NRestarts=[1-9]/m.test(asks.state?.out ?? "");
+      const [starting = [], started = []] = ["Starting ", "Started "].map((word) =>
+        recent.flatMap(({ from, text }, at) => from === "supervisor" && text.startsWith(word) ? at : [])
       );
-      const end = times.findLast((ms) => ms > 0) ?? 0;
-      return lines.slice(Math.max(0, times.findIndex((ms) => ms > end - windowMs)))
-        .map((text): Entry => ({ from: "log", text }));
-    }
-    const all = lines.flatMap((line) => {
-      const [, seconds, writer = "", text = ""] = /^(\d+\.\d+) \S+ (\S+): (.*)/.exec(line) ?? [];
-      const from = source === "kernel" ? source : /^(systemd\[|\()/.test(writer) ? "supervisor" : "log";
-      return seconds === undefined
-        ? []
-        : [{ from, text, timeMs: Number(seconds) * 1000, isUrgent: urgent.has(seconds) } as const];
-    });
-    const recent = all.filter(({ timeMs }) => timeMs > (all.at(-1)?.timeMs ?? 0) - windowMs);
-    if (source === "kernel" || isWhole) return recent;
-    // In a crash loop, the last start may not have failed yet, so the one before it counts too.
-    const isLooping = /^NRestarts=[1-9]/m.test(asks.state?.out ?? "");
-    const [starting = [], started = []] = ["Starting ", "Started "].map((word) =>
-      recent.flatMap(({ from, text }, at) => from === "supervisor" && text.startsWith(word) ? at : [])
-    );
-    return recent.slice((starting.length > 0 ? starting : started).at(isLooping ? -2 : -1) ?? 0);
-  });
+      return recent.slice((starting.length > 0 ? starting : started).at(isLooping ? -2 : -1) ?? 0);
+    },
+  );
 }
 
 const FATAL = /\b(fatal|panic)\b/i;
@@ -146,9 +150,10 @@ export function quotesOf(
   }));
   const entries = withExceptions(lines.filter(({ from, text }) => from !== "log" || !STACK_FRAME.test(text)));
   const log = lines.filter(({ from }) => from === "log");
-  const fatal = own.pid === undefined || own.facts.activity?.crashLoop !== undefined
-    ? service.fatalLine?.(log.map(({ text }) => text).join("\n"))?.line
+  const exit = own.pid === undefined || own.facts.activity?.crashLoop !== undefined
+    ? service.fatalLine?.(log.map(({ text }) => text).join("\n"))
     : undefined;
+  const fatal = exit?.line;
   const quote = (
     { from, timeMs }: Omit<Entry, "text">,
     line: string,
@@ -158,6 +163,7 @@ export function quotesOf(
     kind: "says",
     topic: from,
     text: `${LABELS[from]}${isMarked ? ", as healthy members have" : ""}: ${line}`,
+    brief: line,
     ...timeMs !== undefined && { time: isoTime(timeMs) },
     score,
   });
@@ -185,6 +191,11 @@ export function quotesOf(
     ];
   };
   const quotes = groups.flatMap(quoteOf);
+  // The journal's priority does not put a complaint above the line with which the process has exited.
+  const belowExitLine = (same: readonly Entry[]): readonly Ranked[] =>
+    same.some(({ from, isUrgent, text }) => from === "log" && isUrgent && !FATAL.test(text))
+      ? quoteOf(same).map((one) => ({ ...one, score: Math.min(one.score, EXIT_LINE - 1) }))
+      : quoteOf(same);
   const fatalText = condensed(withoutWriter(fatal ?? ""));
   // A plugin falls back on the last line, which may be routine.
   const isFatal = fatal !== undefined && !usual.has(shapeOf(fatal)) &&
@@ -196,9 +207,9 @@ export function quotesOf(
     ? quotes.map((one) => one.topic === "log" ? { ...one, score: one.score - 30 } : one)
     : isFatal
     ? [
-      quote(log.at(-1) ?? { from: "log" }, fatalText, 79),
+      { ...quote(log.at(-1) ?? { from: "log" }, fatalText, EXIT_LINE), showsDamage: exit?.damaged === true },
       ...groups.filter((same) => !same.some((one) => lineOf(one).includes(fatalText.slice(-60)))).flatMap(
-        quoteOf,
+        belowExitLine,
       ),
     ]
     : quotes;

@@ -11,7 +11,7 @@ diagnosis_publish() {
 		[ ! -e "$part.code" ] || diagnosis_send "$part" diagnosis_masked || is_complete=''
 	done
 	# The other properties repeat the unit's commands and variables.
-	diagnosis_send state sed -nE '/^(Id|User|Job|NRestarts|ControlGroup|NeedDaemonReload|Requires|Requisite|BindsTo|(ExecMain|Limit)[A-Za-z]+|[A-Za-z]*(State|Result|Timestamp))=/p'
+	diagnosis_send state sed -nE '/^(Id|User|Group|SupplementaryGroups|Job|NRestarts|ControlGroup|NeedDaemonReload|Requires|Requisite|BindsTo|(ExecMain|Limit)[A-Za-z]+|[A-Za-z]*(State|Result|Timestamp))=/p'
 	# Without the unit and the settings, nothing shows which words of a log are secrets.
 	[ -z "$is_complete" ] || [ ! -e ../settings.code ] || diagnosis_send logs diagnosis_without_secrets
 	for part; do

@@ -31,6 +31,8 @@ const stateSchema = v.object({
     shown: v.exactOptional(v.string()),
     isSecret: v.exactOptional(v.literal(true)),
     source: v.exactOptional(v.string()),
+    owner: v.exactOptional(v.string()),
+    whenFilled: v.exactOptional(v.string()),
     isOptional: v.exactOptional(v.literal(true)),
   })),
 });

@@ -81,8 +81,13 @@ export const withPaths = (
       ? [{ kind: "differs", topic: "path", text: movedText(facts) } as const]
       : [];
     const isExplained = ["route", "filter", "name", "link"].includes(one.findings[0]?.topic ?? "");
-    const faults = pathFindings({ ...paths, cells }, one.node).map(({ text, measured }) =>
+    const measuredFaults = pathFindings({ ...paths, cells }, one.node);
+    const faults = measuredFaults.map(({ text, measured }) =>
       ({ kind: "differs", topic: "path", text: isExplained ? measured : text }) as const
     );
-    return { ...one, findings: [...moved, ...one.findings.toSpliced(isExplained ? 1 : 0, 0, ...faults)] };
+    const findings = [...moved, ...one.findings.toSpliced(isExplained ? 1 : 0, 0, ...faults)];
+    // A blocked path does not explain why a process is not running, but a lost address does.
+    const isCutOff = facts?.process === "yes" && !(isExplained && one.lead?.suspect !== undefined);
+    const suspect = moved[0]?.text ?? (isCutOff ? measuredFaults[0]?.measured : undefined);
+    return { ...one, findings, ...suspect !== undefined && { lead: { suspect, namesNodes: true } } };
   });

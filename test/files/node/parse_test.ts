@@ -186,8 +186,9 @@ Deno.test("a disk that fills up or is read-only is told", () => {
       n.text
     );
   assert.deepEqual(text("10000000 1000001"), []);
-  assert.match(text("10000000 999999")[0] ?? "", /only 3.8 GiB \(9 %\) are free/);
-  assert.match(text("300000 200000")[0] ?? "", /only 781 MiB \(66 %\)/);
+  assert.match(text("10000000 999999")[0] ?? "", /only 3.8 GiB of 38.1 GiB are free/);
+  assert.match(text("76800 76800")[0] ?? "", /has a size of only 300 MiB/);
+  assert.match(text("300000 200000")[0] ?? "", /has a size of only 1.1 GiB/);
   // The operator must learn which disk is meant: https://github.com/canonical/microceph/issues/615
   const path = read({}).disk?.path;
   assert.match(path ?? "", /^\//);

@@ -1,4 +1,5 @@
 /** Diagnoses from invented answers of hosts. */
+import type { ServiceRun } from "../../../../src/engine/outside.ts";
 import { differencesOf } from "../../../../src/features/diagnosis/differences.ts";
 import { withoutSecret } from "../../../../src/features/diagnosis/fact.ts";
 import type { Gathered } from "../../../../src/features/diagnosis/gather.ts";
@@ -66,3 +67,30 @@ export function findingsAlone(address: string, answers: Readonly<Record<string, 
   }, new Secrets([]));
   return differencesOf({ own, peers: [], errors: "", nowMs: NOW_MS }).map(({ text }) => text);
 }
+
+export const nodes = [1, 2, 3].map((n) => ({
+  name: `n${n}`,
+  host: `10.0.0.${n}`,
+  address: `10.0.0.${n}`,
+  labels: {},
+}));
+
+/** What a host prints for these answers. */
+export function documentOf(answers: Readonly<Record<string, string>>): Uint8Array {
+  const files = Object.entries(answers).flatMap(([name, out]) =>
+    [[`${name}.code`, "0\n"], [`${name}.out`, out]] as const
+  );
+  const service = {
+    name: "db",
+    files: [...files.map(([name, text]) => [name, text.length]), 0],
+    bytes: btoa(files.map(([, text]) => text).join("")),
+  };
+  return new TextEncoder().encode(`\n${JSON.stringify({ quorate: 1, missing: [], services: [service] })}`);
+}
+
+export const runOf = (answer: (node: string) => Promise<unknown>) =>
+  ({
+    service: { name: "db", plugin: "kv", unit: "kv.service", process: "kv", dataDir: "/srv/kv", shell: "" },
+    target: { nodes, desired: nodes },
+    outside: { fleet: { run: answer } },
+  }) as unknown as ServiceRun;

@@ -1,37 +1,10 @@
 /** The hosts that a diagnosis compares. One that does not answer in time costs only its own part, and the output says so. */
 import assert from "node:assert/strict";
 import { unlistedText } from "../../../../src/cli/explain_node.ts";
-import type { ServiceRun } from "../../../../src/engine/outside.ts";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import { diagnosisSummary, diagnosisText } from "../../../../src/report/diagnosis_text.ts";
-
-const nodes = [1, 2, 3].map((n) => ({
-  name: `n${n}`,
-  host: `10.0.0.${n}`,
-  address: `10.0.0.${n}`,
-  labels: {},
-}));
-
-/** What a host prints for these answers. */
-function documentOf(answers: Readonly<Record<string, string>>): Uint8Array {
-  const files = Object.entries(answers).flatMap(([name, out]) =>
-    [[`${name}.code`, "0\n"], [`${name}.out`, out]] as const
-  );
-  const service = {
-    name: "db",
-    files: [...files.map(([name, text]) => [name, text.length]), 0],
-    bytes: btoa(files.map(([, text]) => text).join("")),
-  };
-  return new TextEncoder().encode(`\n${JSON.stringify({ quorate: 1, missing: [], services: [service] })}`);
-}
-
-const runOf = (answer: (node: string) => Promise<unknown>) =>
-  ({
-    service: { name: "db", plugin: "kv", unit: "kv.service", process: "kv", dataDir: "/srv/kv", shell: "" },
-    target: { nodes, desired: nodes },
-    outside: { fleet: { run: answer } },
-  }) as unknown as ServiceRun;
+import { documentOf, nodes, runOf } from "./answers.ts";
 
 /** The diagnosis of n3, whose unit has another user, while the host `silent` never answers. */
 async function diagnosed(silent: string) {

@@ -1,0 +1,84 @@
+/**
+ * The owner and mode of the files that a member's errors name. This needs no peer, so it also finds a fault that all hosts share.
+ *
+ * @module
+ */
+import { isoTime } from "./fact.ts";
+import { type Stat, statOf, statsOf } from "./file_facts.ts";
+import { type Gathered, linesOf, propertiesOf, sectionsOf } from "./gather.ts";
+import type { Ranked } from "./ranking.ts";
+
+interface Account {
+  /** Undefined if the unit names none. The process may still change its user, as Ceph's does. */
+  readonly user: string | undefined;
+  readonly groups: readonly string[];
+}
+
+const READ = 4, WRITE = 2, SEARCH = 1;
+const DENIED = /permission denied|AccessDenied|not (writable|readable)/i;
+const SCORES = { barred: 100, accessible: 15 } as const;
+const MOST_FILES = 3;
+
+/** Adds these files to the differences. A comparison of the same file says more, so it stays. */
+export function withNamedFiles(
+  differs: readonly Ranked[],
+  host: Gathered,
+  errors: readonly string[],
+): readonly Ranked[] {
+  const logged = (sectionsOf(host.asks, "logs").get("paths") ?? []).map(statOf);
+  const stats = [...statsOf(host, "named"), ...statsOf(host, "data"), ...logged].filter(({ access }) =>
+    access !== undefined
+  );
+  const account = accountOf(host);
+  const findings = errors.flatMap((error) =>
+    pathsIn(error).flatMap((path) => {
+      const chain = stats.filter((stat) => `${path}/`.startsWith(`${stat.path}/`))
+        .toSorted((a, b) => a.path.length - b.path.length);
+      const barrier = barrierIn(chain, account, DENIED.test(error));
+      const stat = barrier ?? chain.find((one) => one.path === path);
+      return stat === undefined ? [] : [{ stat, score: barrier ? SCORES.barred : SCORES.accessible }];
+    })
+  ).toSorted((a, b) => b.score - a.score);
+  const all = [...differs];
+  for (const { stat, score } of findings) {
+    const same = all.find(({ about }) => about?.topic === "file" && about.name === stat.path);
+    if (same !== undefined) all[all.indexOf(same)] = { ...same, score: Math.max(same.score, score) };
+    else if (all.length < differs.length + MOST_FILES) all.push(findingOf(stat, account, score));
+  }
+  return all;
+}
+
+const pathsIn = (error: string): readonly string[] => error.match(/(?<![\w/])\/[\w.@+/-]*\w/g) ?? [];
+
+function accountOf({ asks }: Gathered): Account {
+  const { User, Group = "", SupplementaryGroups = "" } = propertiesOf(linesOf(asks.state?.out));
+  const groups = propertiesOf(sectionsOf(asks, "system").get("host") ?? [])[`account ${User}`] ?? "";
+  return { user: User || undefined, groups: `${groups} ${Group} ${SupplementaryGroups}`.split(" ") };
+}
+
+/** The first of a file's directories, or the file, whose mode bars the service. An ACL may still admit it, so this only ranks. */
+function barrierIn(chain: readonly Stat[], account: Account, isDenied: boolean): Stat | undefined {
+  if (account.user === "root" || (account.user === undefined && !isDenied)) return undefined;
+  const closed = chain.find((stat) => !permits(stat, account, stat.isDirectory ? SEARCH : READ));
+  if (closed !== undefined || !isDenied) return closed;
+  const last = chain.at(-1);
+  return last === undefined || last.isProgram || permits(last, account, WRITE) ? undefined : last;
+}
+
+function permits({ owner, group = "", mode = 0 }: Stat, { user, groups }: Account, right: number): boolean {
+  const mayOwn = user === undefined ? owner !== "root" : owner === user;
+  if (mayOwn) return (mode >> 6 & right) !== 0;
+  const mayBeInGroup = user === undefined ? group !== "root" : groups.includes(group);
+  return ((mayBeInGroup ? mode >> 3 : mode) & right) !== 0;
+}
+
+function findingOf({ path, access = "", changedMs }: Stat, { user }: Account, score: number): Ranked {
+  return {
+    kind: "differs",
+    topic: "file",
+    text: `${path} is ${access}${user === undefined ? "" : ` (the service runs as ${user})`}`,
+    ...changedMs !== undefined && { time: isoTime(changedMs) },
+    about: { topic: "file", name: path, value: access, ...score === SCORES.barred && { isAbnormal: true } },
+    score,
+  };
+}

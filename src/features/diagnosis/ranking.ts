@@ -1,0 +1,84 @@
+/**
+ * Orders the findings about a member, and chooses the lead for a first screen.
+ *
+ * @module
+ */
+import type { Finding, Lead } from "../../model/diagnosis.ts";
+import type { Fact } from "./fact.ts";
+
+export interface Ranked extends Finding {
+  /** Higher is more likely the cause. */
+  readonly score: number;
+  /** A shorter form of `text`. For a log line, it is the line alone. */
+  readonly brief?: string;
+  /** The fact that differs. */
+  readonly about?: Fact;
+  /** The plugin knows this log line as a sign of damaged data. */
+  readonly showsDamage?: boolean;
+}
+
+/** A difference with a lower score does not displace what the member says. */
+const LIKELY = 45;
+/** A difference with a lower score is not named as the probable cause. */
+const SUSPECT = 55;
+/** A warning may name a harmless setting, such as an unknown variable. */
+const ABOVE_WARNINGS = 60;
+
+const byScore = (findings: readonly Ranked[]): readonly Ranked[] =>
+  findings.toSorted((a, b) => b.score - a.score);
+
+/** The errors that the member, its supervisor and the kernel have logged. */
+export const errorsIn = (says: readonly Ranked[]): readonly string[] =>
+  says.filter(({ topic, score }) => topic !== "state" && score >= ABOVE_WARNINGS).flatMap(({ brief }) =>
+    brief ?? []
+  );
+
+/** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
+export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly Finding[] {
+  const [difference] = byScore(differs), [statement] = byScore(says);
+  const isLikely = difference !== undefined && difference.score >= LIKELY;
+  const first = [isLikely ? difference : undefined, statement].flatMap((one) => one ?? []);
+  // One fault causes many errors, so each further one says less.
+  const logged = byScore(says).filter(({ topic }) => topic === "log");
+  const rest = [...differs, ...says].filter((one) => !first.includes(one))
+    .map((one) => ({ ...one, score: one.score - 6 * Math.max(0, logged.indexOf(one)) }));
+  return [...first, ...byScore(rest)].map(({ kind, topic, text, time }) => ({
+    kind,
+    topic,
+    text,
+    ...time && { time },
+  }));
+}
+
+/** `stopped`: it is not running, and has not failed. */
+export type ProcessState = "running" | "failed" | "stopped";
+
+export function leadOf(
+  differs: readonly Ranked[],
+  says: readonly Ranked[],
+  process: ProcessState,
+): Lead | undefined {
+  const [statement] = byScore(says).filter(({ score }) => score >= LIKELY);
+  const said = statement && statementOf(statement, process);
+  // Only its unit can explain why a process was stopped, or was never started.
+  const difference = byScore(differs).find(({ score, topic }) =>
+    score >= SUSPECT && (process !== "stopped" || topic === "unit" || topic === "dependency")
+  );
+  if (statement?.showsDamage && !difference?.about?.isAbnormal && difference?.topic !== "version") {
+    return { ...said, suspect: "damaged data" };
+  }
+  if (difference === undefined) return said;
+  return {
+    ...said,
+    suspect: difference.brief ?? difference.text,
+    ...difference.topic === "version" && { namesNodes: true },
+  };
+}
+
+function statementOf({ topic, score, text, brief = text }: Ranked, process: ProcessState): Lead | undefined {
+  // A member that waits for a quorum stays in the start phase of its unit, which explains nothing.
+  if (topic === "state") {
+    return process === "running" && score < ABOVE_WARNINGS ? undefined : { state: brief };
+  }
+  return { error: brief, ...process === "failed" && score >= ABOVE_WARNINGS && { isFatal: true } };
+}

@@ -1,0 +1,111 @@
+/** The short cause of a first screen, from the answers of hosts. */
+import assert from "node:assert/strict";
+import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
+import type { Observation } from "../../../../src/model/observation.ts";
+import { causeOf } from "../../../../src/report/cause.ts";
+import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
+
+interface Host {
+  readonly answers?: Answers;
+  readonly installed?: string;
+  readonly state?: "healthy" | "running";
+}
+
+function diagnosed(...hosts: readonly Host[]) {
+  const named = nodes.map((node, at) => ({ node, ...hosts[at] }));
+  const run = runOf((name) =>
+    Promise.resolve({
+      kind: "exited",
+      stdout: documentOf({
+        now: "1800000000",
+        state: "User=kv\nActiveState=failed\nResult=exit-code",
+        system: "@@ host\naccount kv=kv tls",
+        ...named.find(({ node }) => node.name === name)?.answers,
+      }),
+    })
+  );
+  const seen = {
+    state: hosts.some(({ state }) => state === "healthy") ? "held" : "lost",
+    nodes: Object.fromEntries(named.map(({ node, installed, state }) => [
+      node.name,
+      { reached: true, installed, process: state ? "yes" : "no", activity: state && { run: "7@1" } },
+    ])),
+    members: named.map(({ node, state }) => ({
+      node: node.name,
+      health: state === "healthy" ? state : "unhealthy",
+    })),
+  } as unknown as Observation;
+  return diagnosesOf(
+    run,
+    seen,
+    undefined,
+    named.filter(({ state }) => state !== "healthy").map(({ node }) => node),
+  );
+}
+
+const logging = (line: string, ...paths: readonly string[]): Answers => ({
+  logs: [journal(`kv[7]: ${line}`).logs, "@@ paths", ...paths].join("\n"),
+});
+const binary = (sum: number): Answers => ({
+  files: "@@ named\n/usr/bin/kv|root:root|755|regular file|20|1|1799999999",
+  checksums: `${sum} 20 /usr/bin/kv`,
+});
+
+Deno.test("mixed versions are named once for the cluster, and before a checksum", async () => {
+  const old = { installed: "3.4.2", answers: { ...binary(1), ...logging("panic: not implemented") } };
+  const diagnoses = await diagnosed({ installed: "3.6.1", answers: binary(2) }, old, old);
+  assert.deepEqual(diagnoses.map(({ findings }) => findings[0]?.topic), ["version", "version", "version"]);
+  assert.deepEqual(causeOf(diagnoses), {
+    nodes: ["n1", "n2", "n3"],
+    certainty: "probable",
+    evidence:
+      'Probably: the installed versions differ (3.6.1 on n1; 3.4.2 on n2, n3). Error: "panic: not implemented".',
+  });
+});
+
+Deno.test("a version that a healthy member has is no suspect", async () => {
+  const diagnoses = await diagnosed(
+    { installed: "3.5.1", state: "healthy" },
+    { installed: "3.4.2", state: "healthy" },
+    { installed: "3.4.2", answers: logging("ERROR out of luck") },
+  );
+  assert.equal(causeOf(diagnoses)?.evidence, 'Error on n3: "ERROR out of luck".');
+});
+
+Deno.test("the owner and mode of a file in an error are the suspect only if they bar the service", async () => {
+  const suspect = async (error: string, file: string, directory = "kv:kv|700") => {
+    const answers = logging(
+      `ERROR ${error}`,
+      `/srv/a/07.snap|${file}|regular file|9|1|1`,
+      `/srv/a|${directory}|directory|9|1|1`,
+    );
+    return (await diagnosed({ answers }, { answers }, { answers }))[0]?.lead?.suspect;
+  };
+  const unread = "cannot read /srv/a/07.snap.", denied = "open /srv/a/07.snap: permission denied";
+  assert.equal(
+    await suspect(unread, "root:root|400"),
+    "/srv/a/07.snap is owned by root:root, mode 400 (the service runs as kv)",
+  );
+  assert.match(await suspect(unread, "kv:kv|600", "root:root|700") ?? "", /^\/srv\/a is owned by root/);
+  assert.match(await suspect(denied, "root:root|644") ?? "", /snap is owned by root:root, mode 644/);
+  assert.equal(await suspect(unread, "root:root|644"), undefined);
+  assert.equal(await suspect(unread, "root:tls|640"), undefined);
+  assert.equal(await suspect(denied, "kv:kv|600"), undefined);
+});
+
+Deno.test("a setting does not explain why a member was stopped", async () => {
+  const peer: Host = { state: "healthy", answers: settings("size=1") };
+  const answers = { ...settings("size=2"), state: "ActiveState=inactive\nResult=success" };
+  assert.equal(
+    causeOf(await diagnosed(peer, peer, { answers }))?.evidence,
+    "On n3, kv.service is stopped, and has not failed.",
+  );
+});
+
+Deno.test("the complaint of a running member is no cause", async () => {
+  const failed = { answers: logging("FATAL bad flag") };
+  const diagnoses = await diagnosed({ state: "running", answers: logging("ERROR no peer") }, failed, failed);
+  assert.equal(causeOf(diagnoses)?.evidence, 'Error on n2, n3: "FATAL bad flag".');
+  assert.equal(causeOf(diagnoses, ["n1"])?.certainty, "unknown");
+  assert.equal(causeOf(diagnoses, ["n4"]), undefined);
+});

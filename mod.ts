@@ -262,7 +262,8 @@ export type {
   ServicePort,
 } from "./src/playbook/contract/capabilities/inspection.ts";
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";
-export type { Need, ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
+export type { Need, NodeTest, Outlook, TestOn } from "./src/playbook/contract/node_tests.ts";
+export type { ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
 export type {
   Consequences,
   DiskLoad,
@@ -277,10 +278,10 @@ export type { Upgrade, UpgradeCapability } from "./src/playbook/contract/capabil
 export {
   type Binding,
   type Capabilities,
-  definePlugin,
   type Described,
   type Plugin,
 } from "./src/playbook/contract/define_plugin.ts";
+export { definePlugin } from "./src/released/plugin_hooks.ts";
 export {
   type DetailsOf,
   type PluginDetails,

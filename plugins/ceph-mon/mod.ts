@@ -24,7 +24,7 @@ import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import { osdsInSnapshot, REBUILD_FROM_OSDS } from "./recovery/osds.ts";
 import { monitorSurvey } from "./recovery/survey.ts";
 import { cephMonOptions } from "./options_spec.ts";
-import { monitorReadiness, readinessShell } from "./readiness/needs.ts";
+import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
@@ -76,6 +76,8 @@ export const cephMon = definePlugin({
         ? electionOf(seen)
         : undefined,
     membership: {
+      // `forbids` compares the release with the one that the monitor map requires.
+      admitsOlder: () => "yes",
       joinsAs: "voter",
       namesMembers: true,
       compareClusterIds,
@@ -88,17 +90,23 @@ export const cephMon = definePlugin({
     inspection: {
       ports: () => portsOf(options),
       comparison: storeComparison,
-      startCheck: (node) => sh`ceph_can_return ${monitorOn(node, options)}`,
       fatalLine,
-      damageTests: (node) => ({
-        data: sh`ceph_test_data`,
-        emptyStart: sh`ceph_starts_empty ${monitorOn(node, options)} ${
-          addressesOf(node, options)
-        } ${options.port}`,
-      }),
     },
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
-    readiness: monitorReadiness(name, options),
+    nodeTests: [
+      { when: "member", on: memberNeeds(name, options) },
+      { when: "join", on: joinNeeds(options) },
+      { when: "restart", on: (node) => sh`ceph_can_return ${monitorOn(node, options)}` },
+      {
+        when: "rebuild",
+        on: (node) => ({
+          data: sh`ceph_test_data`,
+          emptyStart: sh`ceph_starts_empty ${monitorOn(node, options)} ${
+            addressesOf(node, options)
+          } ${options.port}`,
+        }),
+      },
+    ],
     recovery: {
       survey: { ...monitorSurvey(options), load: monitorLoad(name, options) },
       consequences: (source) => monitorConsequences(source, options),

@@ -42,9 +42,10 @@ import { unsupportedForPods } from "./kubeadm/forbids.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { diskLatency } from "./check/disk_latency.ts";
-import { etcdReadiness, readinessShell } from "./readiness/needs.ts";
+import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 import { etcdConsequences } from "./recovery/clients.ts";
+import { etcdOutlook } from "./readiness/outlook.ts";
 
 export { kubeadmPhases, kubeadmTable } from "./kubeadm/operations.ts";
 export { etcdPhases, etcdTable } from "./operations.ts";
@@ -107,6 +108,8 @@ export const etcd = definePlugin({
       key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired, options),
     certificates: etcdCertificates(options),
     membership: {
+      // A join may install another version first, and `forbids` judges the one that will run.
+      admitsOlder: () => "yes",
       askPeers: (members, from) => etcdAskPeers(options, members, from),
       readPeers,
       caughtUp,
@@ -122,7 +125,6 @@ export const etcd = definePlugin({
       effective: etcdEffective,
       ...options.manifest === undefined &&
         { settingsFile: { path: options.envFile, variable: "etcd_config" } },
-      settingsTest: etcdSettingsTest(options, version),
       drift: (facts, node, member, seen) => {
         const now = inTransition(options, seen), lost = lostSettings(node, { seen, nodes, options: now });
         const drift = Object.keys(lost).length > 0 ? { settings: lost } : etcdDrift(now, facts, node, member);
@@ -136,15 +138,20 @@ export const etcd = definePlugin({
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
       diagnostics: diskLatency(options),
-      startCheck: restartPreflightOf(options),
       fatalLine: etcdFatalLine,
-      damageTests: damageTestsOf(options),
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
     },
-    readiness: etcdReadiness(options, nodes),
+    nodeTests: [
+      { when: "member", on: (node, seen) => memberNeeds(inTransition(options, seen), node, seen) },
+      { when: "join", on: (node, seen) => joinNeeds(inTransition(options, seen), nodes, node, seen) },
+      { when: "settings", ...etcdSettingsTest(options, version) },
+      { when: "restart", on: restartPreflightOf(options) },
+      { when: "rebuild", on: damageTestsOf(options) },
+      { when: "audit", on: (_node, seen, facts) => etcdOutlook(options, facts, seen) },
+    ],
     recovery: {
       survey: { ...etcdSurvey(options), load: etcdLoad(name, options) },
       cannotRestore,

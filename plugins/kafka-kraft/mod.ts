@@ -18,7 +18,7 @@ import { endpoint, nodeIdFor, nodeIdIn } from "./options.ts";
 import { kafkaKraftOptions } from "./options_spec.ts";
 import kafkaKraftPlaybook from "./playbook.ts";
 import protocolShell from "./protocol.sh" with { type: "text" };
-import { controllerReadiness, readinessShell } from "./readiness/needs.ts";
+import { controllerOutlook, joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import brokersShell from "./recovery/brokers.sh" with { type: "text" };
 import { controllerConsequences } from "./recovery/brokers.ts";
 import loadShell from "./recovery/load.sh" with { type: "text" };
@@ -38,6 +38,7 @@ import { securityShell } from "./security/security.ts";
 import { completeId } from "./static/ids.ts";
 import stepsShell from "./steps.sh" with { type: "text" };
 import featuresShell from "./upgrade/features.sh" with { type: "text" };
+import { readsMetadata } from "./upgrade/features.ts";
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
 import { wireShell } from "./wire/shell.ts";
@@ -89,6 +90,7 @@ export const kafkaKraft = definePlugin({
     forbids: (change, seen) => controllerForbids(change, seen, options),
     derived: (key, seen) => seen.state === "held" ? derivedValue(key, seen) : undefined,
     membership: {
+      admitsOlder: readsMetadata,
       // Its own check has waited for a record that the leader committed meanwhile.
       caughtUp: (learner) => learner.linearizable,
       askPeers: (members, from) => askPeers(options, members, from),
@@ -107,16 +109,24 @@ export const kafkaKraft = definePlugin({
       survey: { ...controllerSurvey(options), load: controllerLoad(name, options) },
       consequences: (source) => controllerConsequences(source, options),
     },
-    readiness: controllerReadiness(options),
+    nodeTests: [
+      { when: "member", on: memberNeeds(options) },
+      { when: "join", on: joinNeeds(options) },
+      { when: "settings", ...controllerSettingsTest(options) },
+      {
+        when: "restart",
+        on: ({ name }, seen) =>
+          seen.nodes[name]?.settings?.["controller.quorum.voters"]
+            ? undefined
+            : sh`kafka_can_return ${options.config}`,
+      },
+      { when: "stop", on: (node, seen) => stopCheck(node, nodes, seen, options.home) },
+      { when: "rebuild", on: damageTestsOf(options) },
+      { when: "audit", on: controllerOutlook },
+    ],
     inspection: {
       fatalLine,
-      damageTests: damageTestsOf(options),
       ports: () => [{ port: options.port, use: "peer" }],
-      startCheck: ({ name }, seen) =>
-        seen.nodes[name]?.settings?.["controller.quorum.voters"]
-          ? undefined
-          : sh`kafka_can_return ${options.config}`,
-      stopCheck: (node, seen) => stopCheck(node, nodes, seen, options.home),
       judge: judgeReplicas,
     },
     configuration: {
@@ -124,7 +134,6 @@ export const kafkaKraft = definePlugin({
       writes: (change, node, seen) => controllerWrites(change, node, { seen, nodes, options }),
       effective: controllerEffective(options),
       settingsFile: { path: options.config },
-      settingsTest: controllerSettingsTest(options),
     },
     upgrade: upgradeOf(name, options, nodes),
   }),

@@ -43,10 +43,11 @@ import { zookeeperSurvey } from "./recovery/survey.ts";
 import { unverifiedForbids } from "./recovery/verified_releases.ts";
 import { unsettled } from "./upgrade/interrupted.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
-import { readinessShell, zookeeperReadiness } from "./readiness/needs.ts";
+import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 import { zookeeperConsequences } from "./recovery/clients.ts";
 import { zookeeperLoad } from "./recovery/load.ts";
+import { zookeeperOutlook } from "./readiness/outlook.ts";
 
 export { zookeeperPhases, zookeeperTable } from "./operations.ts";
 export { staticPhases, staticTable } from "./static/operations.ts";
@@ -122,6 +123,8 @@ export const zookeeper = definePlugin({
     derived: (key, seen) => derive(key, seen, boundAsFound(options, seen), nodes),
     certificates: zookeeperCertificates(name, options),
     membership: {
+      // 3.6 added digests to snapshots and transactions, and a second version of the election protocol.
+      admitsOlder: ([major, minor]) => major === 3 && minor >= 6 ? "yes" : "unknown",
       askPeers: (members) => zookeeperAskPeers(members),
       readPeers,
       caughtUp,
@@ -138,7 +141,6 @@ export const zookeeper = definePlugin({
       effective: zookeeperEffective(options),
       settingsFile: { path: options.config, listsMembers: isStatic(options) },
       leaderPorts: () => [options.quorumPort],
-      settingsTest: zookeeperSettingsTest(options),
       sampleSettings: () => firstSettings(options),
       sampleDetails: (members): ZooKeeperDetails => {
         const list = isStatic(options) ? listText(members) : undefined;
@@ -172,15 +174,20 @@ export const zookeeper = definePlugin({
         { port: options.clientPort, use: "client" },
       ],
       comparison: zookeeperComparison(options),
-      startCheck: restartPreflightOf(name, options),
       fatalLine,
-      damageTests: damageTestsOf(options),
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: upgradesOf(name, options, nodes),
     },
-    readiness: zookeeperReadiness(name, options),
+    nodeTests: [
+      { when: "member", on: memberNeeds(name, options) },
+      { when: "join", on: (node, seen) => joinNeeds(options, seen.nodes[node.name]) },
+      { when: "settings", ...zookeeperSettingsTest(options) },
+      { when: "restart", on: restartPreflightOf(name, options) },
+      { when: "rebuild", on: damageTestsOf(options) },
+      { when: "audit", on: (_node, _seen, facts) => zookeeperOutlook(options, facts) },
+    ],
     recovery: {
       survey: { ...zookeeperSurvey(options, nodes), load: zookeeperLoad(name, options) },
       cannotRestore,

@@ -14,6 +14,7 @@ import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { damageError } from "../rules/s15_unproven_damage.ts";
+import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
 /** The copy of a large database takes minutes. */
 const DATA_MS = 1_800_000;
@@ -28,8 +29,8 @@ export function withDamageTests(
   if (change.case !== "rebuild" || change.requested || steps.some(({ action }) => action.do === "refuse")) {
     return steps;
   }
-  const n = change.node, tests = service.damageTests?.(n, seen, damageError(seen.nodes[n.name]) ?? "");
-  if (tests === undefined) {
+  const n = change.node, tests = testsFor(service, "rebuild", n, seen, damageError(seen.nodes[n.name]) ?? "");
+  if (tests.length === 0) {
     const why = `the plugin ${service.plugin} has no test that proves that the data on ${n.name} is damaged`;
     return [
       step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${n.name}\``)),
@@ -44,19 +45,19 @@ export function withDamageTests(
       idempotent: true,
       timeoutMs,
     });
-  return [
+  const proofs = tests.flatMap(({ data, emptyStart }, index) => [
     test(
-      "test-data",
+      numberedId("test-data", index),
       `check on a copy that the data on ${n.name} is damaged`,
-      sh`quorate_prove_damage ${words} ${tests.data}`,
+      sh`quorate_prove_damage ${words} ${data}`,
       DATA_MS,
     ),
     test(
-      "test-empty-start",
+      numberedId("test-empty-start", index),
       `check that the service starts on ${n.name} with empty data`,
-      sh`quorate_prove_empty_start ${words} ${tests.emptyStart}`,
+      sh`quorate_prove_empty_start ${words} ${emptyStart}`,
       START_MS,
     ),
-    ...steps,
-  ];
+  ]);
+  return [...proofs, ...steps];
 }

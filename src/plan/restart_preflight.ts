@@ -16,6 +16,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
+import { testsFor } from "../playbook/contract/node_tests.ts";
 
 export function withRestartPreflights(
   steps: readonly Step[],
@@ -74,7 +75,7 @@ const restartPreflight = (
 function rejoinPreflight(service: Service, n: HostNode, seen: Observation): Step {
   const placed = placedOn(service, n);
   const variables = sh`service=${service.name} node=${n.name} unit=${placed.unit} dir=${placed.dataDir}`;
-  const command = (service.memberNeeds?.(n, seen) ?? [])
+  const command = testsFor(service, "member", n, seen).flat()
     .filter(({ id, neededFor }) => neededFor.includes("repair") && id !== "own-files")
     .reduce(
       (all, { test }) => sh`${all} && ( ${variables}\n${test}\n)`,
@@ -108,7 +109,7 @@ export function restartPreflightCommand(
       : [isReadOnly ? sh`sv_can_start` : sh`sv_can_start reload`],
     ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))
       .map(({ cert, key, ca }) => sh`quorate_can_load ${cert} ${key} ${ca}`),
-    ...[service.startCheck?.(n, seen, settings)].filter((own) => own !== undefined),
+    ...testsFor(service, "restart", n, seen, settings),
   ];
   return checks.reduce((all, next) => sh`${all} && ${next}`);
 }

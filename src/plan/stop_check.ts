@@ -11,6 +11,7 @@ import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 import { stops } from "./restart_preflight.ts";
+import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
 /** The check comes before all steps. It is repeated before a later stop, because an installation can take minutes. */
 export function withStopChecks(
@@ -23,15 +24,17 @@ export function withStopChecks(
   if (steps.some(({ action }) => action.do === "refuse")) return steps;
   const check = (id: string, name: string): readonly Step[] => {
     const n = nodes.find((one) => one.name === name);
-    const command = n && seen.nodes[name]?.process !== "no" ? service.stopCheck?.(n, seen) : undefined;
-    return n === undefined || command === undefined ? [] : [step(`${id}:${name}`, run(command), {
-      title: `check that the other work on ${name} allows a stop`,
-      on: node(n),
-      effect: preflightOn(n),
-      idempotent: true,
-      retry: { forMs: policy.joinTimeoutMs, everyMs: 2_000, when: "waiting: " },
-      timeoutMs: 180_000,
-    })];
+    if (n === undefined || seen.nodes[name]?.process === "no") return [];
+    return testsFor(service, "stop", n, seen).map((command, index) =>
+      step(`${numberedId(id, index)}:${name}`, run(command), {
+        title: `check that the other work on ${name} allows a stop`,
+        on: node(n),
+        effect: preflightOn(n),
+        idempotent: true,
+        retry: { forMs: policy.joinTimeoutMs, everyMs: 2_000, when: "waiting: " },
+        timeoutMs: 180_000,
+      })
+    );
   };
   const stopped = steps.map(({ effect }) => stops(effect) ? hostOf(effect) : undefined);
   const all = new Set([...stopped, handedOver(change, seen)].filter((name) => name !== undefined));

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Service, sh } from "quorate";
+import { sh, type TestOn } from "quorate";
 import { clientUrl, type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { inTransition } from "../settings/tls_transition.ts";
 import { acknowledgedIn, DAMAGED_COPY, FATAL_OUTPUT } from "./damage.ts";
 
-export const damageTestsOf = (o: EtcdOptions): NonNullable<Service["damageTests"]> => (n, seen, error) => {
+export const damageTestsOf = (o: EtcdOptions): TestOn<"rebuild"> => (n, seen, error) => {
   const now = inTransition(o, seen);
   return {
     data: sh`etcd_test_data ${o.binary} ${FATAL_OUTPUT} ${DAMAGED_COPY} ${acknowledgedIn(error)}`,

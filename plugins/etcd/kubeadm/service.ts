@@ -69,6 +69,7 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
       writes: () => ({}),
       effective: etcdEffective,
     },
+    nodeTests: (usual.nodeTests ?? []).filter(({ when }) => when !== "settings"),
     upgrade: { upgrades: () => NO_UPGRADE },
     recovery: {
       ...usual.recovery,

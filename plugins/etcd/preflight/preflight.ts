@@ -22,10 +22,10 @@ import {
   preflightOn,
   recorded,
   run,
-  type Service,
   type Settings,
   sh,
   step,
+  type TestOn,
 } from "quorate";
 import { readdress } from "../settings/address_change.ts";
 import { detailsOf } from "../details.ts";
@@ -86,13 +86,12 @@ export function preflight(n: HostNode, c: Context, change: Change) {
  * Tests that a running member could start again. There is no test start in a container, nor half-way through an upgrade, whose own
  * steps test the binary and roll back.
  */
-export const restartPreflightOf =
-  (o: EtcdOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) => {
-    const isContained = o.manifest !== undefined || o.container;
-    const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
-    const binary = hasTestStart ? o.binary : isContained ? "container" : "";
-    const now = inTransition(o, seen);
-    return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
-      clientUrl(n, now)
-    } ${hasTestStart ? settingWords(settings) : []}`;
-  };
+export const restartPreflightOf = (o: EtcdOptions): TestOn<"restart"> => (n, seen, settings) => {
+  const isContained = o.manifest !== undefined || o.container;
+  const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
+  const binary = hasTestStart ? o.binary : isContained ? "container" : "";
+  const now = inTransition(o, seen);
+  return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
+    clientUrl(n, now)
+  } ${hasTestStart ? settingWords(settings) : []}`;
+};

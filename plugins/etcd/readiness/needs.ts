@@ -3,33 +3,16 @@
  *
  * @module
  */
-import {
-  type Command,
-  type HostNode,
-  memberOn,
-  type Need,
-  type Observation,
-  type ReadinessCapability,
-  sh,
-  voters,
-} from "quorate";
+import { type Command, type HostNode, memberOn, type Need, type Observation, sh, voters } from "quorate";
 import { sharedAdvice } from "../certs/shared.ts";
 import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, type EtcdOptions, tlsFor, TRANSITION } from "../options.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
 import { settingsAtStart } from "../preflight/preflight.ts";
-import { inTransition } from "../settings/tls_transition.ts";
 import { clientText } from "../tasks/client.ts";
-import { etcdOutlook } from "./outlook.ts";
 import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${foreign}\n${tests}`;
-
-export const etcdReadiness = (options: EtcdOptions, nodes: readonly HostNode[]): ReadinessCapability => ({
-  memberNeeds: (node, seen) => memberNeeds(inTransition(options, seen), node, seen),
-  spareNeeds: (node, seen) => spareNeeds(inTransition(options, seen), nodes, node, seen),
-  outlook: (_node, facts, seen) => etcdOutlook(options, facts, seen),
-});
 
 const hasRoot = (o: EtcdOptions, url: string, neededFor: Need["neededFor"]): Need => ({
   id: "root-role",
@@ -45,7 +28,8 @@ const unitFits = (o: EtcdOptions, neededFor: Need["neededFor"]): readonly Need[]
     test: o.container ? sh`etcd_needs_unit ${o.envFile}` : sh`etcd_needs_amendable_unit ${o.envFile}`,
   }];
 
-function memberNeeds(o: EtcdOptions, node: HostNode, seen: Observation): readonly Need[] {
+/** The needs of a healthy member. */
+export function memberNeeds(o: EtcdOptions, node: HostNode, seen: Observation): readonly Need[] {
   const member = memberOn(seen, node.name), { installed } = seen.nodes[node.name] ?? {};
   const inImage = o.manifest !== undefined || o.container === true;
   const restorer = o.manifest !== undefined
@@ -81,7 +65,7 @@ function memberNeeds(o: EtcdOptions, node: HostNode, seen: Observation): readonl
 }
 
 /** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
-function spareNeeds(
+export function joinNeeds(
   o: EtcdOptions,
   nodes: readonly HostNode[],
   node: HostNode,

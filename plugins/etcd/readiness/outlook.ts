@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { memberOn, type NodeFacts, type Observation, type ReadinessCapability } from "quorate";
+import { memberOn, type NodeFacts, type Observation, type Outlook } from "quorate";
 import { startFaults } from "../check/warnings.ts";
 import { forcesNewCluster } from "../kubeadm/manifest.ts";
 import { podOf } from "../kubeadm/reading.ts";
@@ -12,8 +12,6 @@ import { INITIAL_CLUSTER, INITIAL_STATE } from "../settings/desired_settings.ts"
 import { discoveryIn, inEffect } from "../settings/effective.ts";
 import { type EtcdSettings, isOn } from "../settings/sources.ts";
 import { spaceDetails } from "../tasks/space.ts";
-
-type Outlook = ReturnType<NonNullable<ReadinessCapability["outlook"]>>;
 
 const NO_FSYNC = "ETCD_UNSAFE_NO_FSYNC";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Command, derived, type Observation, type ReadinessCapability, sh } from "quorate";
+import { type Command, derived, type Observation, sh, type TestOn } from "quorate";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { emptyStart } from "../adopt/start.ts";
@@ -14,42 +14,45 @@ export { default as readinessShell } from "./tests.sh" with { type: "text" };
 
 const kindOf = (seen: Observation): Command => isStatic(seen) ? sh`kafka_static=yes && ` : sh``;
 
-export const controllerReadiness = (o: KafkaKraftOptions): ReadinessCapability => ({
-  memberNeeds: (
-    _node,
-    seen,
-  ) => [{ id: "tools", neededFor: ["repair"], test: sh`${kindOf(seen)}kafka_needs_tools ${o.home}` }],
-  spareNeeds({ name }, seen) {
-    const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
-    // Where there is a unit, the preflight's `format` tests the release before anything is written, and a repair saves a JVM.
-    const release = seen.nodes[name]?.unit.load === "not-found" ? joins : { neededFor: ["replace"] } as const;
-    return [
-      { id: "tools", ...joins, test: sh`kafka_find_tool ${o.home} kafka-storage >/dev/null` },
-      { id: "java", ...joins, test: sh`kafka_needs_java` },
-      { id: "release", ...release, test: sh`kafka_needs_release ${o.home}` },
-      { id: "unit", ...joins, test: sh`${kindOf(seen)}kafka_needs_unit` },
-      { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${o.user}` },
-      { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${o.port}` },
-      ...hasLogin(name, seen, o)
-        ? [{ id: "login", neededFor: joins.neededFor, test: sh`kafka_can_log_in ${derived("leader")}` }]
-        : [],
-    ];
-  },
-  outlook(_node, facts) {
-    const { settings = {} } = facts, { format } = detailsOf(facts);
-    // The default map names every protocol, also those that no listener has.
-    const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`;
-    const tls = [...protocols.toUpperCase().matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)];
-    const listeners = settings.listeners?.toUpperCase().match(/[\w-]+(?=:\/\/)/g) ?? [];
-    return {
-      usesTls: listeners.some((listener) => tls.some(([, name]) => name === listener)),
-      ...format &&
-        {
-          emptyStart: emptyStart(
-            format === "none" ? undefined : format,
-            !!settings["controller.quorum.voters"],
-          ),
-        },
-    };
-  },
-});
+/** The needs of a healthy controller. */
+export const memberNeeds = (o: KafkaKraftOptions): TestOn<"member"> => (_node, seen) => [{
+  id: "tools",
+  neededFor: ["repair"],
+  test: sh`${kindOf(seen)}kafka_needs_tools ${o.home}`,
+}];
+
+/** The needs of a node that joins. */
+export const joinNeeds = (o: KafkaKraftOptions): TestOn<"join"> => ({ name }, seen) => {
+  const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
+  // Where there is a unit, the preflight's `format` tests the release before anything is written, and a repair saves a JVM.
+  const release = seen.nodes[name]?.unit.load === "not-found" ? joins : { neededFor: ["replace"] } as const;
+  return [
+    { id: "tools", ...joins, test: sh`kafka_find_tool ${o.home} kafka-storage >/dev/null` },
+    { id: "java", ...joins, test: sh`kafka_needs_java` },
+    { id: "release", ...release, test: sh`kafka_needs_release ${o.home}` },
+    { id: "unit", ...joins, test: sh`${kindOf(seen)}kafka_needs_unit` },
+    { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${o.user}` },
+    { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${o.port}` },
+    ...hasLogin(name, seen, o)
+      ? [{ id: "login", neededFor: joins.neededFor, test: sh`kafka_can_log_in ${derived("leader")}` }]
+      : [],
+  ];
+};
+
+export const controllerOutlook: TestOn<"audit"> = (_node, _seen, facts) => {
+  const { settings = {} } = facts, { format } = detailsOf(facts);
+  // The default map names every protocol, also those that no listener has.
+  const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`;
+  const tls = [...protocols.toUpperCase().matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)];
+  const listeners = settings.listeners?.toUpperCase().match(/[\w-]+(?=:\/\/)/g) ?? [];
+  return {
+    usesTls: listeners.some((listener) => tls.some(([, name]) => name === listener)),
+    ...format &&
+      {
+        emptyStart: emptyStart(
+          format === "none" ? undefined : format,
+          !!settings["controller.quorum.voters"],
+        ),
+      },
+  };
+};

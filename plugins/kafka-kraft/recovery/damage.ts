@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type FatalLine, type Service, sh } from "quorate";
+import { type FatalLine, sh, type TestOn } from "quorate";
 import type { KafkaKraftOptions } from "../options.ts";
 
 /** SharedServer opens the log, checks the newest snapshot and reads quorum-state. It applies no record. */
@@ -29,7 +29,7 @@ const GARBLED = /^(JsonParse|JsonEOF|MalformedInput|EOF)Exception/;
 const DAMAGED_COPY = [BAD_LOG, BAD_OFFSET, GARBLED].map(({ source }) => source.replaceAll("^", "")).join("|");
 
 /** The tests before an unattended rebuild. */
-export const damageTestsOf = (o: KafkaKraftOptions): NonNullable<Service["damageTests"]> => (n) => ({
+export const damageTestsOf = (o: KafkaKraftOptions): TestOn<"rebuild"> => (n) => ({
   data: sh`kafka_test_data ${o.home} ${o.listener} ${OPENING} ${DAMAGED_COPY}`,
   emptyStart: sh`kafka_starts_empty ${o.home} ${o.config} ${n.address} ${o.port}`,
 });

@@ -19,6 +19,23 @@ const REGISTERS = 15;
 /** The level of metadata.version 4.4-IV2. */
 const UNREGISTERS = 33;
 
+/** The highest level of metadata.version that each release supports. */
+const HIGHEST_LEVELS: Readonly<Record<string, number>> = {
+  "3.9": 21,
+  "4.0": 25,
+  "4.1": 27,
+  "4.2": 29,
+  "4.3": 30,
+};
+
+/** The log has the format of metadata.version, whichever release wrote it. A controller exits if it does not know that level. */
+export function readsMetadata([major, minor]: q.Version, seen: q.Observation): q.Tri {
+  const highest = HIGHEST_LEVELS[`${major}.${minor}`];
+  const inForce = Object.values(seen.nodes).flatMap((facts) => detailsOf(facts).metadataLevel ?? []);
+  if (highest === undefined || inForce.length === 0) return "unknown";
+  return Math.max(...inForce) <= highest ? "yes" : "no";
+}
+
 /** ApiVersionsResponse v4: the levels of metadata.version that are supported at most, and in force. */
 function levels(r: Reader) {
   r.int16(); // error

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Service, sh } from "quorate";
+import { sh, type TestOn } from "quorate";
 import { serverSpec, type ZooKeeperOptions } from "../options.ts";
 import { DAMAGED_COPY } from "./damage.ts";
 
-export const damageTestsOf = (o: ZooKeeperOptions): NonNullable<Service["damageTests"]> => (n) => {
+export const damageTestsOf = (o: ZooKeeperOptions): TestOn<"rebuild"> => (n) => {
   const java = [o.java, o.classPath, o.jvm];
   const alone = [o.config, o.quorumPort, `server.1=${serverSpec(n, "participant", o)}`];
   return {

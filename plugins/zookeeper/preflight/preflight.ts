@@ -15,9 +15,9 @@ import {
   preflightOn,
   recorded,
   run,
-  type Service,
   sh,
   step,
+  type TestOn,
   voters,
 } from "quorate";
 import { defaultSettings } from "../settings/drift.ts";
@@ -36,7 +36,7 @@ const electionPorts = (seen: Observation, { name }: HostNode): readonly string[]
 
 /** Tests that a running server could start again. */
 export const restartPreflightOf =
-  (service: string, o: ZooKeeperOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) =>
+  (service: string, o: ZooKeeperOptions): TestOn<"restart"> => (n, seen, settings) =>
     sh`zk_can_return ${service} ${o.config} ${o.quorumPort} ${`server.1=${
       serverSpec(n, "participant", o)
     }`} ${electionPorts(seen, n).join(" ")} ${settingWords(settings)}`;

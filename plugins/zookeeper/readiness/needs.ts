@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { type Command, memberOn, type Need, type NodeFacts, type ReadinessCapability, sh } from "quorate";
+import { type Command, memberOn, type Need, type NodeFacts, sh, type TestOn } from "quorate";
 import classPath from "../adopt/class_path.sh" with { type: "text" };
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
-import { zookeeperOutlook } from "./outlook.ts";
 import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${classPath}\n${tests}`;
@@ -17,50 +16,47 @@ const REPLAYS = ["verify", "recover", "restore"] as const;
 
 const need = (id: string, neededFor: Need["neededFor"], test: Command): Need => ({ id, neededFor, test });
 
-export function zookeeperReadiness(service: string, o: ZooKeeperOptions): ReadinessCapability {
+/** The needs of a healthy member. */
+export function memberNeeds(service: string, o: ZooKeeperOptions): TestOn<"member"> {
   const loads = sh`zk_needs_server ${o.java} ${o.classPath}`;
   const agents = agentsIn(o);
   const folders = o.dataLogDir === undefined ? [o.dataDir] : [o.dataDir, o.dataLogDir];
   const client = [service, o.clientPort, o.java, o.classPath, ...o.auth === undefined ? [] : [o.auth]];
-  return {
-    memberNeeds({ name }, seen) {
-      const isOtherVersion = !o.container && seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
-      return [
-        need("jars", REPLAYS, loads),
-        ...isOtherVersion
-          ? [
-            {
-              ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${o.classPath}`),
-              ofRunningMember: true,
-            } as const,
-          ]
-          : [],
-        ...agents.length > 0 ? [need("agents", REPLAYS, sh`zk_needs_agents ${agents}`)] : [],
-        need("tar", ["backup"], sh`zk_needs_tar`),
-        need("awk", ["recover"], sh`quorate_needs_programs '' awk`),
-        need("recovery-room", ["recover"], sh`zk_needs_room`),
-        need("own-files", ["repair"], sh`zk_needs_own_files ${folders}`),
-        ...isStatic(o) ? [] : [
-          need(
-            "config-folder",
-            ["repair", "replace"],
-            sh`zk_needs_folder ${o.config.replace(/\/[^/]*$/, "")}`,
-          ),
-        ],
+  return ({ name }, seen) => {
+    const isOtherVersion = !o.container && seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
+    return [
+      need("jars", REPLAYS, loads),
+      ...isOtherVersion
+        ? [
+          {
+            ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${o.classPath}`),
+            ofRunningMember: true,
+          } as const,
+        ]
+        : [],
+      ...agents.length > 0 ? [need("agents", REPLAYS, sh`zk_needs_agents ${agents}`)] : [],
+      need("tar", ["backup"], sh`zk_needs_tar`),
+      need("awk", ["recover"], sh`quorate_needs_programs '' awk`),
+      need("recovery-room", ["recover"], sh`zk_needs_room`),
+      need("own-files", ["repair"], sh`zk_needs_own_files ${folders}`),
+      ...isStatic(o) ? [] : [
         need(
-          "write-permission",
-          ["replace"],
-          sh`zk_near ${client} && zk_needs_write ${isStatic(o) ? "/quorate" : "/zookeeper/config"}`,
+          "config-folder",
+          ["repair", "replace"],
+          sh`zk_needs_folder ${o.config.replace(/\/[^/]*$/, "")}`,
         ),
-      ];
-    },
-    outlook: (_node, facts) => zookeeperOutlook(o, facts),
-    spareNeeds: (node, seen) => joinNeeds(o, seen.nodes[node.name]),
+      ],
+      need(
+        "write-permission",
+        ["replace"],
+        sh`zk_near ${client} && zk_needs_write ${isStatic(o) ? "/quorate" : "/zookeeper/config"}`,
+      ),
+    ];
   };
 }
 
-/** The rules report a missing Java, and a release that does not fit. */
-function joinNeeds(o: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
+/** The needs of a node that joins. The rules report a missing Java. */
+export function joinNeeds(o: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
   const join = (id: string, test: Command): Need => ({
     ...need(id, ["replace", "repair"], test),
     atBootstrap: true,

@@ -3,12 +3,10 @@
  *
  * @module
  */
-import type { NodeFacts, ReadinessCapability } from "quorate";
+import type { NodeFacts, Outlook } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { flagValue } from "../settings/java_flags.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
-
-type Outlook = ReturnType<NonNullable<ReadinessCapability["outlook"]>>;
 
 export function zookeeperOutlook(o: ZooKeeperOptions, { settings }: NodeFacts): Outlook {
   const tls = o.clientTls === true || usesTls(settings ?? o.settings) ||

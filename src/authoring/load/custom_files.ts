@@ -12,6 +12,7 @@ import { isCases } from "../../playbook/dsl/playbook.ts";
 import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
 import { Modules, type Running } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
+import { withReleasedHooks } from "../../released/plugin_hooks.ts";
 
 const DEFAULT = /\bexport\s+(default)\b/;
 const PLUGIN_NAME = /^[A-Za-z][A-Za-z0-9._-]*$/;
@@ -76,7 +77,11 @@ export class CustomFiles implements OwnFiles {
         expected: "the fields kind and doc in each option, plus the fields that its kind requires",
       });
     }
-    return { path, plugin, guard: (service) => guardPlugin(service, this.modules, path) };
+    return {
+      path,
+      plugin: withReleasedHooks(plugin),
+      guard: (service) => guardPlugin(service, this.modules, path),
+    };
   }
 
   /** Loads a playbook or a plugin, depending on what the file exports. */

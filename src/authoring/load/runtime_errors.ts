@@ -16,6 +16,8 @@ import { judgeSteps } from "./validate_steps.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { systemd } from "../../supervisors/systemd/mod.ts";
 import { sh } from "../../playbook/dsl/command.ts";
+import type { NodeTest } from "../../playbook/contract/node_tests.ts";
+import type { ReleasedHook } from "../../released/plugin_hooks.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
@@ -119,7 +121,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
           }
           return answer;
         } catch (error) {
-          const refusal = refusalOf("plugin", `${prefix}${name} threw`, modules.problemOf(error, path));
+          const thrower = name === "on" ? prefix : `${prefix}${name}`;
+          const refusal = refusalOf("plugin", `${thrower} threw`, modules.problemOf(error, path));
           // `recordIn` only saves a check, and runs in the middle of a change, which has to go on.
           if (name === "recordIn") warning ??= refusal;
           else broken ??= refusal;
@@ -129,20 +132,19 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     });
     return { ...hooks, ...Object.fromEntries(guarded) };
   };
-  const { comparison, diagnostics, effective, settingsTest, supervisor, survey, unit, dataDir } = service;
+  const { comparison, diagnostics, effective, supervisor, survey, unit, dataDir } = service;
   const load = survey?.load &&
     guard(survey.load, { command: () => sh`false`, read: () => ({}) }, "survey.load.");
-  const safe = guard<Omit<Service, "steps">>(service, {
+  const safe = guard<Omit<Service, "steps" | ReleasedHook>>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
     read: () => NOTHING_KNOWN,
     prelude: () => "exit 1\n",
     claims: () => false,
-    startCheck: () => undefined,
-    stopCheck: () => undefined,
     judge: () => ({ is: "failed", why: "the plugin threw" }),
     forbids: () => undefined,
     derived: () => undefined,
+    admitsOlder: () => "unknown",
     caughtUp: () => "unknown",
     completeId: ({ memberId }) => memberId,
     compareClusterIds: () => undefined,
@@ -158,19 +160,23 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     sampleDetails: () => ({}),
     ports: () => [],
     fatalLine: () => undefined,
-    damageTests: () => undefined,
     exchanged: () => false,
     upgrades: () => [],
     backupData: () => undefined,
     backupReadBack: () => undefined,
-    memberNeeds: () => [],
-    spareNeeds: () => [],
-    outlook: () => ({}),
     consequences: () => ({ objection: broken }),
     cannotRestore: () => broken,
     lateShell: () => "false",
     probeShell: () => undefined,
   });
+  const guardTest = (test: NodeTest, index: number): NodeTest => {
+    const name = test.name ?? `nodeTests[${index}]`;
+    if (test.when === "settings") {
+      return guard(test, { ask: () => "", read: () => ({ untested: "the plugin threw" }) }, `${name}.`);
+    }
+    return guard(test, { on: () => undefined }, name);
+  };
+  const { placeOn } = safe;
   return {
     ...safe,
     tasks: guardTasks(service, modules, path),
@@ -182,12 +188,12 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...(diagnostics &&
       { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
     ...(effective && { effective: guard(effective, { ask: () => "", read: () => undefined }, "effective.") }),
-    ...(settingsTest && {
-      settingsTest: guard(
-        settingsTest,
-        { ask: () => "", read: () => ({ untested: "the plugin threw" }) },
-        "settingsTest.",
-      ),
+    nodeTests: (service.nodeTests ?? []).map(guardTest),
+    ...(placeOn && {
+      placeOn(node) {
+        const place = placeOn(node);
+        return place?.nodeTests ? { ...place, nodeTests: place.nodeTests.map(guardTest) } : place;
+      },
     }),
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard({ ...survey, ...load && { load } }, {

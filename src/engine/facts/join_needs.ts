@@ -1,6 +1,6 @@
 /**
- * Tests all that a node needs to join, before the first write to it (S12). The list is the plugin's `spareNeeds`, which the readiness
- * checks use for spares. A test without an answer holds up no join: the steps find the rest.
+ * Tests all that a node needs to join, before the first write to it (S12). The readiness checks run the same tests on
+ * spares. A test without an answer holds up no join: the steps find the rest.
  *
  * @module
  */
@@ -17,6 +17,8 @@ import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import { tryNeeds } from "./need_tests.ts";
+import { testsFor } from "../../playbook/contract/node_tests.ts";
+import { releaseNeeds } from "../../plan/joiner_release.ts";
 
 /** What every node needs to join, and what its plugin adds. */
 export const joinNeeds = (service: Service, node: HostNode, seen: Observation): readonly Need[] => [
@@ -32,7 +34,8 @@ export const joinNeeds = (service: Service, node: HostNode, seen: Observation): 
     atBootstrap: true,
     test: sh`quorate_needs_room ${placedOn(service, node).dataDir} 0 1024 /dev/null`,
   },
-  ...service.spareNeeds?.(node, seen) ?? [],
+  ...releaseNeeds(service, node, seen),
+  ...testsFor(service, "join", node, seen).flat(),
 ];
 
 const isNeededBy = ({ case: kind }: Change) => ({ neededFor, atBootstrap }: Need): boolean =>

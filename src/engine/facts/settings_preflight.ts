@@ -16,16 +16,18 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import { renderCommand } from "../../playbook/dsl/render.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { FailedPreflights } from "../steps/failed_preflight.ts";
+import { type SettingsTest, settingsTestsOf } from "../../playbook/contract/node_tests.ts";
 
 const TIMEOUT_MS = 120_000;
 
-interface Finding {
+interface SettingsVerdict {
   readonly refusal?: Refusal;
   readonly warning?: string;
 }
 
 /** The settings of the config that a change writes on a node, and that the node does not have yet. */
 interface Written {
+  readonly test: SettingsTest;
   readonly node: HostNode;
   readonly settings: Settings;
 }
@@ -34,36 +36,42 @@ function writtenBy(
   { service, target, outside }: ServiceRun,
   change: Change,
   seen: Observation,
-): Written | undefined {
+): readonly Written[] {
   const node = change.case === "bootstrap" ? change.nodes[0] : "node" in change ? change.node : undefined;
-  const test = service.settingsTest;
-  if (!node || !test || !outside.ask || target.policy.skipStartCheck) return undefined;
-  const there = seen.nodes[node.name]?.settings ?? {};
-  const fresh = Object.entries(service.writes?.(change, node, seen) ?? {})
-    .filter(([key, value]) => test.keys.includes(key) && there[key] !== value);
-  return fresh.length === 0 ? undefined : { node, settings: Object.fromEntries(fresh) };
+  if (!node || !outside.ask || target.policy.skipStartCheck) return [];
+  const present = seen.nodes[node.name]?.settings ?? {};
+  return settingsTestsOf(placedOn(service, node)).flatMap((test) => {
+    const fresh = Object.entries(service.writes?.(change, node, seen) ?? {})
+      .filter(([key, value]) => test.keys.includes(key) && present[key] !== value);
+    return fresh.length === 0 ? [] : [{ test, node, settings: Object.fromEntries(fresh) }];
+  });
 }
 
 /** Before the first step. A repair is not delayed for this, and a node may join with a setting that does nothing. */
-export async function testSettings(run: ServiceRun, change: Change, seen: Observation): Promise<Finding> {
+export async function testSettings(
+  run: ServiceRun,
+  change: Change,
+  seen: Observation,
+): Promise<SettingsVerdict> {
   const isTested = change.case === "add" || (change.case === "bootstrap" && seen.state !== "held") ||
     (change.case === "repairConfig" && !change.latchOnly);
-  const written = isTested ? writtenBy(run, change, seen) : undefined;
-  if (written === undefined) return {};
-  const { rejected, ignored, warning } = await ask(run, written);
-  if (rejected !== undefined) return { refusal: rejected };
-  if (ignored === undefined) return warning === undefined ? {} : { warning };
-  return change.case === "add"
-    ? { warning: `${ignored.evidence}: ${ignored.unblock}` }
-    : { refusal: ignored };
+  if (!isTested) return {};
+  const warnings: string[] = [];
+  for (const written of writtenBy(run, change, seen)) {
+    const { rejected, ignored, warning } = await ask(run, written);
+    if (rejected !== undefined) return { refusal: rejected };
+    if (ignored !== undefined && change.case !== "add") return { refusal: ignored };
+    if (ignored !== undefined) warnings.push(`${ignored.evidence}: ${ignored.unblock}`);
+    if (warning !== undefined) warnings.push(warning);
+  }
+  return warnings.length === 0 ? {} : { warning: warnings.join("; ") };
 }
 
 async function ask(
   { service, outside }: ServiceRun,
-  { node, settings }: Written,
+  { test, node, settings }: Written,
 ): Promise<{ readonly rejected?: Refusal; readonly ignored?: Refusal; readonly warning?: string }> {
-  const test = service.settingsTest, keys = Object.keys(settings);
-  if (test === undefined) return {};
+  const keys = Object.keys(settings);
   const asks = await outside.ask?.(service, node, test.ask(node, settings), TIMEOUT_MS);
   const answer = asks === undefined ? { untested: "the node did not answer" } : test.read(asks, settings);
   if ("untested" in answer) {
@@ -139,8 +147,21 @@ export async function causeInConfig(
   { rule, reason, evidence }: Refusal,
 ): Promise<Refusal | undefined> {
   const isOfStart = rule === "S12" && reason?.kind === "unsupported" && reason.what === "start";
-  const written = isOfStart ? writtenBy(run, change, seen) : undefined;
-  if (written === undefined) return undefined;
+  if (!isOfStart) return undefined;
+  for (const written of writtenBy(run, change, seen)) {
+    const cause = await causeAmong(run, change, seen, written, evidence);
+    if (cause !== undefined) return cause;
+  }
+  return undefined;
+}
+
+async function causeAmong(
+  run: ServiceRun,
+  change: Change,
+  seen: Observation,
+  written: Written,
+  evidence: string,
+): Promise<Refusal | undefined> {
   const { node, settings } = written, keys = Object.keys(settings);
   if (change.case !== "repairConfig") return (await ask(run, written)).rejected;
   if (memberOn(seen, node.name)?.health !== "healthy") return undefined;
@@ -156,7 +177,7 @@ export async function causeInConfig(
   return reply.kind !== "exited" || reply.code !== 0 ? undefined : inConfig(
     keys,
     withoutSecrets(evidence, settings),
-    `correct ${keys.join(", ")} under ${run.service.settingsTest?.option} in the config${
+    `correct ${keys.join(", ")} under ${written.test.option} in the config${
       Object.values(settings).some((value) => value.includes("/"))
         ? `, or the file that it names on ${node.name}`
         : ""

@@ -9,7 +9,7 @@ import { preflightSubject } from "../../model/drill.ts";
 import { durationText } from "../../model/duration.ts";
 import { memberOn, memberText, type Observation, voters } from "../../model/observation.ts";
 import { problemsIn } from "../../model/readiness.ts";
-import type { EmptyStart } from "../../playbook/contract/capabilities/readiness.ts";
+import type { EmptyStart } from "../../playbook/contract/node_tests.ts";
 import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts";
 import { recentReplacements } from "../../classify/spares/downtime.ts";
 import { lacks, planAfter } from "./prediction.ts";

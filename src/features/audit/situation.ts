@@ -12,7 +12,7 @@ import { memberOn } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
 import { type Emergency, problemsIn, type Readiness } from "../../model/readiness.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { Outlook } from "../../playbook/contract/capabilities/readiness.ts";
+import { type Outlook, outlookOn } from "../../playbook/contract/node_tests.ts";
 import type { ReadinessRun } from "../readiness/node_tests.ts";
 import type { Voter } from "../readiness/rule_checks.ts";
 import type { HostTests } from "./host_tests.ts";
@@ -57,7 +57,7 @@ export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly
   run.target.nodes.flatMap((node) => {
     const member = memberOn(seen, node.name), facts = seen.nodes[node.name];
     if (member?.role !== "voter" || member.health !== "healthy" || facts === undefined) return [];
-    const outlook = run.service.outlook?.(node, facts, seen) ?? {};
+    const outlook = outlookOn(run.service, node, seen, facts);
     return [{ member, node, facts, tests: hosts[node.name], outlook }];
   });
 

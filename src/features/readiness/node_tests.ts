@@ -15,6 +15,7 @@ import type { Need } from "../../playbook/contract/plugin.ts";
 import { sh } from "../../playbook/dsl/command.ts";
 import { verifies } from "../../playbook/standard/backup.ts";
 import shell from "./tests.sh" with { type: "text" };
+import { testsFor } from "../../playbook/contract/node_tests.ts";
 
 /** A service, with its backups if its plugin has any. */
 export interface ReadinessRun extends ServiceRun {
@@ -55,7 +56,7 @@ export function memberNeeds(
       },
       { id: "private-network", neededFor: ["verify"], test: sh`quorate_needs_scratch` },
     ] as const,
-    ...service.memberNeeds?.(node, seen) ?? [],
+    ...testsFor(service, "member", node, seen).flat(),
   ];
 }
 

@@ -117,30 +117,7 @@ const needed: {
   readonly functions: readonly (keyof Described<unknown>)[];
 } = { texts: ["unit", "dataDir", "process"], functions: ["check", "read", "claims"] };
 
-/**
- * Makes a plugin. `describe` gets the options as its own spec types them; the playbook's cases get what `describe` gives
- * as `facts`.
- *
- * @example
- * ```ts
- * import { type Cases, definePlugin, type Described } from "quorate";
- *
- * interface Facts {
- *   readonly unit: string;
- *   readonly port: number | undefined;
- * }
- * export const pluginOf = (playbook: Cases<Facts>, described: (facts: Facts) => Described<Facts>) =>
- *   definePlugin({
- *     name: "example",
- *     options: {
- *       unit: { kind: "string", doc: "The systemd unit.", default: "example.service" },
- *       port: { kind: "integer", doc: "The client port.", min: 1, max: 65535 },
- *     },
- *     playbook,
- *     describe: ({ options }) => described({ unit: options.unit, port: options.port }),
- *   });
- * ```
- */
+/** Makes a plugin. Authors get this function through `src/released/plugin_hooks.ts`, which has an example. */
 export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   readonly name: string;
   readonly options: S;

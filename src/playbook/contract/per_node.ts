@@ -41,7 +41,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     const node = subjectOf(change);
     return node === undefined ? common : on(node);
   };
-  const { comparison, diagnostics, survey, ports, effective, settingsTest } = common;
+  const { comparison, diagnostics, survey, ports, effective } = common;
   const load = survey?.load;
   return {
     ...common,
@@ -55,14 +55,12 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
         programs,
         ...brings && { brings },
         certificates,
+        nodeTests: own.nodeTests ?? [],
         ...own.placeOn?.(node),
       };
     },
     check: (node, reads) => on(node.name).check(node, reads),
     read: (asks, node) => on(node.name).read(asks, node),
-    stopCheck: (node, seen) => on(node.name).stopCheck?.(node, seen),
-    startCheck: (node, seen, settings) => on(node.name).startCheck?.(node, seen, settings),
-    damageTests: (node, seen, error) => on(node.name).damageTests?.(node, seen, error),
     claims: (member, node) => on(node.name).claims(member, node),
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),
@@ -70,16 +68,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     ...common.writes && { writes: (change, node, seen) => on(node.name).writes?.(change, node, seen) ?? {} },
     leaderPorts: (node) => on(node.name).leaderPorts?.(node) ?? [],
     ...effective && { effective: { ...effective, ask: (node) => on(node.name).effective?.ask(node) ?? "" } },
-    ...settingsTest && {
-      settingsTest: {
-        ...settingsTest,
-        ask: (node, settings) => on(node.name).settingsTest?.ask(node, settings) ?? "",
-      },
-    },
     forbids: (change, seen) => about(change).forbids(change, seen),
-    memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
-    spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],
-    outlook: (node, facts, seen) => on(node.name).outlook?.(node, facts, seen) ?? {},
     ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
     ...common.backupReadBack &&
       { backupReadBack: (source, revision) => on(source.node.name).backupReadBack?.(source, revision) },

@@ -39,6 +39,8 @@ export type * from "./capabilities/readiness.ts";
 export type * from "./capabilities/recovery.ts";
 export type * from "./capabilities/runbook.ts";
 export type * from "./capabilities/upgrade.ts";
+export type { Need, SettingsAnswer, SettingsTest } from "./node_tests.ts";
+import type { NodeTest } from "./node_tests.ts";
 import type { Supervisor } from "./supervisor.ts";
 import type { ServiceTask } from "../dsl/task.ts";
 
@@ -111,7 +113,7 @@ export interface NodeReading {
 
 /** The unit, the directories and the binaries of a service on one node. */
 export type Placement =
-  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">
+  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude" | "nodeTests">
   & Partial<Pick<Service, "programs" | "dataFiles">>;
 
 /** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
@@ -188,6 +190,9 @@ export interface ServiceCore {
   claims(member: RecordedMember, node: HostNode): boolean;
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */
   forbids(change: Change, seen: Observation): Objection | undefined;
+
+  /** Its tests on a node. Left out: only the unit, the folders and the free space are tested. */
+  readonly nodeTests?: readonly NodeTest[];
 
   /** A derived value of the newest observation, or undefined while it does not exist. */
   derived(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined;

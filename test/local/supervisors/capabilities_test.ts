@@ -58,17 +58,20 @@ Deno.test("a declared capability without its function fails", async () => {
 });
 
 Deno.test("a read-only restart preflight ends before the test start, under any supervisor", async () => {
-  const startCheck = () => sh`echo reads && quorate_trial && echo starts`;
+  const nodeTests = [{ when: "restart", on: () => sh`echo reads && quorate_trial && echo starts` }] as const;
   const own = supervisorOf(saying("quorate_trial"));
   const underSystemd = { ...systemd, overrides: defining({ sv_can_start: ":" }) };
   for (const supervisor of [underSystemd, own, supervisorOf("")]) {
-    assert.deepEqual(await check({ supervisor, startCheck }, true), [0, "reads"]);
+    assert.deepEqual(await check({ supervisor, nodeTests }, true), [0, "reads"]);
   }
-  assert.deepEqual(await check({ supervisor: own, startCheck }, false), [0, "reads\nquorate_trial\nstarts"]);
+  assert.deepEqual(await check({ supervisor: own, nodeTests }, false), [0, "reads\nquorate_trial\nstarts"]);
 });
 
 Deno.test("a read-only restart preflight reports a cause, and mentions no stop", async () => {
-  const failing = { supervisor: supervisorOf(""), startCheck: () => sh`quorate_stays why fix` };
+  const failing = {
+    supervisor: supervisorOf(""),
+    nodeTests: [{ when: "restart", on: () => sh`quorate_stays why fix` }] as const,
+  };
   assert.match((await check(failing, true))[1], /^quorate-refuses\nwhy\nfix\./);
   assert.match((await check(failing, false))[1], /could not start again: why\nfix; nothing was stopped/);
 });

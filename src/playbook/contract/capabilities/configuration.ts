@@ -3,6 +3,7 @@ import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts
 import type { Member, Observation } from "../../../model/observation.ts";
 import type { Settings } from "../../../model/settings.ts";
 import type { Asks } from "../plugin.ts";
+import type { SettingsTest } from "../node_tests.ts";
 
 /** Keeps the settings of members in line with the config. */
 export interface ConfigurationCapability {
@@ -29,7 +30,7 @@ export interface ConfigurationCapability {
   readonly settingsFile?: SettingsFile;
   /** Ports on which only a leader listens, which that comparison leaves out. */
   leaderPorts?(node: HostNode): readonly number[];
-  /** It needs `writes`. Left out: the config has no free-form settings, or the service cannot be asked about them. */
+  /** @deprecated Use an entry of `nodeTests` with `when: "settings"`. */
   readonly settingsTest?: SettingsTest;
   /** The `settings` of a healthy member on the invented hosts of `FakeFleet`, if `forbids` or `derived` need any. */
   sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
@@ -52,28 +53,6 @@ export interface EffectiveSettingsReader {
   ask(node: HostNode): string;
   read(asks: Asks): Settings | undefined;
 }
-
-/** Asks the installed service about settings of the config, before they are written. */
-export interface SettingsTest {
-  /** Where the config has them, such as `options.env`. */
-  readonly option: string;
-  readonly keys: readonly string[];
-  /** Lines of `ask` that change nothing. */
-  ask(node: HostNode, settings: Settings): string;
-  read(asks: Asks, settings: Settings): SettingsAnswer;
-}
-
-export type SettingsAnswer =
-  | {
-    /** The keys that the service does not read. */
-    readonly ignored: readonly string[];
-    /** Keys that it reads, for a suggestion. */
-    readonly known: readonly string[];
-    /** Its own error about a value. */
-    readonly rejected?: string | undefined;
-  }
-  /** Why the service could not be asked. */
-  | { readonly untested: string };
 
 /** A change of a plan that starts the process on a node. */
 export interface PlannedStart {

@@ -2,6 +2,7 @@ import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asked, Asks } from "../plugin.ts";
+import type { DamageTests } from "../node_tests.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
 export interface InspectionCapability {
@@ -10,26 +11,19 @@ export interface InspectionCapability {
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
-  /**
-   * The plugin's part of the restart preflight (S12): tests whether a running member could start with these settings. It may use
-   * `$node`, `$unit`, `$dir` and `$pid`, and refuses with `quorate_stays WHY FIX`. Left out: only the unit and the files are tested.
-   */
+  /** @deprecated Use an entry of `nodeTests` with `when: "restart"`. */
   startCheck?(
     node: HostNode,
     seen: Observation,
     settings: Readonly<Record<string, string>>,
   ): Command | undefined;
-  /**
-   * A command that tests on its node whether other work of the process allows a planned stop. It refuses with `quorate_refuse WHY FIX`.
-   * If it fails with a line that has `waiting: `, it is repeated for up to `policy.joinTimeout`. No policy turns it off.
-   * A `judged` command leaves that decision to `judge`.
-   */
+  /** @deprecated Use an entry of `nodeTests` with `when: "stop"`. */
   stopCheck?(node: HostNode, seen: Observation): Command | undefined;
   /** Decides from the output of a `judged` command, whatever its exit code. `question` is the one that the command was made with. */
   judge?(question: object, output: Asked): Judgement;
   /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
-  /** The tests that precede an unattended rebuild. `error` has suggested the damage. Left out: only an operator rebuilds a member. */
+  /** @deprecated Use an entry of `nodeTests` with `when: "rebuild"`. */
   damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
 }
 
@@ -43,17 +37,6 @@ export type Judgement =
   /** More facts are needed. `next` runs at once on the same node, and must not change anything either. */
   | { readonly is: "open"; readonly next: Command };
 
-/** Each is one call of a shell function, which may use `$service`, `$node`, `$unit` and `$dir`. Neither may change the member's data. */
-interface DamageTests {
-  /**
-   * Tests a copy of the data outside the limits of the unit. It returns 0 if the data is intact, 3 if it is damaged, and another code
-   * if the test could not run. The last line on standard error says why.
-   */
-  readonly data: Command;
-  /** Starts the member's unit on empty data, isolated from the cluster. If it fails or calls `quorate_warn`, the data stays. */
-  readonly emptyStart: Command;
-}
-
 /** A TCP port at a node's address. Members talk to each other on `peer` ports. */
 export interface ServicePort {
   readonly port: number;
@@ -64,7 +47,7 @@ export interface ServicePort {
 export interface FatalLine {
   /** Without timestamps and stack traces. Quorate shortens it. */
   readonly line: string;
-  /** The line suggests that the data is damaged. A fault of the host may cause the same line, so `damageTests` decide. */
+  /** The line suggests that the data is damaged. A fault of the host may cause the same line, so the `rebuild` tests decide. */
   readonly damaged: boolean;
   /** The damage is the loss of acknowledged writes. Such a member may well start again, and must not: it would vote without them. */
   readonly lostWrites?: true;

@@ -2,9 +2,15 @@ import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from 
 import type { Member, Observation } from "../../../model/observation.ts";
 import type { Tri } from "../../../model/tri.ts";
 import type { Asks } from "../plugin.ts";
+import type { Version } from "../../formats/version.ts";
 
 /** How members join, and what the members know about each other. */
 export interface MembershipCapability {
+  /**
+   * Whether a node may join with this release, whose minor version is older than that of every member. "no" refuses every join.
+   * "unknown" refuses a new member, but not a repair. Left out: "unknown".
+   */
+  admitsOlder?(installed: Version, seen: Observation): Tri;
   /** A learner is in sync with the leader, both seen in this observation. Needed unless members join as voters. */
   caughtUp(learner: ServiceView, leader: ServiceView): Tri;
   /** Whether a new member is a learner first (S8), or a voter as soon as it has the data. Default: `learner`. */

@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { kafkaKraft } from "../../../plugins/kafka-kraft/mod.ts";
+import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
+import { bound } from "../../../src/authoring/testing/subject.ts";
+import { joinNeeds } from "../../../src/engine/facts/join_needs.ts";
+import type { Service } from "../../../src/playbook/contract/plugin.ts";
+import { cluster } from "../core_samples.ts";
+
+const { service: kafka, target } = bound({ plugin: kafkaKraft });
+const { admitsOlder: _, ...custom } = kafka;
+
+/** The kinds of join that n4 is refused, with `installed` on it and `running` on the three members. */
+function refused(
+  service: Service,
+  installed: string,
+  running: readonly string[],
+  metadataLevel?: number,
+): readonly string[] {
+  const seen = cluster(target, "n1 n2 n3", {
+    nodes: { n1: { details: { metadataLevel } }, n4: { installed } },
+  });
+  const members = seen.members.map((member, at) => ({ ...member, version: running[at] ?? running[0] }));
+  return joinNeeds(service, target.nodes[3] ?? assert.fail(), { ...seen, members })
+    .filter(({ id }) => id === "cluster-version").flatMap(({ neededFor }) => neededFor);
+}
+
+Deno.test("with any plugin, a new member is refused only if its minor version is older than every member's", () => {
+  assert.deepEqual(refused(custom, "1.9.0", ["1.10.0"]), ["replace"]);
+  assert.deepEqual(refused(custom, "1.10.0", ["1.10.4"]), []);
+  assert.deepEqual(refused(custom, "2.0.0", ["1.10.0"]), []);
+  assert.deepEqual(refused(custom, "1.9.0", ["1.10.0", "1.9.1"]), []);
+});
+
+Deno.test("an older Kafka joins only if it supports the metadata.version in force", () => {
+  assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 22), ["replace", "repair"]);
+  assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"], 21), []);
+  assert.deepEqual(refused(kafka, "3.9.2", ["4.4.0"]), ["replace"]);
+});
+
+Deno.test("ZooKeeper 3.8 joins an ensemble of 3.9, and 3.4 does not", () => {
+  const { service } = bound({ plugin: zookeeper });
+  assert.deepEqual(refused(service, "3.8.0", ["3.9.3"]), []);
+  assert.deepEqual(refused(service, "3.4.14", ["3.9.3"]), ["replace"]);
+});

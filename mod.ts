@@ -235,8 +235,11 @@ export { issueOption } from "./src/playbook/certificates.ts";
 export type {
   Adopt,
   Adopted,
+  Discovered,
+  Discovery,
   FoundHost,
   Remark,
+  SetupProblem,
   Wishes,
   WrittenOptions,
 } from "./src/playbook/contract/adopt.ts";
@@ -381,22 +384,26 @@ export {
 export { type Fault, KnownFaults } from "./src/playbook/checks/advisories.ts";
 export { lastErrorOf, outputOf } from "./src/playbook/checks/answers.ts";
 export {
+  findProcess,
   isNowhere,
   isPath,
   linesOf,
+  obstacleOn,
   printable,
   processesOf,
   type Running,
-  runningOn,
   sameOn,
   type Sought,
-  type Stop,
-  stopOn,
 } from "./src/playbook/checks/discovery.ts";
+export { adoptWith, runningOn, type Stop, stopOn } from "./src/released/adoption.ts";
 export { answeringHosts, askPorts, noLogEnd } from "./src/playbook/checks/survey.ts";
 
 // Supervisors other than systemd.
-export { alsoInContainers, type ContainerDiscovery } from "./src/supervisors/container/adoption.ts";
+export {
+  alsoInContainers,
+  type ContainerDiscovery,
+  discoverInContainers,
+} from "./src/supervisors/container/adoption.ts";
 export { type Contained, containerOption, inContainer, inImage } from "./src/supervisors/container/mod.ts";
 export { initScriptSupervisor } from "./src/supervisors/init_script/mod.ts";
 export {

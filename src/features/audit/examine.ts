@@ -1,0 +1,67 @@
+/**
+ * Gathers what the first screen of `audit` and `init` needs beyond the node check: the diagnosis of each unhealthy member, and in an
+ * outage the copies of the data.
+ *
+ * @module
+ */
+import { assessVerdict, type Copies } from "../../classify/assess.ts";
+import { measurePaths } from "../../engine/facts/path_matrix.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
+import { survey } from "../../engine/recovery_proposal.ts";
+import type { Assessment } from "../../model/assessment.ts";
+import type { DataCopy } from "../../model/audit.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { CheckResult } from "../../model/plan.ts";
+import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
+import { copiesOf } from "./outage.ts";
+
+export interface Examined {
+  readonly seen: Observation;
+  readonly assessment: Assessment;
+  readonly diagnoses: readonly Diagnosis[];
+  /** Left out: the service accepts writes, or has never existed. */
+  readonly copies?: readonly DataCopy[];
+}
+
+/** Assesses a check again, with facts that were gathered after it. */
+export const reassess = (
+  run: ServiceRun,
+  { seen, memory, verdict, target = run.target }: Omit<CheckResult, "assessment">,
+  copies?: Copies,
+): Assessment => assessVerdict(inputOf({ ...run, target }, seen, memory, false), verdict, copies);
+
+/** `dir` is the state directory, if there is one. */
+export async function examine(
+  run: ServiceRun,
+  checked: CheckResult,
+  { dir, ...snapshots }: { readonly dir?: string } & Pick<Copies, "snapshot" | "hasSnapshot">,
+): Promise<Examined> {
+  const { seen, assessment = reassess(run, checked) } = checked;
+  if (assessment.availability === "notCreated") return { seen, assessment, diagnoses: [] };
+  const isDown = assessment.availability !== "serving" ||
+    assessment.standing.some(({ reason }) => reason?.kind === "diverged");
+  const [diagnoses, surveyed] = await Promise.all([
+    diagnose(run, seen, dir),
+    isDown ? survey(run, seen) : undefined,
+  ]);
+  if (surveyed === undefined) return { seen, assessment, diagnoses };
+  return {
+    seen,
+    assessment: reassess(run, checked, { ...snapshots, surveyed }),
+    diagnoses,
+    copies: copiesOf(run, seen, surveyed, snapshots.snapshot),
+  };
+}
+
+async function diagnose(run: ServiceRun, seen: Observation, dir?: string): Promise<readonly Diagnosis[]> {
+  if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) return [];
+  const reached = run.target.desired.filter(({ name }) => seen.nodes[name]?.reached);
+  const running = reached.filter(({ name }) => seen.nodes[name]?.process === "yes");
+  const [diagnoses, paths] = await Promise.all([
+    diagnosesOf(run, seen, dir, seen.state === "held" ? undefined : reached),
+    running.length > 1 ? measurePaths(run, seen) : undefined,
+  ]);
+  return withPaths(diagnoses, paths, seen);
+}

@@ -1,11 +1,8 @@
 /**
- * The loop: check the nodes, name the difference, make the next change, and check again.
+ * The loop of `apply`: check the nodes, classify the difference from the config, make one change, and check again.
  *
  * @module
  */
-import type { Input } from "../classify/input.ts";
-import { outageOf } from "../classify/outage.ts";
-import { countStalls } from "../classify/stalled.ts";
 import { type Change, disturbs, provisionedBy, subjectOf, type Verdict } from "../model/change.ts";
 import type { Failure, Happening } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
@@ -13,33 +10,23 @@ import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
-import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
-import { AFTER_ONE_MS, countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
-import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
-import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
-import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
-import { observedEvent } from "./facts/observed_event.ts";
-import { pollPause } from "./facts/poll_pause.ts";
+import { Observer } from "./observer.ts";
 import { makeChange } from "./one_change.ts";
 import type { ServiceRun } from "./outside.ts";
 import { takeOwedSnapshot } from "./owed_snapshot.ts";
 import { publish } from "./publish.ts";
-import { inputOf } from "./read_only_check.ts";
-import type { Ending, Preparation } from "./run_end.ts";
+import type { Ending, Next, Preparation } from "./run_end.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { RunState } from "./run_state.ts";
 import { reviewSettings } from "./settings_review.ts";
+import { ShortWaits } from "./short_waits.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
-import { atRest, completedKey, failedOnce, remember, withoutFailures } from "./stored_memory.ts";
+import { atRest, completedKey, failedOnce, withoutFailures } from "./stored_memory.ts";
 
-/** A finding that may pass gets at least this long before it is a refusal. */
-const PATIENCE_MS = 15_000;
-const POLL_MS = 300;
-const WINDOW_POLL_MS = 2_000;
-/** A change has failed if one run completes it this often. */
+/** A change that one run completes this often does not last, so it counts as failed. */
 const SAME_CHANGE_LIMIT = 3;
 
 /**
@@ -48,249 +35,176 @@ const SAME_CHANGE_LIMIT = 3;
  */
 export function applyService(
   run: ServiceRun,
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> {
   return begin(run, emit, (held) => loopOver(run, held, emit, stop));
 }
 
-/** The loop of a run that has begun. */
+/** Runs the loop for a caller that already holds the local lock and the lease. */
 export async function loopOver(
   run: ServiceRun,
   held: Held,
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
   preparation?: Preparation,
 ): Promise<End> {
   const state = new RunState(run, held, emit, stop, preparation);
+  const spares = new Spares(state);
+  const observer = new Observer(state, spares);
   try {
-    const end = await new Loop(state).run();
+    const ending = await new Loop(state, observer, spares).run();
+    const assessed = observer.assessEnd();
     // Reports name the last change of a failed run as its cause. The retry of a failed join takes the snapshot.
-    if (end.outcome !== "failed") await takeOwedSnapshot(state);
-    return { ...end, changed: state.changed };
+    if (ending.outcome !== "failed") await takeOwedSnapshot(state);
+    return { ...ending, changed: state.changed, assessed };
   } finally {
     await state.locks.close();
   }
 }
 
-/** It starts members that have stopped, and takes no vote away. */
-const isRepair = (change: Change): boolean => change.case === "restart" || change.case === "repairCrashed";
+/** The states of the loop between two checks. */
+type Phase =
+  /** Any change that the rules permit may follow. */
+  | { readonly name: "converging" }
+  /**
+   * The cluster has not been stable since the last change, so a voter that looks healthy may be about to fail. To take a
+   * second vote away could then cost the quorum. Only stopped members may be started before the cluster is stable (S7).
+   */
+  | { readonly name: "unstable" }
+  /** A change has failed, and the quorum is lost. The loop starts stopped members, and then ends with that failure. */
+  | { readonly name: "restoringQuorum"; readonly failed: Ending };
 
 class Loop {
-  readonly #spares: Spares;
-  readonly #completed = new Map<string, number>();
-  #waitingSince: number | undefined;
-  /** Nodes whose start brought no quorum back. */
-  #startedInVain: readonly string[] | undefined;
-  /** The wait after the last change was cut short, so only a repair may follow at once (S7). */
-  #isUnstable = false;
-  /** A change has failed, and the run ends with that as soon as the quorum is back. */
-  #failed: Ending | undefined;
-  #hasWaitedForRetry = false;
-  #hasWaitedForWindow = false;
-  #hasWaitedForVoter = false;
+  #phase: Phase = { name: "converging" };
+  readonly #shortWaits: ShortWaits;
+  /** How often this run has completed each change. */
+  readonly #completions = new Map<string, number>();
 
-  constructor(readonly state: RunState) {
-    this.#spares = new Spares(state);
+  constructor(readonly state: RunState, readonly observer: Observer, readonly spares: Spares) {
+    this.#shortWaits = new ShortWaits(state);
   }
 
   async run(): Promise<Ending> {
-    const { stored, request, preparation } = this.state;
+    const { stored, request, end } = this.state;
     await stored.read();
     if (request?.do === "retry") await stored.write(withoutFailures(stored.now));
-    for (;;) {
-      const seen = await this.#observe();
-      const end = preparation?.isDue(seen)
-        ? await this.#prepare(preparation, seen)
-        : await this.#follow(this.#classify(seen), seen);
-      if (end === undefined) continue;
-      const { outage } = this.state.end;
-      return end.outcome === "unfinished" && outage !== undefined
-        ? await this.state.end.quorumLost(outage)
-        : end;
-    }
+    let next: Next = "checkAgain";
+    while (next === "checkAgain") next = await this.#round();
+    if (next.outcome === "unfinished" && end.outage !== undefined) return await end.quorumLost(end.outage);
+    return next;
   }
 
-  /** It takes its own locks. */
-  async #prepare(preparation: Preparation, seen: Observation): Promise<Ending | undefined> {
-    await this.state.unlock();
-    this.#waitingSince = undefined;
-    return await preparation.carryOut(seen);
-  }
+  async #round(): Promise<Next> {
+    const { preparation, end, grace } = this.state;
+    const seen = await this.observer.observe();
+    if (preparation?.isDue(seen)) return await this.#prepare(preparation, seen);
 
-  /** The end of the run, or undefined if the nodes must be checked again. */
-  async #follow(verdict: Verdict, seen: Observation): Promise<Ending | undefined> {
-    const { state } = this, { end, stored } = state;
-    await reviewSettings(state, seen, verdict.kind !== "steady" && verdict.kind !== "refused");
-    if (this.#failed !== undefined && seen.state === "held") return this.#failed;
-    const needsStable = verdict.kind === "steady" || (verdict.kind === "change" && !isRepair(verdict.change));
-    if (this.#isUnstable && needsStable && seen.state === "held" && !end.isDue()) {
-      this.#isUnstable = !await stabilize(state.execution);
-      return undefined;
+    const verdict = this.observer.classify(seen);
+    await reviewSettings(this.state, seen, verdict.kind !== "steady" && verdict.kind !== "refused");
+
+    const hasQuorum = seen.state === "held";
+    if (this.#phase.name === "restoringQuorum" && hasQuorum) return this.#phase.failed;
+    if (this.#phase.name === "unstable" && hasQuorum && needsStableCluster(verdict) && !end.isDue()) {
+      await this.#stabilize();
+      return "checkAgain";
     }
+
     switch (verdict.kind) {
-      case "steady": {
-        await stored.write(atRest(stored.now));
-        const unpublished = await this.#publish(seen), why = stored.unwritten;
-        if (unpublished.length > 0) return await end.refused(unpublished);
-        return {
-          outcome: end.hasActed || state.changed > 0 ? "converged" : "steady",
-          ...why !== undefined && { why },
-        };
-      }
-      case "refused": {
-        const input = this.#input(seen);
-        const early = await this.#spares.provisionEarly(input, (change) => this.#change(change, seen)) ||
-          await this.#spares.snapshotEarly(() => input);
-        if (early !== false) return early === true ? undefined : early;
-        const { refusals } = verdict;
-        if (
-          await this.#awaitRetry(refusals) || await this.#awaitWindow(refusals) ||
-          await this.#awaitVoter(refusals)
-        ) {
-          return undefined;
-        }
-        const cut = await withCutOffMembers(state.run, seen, verdict), final = cut && this.#classify(cut);
-        const all = await withAllMissing(
-          state.run,
-          seen,
-          final?.kind === "refused" ? final.refusals : refusals,
-        );
-        return await end.refused([...all, ...await this.#publish(seen)]);
-      }
+      case "steady":
+        return await this.#onSteady(seen);
+      case "refused":
+        return await this.#onRefused(verdict.refusals, seen);
       case "quorumLost":
         return await end.quorumLost(verdict.refusal);
       case "wait":
-        if (end.isDue()) return end.interrupted();
-        await this.#sleep(this.#pauseMs());
-        return undefined;
+        return end.isDue() ? end.interrupted() : await this.#pause(grace.nextPauseMs());
       case "change":
         return end.isDue() ? end.interrupted() : await this.#change(verdict.change, seen);
     }
   }
 
-  /** An operator's request does not fail for this; the next ordinary run reports it. */
-  async #publish(seen: Observation): Promise<readonly Refusal[]> {
-    const { run } = this.state;
-    if (run.outside.publish === undefined || isExclusive(run.request)) return [];
-    return [await publish(run, seen)].filter((refusal) => refusal !== undefined);
+  /** A preparation takes its own locks, so the loop releases those that it holds. */
+  async #prepare(preparation: Preparation, seen: Observation): Promise<Next> {
+    await this.state.unlock();
+    this.state.grace.reset();
+    return await preparation.carryOut(seen) ?? "checkAgain";
   }
 
-  async #observe(): Promise<Observation> {
-    const { state } = this, { view, stored, end: { clock } } = state;
-    const began = clock.now();
-    const { hasty, kind, isEnough } = await this.#observeHastily();
-    const checked = isEnough ? hasty : await view.awaited(kind !== "wait") ?? hasty;
-    const seen = isInDoubt(checked, stored.now) ? await state.findings.compare(state.run, checked) : checked;
-    // What may not be this service at all must not be remembered as its cluster.
-    const isOwn = seen.conflicts.length === 0 && serviceOfAnother(state.run.target, seen).length === 0;
-    const wallMs = clock.wall();
-    const memory = countStalls(
-      isOwn ? remember(stored.now, seen, wallMs) : stored.now,
-      seen,
-      wallMs,
-      state.run.target.policy,
-    );
-    await stored.write(countOutages({ seen, memory, target: state.run.target, wallMs }, state.changed === 0));
-    await this.#spares.countDowntimes(() => this.#input(seen));
-    state.window.open(seen, stored.now, clock.wall());
-    const ms = clock.now() - began, verdict = this.#classify(seen);
-    const mayBeElection = verdict.kind === "wait" &&
-      clock.now() - (this.#waitingSince ?? Infinity) < ELECTION_GRACE_MS;
-    state.run.outside.onObserved?.(seen);
-    const outage = mayBeElection ? undefined : outageOf(seen, verdict);
-    state.run.outside.onChecked?.(seen, outage);
-    const shown = withFlapping({ seen, memory: stored.now, target: state.run.target, wallMs });
-    state.emit(observedEvent(shown, verdict.kind, ms, outage));
-    return seen;
+  async #onSteady(seen: Observation): Promise<Ending> {
+    const { stored, end, changed } = this.state;
+    await stored.write(atRest(stored.now));
+    const refusals = await this.#publish(seen);
+    if (refusals.length > 0) return await end.refused(refusals);
+    const outcome = end.hasActed || changed > 0 ? "converged" : "steady";
+    return stored.unwritten === undefined ? { outcome } : { outcome, why: stored.unwritten };
   }
 
-  /**
-   * A silent host delays neither a change that is due without it, nor the end of a steady run. Any other verdict, and any problem
-   * that is reported, may come from its silence alone.
-   */
-  async #observeHastily(): Promise<{ hasty: Observation; kind: Verdict["kind"]; isEnough: boolean }> {
-    for (const { view } = this.state;; view.invalidate()) {
-      const hasty = await view.observe(true), { kind } = this.#classify(hasty);
-      const isEnough = kind === "change" || (kind === "steady" && standing(hasty).length === 0);
-      if (isEnough || !await this.#spares.isDueDuringTimeout(() => this.#input(hasty))) {
-        return { hasty, kind, isEnough };
-      }
+  async #onRefused(refusals: readonly Refusal[], seen: Observation): Promise<Next> {
+    const input = this.observer.inputFor(seen);
+    const prepared = await this.spares.prepareReplacement(input, (change) => this.#change(change, seen));
+    if (prepared !== "nothingDue") return prepared;
+
+    const pauseMs = this.#shortWaits.nextPauseMs(refusals);
+    if (pauseMs !== undefined) return await this.#pause(pauseMs);
+
+    // The run ends here, so it makes the further tests that complete its advice.
+    const withBlockedPaths = await withCutOffMembers(this.state.run, seen, { kind: "refused", refusals });
+    const revised = withBlockedPaths && this.observer.classify(withBlockedPaths);
+    const final = revised?.kind === "refused" ? revised.refusals : refusals;
+    const all = await withAllMissing(this.state.run, seen, final);
+    return await this.state.end.refused([...all, ...await this.#publish(seen)]);
+  }
+
+  async #change(change: Change, seen: Observation): Promise<Next> {
+    const result = await makeChange(this.state, change, seen);
+    if (result === "checkAgain") return result;
+    if (result === "done") return await this.#afterSuccess(change);
+    const { failure, ...ending } = result;
+    if (failure === undefined) return ending;
+    if (change.case === "restart" && failure.cause === "notTrueInTime") {
+      return await this.#afterStartWithoutQuorum(change.nodes, ending);
     }
+    return await this.#afterFailure(change, failure, ending);
   }
 
-  #classify(seen: Observation): Verdict {
-    return this.#spares.classify(this.#input(seen));
-  }
-
-  /** Waiting ends early enough to act on its result in the same run. */
-  get #patienceMs(): number {
-    const { stabilizeMs, deadlineMs } = this.state.configured.target.policy;
-    return Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
-  }
-
-  #pauseMs(): number {
-    const now = this.state.end.clock.now(), waitedMs = now - (this.#waitingSince ??= now);
-    return Math.min(pollPause(waitedMs, POLL_MS), Math.max(POLL_MS, this.#patienceMs - waitedMs));
-  }
-
-  #input(seen: Observation): Input {
-    const { configured, stored, window, unable, request, end: { clock } } = this.state;
-    const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < this.#patienceMs;
-    const input = inputOf(configured, seen, stored.now, patient, window.removals);
-    return { ...input, judge: unable.judge(input.judge), startedInVain: this.#startedInVain, request };
-  }
-
-  async #change(change: Change, seen: Observation): Promise<Ending | undefined> {
-    const made = await makeChange(this.state, change, seen);
-    if (made === undefined) return undefined;
-    if (made !== "done") {
-      const { failure, ...end } = made;
-      if (failure === undefined) return end;
-      return failure.cause === "notTrueInTime" && change.case === "restart"
-        ? await this.#lostAfter(change.nodes, end)
-        : await this.#afterFailure(change, failure, end);
-    }
-    const { stored, end: { clock } } = this.state;
-    const key = completedKey(change), times = (this.#completed.get(key) ?? 0) + 1;
-    this.#completed.set(key, times);
+  async #afterSuccess(change: Change): Promise<Next> {
+    const { stored, end, unable, grace, configured } = this.state;
+    const key = completedKey(change);
+    const times = (this.#completions.get(key) ?? 0) + 1;
+    this.#completions.set(key, times);
     if (times >= SAME_CHANGE_LIMIT) {
-      await stored.write(failedOnce(stored.now, change, clock.wall()));
+      await stored.write(failedOnce(stored.now, change, end.clock.wall()));
       const why = `${change.case} of ${subjectOf(change)} was completed ${times} times, but is needed again`;
       return { outcome: "failed", why };
     }
     const provisioned = provisionedBy(change);
-    if (provisioned !== undefined) this.state.unable.forget(provisioned);
-    // Only a completed change restarts a wait that has timed out; taking the locks does not.
-    this.#waitingSince = undefined;
-    // To set aside the data of a member that took no part disturbs no other member.
-    const wasOut = change.case === "rebuild" && change.member.health === "unhealthy" &&
-      !takesPart(change.member);
-    if (disturbs(change) && !wasOut && this.#failed === undefined) {
-      this.#isUnstable = !await stabilize(this.state.execution);
+    if (provisioned !== undefined) unable.forget(provisioned);
+    grace.reset();
+    if (disturbs(change) && !rebuildsAbsentMember(change) && this.#phase.name !== "restoringQuorum") {
+      await this.#stabilize();
     }
-    // An operator's command has left the member without data, and no next run may follow.
+    // An operator's command has left the member without data. There may be no next run, so this one needs time for the repair.
     if (change.case === "rebuild" && change.requested) {
-      this.state.end.deadlineAt = clock.now() + this.state.configured.target.policy.deadlineMs;
+      end.deadlineAt = end.clock.now() + configured.target.policy.deadlineMs;
     }
-    return undefined;
+    return "checkAgain";
   }
 
-  /** A lost quorum may be why the change has failed. If starts bring it back, they must not wait for the next run. */
-  async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Ending | undefined> {
+  /** A lost quorum may be why the change has failed. If starting members brings it back, that must not wait for the next run. */
+  async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Next> {
     const { end } = this.state;
     if (end.stop.aborted) return failed;
-    const verdict = this.#classify(await this.#observe());
+    const verdict = this.observer.classify(await this.observer.observe());
     if (verdict.kind === "change" && verdict.change.case === "restart" && change.case !== "restart") {
-      this.#failed = failed;
-      return undefined;
+      this.#phase = { name: "restoringQuorum", failed };
+      return "checkAgain";
     }
     if (end.outage === undefined) return failed;
-    const cause = [failed.why, errorOf(failure)].filter((one) => one !== undefined).join(": ");
-    const evidence = `${end.outage.evidence}; ${change.case} of ${subjectOf(change)} has failed: ${cause}`;
+    const cause = [failed.why, errorOf(failure)].filter((text) => text !== undefined).join(": ");
     return await end.quorumLost({
       ...end.outage,
-      evidence,
+      evidence: `${end.outage.evidence}; ${change.case} of ${subjectOf(change)} has failed: ${cause}`,
       ...verdict.kind === "change" && { unblock: failure.next },
     });
   }
@@ -300,60 +214,45 @@ class Loop {
    * cluster serves by now, or that other members can be started. This run starts those: the next one would begin with the same
    * members again, and never report the loss.
    */
-  async #lostAfter(started: readonly HostNode[], failed: Ending): Promise<Ending | undefined> {
-    const tried = this.#startedInVain = [...this.#startedInVain ?? [], ...started.map((n) => n.name)];
-    this.#waitingSince = -Infinity;
-    this.state.view.invalidate();
-    const verdict = this.#classify(await this.#observe());
-    if (verdict.kind === "quorumLost") return await this.state.end.quorumLost(verdict.refusal);
-    const next = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
-    return next.some((n) => !tried.includes(n.name)) ? undefined : failed;
+  async #afterStartWithoutQuorum(started: readonly HostNode[], failed: Ending): Promise<Next> {
+    const { state } = this;
+    const tried = [...state.startedWithoutQuorum ?? [], ...started.map((node) => node.name)];
+    state.startedWithoutQuorum = tried;
+    state.grace.expire();
+    state.view.invalidate();
+    const verdict = this.observer.classify(await this.observer.observe());
+    if (verdict.kind === "quorumLost") return await state.end.quorumLost(verdict.refusal);
+    if (verdict.kind !== "change" || verdict.change.case !== "restart") return failed;
+    return verdict.change.nodes.some((node) => !tried.includes(node.name)) ? "checkAgain" : failed;
   }
 
-  /** S9: waits a moment if only the window of an earlier run is in the way. Repairs continue meanwhile. */
-  async #awaitWindow(refusals: readonly Refusal[]): Promise<boolean> {
-    const { window, end, emit } = this.state;
-    if (window.hasRemoved || end.isDue() || refusals.every((r) => r.rule !== "S9")) return false;
-    if (!this.#hasWaitedForWindow) {
-      emit({ event: "warned", text: "the next removal waits for the end of policy.removalWindow (S9)" });
-    }
-    this.#hasWaitedForWindow = true;
-    await this.#sleep(WINDOW_POLL_MS);
-    return true;
+  async #stabilize(): Promise<void> {
+    const isStable = await stabilize(this.state.execution);
+    this.#phase = { name: isStable ? "converging" : "unstable" };
   }
 
-  /** S6: keeps checking a voter that has just recovered, if it counts again soon. Repairs continue meanwhile. */
-  async #awaitVoter(refusals: readonly Refusal[]): Promise<boolean> {
-    const { end, emit } = this.state;
-    const longestMs = Math.min(AFTER_ONE_MS, end.deadlineAt - end.clock.now() - WINDOW_POLL_MS);
-    const soon = refusals.find(({ reason }) =>
-      reason?.kind === "justRecovered" && reason.waitMs <= longestMs
-    );
-    if (soon === undefined || end.isDue()) return false;
-    if (!this.#hasWaitedForVoter) {
-      emit({ event: "warned", text: `waiting up to a minute: ${soon.evidence} (S6)` });
-    }
-    this.#hasWaitedForVoter = true;
-    await this.#sleep(WINDOW_POLL_MS);
-    return true;
+  /** Publishes the client addresses, and returns why that failed. An operator's request leaves this to the next ordinary run. */
+  async #publish(seen: Observation): Promise<readonly Refusal[]> {
+    const { run } = this.state;
+    if (run.outside.publish === undefined || isExclusive(run.request)) return [];
+    const refusal = await publish(run, seen);
+    return refusal === undefined ? [] : [refusal];
   }
 
-  /** Waits for the next try of a change if that is due within seconds: the next run would come later. */
-  async #awaitRetry(refusals: readonly Refusal[]): Promise<boolean> {
-    const { end } = this.state;
-    const ms = Math.min(
-      ...refusals.flatMap(({ reason }) => reason?.kind === "triedJustNow" ? reason.waitMs : []),
-    );
-    const isTooLate = ms > PATIENCE_MS || end.clock.now() + ms > end.deadlineAt || end.isDue();
-    if (this.#hasWaitedForRetry || isTooLate) return false;
-    this.#hasWaitedForRetry = true;
-    await this.#sleep(ms);
-    return true;
-  }
-
-  async #sleep(ms: number): Promise<void> {
-    const { end: { clock, stop }, view } = this.state;
-    await clock.sleep(ms, stop);
+  async #pause(ms: number): Promise<Next> {
+    const { end, view } = this.state;
+    await end.clock.sleep(ms, end.stop);
     view.invalidate();
+    return "checkAgain";
   }
 }
+
+/** Starting a stopped member takes no vote away. Every other change needs a stable cluster, and so does a report of success. */
+function needsStableCluster(verdict: Verdict): boolean {
+  if (verdict.kind !== "change") return verdict.kind === "steady";
+  return verdict.change.case !== "restart" && verdict.change.case !== "repairCrashed";
+}
+
+/** The member took no part in the cluster, so setting its data aside has disturbed no other member. */
+const rebuildsAbsentMember = (change: Change): boolean =>
+  change.case === "rebuild" && change.member.health === "unhealthy" && !takesPart(change.member);

@@ -13,19 +13,16 @@ import type { Refusal } from "../model/refusal.ts";
 import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { noRoomFor } from "../rules/node_fit.ts";
-import { badOrder } from "../rules/order.ts";
 import { inOrderAfterRecovery, inRunOrder } from "../rules/s18_snapshot.ts";
-import { joinsTooEarly } from "../rules/s27_diverged.ts";
-import { joinersOf, mayOpenPorts, stopsVoter } from "../rules/s28_network.ts";
+import { joinersOf } from "../rules/s28_network.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError, dataStays } from "../rules/s15_unproven_damage.ts";
-import { backupsForbid } from "./facts/backups_check.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
-import { unfound } from "./facts/dns_check.ts";
 import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
-import { causeInConfig, refuseWherever, testSettings } from "./facts/settings_preflight.ts";
+import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
+import { type Candidate, checksNetworkLate, inspectChange, type InspectionResult } from "./inspections.ts";
 import { publishingFirst } from "./publish.ts";
-import type { Ending } from "./run_end.ts";
+import type { Ending, Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { awaitSettings } from "./settings_review.ts";
 import { reusedSnapshot } from "./spares.ts";
@@ -33,12 +30,54 @@ import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
 
-/** "done"; the end of the run; or undefined if the nodes must be checked again. */
-type Made = "done" | Ending & { readonly failure?: Failure } | undefined;
+/** The change is complete, the nodes must be checked again, or the run ends. */
+type ChangeResult = "done" | "checkAgain" | (Ending & { readonly failure?: Failure });
 
-export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
-  const steps = await prepare(state, change, seen);
-  if (steps === undefined || "outcome" in steps) return steps;
+export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<ChangeResult> {
+  // An impostor has no vote, and must also be fenced while the majority is down.
+  const needsOneLock = change.case === "retire" && change.impostor && seen.state !== "held";
+  const locked = await state.lock(seen, needsOneLock ? [change.node.name] : undefined);
+  if (locked !== "locked") return locked;
+
+  const candidate = lookUpSteps(state, change, seen);
+  const result = await inspect(state, candidate);
+  if (result.kind === "passed") return await carryOut(state, candidate);
+  if (result.kind === "refused") return await state.end.refused([result.refusal]);
+  const { unmetNeeds } = result;
+  if (unmetNeeds !== undefined && isUnattendedRebuild(change)) {
+    return await recordUnproven(state, change, `${unmetNeeds.evidence} (${unmetNeeds.unblock})`);
+  }
+  return "checkAgain";
+}
+
+/** Gets the steps from the playbook. If a join after a recovery postpones its snapshot, the run notes that (S18). */
+function lookUpSteps(state: RunState, change: Change, seen: Observation): Candidate {
+  const { run } = state, { service, target, outside } = run, { desired, policy } = target;
+  const joinTimeoutMs = "node" in change && change.node !== undefined
+    ? joinTimeLeft(state.stored.now, seen, change.node.name, policy.joinTimeoutMs, outside.clock.wall())
+    : policy.joinTimeoutMs;
+  const backup = policy.backup !== false;
+  const listedSteps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs });
+  const steps = run.afterRecovery
+    ? inOrderAfterRecovery(listedSteps, change, seen, desired)
+    : inRunOrder(listedSteps, change, seen);
+  const postponed = listedSteps.filter(({ id }) => !steps.some((step) => step.id === id));
+  if (postponed.length > 0) state.owedSnapshot = postponed;
+  return { run, change, seen, listedSteps, steps };
+}
+
+async function inspect(state: RunState, candidate: Candidate): Promise<InspectionResult> {
+  // The inspections can take minutes on a slow host, and a member may fail meanwhile.
+  await using _monitor = monitorOf(state.execution, candidate.steps);
+  return await inspectChange(candidate, {
+    unable: state.unable,
+    warn: (text) => state.emit({ event: "warned", text }),
+    testNeeds: ({ run, change, seen }) => lackingFor(run, change, seen),
+    testDataAndNetwork: (candidate, joiners) => state.findings.inspect(candidate, joiners),
+  });
+}
+
+async function carryOut(state: RunState, { change, seen, steps }: Candidate): Promise<ChangeResult> {
   await awaitSettings(state, change, steps, seen);
   if (change.case === "rebuild" && !change.requested) {
     const { name } = change.node, error = damageError(seen.nodes[name]);
@@ -46,7 +85,7 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   }
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
-  const end = await run(state, change, seen, steps);
+  const end = await execute(state, change, seen, steps);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;
   const touched = "node" in change && end.acted ? change.node : undefined;
@@ -56,13 +95,9 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   if (finding !== undefined) return await recordUnproven(state, change, finding);
   switch (end.kind) {
     case "outdated":
-      return undefined;
-    case "refused": {
-      const inConfig = await causeInConfig(state.run, change, seen, end.refusal);
-      return inConfig === undefined
-        ? refuse(state, change, end.refusal)
-        : refuseSettings(state, change, inConfig);
-    }
+      return "checkAgain";
+    case "refused":
+      return await afterRefusedStep(state, change, seen, end.refusal);
     case "yielded":
       return state.end.yielded(end.holder);
     case "interrupted":
@@ -77,7 +112,7 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
       }
       // The member is down, as it was. If its rebuild is refused, the run ends with that refusal, and nothing is unfinished.
       state.end.hasActed = hadActed;
-      return undefined;
+      return "checkAgain";
     case "done":
       if (steps.some(({ id }) => id === state.owedSnapshot.at(-1)?.id)) state.owedSnapshot = [];
       await recordSuccess(state, change, seen, steps);
@@ -86,62 +121,23 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
   }
 }
 
-/** The run continues if another change can be made instead. */
-const refuse = ({ unable, end }: RunState, change: Change, refusal: Refusal): Promise<Ending> | undefined =>
-  unable.note(change, refusal) ? undefined : end.refused([refusal]);
-
-/** The run continues with the changes that do not write these settings. */
-function refuseSettings({ unable, run }: RunState, change: Change, refusal: Refusal): undefined {
-  refuseWherever(unable, run, change, refusal);
-}
-
-/** Takes the locks, and makes the checks that come before the first step. */
-async function prepare(
-  state: RunState,
+/** If the refusal concerns only one node or one setting, the run continues with the changes that do not need it. */
+async function afterRefusedStep(
+  { run, unable, end }: RunState,
   change: Change,
   seen: Observation,
-): Promise<readonly Step[] | Ending | undefined> {
-  // An impostor has no vote, and must also be fenced while the majority is down.
-  const isAlone = change.case === "retire" && change.impostor && seen.state !== "held";
-  const locked = await state.lock(seen, isAlone ? [change.node.name] : undefined);
-  if (locked !== "locked") return locked;
-  const { run } = state, { service, target, outside } = run, { desired, policy } = target;
-  const joinTimeoutMs = "node" in change && change.node !== undefined
-    ? joinTimeLeft(state.stored.now, seen, change.node.name, policy.joinTimeoutMs, outside.clock.wall())
-    : policy.joinTimeoutMs;
-  const backup = policy.backup !== false;
-  const listed = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs });
-  const steps = run.afterRecovery
-    ? inOrderAfterRecovery(listed, change, seen, desired)
-    : inRunOrder(listed, change, seen);
-  const omitted = listed.filter(({ id }) => !steps.some((step) => step.id === id));
-  if (omitted.length > 0) state.owedSnapshot = omitted;
-  const forbidden = badOrder(listed, backup && seen.state === "held") ??
-    joinsTooEarly(seen, steps.map((s) => s.effect)) ?? await backupsForbid(run, change, seen);
-  if (forbidden !== undefined) return state.end.refused([forbidden]);
-  // The tests that follow can take minutes on a slow host.
-  await using _monitor = monitorOf(state.execution, steps);
-  const lost = await unfound(run, change, seen);
-  if (lost !== undefined) return await refuse(state, change, lost);
-  const lacking = afterOwnSteps(steps) === undefined ? await lackingFor(run, change, seen) : undefined;
-  if (lacking !== undefined) {
-    return isUnattendedRebuild(change)
-      ? await recordUnproven(state, change, `${lacking.evidence} (${lacking.unblock})`)
-      : await refuse(state, change, lacking);
+  refusal: Refusal,
+): Promise<Next> {
+  const ofSetting = await causeInConfig(run, change, seen, refusal);
+  if (ofSetting !== undefined) {
+    refuseWherever(unable, run, change, ofSetting);
+    return "checkAgain";
   }
-  const { refusal, warning } = await testSettings(run, change, seen);
-  if (refusal !== undefined) return refuseSettings(state, change, refusal);
-  if (warning !== undefined) state.emit({ event: "warned", text: warning });
-  const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
-  const beforeStop = steps.some(({ effect }) => stopsVoter(seen, effect));
-  return await state.findings.inspect(run, change, seen, joiners, beforeStop) ? undefined : steps;
+  return unable.note(change, refusal) ? "checkAgain" : await end.refused([refusal]);
 }
 
-/** S28: the operator's own steps may open the ports first. */
-const checksNetworkLate = (change: Change, steps: readonly Step[]): boolean =>
-  joinersOf(change).length > 0 && mayOpenPorts(steps);
-
-async function run(
+/** Runs the steps, and gives them access to the run's memory and to the tests that were postponed. */
+async function execute(
   state: RunState,
   change: Change,
   seen: Observation,
@@ -190,13 +186,14 @@ function unprovenBy(change: Change, end: ChangeEnd): string | undefined {
 }
 
 /** The run continues, because the member may start on its data by now. */
-async function recordUnproven(state: RunState, change: Change, finding: string): Promise<undefined> {
+async function recordUnproven(state: RunState, change: Change, finding: string): Promise<Next> {
   const { run, stored, unable, view } = state, name = subjectOf(change);
   const advice = `If the data is unusable, run \`quorate rebuild ${run.target.service} ${name}\``;
   state.emit({ event: "warned", text: `the data on ${name} stays in place: ${finding}. ${advice}` });
   await stored.write(unprovenOnce(stored.now, change, run.outside.clock.wall(), finding));
   unable.refuse(change, name, dataStays(run.target.service, name, finding));
   view.invalidate();
+  return "checkAgain";
 }
 
 /** Returns whether the run continues: a start that has failed may suggest that the data is damaged, and then a rebuild follows. */

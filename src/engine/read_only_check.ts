@@ -3,31 +3,27 @@
  *
  * @module
  */
+import { assessVerdict } from "../classify/assess.ts";
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
-import { withLacking } from "../classify/missing_needs.ts";
+import { withLacking, withMore } from "../classify/missing_needs.ts";
 import { tasksBeside } from "../classify/tasks.ts";
+import type { Verdict } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { Notice } from "../model/node.ts";
-import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
+import { memberOn, type Memory, type Observation, stepContext, voters } from "../model/observation.ts";
 import type { CheckResult } from "../model/plan.ts";
 import { flappingNotices, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
-import { needsComparison } from "../rules/s27_diverged.ts";
-import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { backupsForbid, backupStatusOf } from "./facts/backups_check.ts";
+import { inRunOrder } from "../rules/s18_snapshot.ts";
+import { backupStatusOf } from "./facts/backups_check.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
-import {
-  checkNetwork,
-  compareData,
-  isInDoubt,
-  together,
-  withIdentity,
-} from "./facts/data_and_network_checks.ts";
-import { lackingNodes, withAllMissing } from "./facts/join_needs.ts";
-import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
+import { checkNetwork } from "./facts/data_and_network_checks.ts";
+import { withAllMissing } from "./facts/join_needs.ts";
+import { inspectChange } from "./inspections.ts";
 import type { ServiceRun } from "./outside.ts";
+import { ReadOnlyInspector } from "./read_only_inspector.ts";
 import { readReturns } from "./shared_returns.ts";
-import { FailedPreflights } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
@@ -35,7 +31,7 @@ import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
 
-/** What classify is asked. */
+/** The input of `classify` and `assess`. `patient`: a condition that may pass is still worth a wait. */
 export const inputOf = (
   { service, target, outside, request }: ServiceRun,
   seen: Observation,
@@ -57,17 +53,6 @@ export const inputOf = (
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
-  const result = await checkService(run), backups = await backupStatusOf(run, result.verdict);
-  if (backups === undefined) return result;
-  const problems = backups.problems.map((r): Notice => ({
-    code: "backup",
-    text: `${r.evidence}. ${r.unblock}`,
-  }));
-  const notices = [...result.seen.notices ?? [], ...problems];
-  return { ...result, seen: { ...result.seen, backups, notices } };
-}
-
-async function checkService(run: ServiceRun): Promise<CheckResult> {
   const view = viewOf(run);
   const [checked, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   // Restarts the counts of downtime that `apply` would restart.
@@ -75,70 +60,98 @@ async function checkService(run: ServiceRun): Promise<CheckResult> {
     ? { memory: stored, warnings: [] }
     : await readReturns(run, checked, stored, stored);
   const wallMs = run.outside.clock.wall();
-  const spared = withSpares(inputOf(run, checked, memory, false));
-  const first = classify(spared.input);
-  const change = first.kind === "change" ? first.change : undefined;
-  const joiners = change === undefined ? [] : joinersOf(change);
-  const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change, checked));
-  const joining = { ...run, target: spared.input.target };
-  const [lacking, data, network] = await Promise.all([
-    lackingNodes(joining, checked),
-    comparing ? compareData(run, view, checked).then(withIdentity) : {},
-    checked.state === "held" || joiners.length > 0
-      ? checkNetwork(joining, checked, joiners, false)
-      : undefined,
-  ]);
-  const context = { seen: checked, desired: spared.input.target.desired, backup: false, joinTimeoutMs: 0 };
-  const isEarly = change !== undefined && network?.refusal !== undefined &&
-    mayOpenPorts(stepsFor(run.service, run.target, change, context));
-  const refusal = isEarly ? undefined : network?.refusal;
-  const warning =
-    `${network?.refusal?.evidence}. \`apply\` checks this again after the steps of your playbook`;
-  const found = together(
-    together(data, network ?? {}),
-    isEarly ? { notices: [{ code: "network", text: warning }] } : {},
-  );
-  const seen = Object.keys(found).length === 0 ? checked : view.include(found);
-  const unable = new FailedPreflights();
-  if (change !== undefined && refusal !== undefined) {
-    unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
-  }
-  const backedUp = change && await backupsForbid(run, change, checked);
-  if (change !== undefined && backedUp !== undefined) unable.refuse(change, "", backedUp);
-  const tested = change && await testSettings(run, change, checked);
-  if (change !== undefined && tested?.refusal !== undefined) {
-    refuseWherever(unable, run, change, tested.refusal);
-  }
-  const input = inputOf(run, seen, memory, false);
-  const { input: final, notices: ofSpares, explained } = withSpares(
-    { ...input, judge: withLacking(unable.judge(input.judge), lacking) },
-  );
-  const usual = classify(final), cut = await withCutOffMembers(joining, final.seen, usual);
-  const verdict = explained(cut === undefined ? usual : classify({ ...final, seen: cut }));
-  const notices = [
-    ...Object.values(seen.nodes).flatMap(({ node, hold }) =>
-      hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) } as const]
-    ),
-    ...flappingNotices(final),
-    ...changedSettingsNotices(memory, seen, wallMs),
-    ...tested?.warning === undefined ? [] : [{ code: "tool", text: tested.warning } as const],
-    ...ofSpares,
-    ...warnings.map((text) => ({ code: "spare", text } as const)),
-    ...zoneNotices(final.target, seen),
+
+  const inspector = new ReadOnlyInspector(view, memory, checked);
+  const inspected = await classifyAndInspect(run, inspector);
+  const { input, verdict, spareNotices } = await withFullAdvice(run, inspector, inspected);
+  const backups = await backupStatusOf(run, verdict);
+  const notices: readonly Notice[] = [
+    ...maintenanceNotices(input.seen),
+    ...flappingNotices(input),
+    ...changedSettingsNotices(memory, input.seen, wallMs),
+    ...inspector.notices,
+    ...spareNotices,
+    ...warnings.map((text): Notice => ({ code: "spare", text })),
+    ...zoneNotices(input.target, input.seen),
+    ...input.seen.notices ?? [],
+    ...(backups?.problems ?? []).map(({ evidence, unblock }): Notice => ({
+      code: "backup",
+      text: `${evidence}. ${unblock}`,
+    })),
   ];
-  const shown = withFlapping({ ...final, seen: cut?.blocked ? { ...seen, blocked: cut.blocked } : seen });
+  const additions = { ...notices.length > 0 && { notices }, ...backups && { backups } };
+  const { lacking, network } = inspector;
   return {
-    seen: notices.length === 0 ? shown : { ...shown, notices: [...notices, ...seen.notices ?? []] },
+    seen: { ...withFlapping(input), ...additions },
     memory,
     wallMs,
+    target: input.target,
+    verdict,
+    assessment: assessVerdict({ ...input, seen: { ...input.seen, ...additions } }, verdict),
     ...network?.tested && { testedPaths: network.tested },
-    target: final.target,
     ...Object.keys(lacking).length > 0 && { lacking },
-    verdict: verdict.kind === "refused"
-      ? { ...verdict, refusals: await withAllMissing(joining, seen, verdict.refusals, lacking) }
-      : verdict,
   };
 }
+
+interface Classified {
+  /** Its target has spares in the place of the members that they replace. */
+  readonly input: Input;
+  readonly verdict: Verdict;
+  readonly spareNotices: readonly Notice[];
+}
+
+/** Classifies the service with all that the inspector has found so far. */
+function classifyWith(run: ServiceRun, inspector: ReadOnlyInspector, seen = inspector.seen): Classified {
+  const judge = withLacking(inspector.unable.judge(run.service), inspector.lacking);
+  const { input, notices, explained } = withSpares({ ...inputOf(run, seen, inspector.memory, false), judge });
+  return { input, verdict: explained(classify(input)), spareNotices: notices };
+}
+
+/** Does what `apply` does before its first step: if a change fails an inspection, the next possible change is inspected. */
+async function classifyAndInspect(configured: ServiceRun, inspector: ReadOnlyInspector): Promise<Classified> {
+  const first = classifyWith(configured, inspector);
+  const likelyChange = first.verdict.kind === "change" ? first.verdict.change : undefined;
+  await inspector.survey({ ...configured, target: first.input.target }, likelyChange);
+
+  const inspected = new Set<string>();
+  while (true) {
+    const classified = classifyWith(configured, inspector);
+    const { verdict, input: { target, seen } } = classified;
+    if (verdict.kind !== "change" || inspected.has(tryKey(verdict.change))) return classified;
+    const { change } = verdict;
+    inspected.add(tryKey(change));
+    const run = { ...configured, target };
+    const listedSteps = stepsFor(run.service, target, change, stepContext(target, seen));
+    const steps = inRunOrder(listedSteps, change, seen);
+    const result = await inspectChange({ run, change, seen, listedSteps, steps }, inspector);
+    if (result.kind === "passed") return classified;
+    if (result.kind === "refused") {
+      return { ...classified, verdict: { kind: "refused", refusals: [result.refusal] } };
+    }
+  }
+}
+
+/** Makes the further tests that complete the advice of a refusal, so that an operator can fix everything at once. */
+async function withFullAdvice(
+  configured: ServiceRun,
+  inspector: ReadOnlyInspector,
+  classified: Classified,
+): Promise<Classified> {
+  const run = { ...configured, target: classified.input.target };
+  const { seen, lacking, network } = inspector;
+  const withBlockedPaths = await withCutOffMembers(run, seen, classified.verdict);
+  const revised = withBlockedPaths ? classifyWith(configured, inspector, withBlockedPaths) : classified;
+  if (revised.verdict.kind !== "refused") return revised;
+  const refusals = await withAllMissing(run, seen, revised.verdict.refusals, lacking);
+  // The inspections stop at an unmet need, but the survey has already tested the network of that node.
+  const blocked = Object.keys(lacking).length > 0 && network?.refusal ? [network.refusal] : [];
+  return { ...revised, verdict: { kind: "refused", refusals: withMore(refusals, blocked) } };
+}
+
+const maintenanceNotices = ({ nodes }: Observation): readonly Notice[] =>
+  Object.values(nodes).flatMap(({ node, hold }) =>
+    hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) }]
+  );
 
 /** One check of all nodes, and the blocked paths between the voters and the desired nodes that have not joined yet. */
 export async function lookAtHosts(

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
 import { eachOf, type Refusal } from "../model/refusal.ts";
@@ -12,6 +13,9 @@ import type { End } from "./run_lock.ts";
 import { whyStopped } from "./steps/step_context.ts";
 
 export type Ending = Omit<End, "changed">;
+
+/** What the loop does next: it checks the nodes again, or it ends. */
+export type Next = "checkAgain" | Ending;
 
 /** Changes that need no quorum and take their own locks, such as those of certificates. They come before any other. */
 export interface Preparation {
@@ -27,6 +31,8 @@ export class RunEnd {
   hasActed = false;
   /** By the newest check, the quorum is lost. Then the run ends with that outcome, whatever else has stopped it. */
   outage: Refusal | undefined;
+  /** The refusals or the lost quorum that the run has reported as its end. */
+  verdict: Verdict | undefined;
 
   constructor(
     readonly clock: ServiceRun["outside"]["clock"],
@@ -62,7 +68,10 @@ export class RunEnd {
       evidence: `${refusal.evidence}; ${cause.evidence}`,
       unblock: `${cause.unblock}. Otherwise: ${refusal.unblock}`,
     };
-    this.emit({ event: "quorumLost", refusal: { ...refusal, ...explained } });
+    const reported: Refusal = { ...refusal, ...explained };
+    const lost = refusal.reason?.kind === "quorumLost" ? refusal.reason.missing : [];
+    this.verdict = { kind: "quorumLost", lost, refusal: reported };
+    this.emit({ event: "quorumLost", refusal: reported });
     return { outcome: "quorumLost", why: refusal.evidence };
   }
 
@@ -71,7 +80,9 @@ export class RunEnd {
     if (this.outage !== undefined) return await this.quorumLost(refusals[0] ?? this.outage);
     const other = await this.#takenOver();
     if (other !== undefined) return other;
-    this.emit({ event: "refused", refusals: [...this.preparation?.refusals ?? [], ...refusals] });
+    const reported = [...this.preparation?.refusals ?? [], ...refusals];
+    this.verdict = { kind: "refused", refusals: reported };
+    this.emit({ event: "refused", refusals: reported });
     return { outcome: this.hasActed ? "unfinished" : "refused", why: refusals[0]?.evidence ?? "" };
   }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, Outcome } from "../model/event.ts";
+import { ASSESSED, type Assessed, type Happening, type Outcome } from "../model/event.ts";
 import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
 import { StateError } from "../state/state_error.ts";
@@ -17,6 +17,7 @@ export interface Applied {
 /** What a run came to. */
 export interface End extends Applied {
   readonly why?: string;
+  readonly assessed?: Assessed | undefined;
 }
 
 /** What a run that has begun holds. */
@@ -36,9 +37,16 @@ export async function begin(
   work: (held: Held) => Promise<End>,
 ): Promise<Applied> {
   const began = outside.clock.now();
-  const end = ({ outcome, changed, why }: End): Applied => {
+  const end = ({ outcome, changed, why, assessed }: End): Applied => {
     const ms = outside.clock.now() - began;
-    emit({ event: "runEnded", outcome, changed, ms, ...(why === undefined ? {} : { why }) });
+    emit({
+      event: "runEnded",
+      outcome,
+      changed,
+      ms,
+      ...why !== undefined && { why },
+      ...assessed && { [ASSESSED]: assessed },
+    });
     return { outcome, changed };
   };
   const yielded = (holder: string): Applied => {

@@ -10,10 +10,11 @@ import { isExclusive, type Request } from "../model/request.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { Findings } from "./facts/findings.ts";
 import { type View, viewOf } from "./facts/view.ts";
+import { GracePeriod } from "./grace_period.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
 import { RemovalWindow } from "./removal_window.ts";
-import { type Ending, type Preparation, RunEnd } from "./run_end.ts";
+import { type Next, type Preparation, RunEnd } from "./run_end.ts";
 import type { Held } from "./run_lock.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { FailedPreflights } from "./steps/failed_preflight.ts";
@@ -31,6 +32,9 @@ export class RunState {
   changed = 0;
   /** S18: the steps of a snapshot that the joins after a recovery have not taken yet. */
   owedSnapshot: readonly Step[] = [];
+  /** The nodes whose members this run has started, after which the quorum did not return. */
+  startedWithoutQuorum: readonly string[] | undefined;
+  readonly grace: GracePeriod;
   readonly emit: (h: Happening) => void;
   readonly locks: Locks;
   readonly end: RunEnd;
@@ -48,7 +52,8 @@ export class RunState {
     stop: AbortSignal,
     readonly preparation?: Preparation,
   ) {
-    const { target: { policy }, outside: { clock, store } } = this.run = configured;
+    const { target: { policy }, outside: { clock, store } } = configured;
+    this.run = configured;
     this.request = configured.request;
     this.emit = (h) => {
       // An operator's request is refused without a quorum, and keeps the exit code of a refusal.
@@ -61,8 +66,9 @@ export class RunState {
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
     this.stored = new RunMemory(store, unwritten);
     this.window = new RemovalWindow(policy, clock.wall());
+    this.grace = new GracePeriod(clock, policy);
     this.view = viewOf(configured);
-    this.findings = new Findings(this.view, this.unable, emit, this.stored);
+    this.findings = new Findings(this.view, emit, this.stored);
   }
 
   get execution(): Execution {
@@ -78,8 +84,8 @@ export class RunState {
     this.#isLocked = false;
   }
 
-  /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
-  async lock(seen: Observation, only?: readonly string[]): Promise<Ending | "locked" | undefined> {
+  /** Locks a majority of the nodes, or `only` these. A change may begin only if the result is "locked". */
+  async lock(seen: Observation, only?: readonly string[]): Promise<"locked" | Next> {
     const unwritten = await this.stored.obstacle();
     if (unwritten !== undefined) return this.end.refused([cannotRecord(unwritten)]);
     if (this.locks.narrowTo(only)) this.#isLocked = false;
@@ -93,7 +99,7 @@ export class RunState {
     const isQuiet = this.locks.quietSince(seen);
     if (!isQuiet) this.view.forget();
     const isCurrent = isQuiet && seen.state === "held" && this.run.outside.clock.now() - seen.at <= OLD_MS;
-    return isCurrent ? "locked" : undefined;
+    return isCurrent ? "locked" : "checkAgain";
   }
 
   /** The next change takes all locks again, like a new run. */

@@ -1,18 +1,17 @@
 /**
- * All that the loop does for spares: it decides which nodes are desired, counts downtimes, and prepares a replacement
- * while it waits.
+ * What the loop does for spares: it counts how long members are down, and prepares their replacement meanwhile.
  *
  * @module
  */
-import { classify } from "../classify/classify.ts";
+
 import type { Input } from "../classify/input.ts";
-import type { Change, Verdict } from "../model/change.ts";
+import type { Change } from "../model/change.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { isReusable, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import { upcomingProvision, upcomingReplacement, withSpares } from "../classify/spares/desired.ts";
 import { afterPreparation, nextDue } from "../classify/spares/downtime.ts";
-import type { Ending } from "./run_end.ts";
+import type { Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { shareReturns } from "./shared_returns.ts";
 import { runChange } from "./steps/change.ts";
@@ -29,13 +28,6 @@ export class Spares {
   #hasSnapshot = false;
 
   constructor(readonly state: RunState) {}
-
-  /** The verdict, with spares in the place of the members that they replace. */
-  classify(configured: Input): Verdict {
-    const { input, explained } = withSpares(configured);
-    this.state.aimAt(input.target);
-    return explained(classify(input));
-  }
 
   /** `inputOf` is called only for a service with spares. */
   async countDowntimes(inputOf: () => Input): Promise<void> {
@@ -67,40 +59,41 @@ export class Spares {
     return isDue;
   }
 
-  /** Provisions the spare for a replacement that will soon be due, with `make`. The result is that of `snapshotEarly`. */
-  async provisionEarly(
+  /** Uses the wait for `policy.replaceAfter` to provision the spare, and then to take the snapshot. */
+  async prepareReplacement(
     input: Input,
-    make: (change: Change) => Promise<Ending | undefined>,
-  ): Promise<Ending | boolean> {
+    makeChange: (change: Change) => Promise<Next>,
+  ): Promise<Next | "nothingDue"> {
     const { stored, end, configured: { target } } = this.state;
-    const change = input.judge.provision === undefined || end.isDue() ? undefined : upcomingProvision(input);
-    if (change === undefined) return false;
-    const ended = await make(change);
+    if (end.isDue()) return "nothingDue";
+    const provision = input.judge.provision === undefined ? undefined : upcomingProvision(input);
+    if (provision === undefined) return await this.#takeSnapshot(input);
+    const next = await makeChange(provision);
     await stored.write(afterPreparation(stored.now, end.clock.wall(), target.policy));
-    return ended ?? true;
+    return next;
   }
 
-  /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
-  async snapshotEarly(inputOf: () => Input): Promise<Ending | boolean> {
-    const { state } = this, { run, stored } = state, { service, target, outside } = run;
-    if (this.#hasSnapshot || state.end.isDue()) return false;
-    const input = inputOf(), { seen } = input, change = upcomingReplacement(input);
-    if (change === undefined) return false;
-    const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
+  /** S18: takes the snapshot for a replacement that will soon be due, at most once in a run. */
+  async #takeSnapshot(input: Input): Promise<Next | "nothingDue"> {
+    const { state } = this, { run, stored } = state, { service, target, outside } = run, { seen } = input;
+    const change = this.#hasSnapshot ? undefined : upcomingReplacement(input);
+    if (change === undefined) return "nothingDue";
+    const desired = target.desired.map((node) => node.name === change.member.node ? change.node : node);
     const backup = target.policy.backup !== false;
     const steps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs: 0 });
     const snapshot = snapshotStepsIn(steps);
-    if (snapshot.length === 0 || await reusedSnapshot(state, change, steps)) return false;
+    if (snapshot.length === 0 || await reusedSnapshot(state, change, steps)) return "nothingDue";
+
     const locked = await state.lock(seen);
-    if (locked !== "locked") return locked ?? true;
+    if (locked !== "locked") return locked;
     this.#hasSnapshot = true;
-    if ((await state.findings.compare(run, seen)).divergence !== undefined) return true;
+    if ((await state.findings.compare(run, seen)).divergence !== undefined) return "checkAgain";
     const subject = `snapshot before replacing ${change.member.node ?? change.member.id}`;
     const end = await runChange(state.execution, { case: "task", subject }, snapshot);
     await stored.write(afterPreparation(stored.now, outside.clock.wall(), target.policy));
     state.view.invalidate();
     // After any other end, the replacement takes its own snapshot.
-    return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : true;
+    return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : "checkAgain";
   }
 }
 

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { Assessment } from "./assessment.ts";
+import type { Observation, Target } from "./observation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { eachOf, type Refusal, withPreconditions } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
@@ -15,6 +17,18 @@ export type Event = {
   readonly run: string;
   readonly service: string;
 } & Happening;
+
+/** The state in which a run has left its service. */
+export interface Assessed {
+  readonly seen: Observation;
+  /** Has the spares that stand in for members. */
+  readonly target: Target;
+  /** Its verdict has the refusals with which the run ended. */
+  readonly assessment: Assessment;
+}
+
+/** The key of `Assessed` in an event. It is a symbol, so that neither the journal nor any other JSON contains the nodes' facts. */
+export const ASSESSED: unique symbol = Symbol("assessed");
 
 export interface StepName {
   readonly id: string;
@@ -110,6 +124,8 @@ export type Happening =
     readonly why?: string;
     /** About the members that the run leaves unhealthy, and the node of a failed step. Left out: none. */
     readonly diagnoses?: readonly Diagnosis[];
+    /** Left out in the journal, and if the run ended before it classified the service. */
+    readonly [ASSESSED]?: Assessed;
   };
 
 /** The event as programs read it: each refusal has its preconditions written out. */

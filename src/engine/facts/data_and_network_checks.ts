@@ -117,7 +117,7 @@ const isCompared = (id: string, all: Fingerprints): boolean =>
   );
 
 /** What the network means for the voters, and for the nodes that are about to join. */
-interface NetworkFindings extends Inspection {
+export interface NetworkFindings extends Inspection {
   /** The blocked paths of the joiners too; `blocked` has only those between voters. */
   readonly all?: readonly BlockedPath[];
   /** Why the joiners must not get a vote. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Change, disturbs } from "../../model/change.ts";
+import { disturbs } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
@@ -13,7 +13,8 @@ import { isFirstLatch, needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { RunMemory } from "../run_memory.ts";
 import { afterComparison } from "../stored_memory.ts";
-import type { FailedPreflights } from "../steps/failed_preflight.ts";
+import { stopsVoter } from "../../rules/s28_network.ts";
+import type { Candidate, DataAndNetworkResult } from "../inspections.ts";
 import { checkNetwork, compareData, coverageOf, together, withIdentity } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
@@ -28,7 +29,6 @@ export class Findings {
 
   constructor(
     readonly view: View,
-    readonly unable: FailedPreflights,
     readonly emit: (h: Happening) => void,
     readonly stored: RunMemory,
   ) {}
@@ -49,15 +49,14 @@ export class Findings {
     return this.#include(found);
   }
 
-  /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
+  /** Compares the data and tests the network, if the change depends on that and no earlier result applies. */
   async inspect(
-    run: ServiceRun,
-    change: Change,
-    seen: Observation,
+    { run, change, seen, steps }: Candidate,
     joiners: readonly HostNode[],
-    beforeStop: boolean,
-  ): Promise<boolean> {
-    const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(run, seen)];
+  ): Promise<DataAndNetworkResult> {
+    const beforeStop = steps.some(({ effect }) => stopsVoter(seen, effect));
+    const joining = joiners.map((node) => node.name).join();
+    const voting = coverageOf(run, seen);
     const key = `${joining} ${voting} ${beforeStop}`;
     const comparing = needsComparison(change, seen) && this.#data !== voting &&
       !(isFirstLatch(change, seen) && this.#equal === voting);
@@ -71,10 +70,9 @@ export class Findings {
       this.#network = key;
       if (beforeStop) this.#unprovenPaths = network.unprovenPaths;
       this.#include(network);
-      if (network.refusal !== undefined) this.unable.refuse(change, joining, network.refusal);
     }
-    return (compared?.divergence ?? network?.blocked ?? network?.unprovenPaths ?? network?.refusal) !==
-      undefined;
+    const finding = compared?.divergence ?? network?.blocked ?? network?.unprovenPaths;
+    return { refusal: network?.refusal, hasNewFindings: finding !== undefined };
   }
 
   /** A change has made all findings obsolete. */

@@ -1,0 +1,52 @@
+/**
+ * The time for which the loop waits out a condition that may pass, such as an election. After it, the condition is a refusal.
+ *
+ * @module
+ */
+import type { Policy } from "../model/observation.ts";
+import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
+import { pollPause } from "./facts/poll_pause.ts";
+import type { Clock } from "./outside.ts";
+
+const SHORTEST_MS = 15_000;
+const POLL_MS = 300;
+
+export class GracePeriod {
+  readonly #lengthMs: number;
+  /** Undefined until the loop first waits. */
+  #startedAt: number | undefined;
+
+  constructor(readonly clock: Clock, { stabilizeMs, deadlineMs }: Policy) {
+    // It ends early enough for the same run to act on the result.
+    this.#lengthMs = Math.min(Math.max(2 * stabilizeMs, SHORTEST_MS), deadlineMs / 2);
+  }
+
+  get isOver(): boolean {
+    return this.#hasLasted(this.#lengthMs);
+  }
+
+  /** The wait is still so short that a missing quorum may be an election. */
+  get mayBeElection(): boolean {
+    return !this.#hasLasted(ELECTION_GRACE_MS);
+  }
+
+  /** Returns the pause before the next check. The first call starts the period. */
+  nextPauseMs(): number {
+    const now = this.clock.now();
+    this.#startedAt ??= now;
+    const waitedMs = now - this.#startedAt;
+    return Math.min(pollPause(waitedMs, POLL_MS), Math.max(POLL_MS, this.#lengthMs - waitedMs));
+  }
+
+  reset(): void {
+    this.#startedAt = undefined;
+  }
+
+  expire(): void {
+    this.#startedAt = -Infinity;
+  }
+
+  #hasLasted(ms: number): boolean {
+    return this.#startedAt !== undefined && this.clock.now() - this.#startedAt >= ms;
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * The inspections that a change must pass before its first step. They are too expensive for every check of the nodes, so they
+ * are made only for the change that is next. `apply` and the read-only check both use this list.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { Step } from "../playbook/dsl/step.ts";
+import { badOrder } from "../rules/order.ts";
+import { joinsTooEarly } from "../rules/s27_diverged.ts";
+import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
+import { backupsForbid } from "./facts/backups_check.ts";
+import { unfound } from "./facts/dns_check.ts";
+import { afterOwnSteps } from "./facts/join_needs.ts";
+import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
+import type { ServiceRun } from "./outside.ts";
+import type { FailedPreflights } from "./steps/failed_preflight.ts";
+
+/** The change that is next, and the state in which it was chosen. */
+export interface Candidate {
+  readonly run: ServiceRun;
+  readonly change: Change;
+  readonly seen: Observation;
+  /** The steps in the order of the playbook. */
+  readonly listedSteps: readonly Step[];
+  /** The steps in the order in which they run (S18). */
+  readonly steps: readonly Step[];
+}
+
+export interface DataAndNetworkResult {
+  /** Why the joining nodes must not get a vote. */
+  readonly refusal?: Refusal | undefined;
+  /** The observation now has a finding, such as diverged data, that the rules have not judged yet. */
+  readonly hasNewFindings: boolean;
+}
+
+/** What differs between the callers: each reuses other results, and only `apply` may open test ports on a node. */
+export interface Inspector {
+  /** Collects the excluded changes, so that the next classification chooses another one. */
+  readonly unable: FailedPreflights;
+  warn(text: string): void;
+  testNeeds(candidate: Candidate): Promise<Refusal | undefined>;
+  testDataAndNetwork(candidate: Candidate, joiners: readonly HostNode[]): Promise<DataAndNetworkResult>;
+}
+
+export type InspectionResult =
+  | { readonly kind: "passed" }
+  /** The change is excluded, or the observation has new findings. Another change may be possible. */
+  | { readonly kind: "classifyAgain"; readonly unmetNeeds?: Refusal }
+  /** No other change may take its place. */
+  | { readonly kind: "refused"; readonly refusal: Refusal };
+
+type Inspect = (candidate: Candidate, inspector: Inspector) => InspectionResult | Promise<InspectionResult>;
+
+const INSPECTIONS: readonly Inspect[] = [
+  inspectStepOrder,
+  inspectBackups,
+  inspectAddresses,
+  inspectNeeds,
+  inspectSettings,
+  inspectDataAndNetwork,
+];
+
+const PASSED: InspectionResult = { kind: "passed" };
+const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
+
+/** Makes the inspections in their order, and stops at the first that the change does not pass. */
+export async function inspectChange(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+  for (const inspect of INSPECTIONS) {
+    const result = await inspect(candidate, inspector);
+    if (result.kind !== "passed") return result;
+  }
+  return PASSED;
+}
+
+function inspectStepOrder({ run, seen, listedSteps, steps }: Candidate): InspectionResult {
+  const needsSnapshot = run.target.policy.backup !== false && seen.state === "held";
+  const effects = steps.map((step) => step.effect);
+  const refusal = badOrder(listedSteps, needsSnapshot) ?? joinsTooEarly(seen, effects);
+  return refusal === undefined ? PASSED : { kind: "refused", refusal };
+}
+
+/** S1: a backup proves that a cluster has existed, so an empty one must not be created in its place. */
+async function inspectBackups({ run, change, seen }: Candidate): Promise<InspectionResult> {
+  const refusal = await backupsForbid(run, change, seen);
+  return refusal === undefined ? PASSED : { kind: "refused", refusal };
+}
+
+/** S12: the other hosts must be able to resolve the address of a member. */
+async function inspectAddresses(
+  { run, change, seen }: Candidate,
+  { unable }: Inspector,
+): Promise<InspectionResult> {
+  const refusal = await unfound(run, change, seen);
+  if (refusal === undefined) return PASSED;
+  return unable.note(change, refusal) ? CLASSIFY_AGAIN : { kind: "refused", refusal };
+}
+
+/** S12: a joining node must have all that it needs. If the operator's own steps may supply that, the test follows them. */
+async function inspectNeeds(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+  if (afterOwnSteps(candidate.steps) !== undefined) return PASSED;
+  const refusal = await inspector.testNeeds(candidate);
+  if (refusal === undefined) return PASSED;
+  if (!inspector.unable.note(candidate.change, refusal)) return { kind: "refused", refusal };
+  return { kind: "classifyAgain", unmetNeeds: refusal };
+}
+
+/** S12: the service must accept the settings that the change writes. */
+async function inspectSettings(
+  { run, change, seen }: Candidate,
+  inspector: Inspector,
+): Promise<InspectionResult> {
+  const { refusal, warning } = await testSettings(run, change, seen);
+  if (refusal !== undefined) {
+    refuseWherever(inspector.unable, run, change, refusal);
+    return CLASSIFY_AGAIN;
+  }
+  if (warning !== undefined) inspector.warn(warning);
+  return PASSED;
+}
+
+/** S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. */
+async function inspectDataAndNetwork(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+  const { change, steps } = candidate;
+  const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
+  const { refusal, hasNewFindings } = await inspector.testDataAndNetwork(candidate, joiners);
+  if (refusal === undefined) return hasNewFindings ? CLASSIFY_AGAIN : PASSED;
+  inspector.unable.refuse(change, joiners.map((node) => node.name).join(), refusal);
+  return CLASSIFY_AGAIN;
+}
+
+/** S28: the operator's own steps may open the ports of a joining node, so its network is tested after them. */
+export const checksNetworkLate = (change: Change, steps: readonly Step[]): boolean =>
+  joinersOf(change).length > 0 && mayOpenPorts(steps);

@@ -1,0 +1,107 @@
+/**
+ * The first half of each round of the loop: checks the nodes, updates the stored memory, and classifies the result.
+ *
+ * @module
+ */
+import { assessVerdict } from "../classify/assess.ts";
+import { classify } from "../classify/classify.ts";
+import type { Input } from "../classify/input.ts";
+import { outageOf } from "../classify/outage.ts";
+import { withSpares } from "../classify/spares/desired.ts";
+import { countStalls } from "../classify/stalled.ts";
+import type { Verdict } from "../model/change.ts";
+import type { Assessed } from "../model/event.ts";
+import type { Observation } from "../model/observation.ts";
+import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
+import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
+import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
+import { isInDoubt } from "./facts/data_and_network_checks.ts";
+import { observedEvent } from "./facts/observed_event.ts";
+import { inputOf } from "./read_only_check.ts";
+import type { RunState } from "./run_state.ts";
+import type { Spares } from "./spares.ts";
+import { remember } from "./stored_memory.ts";
+
+export class Observer {
+  #lastClassified: { readonly input: Input; readonly verdict: Verdict } | undefined;
+
+  constructor(readonly state: RunState, readonly spares: Spares) {}
+
+  /** Checks the nodes, and records and reports the result. */
+  async observe(): Promise<Observation> {
+    const { state } = this;
+    const { clock } = state.end;
+    const startedAt = clock.now();
+    let seen = await this.#checkNodes();
+    if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
+    const wallMs = clock.wall();
+    await this.#updateMemory(seen, wallMs);
+    state.window.open(seen, state.stored.now, clock.wall());
+    this.#report(seen, wallMs, clock.now() - startedAt);
+    return seen;
+  }
+
+  /** Returns the verdict, with spares in the place of the members that they replace. The run then aims at those nodes. */
+  classify(seen: Observation): Verdict {
+    const { input, explained } = withSpares(this.inputFor(seen));
+    this.state.aimAt(input.target);
+    const verdict = explained(classify(input));
+    this.#lastClassified = { input, verdict };
+    return verdict;
+  }
+
+  /** The observation, with all that this run has learned besides. */
+  inputFor(seen: Observation): Input {
+    const { configured, stored, window, unable, request, grace, startedWithoutQuorum } = this.state;
+    const input = inputOf(configured, seen, stored.now, !grace.isOver, window.removals);
+    return { ...input, judge: unable.judge(input.judge), startedInVain: startedWithoutQuorum, request };
+  }
+
+  /** Assesses the state in which the run ends, without another check. Undefined if the run has classified nothing. */
+  assessEnd(): Assessed | undefined {
+    if (this.#lastClassified === undefined) return undefined;
+    const { input, verdict } = this.#lastClassified;
+    const { view, stored, end } = this.state;
+    // If the run ends within a change, its steps have seen a newer state than the classification.
+    const newest = verdict.kind === "change" ? view.newest : input.seen;
+    const final: Input = { ...input, seen: newest, memory: stored.now };
+    const assessment = assessVerdict(final, end.verdict ?? verdict);
+    return { seen: withFlapping(final), target: input.target, assessment };
+  }
+
+  /**
+   * A silent host delays neither a change that is due without it, nor the end of a steady run. Any other verdict, and any
+   * reported problem, may come from its silence alone. In those cases, the check waits for the host.
+   */
+  async #checkNodes(): Promise<Observation> {
+    const { view } = this.state;
+    while (true) {
+      const partial = await view.observe(true);
+      const { kind } = this.classify(partial);
+      if (kind === "change" || (kind === "steady" && standing(partial).length === 0)) return partial;
+      const isSpareDue = await this.spares.isDueDuringTimeout(() => this.inputFor(partial));
+      if (!isSpareDue) return await view.awaited(kind !== "wait") ?? partial;
+      view.invalidate();
+    }
+  }
+
+  async #updateMemory(seen: Observation, wallMs: number): Promise<void> {
+    const { stored, changed, run: { target } } = this.state;
+    // A cluster that may belong to another service must not be remembered as this one's.
+    const isOwnCluster = seen.conflicts.length === 0 && serviceOfAnother(target, seen).length === 0;
+    const remembered = isOwnCluster ? remember(stored.now, seen, wallMs) : stored.now;
+    const memory = countStalls(remembered, seen, wallMs, target.policy);
+    await stored.write(countOutages({ seen, memory, target, wallMs }, changed === 0));
+    await this.spares.countDowntimes(() => this.inputFor(seen));
+  }
+
+  #report(seen: Observation, wallMs: number, durationMs: number): void {
+    const verdict = this.classify(seen);
+    const { grace, stored, emit, run: { outside, target } } = this.state;
+    const outage = verdict.kind === "wait" && grace.mayBeElection ? undefined : outageOf(seen, verdict);
+    outside.onObserved?.(seen);
+    outside.onChecked?.(seen, outage);
+    const shown = withFlapping({ seen, memory: stored.now, target, wallMs });
+    emit(observedEvent(shown, verdict.kind, durationMs, outage));
+  }
+}

@@ -1,33 +1,96 @@
 /**
- * Asks all rules about one change.
+ * Evaluates the list of rules (`src/rules/rules.ts`). No other module reads that list.
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import { distinct, type Objection } from "../model/refusal.ts";
-import { forbidsChange } from "../rules/changes.ts";
-import { noRoomFor } from "../rules/node_fit.ts";
-import { revertedTwice } from "../rules/reverted_settings.ts";
-import { restartPreflightRefusal } from "../rules/s12_restart_preflight.ts";
-import { afterUndeclaredEffect } from "../rules/s13_undeclared_effect.ts";
-import { readOnly } from "../rules/s23_paused.ts";
-import type { Input } from "./input.ts";
-import { asRestart } from "./tasks.ts";
+import { type Change, subjectOf } from "../model/change.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { allObjections, distinct, eachOf, type Objection, type Refusal } from "../model/refusal.ts";
+import { unlessAccepted } from "../rules/accepted_risks.ts";
+import type { ChangePath, ChangeRule, RuleInput, RuleScope } from "../rules/rule.ts";
+import { rules } from "../rules/rules.ts";
+
+/** Why the cluster that the nodes show may not be this service. */
+export const clusterObjections = (input: RuleInput): readonly Objection[] =>
+  askAboutService("cluster", input);
+
+/** Why the operator wants no changes at all. */
+export const pauseObjections = (input: RuleInput): readonly Objection[] => askAboutService("pause", input);
+
+/** Why Quorate cannot run commands on a node. With `start`, also why no member can be started there. */
+export function nodeObjection(
+  node: Pick<HostNode, "name">,
+  facts: NodeFacts | undefined,
+  purpose?: "start",
+): Refusal | undefined {
+  return allObjections(rules.map((rule) => {
+    const isAsked = rule.about === "node" || (rule.about === "start" && purpose === "start");
+    return isAsked ? rule.check(node, facts) : undefined;
+  }));
+}
 
 /** Every objection to the safety of a change, the most important one first. */
-export function objectionsTo(i: Input, c: Change): readonly Objection[] {
-  const never = readOnly(i.target);
-  // The change is made by hand, so what else Quorate would need for it does not matter.
-  if (never !== undefined) return [never];
-  const undeclared = afterUndeclaredEffect(i, c);
-  if (undeclared !== undefined) return [undeclared];
-  const asked = c.case === "task" ? asRestart(c) : c;
-  return distinct([
-    i.judge.refused?.(c),
-    asked && i.judge.forbids(asked, i.seen),
-    forbidsChange(i.seen, c, i.judge.joinsAs),
-    "node" in c ? noRoomFor(c, i.seen.nodes[c.node?.name ?? ""]) : undefined,
-    i.request?.do === "retry" ? undefined : revertedTwice(i.judge, c, i.seen, i.memory),
-    restartPreflightRefusal(i.seen, c, i.judge, i.target.nodes, i.wallMs),
-  ]);
+export function objectionsTo(input: RuleInput, change: Change): readonly Objection[] {
+  const objections = askAboutChange("change", input, change);
+  // The node of any other change was tested when the change was chosen. A committed recovery has no choice left.
+  if (!isRecovery(change) || change.decided) return objections;
+  return distinct([...objections, nodeObjection(change.node, input.seen.nodes[change.node.name])]);
 }
+
+/** Why a safe change may not be made now. */
+export const policyObjections = (input: RuleInput, change: Change): readonly Objection[] =>
+  askAboutChange("policy", input, change);
+
+/** Asks all rules about a change outside the loop. Returns the objections of the first kind of rule that has any. */
+export function objectionsToRunning(input: RuleInput, change: Change): readonly Objection[] {
+  const onPath = { ...input, path: pathOf(input, change) };
+  const answers = [
+    clusterObjections(onPath),
+    pauseObjections(onPath),
+    objectionsTo(onPath, change),
+    policyObjections(onPath, change),
+  ];
+  return answers.find((objections) => objections.length > 0) ?? [];
+}
+
+function askAboutService(about: "cluster" | "pause", input: RuleInput): readonly Objection[] {
+  return rules.flatMap((rule) =>
+    rule.about === about && appliesOn(input.path ?? "loop", rule) ? eachOf(rule.check(input)) : []
+  );
+}
+
+function askAboutChange(about: ChangeRule["about"], input: RuleInput, change: Change): readonly Objection[] {
+  const path = pathOf(input, change);
+  const objections: Objection[] = [];
+  for (const rule of rules) {
+    if (rule.about !== about || !appliesOn(path, rule)) continue;
+    const raised = unacceptedObjections(rule, input, change);
+    objections.push(...raised);
+    if (rule.isFinal && raised.length > 0) break;
+  }
+  return distinct(objections);
+}
+
+function unacceptedObjections(
+  { check, risk }: ChangeRule,
+  input: RuleInput,
+  change: Change,
+): readonly Objection[] {
+  const objections = eachOf(check(input, change));
+  if (risk === undefined) return objections;
+  // An accepted stop is used up when that node stops.
+  const isStop = change.case === "task" || change.case === "repairConfig";
+  const about = isStop
+    ? { name: risk, step: "stop", of: change.node.name }
+    : { name: risk, step: change.case, of: subjectOf(change) };
+  return objections.flatMap((objection) => unlessAccepted(input.seen, objection, about) ?? []);
+}
+
+const isRecovery = (change: Change): change is Change & { readonly case: "recover" | "restore" } =>
+  change.case === "recover" || change.case === "restore";
+
+const pathOf = ({ path }: RuleInput, change: Change): ChangePath =>
+  path ?? (isRecovery(change) ? "recovery" : "loop");
+
+const appliesOn = (path: ChangePath, { only, except = [] }: RuleScope): boolean =>
+  (only === undefined || only.includes(path)) && !except.includes(path);

@@ -4,16 +4,23 @@
  *
  * @module
  */
+import { signals } from "../alerts/notifier.ts";
+import { recoveryRuledOut } from "../classify/recovery.ts";
+import type { Chosen, Config } from "../config/config.ts";
+import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
 import { type Proposal, proposeRecovery, type RecoveryMethod } from "../engine/recovery_proposal.ts";
-import type { ServiceRun } from "../engine/outside.ts";
-import { signals } from "../alerts/notifier.ts";
-import { isRecovery } from "../report/headline.ts";
+import { hasSigner } from "../features/certs/job.ts";
+import type { Work } from "../features/job.ts";
+import { compose, type Composed, type Composition } from "../manager/compose.ts";
+import { duration } from "../model/duration.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import type { ShownPlan } from "../report/impact.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { hasSigner } from "../features/certs/job.ts";
+import { isRecovery } from "../report/headline.ts";
+import type { ShownPlan } from "../report/impact.ts";
+import { blank } from "../report/lines.ts";
+import { planText } from "../report/plan_text.ts";
 import {
   type ChosenSnapshot,
   dataAndLoss,
@@ -22,20 +29,13 @@ import {
   statement,
 } from "../report/recovery_prompt.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
-import { blank } from "../report/lines.ts";
-import { planText } from "../report/plan_text.ts";
-import { duration } from "../model/duration.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, say, stateDir, UsageError, viaSsh } from "./cli.ts";
-import { compose, type Composed, type Composition } from "../manager/compose.ts";
-import { confirmed } from "./confirm.ts";
 import { selectServices } from "./config.ts";
+import { confirmed } from "./confirm.ts";
+import { oneNode, output, toggle } from "./flags.ts";
 import { printPlans } from "./plan_output.ts";
 import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
-import { oneNode, output, toggle } from "./flags.ts";
-import type { Chosen, Config } from "../config/config.ts";
-import type { Work } from "../features/job.ts";
-import { readOnly } from "../rules/s23_paused.ts";
 
 export type RecoveryFlags = GlobalFlags & {
   readonly output: "text" | "json" | "sh";
@@ -79,9 +79,9 @@ export async function again(
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs(), [one] = read.services;
   if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
-  const never = readOnly(run.target);
-  if (never !== undefined) {
-    say(cli, flags, refusalBlock([never]));
+  const refusal = recoveryRuledOut(run);
+  if (refusal !== undefined) {
+    say(cli, flags, refusalBlock([refusal]));
     return EXIT.refused;
   }
   const own = await prepare(run, one);

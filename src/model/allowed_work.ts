@@ -4,6 +4,7 @@
  * @module
  */
 import type { Policy } from "./observation.ts";
+import type { Refusal } from "./refusal.ts";
 import { isExclusive, type Request } from "./request.ts";
 
 export const workKinds = [
@@ -53,3 +54,7 @@ export function approvedBy(request: Request | undefined): readonly WorkKind[] {
       return [];
   }
 }
+
+/** Whether nothing is wrong except that changes wait for approval. */
+export const awaitsApproval = (refusals: readonly Refusal[]): boolean =>
+  refusals.every(({ reason }) => reason?.kind === "notAllowed");

@@ -4,15 +4,15 @@
  * @module
  */
 import type { Begins } from "../engine/recovery_proposal.ts";
-import type { FromDisk } from "../rules/recovery/s19_recover_newest_disk.ts";
-import type { Survivor } from "../rules/recovery/s19_survivors.ts";
-import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { causesIn } from "../model/causes.ts";
-import type { Observation } from "../model/observation.ts";
 import { duration } from "../model/duration.ts";
-import { hang, type Line } from "./lines.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Consequences } from "../playbook/contract/plugin.ts";
-import { droppedData, nodesAhead } from "../rules/recovery/s19_lost_writes.ts";
+import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
+import { droppedData, nodesAhead } from "../playbook/survey/lost_writes.ts";
+import type { FromDisk } from "../playbook/survey/source.ts";
+import type { Survivor } from "../playbook/survey/survivors.ts";
+import { hang, type Line } from "./lines.ts";
 
 /** The snapshot of a restore. */
 export interface ChosenSnapshot extends SnapshotSight {

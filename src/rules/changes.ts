@@ -8,12 +8,13 @@
 import type { Change } from "../model/change.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import { allObjections, eachOf, type Objection, type Refusal } from "../model/refusal.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { type Effect, movesLeaderFrom, removes } from "../playbook/dsl/effect.ts";
 import { votesByItself } from "../playbook/dsl/effect_traits.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
+import { expect, project } from "../playbook/projection.ts";
 import { forbidsEffect, unknown } from "./effects.ts";
-import { expect, project } from "./project.ts";
 import { nobodyToSpare } from "./quorum/s06_s07_quorum_margin.ts";
+import type { RuleInput } from "./rule.ts";
 import { whileDiverged } from "./s27_diverged.ts";
 
 type JoinsAs = NonNullable<Service["joinsAs"]>;
@@ -119,3 +120,7 @@ const registers = (node: string): readonly Effect[] => [{ does: "registersLearne
   node,
 }];
 const leaves = (m: { readonly id: string }): readonly Effect[] => [movesLeaderFrom(m), removes(m)];
+
+/** A joint restart may interrupt the service, so `s06_joint_restart.ts` judges it instead. */
+export const endangersQuorum = ({ seen, judge, jointly }: RuleInput, change: Change): Objection | undefined =>
+  jointly === undefined ? forbidsChange(seen, change, judge.joinsAs) : undefined;

@@ -14,26 +14,26 @@ import {
 } from "../model/observation.ts";
 import { allObjections, type Objection, type Refusal } from "../model/refusal.ts";
 import type { RiskName } from "../model/risk.ts";
-import { unlessAccepted } from "./accepted_risks.ts";
-import { during, recount } from "./project.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts, isJoint, votesByItself } from "../playbook/dsl/effect_traits.ts";
+import { during, recount } from "../playbook/projection.ts";
+import { unlessAccepted } from "./accepted_risks.ts";
+import { provisionsFencedOnly } from "./provisioning.ts";
+import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
+import { notInMaintenance } from "./quorum/s06_maintenance.ts";
+import { otherToolRuns } from "./quorum/s06_other_tool.ts";
+import { rebootPending } from "./quorum/s06_pending_reboot.ts";
+import { neverSpendSafety } from "./quorum/s06_s07_quorum_margin.ts";
+import { reliesOnUntested } from "./quorum/s06_untested_voters.ts";
+import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { stillExists } from "./s01_forget.ts";
-import { notInMaintenance } from "./quorum/s06_maintenance.ts";
-import { neverSpendSafety } from "./quorum/s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
-import { provisionsFencedOnly } from "./provisioning.ts";
 import { onlyOlder } from "./s14_prune.ts";
-import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cannotFindLeader, cutInTheWay, reliesOnUnprovenPath, stopsVoter } from "./s28_network.ts";
-import { otherToolRuns } from "./quorum/s06_other_tool.ts";
-import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
-import { reliesOnUntested } from "./quorum/s06_untested_voters.ts";
-import { rebootPending } from "./quorum/s06_pending_reboot.ts";
 
 /** The objections to an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Objection | undefined {
@@ -132,13 +132,15 @@ export const unknown = (what: never): Refusal => ({
 export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | undefined {
   const counts = (interrupts(effect) && !isJoint(effect)) || changesMembership(effect);
   if (seen.state === "held" || !counts) return undefined;
-  return {
-    rule: "S24",
-    evidence: "no member serves reads at the moment, so the effect of the next step on the quorum is unknown",
-    unblock: "nothing to do: the next run continues when the quorum is held",
-    reason: { kind: "quorumUnknown", nodes: [] },
-  };
+  return NO_VISIBLE_QUORUM;
 }
+
+export const NO_VISIBLE_QUORUM: Refusal = {
+  rule: "S24",
+  evidence: "no member serves reads at the moment, so the effect of the next step on the quorum is unknown",
+  unblock: "nothing to do: the next run continues when the quorum is held",
+  reason: { kind: "quorumUnknown", nodes: [] },
+};
 
 type Counted = Extract<Effect, { readonly node: string } | { readonly member: string }>;
 

@@ -3,13 +3,14 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
 import type { Change } from "../model/change.ts";
 import { findCause } from "../model/diagnosis.ts";
+import { holdText } from "../model/maintenance.ts";
+import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
 import { FULL_BYTES } from "../model/precondition.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
-import { holdText } from "../model/maintenance.ts";
+import type { RuleInput } from "./rule.ts";
 
 const readOnlyAdvice = (node: string): string =>
   `${findCause(node)}, and remount the disk read-write. ` +
@@ -172,15 +173,6 @@ export function heldByPerson(
 export const cannotRestart = (n: HostNode, f: NodeFacts | undefined): Refusal | undefined =>
   allObjections([unfit(n, f), full(n, f), f && heldByPerson(n, f, "masked")]);
 
-/** systemd waits for its unit to be up: it loads its data, or looks for the others. */
-export const isStarting = (f: NodeFacts): boolean => f.process === "yes" && f.unit.active === "activating";
-
-/**
- * systemd starts it again and again: each time it ends, or takes longer than its unit allows. A start of ours gives it as long
- * as `policy.joinTimeout` says, and counts its restarts from 0: so this is true once for each start that fails.
- */
-export const startsInVain = (f: NodeFacts): boolean => isStarting(f) && (f.unit.restarts ?? 0) > 0;
-
 /** The operator works on this node. Its member counts as down, which is no proof that it is dead, or that its data may go. */
 export const inMaintenance = (node: string, f: NodeFacts | undefined): Refusal | undefined =>
   f?.hold && {
@@ -190,3 +182,8 @@ export const inMaintenance = (node: string, f: NodeFacts | undefined): Refusal |
     reason: { kind: "inMaintenance", node },
     actionable: false,
   };
+
+export { isStarting, startsInVain } from "../model/member_process.ts";
+
+export const lacksRoom = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
+  "node" in change ? noRoomFor(change, seen.nodes[change.node?.name ?? ""]) : undefined;

@@ -4,20 +4,17 @@
  *
  * @module
  */
+import { backoffMs } from "../model/backoff.ts";
 import type { Case } from "../model/change.ts";
 import { namedBy } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import type { Attempts, Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { PROVISION } from "../model/request.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
+import { PROVISION } from "../model/request.ts";
 
 /** Tries the failed changes again at once. */
 export const RETRY: Remedy = quorate("apply", "--retry");
-
-/** 0, 10 s, 20 s, 40 s … at most 10 minutes between tries of the same change. */
-export const backoffMs = (tries: number): number =>
-  tries === 0 ? 0 : Math.min(10_000 * 2 ** (tries - 1), 600_000);
 
 /** After `limit` tries: 10, 20, 40, then 60 minutes. A day for work that can wait and interrupts a healthy member with each try. */
 const slowMs = (kind: Case | undefined, beyond: number): number =>
@@ -96,3 +93,5 @@ function failedText(key: string, { count }: Attempts): string {
     count === 1 ? "once" : `${count} times`
   }`;
 }
+
+export { backoffMs } from "../model/backoff.ts";

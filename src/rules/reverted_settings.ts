@@ -5,12 +5,13 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { Memory, Observation } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import { generatedOn, generatedText } from "../model/owner.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isSecret, type Settings } from "../model/settings.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { RETRY } from "./retry_backoff.ts";
+import type { RuleInput } from "./rule.ts";
 
 /** A setting that differs on a node. */
 interface Difference {
@@ -34,11 +35,10 @@ export function differencesOn(
 }
 
 export function revertedTwice(
-  judge: Pick<Service, "drift" | "writes">,
+  { judge, seen, request, memory: { written = {} } }: RuleInput,
   change: Change,
-  seen: Observation,
-  { written = {} }: Memory,
 ): Refusal | undefined {
+  if (request?.do === "retry") return undefined;
   if (change.case !== "repairConfig" && change.case !== "repairCrashed") return undefined;
   const { name } = change.node, facts = seen.nodes[name];
   if (written[name] === undefined || facts === undefined) return undefined;

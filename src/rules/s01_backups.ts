@@ -8,25 +8,15 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
+import { confirmationOf, type ExistingBackups } from "../model/existing_backups.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
-
-/** The snapshots of a service on the management node and at its copy targets. */
-export interface ExistingBackups {
-  /** One entry for each snapshot in each place, the newest first. */
-  readonly found: readonly { readonly name: string; readonly takenMs: number; readonly place: string }[];
-  readonly unlisted: readonly { readonly place: string; readonly why: string }[];
-}
 
 /** A bootstrap that has started a member has passed this rule, and is finished by any run. */
 export const startsEmptyCluster = (change: Change, { state, nodes }: Observation): boolean =>
   change.case === "bootstrap" && state !== "held" &&
   Object.values(nodes).every((f) => typeof f.intent === "string" || typeof f.started === "string");
-
-/** What an operator has to type to bootstrap all the same; empty if nothing is in the way. */
-export const confirmationOf = ({ found: [newest], unlisted }: ExistingBackups): string =>
-  [...newest === undefined ? [] : [newest.name], ...unlisted.length === 0 ? [] : ["unlisted"]].join("+");
 
 /** Why no empty cluster may be formed. `confirmed`: what the operator has typed. */
 export function besideBackups(
@@ -58,3 +48,5 @@ export function besideBackups(
       : { preconditions: [{ kind: "managerAccess", to: "backups" }] },
   };
 }
+
+export { confirmationOf, type ExistingBackups } from "../model/existing_backups.ts";

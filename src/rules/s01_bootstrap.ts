@@ -46,7 +46,7 @@ export function absentMeansProvenAbsent(
     return [{
       ...s1(
         { kind: "vanished" },
-        `the config says that ${target.service} exists, but no host has any of its data`,
+        `${target.service} is expected to exist, but no host has any of its data`,
         "first check that the config has every host of the cluster, because others may still serve. If the cluster has " +
           "never formed, or is to start empty, delete `existing: true` from the config. Otherwise find out where the " +
           `data went${orRestore}`,

@@ -13,6 +13,7 @@ import { expiredFileOn } from "../playbook/checks/certificate_expiry.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { unlessAccepted } from "./accepted_risks.ts";
 import { full } from "./node_fit.ts";
+import type { RuleInput } from "./rule.ts";
 
 /** The node whose running member this change stops, interrupts or restarts. */
 function stoppedBy(c: Change): HostNode | undefined {
@@ -66,3 +67,8 @@ export function restartPreflightRefusal(
   return full(node, seen.nodes[node.name]) ??
     (isVersionChange ? expired : expired.flatMap((one) => unlessAccepted(seen, one, about) ?? []))[0];
 }
+
+export const mightNotReturn = (
+  { seen, judge, target, wallMs }: RuleInput,
+  change: Change,
+): Refusal | undefined => restartPreflightRefusal(seen, change, judge, target.nodes, wallMs);

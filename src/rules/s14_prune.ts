@@ -10,14 +10,8 @@
  */
 import type { Aside } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
+import { newerThan } from "../model/old_data.ts";
 import type { Refusal } from "../model/refusal.ts";
-
-/** What lies aside on one node beyond the newest `keep` of each cluster id, the oldest first. */
-export function surplus(aside: readonly Aside[], keep: number): readonly Aside[] {
-  return aside.filter((a) => newerThan(a, aside).length >= Math.max(1, keep));
-}
-const newerThan = (a: Aside, all: readonly Aside[]): readonly Aside[] =>
-  all.filter((b) => b.clusterId === a.clusterId && b.at > a.at);
 
 /**
  * It is data of a current member, and stays. Where ids are names, a node that has left and come back has the id of what it left: that
@@ -56,3 +50,5 @@ export function onlyOlder(seen: Observation, node: string, paths: readonly strin
   }
   return undefined;
 }
+
+export { newerThan, surplus } from "../model/old_data.ts";

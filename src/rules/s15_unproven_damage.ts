@@ -4,14 +4,9 @@
  * @module
  */
 import { findCause } from "../model/diagnosis.ts";
-import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { RETRY } from "./retry_backoff.ts";
-
-/** The error that suggests that the data on a node is damaged. */
-export const damageError = (f: NodeFacts | undefined): string | undefined =>
-  f?.data.state === "damaged" ? f.data.why : f?.activity?.damage ?? f?.activity?.crashLoop?.line;
 
 /** `finding`: why the tests have not allowed the rebuild. */
 export const dataStays = (service: string, node: string, finding: string, error?: string): Refusal => ({
@@ -25,3 +20,5 @@ export const dataStays = (service: string, node: string, finding: string, error?
   reason: { kind: "damageUnproven", node },
   remedies: [RETRY, quorate("rebuild", service, node)],
 });
+
+export { damageError } from "../model/member_process.ts";

@@ -9,15 +9,12 @@ import { type Change, type Changes, changeTitle, namedChange } from "../model/ch
 import { caseKey } from "../model/change_key.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, type Memory, neverStarted, type Observation, type Target } from "../model/observation.ts";
+import { memberOn, neverStarted, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
+import type { RuleInput } from "./rule.ts";
 
-interface Situation {
-  readonly target: Target;
-  readonly seen: Observation;
-  readonly memory: Memory;
-}
+type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "path">;
 
 /** A change is permitted if all kinds of one of these lists are. The first list is the one to recommend. */
 type Alternatives = readonly (readonly WorkKind[])[];
@@ -30,6 +27,7 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
   const alternatives = kindsOf(situation, change);
   if (alternatives.some((kinds) => kinds.every((kind) => allows(target.policy, kind)))) return undefined;
   const kinds = alternatives[0] ?? [];
+  if (situation.path === "certificates") return withheld(target, kinds, "issue certificates");
   const title = changeTitle(namedChange(change));
   if (change.case !== "task") return withheld(target, kinds, title);
   return kinds.includes("reboot")
@@ -38,7 +36,7 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
 }
 
 /** The refusal of work that needs these kinds. `args`: the command that approves it, if that is not `apply`. */
-export function withheld(
+function withheld(
   { service, policy }: Target,
   kinds: readonly WorkKind[],
   work: string,
@@ -59,10 +57,6 @@ export function withheld(
     ],
   };
 }
-
-/** Whether nothing is wrong except that changes wait for approval. */
-export const awaitsApproval = (refusals: readonly Refusal[]): boolean =>
-  refusals.every(({ reason }) => reason?.kind === "notAllowed");
 
 function kindsOf({ target, seen, memory }: Situation, change: Change): Alternatives {
   const isSpare = (node: HostNode | undefined): boolean =>
@@ -127,3 +121,5 @@ function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (task === "certificates") return anyOf("certificates");
   return anyOf(task === "defrag" || task === "defrag-full" ? "defrag" : "tasks");
 }
+
+export { awaitsApproval } from "../model/allowed_work.ts";

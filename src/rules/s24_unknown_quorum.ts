@@ -5,15 +5,15 @@
  * @module
  */
 import { causesIn } from "../model/causes.ts";
+import { toRenew } from "../model/certificate_expiry.ts";
 import { findCause } from "../model/diagnosis.ts";
+import { isStarting } from "../model/member_process.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Precondition } from "../model/precondition.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
-import { isStarting } from "./node_fit.ts";
-import { toRenew } from "./reports/certificate_expiry.ts";
 
 function reportsNoLeader(view: ServiceView | undefined): boolean {
   if (view === undefined) return false;

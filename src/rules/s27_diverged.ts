@@ -19,6 +19,7 @@ import { adviceOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 import { systemctl } from "../model/unit_command.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
+import type { RuleInput } from "./rule.ts";
 
 /** The difference between the members' data, as a problem that needs an operator. */
 export function diverged(seen: Observation): Refusal | undefined {
@@ -128,3 +129,7 @@ export const needsComparison = (change: Change, seen: Observation): boolean =>
   (change.case === "repairConfig" && change.peerUrl !== undefined) ||
   ((change.case === "upgrade" || change.case === "downgrade") &&
     voters(seen).every((m) => m.version === change.from));
+
+/** If no majority has the same data, no member's copy is known to be the service's. */
+export const noAgreedData = ({ seen }: RuleInput): Refusal | undefined =>
+  seen.divergence?.minority.length === 0 ? diverged(seen) : undefined;

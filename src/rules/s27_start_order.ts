@@ -6,10 +6,10 @@
  * @module
  */
 import { findCause } from "../model/diagnosis.ts";
+import { hasFailed } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { systemctl } from "../model/unit_command.ts";
-import { hasFailed } from "./recovery/s19_member_can_start.ts";
 
 interface StartOrder {
   /** The stopped voters that must wait for the first election. */

@@ -96,7 +96,7 @@ furtherTest("etcd, partial evidence: it never leads to a bootstrap, or to data b
   await lab.each(HOSTS, `systemctl stop ${unit}; mv ${data}/member /var/tmp/`);
   await t.step("a cluster without any data is not bootstrapped", async () => {
     await adopts();
-    assert.match((await manager.runOnce()).text, /^refused: S1 the config says that etcd exists/);
+    assert.match((await manager.runOnce()).text, /^refused: S1 etcd is expected to exist/);
     assert.deepEqual(await lab.each(HOSTS, `ls -A ${data}`), ["", "", ""]);
   });
 

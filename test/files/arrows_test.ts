@@ -26,6 +26,7 @@ const pure = [
   "src/observe",
   "src/playbook",
   "src/plan",
+  "src/released",
   "plugins/ceph-mon",
   "plugins/etcd",
   "plugins/kafka-kraft",
@@ -65,8 +66,9 @@ Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
   );
 });
 
-Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only, and never with a body of its own", () => {
+Deno.test("mod.ts only re-exports from the model, the playbook, the supervisors and the released adapters", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
+  from.delete("src/released");
   assert.deepEqual([...from].sort(), [
     "src/model",
     "src/playbook",
@@ -127,6 +129,11 @@ for (
   });
 }
 
+Deno.test("the adapters for released interfaces import only the model and the playbook", () => {
+  const ours = imports.filter(({ from }) => from.startsWith("src/released/"));
+  assert.deepEqual(listed(ours.filter(({ to }) => !/^src\/(released|model|playbook)\//.test(to))), []);
+});
+
 Deno.test("SSH knows the model only", () => {
   const ours = imports.filter((i) => i.from.startsWith("src/ssh/") && files.includes(i.to));
   assert.deepEqual(listed(ours.filter((i) => !/^src\/(ssh|model)\//.test(i.to))), []);
@@ -147,9 +154,9 @@ Deno.test("folders import each other in no cycle, not even through types", () =>
   assert.deepEqual([...next.keys()], []);
 });
 
-Deno.test("src has at most 20 top folders, and a pass names no feature", () => {
+Deno.test("src has at most 21 top folders, and a pass names no feature", () => {
   const top = new Set(files.flatMap((file) => /^src\/(\w+)\//.exec(file)?.[1] ?? []));
-  assert.ok(top.size <= 20, [...top].join(" "));
+  assert.ok(top.size <= 21, [...top].join(" "));
   const pass = "src/manager/manager.ts";
   assert.deepEqual(listed(imports.filter((i) => i.from === pass && /^src\/features\/\w+\//.test(i.to))), []);
   assert.doesNotMatch(codeOf(pass), /backup|drill|readiness|reboot|certificate/i);

@@ -4,17 +4,17 @@
  * @module
  */
 import { checkReadOnly } from "../../engine/read_only_check.ts";
-import { refusalBlock } from "../../report/refusal_text.ts";
 import { refusalsOf } from "../../features/status/json_and_exit_code.ts";
-import { confirmationOf } from "../../rules/s01_backups.ts";
 import { compose } from "../../manager/compose.ts";
+import { confirmationOf } from "../../model/existing_backups.ts";
+import { showsNoQuorum } from "../../model/observation.ts";
+import { refusalBlock } from "../../report/refusal_text.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { confirmed } from "../confirm.ts";
 import { anyText, output, theService } from "../flags.ts";
 import { applyTo } from "./apply.ts";
-import { showsNoQuorum } from "../../model/observation.ts";
 
 type BootstrapFlags = GlobalFlags & { readonly output: "text" | "json"; readonly despite?: string };
 

@@ -3,15 +3,14 @@
  *
  * @module
  */
+import { chooseRecovery } from "../../classify/recovery.ts";
 import { recoverBy, type RecoveryMethod } from "../../engine/recovery_proposal.ts";
 import { newestSnapshot } from "../../features/backup/newest_snapshot.ts";
-import { withSnapshotCaveats } from "../../rules/recovery/s19_newer_snapshot.ts";
-import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
-import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
-import { type Cli, EXIT, Exit } from "../cli.ts";
-import { oneNode, theService } from "../flags.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
+import { type Cli, EXIT, Exit } from "../cli.ts";
 import { command } from "../command.ts";
+import { oneNode, theService } from "../flags.ts";
+import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 
 export default command("recover", recover, {
   flags: {
@@ -34,14 +33,7 @@ function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> 
     const snapshot = await newestSnapshot({ backups });
     const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
       obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "recover", seen, on),
-      judge: (seen, surveyed) =>
-        judgeRecovery(
-          target,
-          seen,
-          withSnapshotCaveats(seen, surveyed, snapshot),
-          wishes,
-          service.withoutData,
-        ),
+      judge: (seen, surveyed) => chooseRecovery({ target, service }, seen, surveyed, wishes, snapshot),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
         return recoverBy(begins, token);

@@ -4,28 +4,27 @@
  * @module
  */
 import { basename, resolve } from "node:path";
+import { chooseRestore, onlyDatabase } from "../../classify/recovery.ts";
+import type { Chosen } from "../../config/config.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
 import { findDatabases, type RecoveryMethod, restoreBy } from "../../engine/recovery_proposal.ts";
-import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
-import { isFuture } from "../../features/backup/retention.ts";
+import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import { revisionOf } from "../../features/backup/rebuilt_cluster.ts";
 import { localBackups } from "../../features/backup/records.ts";
 import { doubtAboutNewest } from "../../features/backup/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../../features/backup/restore_points.ts";
-import { backupsOf } from "../../features/backup/paths_of_service.ts";
-import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
-import { snapshotsDir } from "../../state/paths.ts";
-import { reasonOf } from "../../state/state_error.ts";
-import { onlyDatabase } from "../../rules/recovery/s19_member_database.ts";
-import { fitsHere, judgeRestore } from "../../rules/recovery/s19_restore.ts";
-import { again, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
-import { type Cli, EXIT, Exit, say, stateDir } from "../cli.ts";
-import type { ServiceRun } from "../../engine/outside.ts";
-import { plain } from "../../model/refusal.ts";
-import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import { anyText, oneNode, theService, toggle } from "../flags.ts";
+import { isFuture } from "../../features/backup/retention.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import { fitsHere } from "../../playbook/survey/snapshot_origin.ts";
+import { snapshotsDir } from "../../state/paths.ts";
+import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
+import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import { type Cli, EXIT, Exit, say, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
-import type { Chosen } from "../../config/config.ts";
+import { anyText, oneNode, theService, toggle } from "../flags.ts";
+import { again, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 
 type RestoreFlags = RecoveryFlags & {
   readonly snapshot?: string;
@@ -216,13 +215,7 @@ async function prepare(
     : { name: candidates[0]?.url ?? basename(path), revision: sight.revision };
   const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
     obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "restore", seen, on),
-    judge: (seen, surveyed) => {
-      const begins = judgeRestore(target, seen, surveyed, wishes, byDefault);
-      if (!("kind" in begins)) return begins;
-      const facts = seen.nodes[begins.node.name];
-      const not = facts === undefined ? undefined : cannotRestore(sight, facts);
-      return not === undefined ? begins : [plain(not)];
-    },
+    judge: (seen, surveyed) => chooseRestore({ target, service }, seen, surveyed, wishes, sight, byDefault),
     change: (begins, token) => {
       if (begins.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
       const highest = [...revisions, ...begins.revisions ?? []]

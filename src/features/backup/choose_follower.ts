@@ -3,20 +3,17 @@
  *
  * @module
  */
+import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
 import { compareData } from "../../engine/facts/data_and_network_checks.ts";
 import type { View } from "../../engine/facts/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
 import type { Changes } from "../../model/change.ts";
 import { type Member, type Observation, type Target, voters } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import { plain, type Refusal } from "../../model/refusal.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
-import { unfit } from "../../rules/node_fit.ts";
-import { givenUp } from "../../rules/recovery/s19_replaced_cluster.ts";
-import { serviceOfAnother } from "../../rules/s01_bootstrap.ts";
-import { namesake } from "../../rules/s03_namesake.ts";
-import { diverged } from "../../rules/s27_diverged.ts";
 import { type Backups, readRecord } from "./records.ts";
 
 export type BackupChange = { readonly case: "task" } & Changes["task"];
@@ -32,7 +29,7 @@ export function backupChange(
     .filter((m) => m.health === "healthy" && !(m.leader && voters(seen).length > 1))
     .toSorted((a, b) => freeBytes(b) - freeBytes(a)).flatMap((member) => {
       const node = nodes.find(({ name }) => name === member.node), host = seen.nodes[member.node ?? ""];
-      return node !== undefined && host !== undefined && unfit(node, host) === undefined
+      return node !== undefined && host !== undefined && nodeObjection(node, host) === undefined
         ? [{ member, node }]
         : [];
     });
@@ -49,19 +46,22 @@ type Choice =
 export async function chooseSource(run: ServiceRun, backups: Backups, view: View): Promise<Choice> {
   const { target } = run;
   const [first, memory] = await Promise.all([view.observe(true), run.outside.store.readMemory()]);
+  const input = inputOf(run, first, memory, false);
   // The members that answer may belong to another service, or may be out of date.
-  const doubt = first.conflicts[0] ?? givenUp(first, memory) ?? serviceOfAnother(target, first)[0] ??
-    namesake(target, first)[0] ?? (first.state === "held" ? undefined : noSource("no quorum is seen"));
+  const doubt = clusterObjections(input)[0] ??
+    (first.state === "held" ? undefined : noSource("no quorum is seen"));
   if (doubt !== undefined) return { seen: first, refusal: doubt };
   const compared = await compareData(run, view, first);
   const seen = view.include(compared), warning = compared.notices?.[0]?.text;
-  const split = seen.divergence?.minority.length === 0 ? diverged(seen) : undefined;
+  const [split] = clusterObjections({ ...input, seen, path: "backup" });
   if (split !== undefined) return { seen, refusal: split };
   if (warning !== undefined && memory.diverged) {
     return { seen, refusal: noSource(`${warning}, and an earlier comparison found diverged data`) };
   }
   const change = backupChange(backups, target, seen);
   if (change === undefined) return { seen, warning, refusal: noSource("no healthy follower can be reached") };
+  const [objection] = objectionsToRunning({ ...input, seen, path: "backup" }, change);
+  if (objection !== undefined) return { seen, warning, refusal: plain(objection) };
   const steps = run.service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 0 });
   const action = steps[0]?.action;
   return { seen, warning, ...action?.do === "refuse" ? { refusal: refusalOf(action) } : { change, steps } };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NewestSnapshot } from "../../rules/recovery/s19_newer_snapshot.ts";
+import type { NewestSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import { snapshotsIn } from "../../state/snapshots.ts";
 import { StateError } from "../../state/state_error.ts";
 import { revisionOf } from "./rebuilt_cluster.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
+import { backoffMs } from "../../model/backoff.ts";
 import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { backoffMs } from "../../rules/retry_backoff.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
 import { type Backups, localBackups, type Progress, readRecord } from "./records.ts";
 import { newestFirst } from "./retention.ts";

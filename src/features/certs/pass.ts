@@ -5,8 +5,17 @@
  *
  * @module
  */
+import { certificateChange } from "../../classify/expired_restart.ts";
+import type { Input } from "../../classify/input.ts";
+import {
+  clusterObjections,
+  objectionsTo,
+  pauseObjections,
+  policyObjections,
+} from "../../classify/objections.ts";
 import { lackingNodes } from "../../engine/facts/join_needs.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
 import type { Ending, Preparation } from "../../engine/run_end.ts";
 import type { Held } from "../../engine/run_lock.ts";
 import { cannotRecord } from "../../engine/run_memory.ts";
@@ -14,19 +23,15 @@ import { stabilize } from "../../engine/stabilize.ts";
 import { runChange } from "../../engine/steps/change.ts";
 import { failureText } from "../../engine/steps/runner.ts";
 import { type Execution, whyInterrupted } from "../../engine/steps/step_context.ts";
-import { allows } from "../../model/allowed_work.ts";
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
+import { plain, type Refusal } from "../../model/refusal.ts";
 import { Baseline } from "../../observe/baseline.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
 import { settled } from "../../playbook/dsl/probe.ts";
-import { withheld } from "../../rules/s23_allowed_work.ts";
-import { paused } from "../../rules/s23_paused.ts";
-import { unclearCluster } from "../../rules/unclear_cluster.ts";
+import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { dueOn } from "./due.ts";
 import { isUrgent } from "./due_files.ts";
 import { expiredRestarts, restartStep } from "./expired_restart.ts";
@@ -84,7 +89,7 @@ export class CertificatePass implements Preparation {
   async carryOut(seen: Observation): Promise<Ending | undefined> {
     const { run } = this, { locks } = this.#execution;
     const trouble = this.held.unwritten ?? await run.outside.store.trouble();
-    const forbidden = trouble === undefined ? paused(run.target) ?? notAllowed(run) : cannotRecord(trouble);
+    const forbidden = trouble === undefined ? await this.#objection(seen) : cannotRecord(trouble);
     this.#hasBegun = true;
     this.refusals = forbidden === undefined ? [] : [forbidden];
     if (forbidden !== undefined) return undefined;
@@ -102,6 +107,21 @@ export class CertificatePass implements Preparation {
     }
   }
 
+  async #input(seen: Observation): Promise<Input> {
+    return inputOf(this.run, seen, await this.run.outside.store.readMemory(), false);
+  }
+
+  /** The rules about the cluster are asked later, under the locks. */
+  async #objection(seen: Observation): Promise<Refusal | undefined> {
+    const input = { ...await this.#input(seen), path: "certificates" } as const;
+    const changes = inventoriesIn(this.run, seen).map(({ node }) => certificateChange(seen, node, false));
+    const [objection] = [
+      ...pauseObjections(input),
+      ...changes.flatMap((change) => [...objectionsTo(input, change), ...policyObjections(input, change)]),
+    ];
+    return objection && plain(objection);
+  }
+
   #yielded(holder: string): Ending {
     this.#execution.emit({ event: "yielded", holder });
     return { outcome: this.changed > 0 ? "unfinished" : "yielded" };
@@ -112,7 +132,7 @@ export class CertificatePass implements Preparation {
     const { run } = this, { view, locks } = this.#execution;
     view.forget();
     const alive = await locks.alive(), seen = await view.observe();
-    const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
+    const unclear = clusterObjections({ ...await this.#input(seen), path: "certificates" });
     this.refusals.push(...unclear);
     const inventories = inventoriesIn(run, seen).filter(({ node }) => alive.has(node.name));
     return unclear.length > 0 ? undefined : { seen, inventories };
@@ -148,12 +168,11 @@ export class CertificatePass implements Preparation {
       if (checked === undefined) return [];
       const { inventories } = checked, { certificates } = run.service;
       this.restartsDue ||= inventories.some(({ running, restart }) => running && restart !== undefined);
-      const { nodes, jointly, refusals } = expiredRestarts({
-        ...run,
-        ...checked,
+      const { nodes, jointly, refusals } = expiredRestarts(
+        await this.#input(checked.seen),
         certificates,
-        nowMs: clock.wall(),
-      });
+        inventories,
+      );
       const [first, ...others] = nodes;
       if (first === undefined || whyInterrupted(this.#execution) || nodes.some((n) => restarted.has(n))) {
         return refusals;
@@ -198,9 +217,6 @@ export class CertificatePass implements Preparation {
     return end.kind === "done";
   }
 }
-
-const notAllowed = ({ target }: ManagedRun): Refusal | undefined =>
-  allows(target.policy, CERTIFICATES) ? undefined : withheld(target, [CERTIFICATES], "issue certificates");
 
 function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): readonly Refusal[] {
   const members = seen.state === "held" ? seen.members.map(memberText) : target.desired.map((n) => n.name);

@@ -4,11 +4,11 @@
  *
  * @module
  */
+import { backoffMs } from "../../model/backoff.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { backoffMs } from "../../rules/retry_backoff.ts";
-import type { Host } from "./host.ts";
 import type { Requester } from "../requester.ts";
+import type { Host } from "./host.ts";
 import { answerOf, CONTINUE_MS, inOrder, keyOf, rebootOne, unknownRebootText } from "./reboot.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 import { rebootAdvice, type Unprotected } from "./unprotected.ts";

@@ -4,9 +4,11 @@
  *
  * @module
  */
+import type { Change } from "../../model/change.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
+import type { RuleInput } from "../rule.ts";
 
 export function notInMaintenance(seen: Observation, node: string): Refusal | undefined {
   const facts = seen.nodes[node];
@@ -34,3 +36,6 @@ export function needsLocks(steps: readonly Step[], node: string): Refusal | unde
     reason: { kind: "wrongStep", step: step.id },
   };
 }
+
+export const forbidsHostWork = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
+  change.case === "task" ? notInMaintenance(seen, change.node.name) : undefined;

@@ -19,7 +19,7 @@ import {
 } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { recount } from "../project.ts";
+import { recount } from "../../playbook/projection.ts";
 import { unlessAccepted } from "../accepted_risks.ts";
 
 /** The longest wait after a single outage, and after several. */

@@ -6,8 +6,8 @@
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { Begun } from "../../playbook/survey/source.ts";
 import { s19 } from "./s19_split_brain.ts";
-import type { Begun } from "./s19_new_cluster.ts";
 
 /** Resumes a committed recovery. The data that is prepared on the node only has to be moved into place. */
 export interface Decided extends Begun {

@@ -6,7 +6,7 @@
  */
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
-import { heldByPerson, startsInVain, unfit } from "../node_fit.ts";
+import { heldByPerson, unfit } from "../node_fit.ts";
 
 /** Why the member on this node neither runs nor may be started; undefined if it runs, or `apply` would start it. */
 export function cannotRun(seen: Observation, n: Pick<HostNode, "name">): string | undefined {
@@ -70,16 +70,4 @@ function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): 
     : `${node} was fenced so that ${decider} could start a new cluster, but Quorate cannot check on ${decider} whether that cluster started`;
 }
 
-/** The unit has failed, or systemd keeps restarting it. */
-export const hasFailed = (f: NodeFacts): boolean =>
-  f.unit.active === "failed" || (f.process === "no" && f.unit.active === "activating") || startsInVain(f);
-
-/** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */
-export const isMute = (f: NodeFacts | undefined): boolean =>
-  f?.process === "yes" && f.view?.local === "unknown";
-
-/** The member has an address that its host no longer has. */
-export const hasMoved = (f: NodeFacts | undefined): boolean => f?.staleAddress !== undefined;
-
-export const movedText = ({ node, staleAddress }: NodeFacts): string =>
-  `the member on ${node} has the address ${staleAddress}, which its host no longer has`;
+export { hasFailed, hasMoved, isMute, movedText } from "../../model/member_process.ts";

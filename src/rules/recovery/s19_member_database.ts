@@ -8,9 +8,10 @@ import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { s19 } from "./s19_split_brain.ts";
-import { isAhead, type Survivor } from "./s19_survivors.ts";
+import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
+import { isAhead, type Survivor } from "../../playbook/survey/survivors.ts";
 import { recoverFrom } from "./s19_recover_not_needed.ts";
+import { s19 } from "./s19_split_brain.ts";
 
 export interface MemberDatabase {
   readonly node: string;
@@ -84,13 +85,6 @@ export function behindDatabase(
   };
 }
 
-/** The snapshot that `restore` uses if the operator names none. */
-export interface DefaultSnapshot {
-  /** As `--snapshot` takes it. */
-  readonly name: string;
-  readonly revision: bigint;
-}
-
 /** Refuses the default snapshot if it would lose writes that this database has. */
 export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): Refusal | undefined {
   const { node, revision, file } = database;
@@ -110,7 +104,7 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
 }
 
 /** A way that keeps the log comes before one that drops it. `snapshot`: what the operator can restore instead. */
-const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
+export const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
   evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,
   unblock: `to keep the writes in that log, see \`quorate ${
@@ -120,13 +114,4 @@ const logIsUsable = (node: string, recovery: readonly string[], snapshot: string
   remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],
 });
 
-/** A cluster that is first met during its outage has no snapshot. The operator chooses the database, because it lags behind its log. */
-export const onlyDatabase = ({ node, revision, file, recovery }: MemberDatabase): Refusal =>
-  recovery ? logIsUsable(node, recovery, file) : ({
-    rule: "S19",
-    evidence:
-      `no snapshot is stored, but the database on ${node} is readable and ends at revision ${revision}`,
-    unblock: `to start from that database, add --snapshot ${file}`,
-    reason: { kind: "newerDatabase", node },
-    remedies: [{ do: "again", args: ["--snapshot", file] }],
-  });
+export { type DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";

@@ -6,10 +6,10 @@
 import type { HostNode } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { distinct, type Refusal } from "../../model/refusal.ts";
+import type { Known } from "../../playbook/survey/survivors.ts";
 import { full, heldByPerson, noRoomForMarks, unfit } from "../node_fit.ts";
 import { namesake } from "../s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
-import type { Known } from "./s19_survivors.ts";
 
 /** The operator's flags. */
 export interface Wishes {
@@ -18,14 +18,6 @@ export interface Wishes {
   /** Hosts and voters that will never return with their data. */
   readonly gone: readonly string[];
   readonly known?: Known;
-}
-
-export interface Begun {
-  readonly node: HostNode;
-  /** The reachable hosts that have data or a process of the service. They are fenced first. */
-  readonly others: readonly HostNode[];
-  readonly gone: readonly string[];
-  readonly former: readonly string[];
 }
 
 /** Every cluster that the data or latches on these hosts name, except `but`. Clusters that were replaced earlier come last. */
@@ -68,3 +60,5 @@ export function cannotBeginOn(node: HostNode, seen: Observation): readonly Refus
     ...fenced.map(noRoomForMarks),
   ]);
 }
+
+export { type Begun } from "../../playbook/survey/source.ts";

@@ -5,42 +5,9 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../model/node.ts";
-import type { Observation } from "../../model/observation.ts";
-import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { DefaultSnapshot } from "./s19_member_database.ts";
 
-export interface NewestSnapshot extends DefaultSnapshot {
-  /** Left out: unknown. */
-  readonly clusterId?: string | undefined;
-}
-
-/** The snapshot has a higher revision than the node's data, and is not known to be of another cluster. */
-export function mayBeBehind(
-  { clusterId, revision }: NewestSnapshot,
-  f: NodeFacts | undefined,
-  disk: Surveyed | undefined,
-): boolean {
-  const identity = f?.data.identity;
-  const isOther = clusterId !== undefined && typeof identity === "object" && identity.clusterId !== clusterId;
-  return !isOther && (disk?.revision ?? revision) < revision;
-}
-
-/** The survey, with a caveat for each disk that may be behind the snapshot. `recover` shows it before it asks for confirmation. */
-export const withSnapshotCaveats = (
-  { service, nodes }: Observation,
-  surveyed: Readonly<Record<string, Surveyed>>,
-  snapshot: NewestSnapshot | undefined,
-): Readonly<Record<string, Surveyed>> =>
-  Object.fromEntries(
-    Object.entries(surveyed).map(([node, disk]) => {
-      if (snapshot === undefined || !mayBeBehind(snapshot, nodes[node], disk)) return [node, disk];
-      const caveat =
-        `snapshot ${snapshot.name} may be newer than this disk: it ends at revision ${snapshot.revision}, and the data on ${node} ` +
-        `at ${disk.revision}. If it was taken after ${node} last served, \`quorate restore ${service}\` keeps more. If the cluster was rebuilt since, this disk does`;
-      return [node, {
-        ...disk,
-        caveat: disk.caveat === undefined ? caveat : `${caveat}. Also, ${disk.caveat}`,
-      }];
-    }),
-  );
+export {
+  mayBeBehind,
+  type NewestSnapshot,
+  withSnapshotCaveats,
+} from "../../playbook/survey/newer_snapshot.ts";

@@ -6,7 +6,7 @@
  */
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
-import { isAhead } from "./s19_survivors.ts";
+import { isAhead } from "../../playbook/survey/survivors.ts";
 
 /**
  * Why the data on this node gives no vote in a cluster of `size` voters that has no quorum. Undefined unless every list that may be

@@ -18,34 +18,19 @@ import type { NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { adviceOf, distinct, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { FromDisk } from "../../playbook/survey/source.ts";
+import { isAhead, mayBeReplaced, type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../s27_stored_histories.ts";
+import { type Decided, decided, readyUnknown } from "./s19_interrupted_recovery.ts";
 import { behindDatabase, type MemberDatabase, memberDatabases, restoreArgs } from "./s19_member_database.ts";
+import { clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
 import { enoughLeft, recoverFrom } from "./s19_recover_not_needed.ts";
-import { s19, servesNow, toDeclareGone, unaccounted, votersOf } from "./s19_split_brain.ts";
-import { isAhead, type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
+import { s19, servesNow, toDeclareGone, unaccounted } from "./s19_split_brain.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";
 import { startsOf, testByStartText, toTestByStart } from "./s19_suspected_damage.ts";
-import { type Begun, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
-import { type Decided, decided, readyUnknown } from "./s19_interrupted_recovery.ts";
 
-/** Starts a new cluster from the data on one disk. */
-export interface FromDisk extends Begun {
-  readonly kind: "disk";
-  readonly memberId: string;
-  /** All disks with data of the cluster, the most advanced first. */
-  readonly survivors: readonly Survivor[];
-  /** The voters of the lost cluster, from a member's own list or from the latches. */
-  readonly voters: readonly string[];
-  /** Nodes whose data is damaged. It may have writes that no usable disk has. */
-  readonly damaged?: readonly string[];
-  /** Those of them whose log is known to go further than that of `node`. */
-  readonly damagedAhead?: readonly string[];
-  /** The disks hold different histories, so the ends of their logs do not show what is lost (S27). */
-  readonly diverged?: true;
-  /** A later cluster that has, or may have, replaced the one on this disk. Its writes are lost. */
-  readonly later?: Later;
-}
 export type Recovery = FromDisk | Decided;
 
 /** Decides from one observation how to recover, or why not to. `withoutData`: the plugin's advice. */
@@ -187,3 +172,5 @@ function noData(
   const further = [...fromDatabase ? [quorate(...fromDatabase)] : [], ...older];
   return { ...refusal, remedies: [quorate(...restoreArgs(service, gone)), ...further] };
 }
+
+export { type FromDisk } from "../../playbook/survey/source.ts";

@@ -6,19 +6,21 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
+import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { findCause } from "../../model/diagnosis.ts";
+import { hasFailed, hasMoved } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import { adviceOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
-import { toRenew } from "../reports/certificate_expiry.ts";
+import { voterLists, votersOf } from "../../model/voters.ts";
+import { isSuspect, type Known, type Survivor } from "../../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../s27_stored_histories.ts";
-import { cannotRun, hasFailed, hasMoved } from "./s19_member_can_start.ts";
+import { cannotRun } from "./s19_member_can_start.ts";
 import { notAVoter } from "./s19_not_a_voter.ts";
-import { s19, voterLists, votersOf } from "./s19_split_brain.ts";
-import { isSuspect, type Known, type Survivor } from "./s19_survivors.ts";
+import { s19 } from "./s19_split_brain.ts";
 
 /** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */
 export const recoverFrom = (

@@ -3,25 +3,20 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
+import { hasExpired } from "../../model/certificate_expiry.ts";
+import type { HostNode } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import { hasExpired } from "../reports/certificate_expiry.ts";
-import { s19, servesNow, unaccounted, votersOf } from "./s19_split_brain.ts";
-import { type Survivor, survivorsOf } from "./s19_survivors.ts";
-import {
-  type Begun,
-  cannotBeginOn,
-  clustersSeen,
-  misplaced,
-  othersOf,
-  type Wishes,
-} from "./s19_new_cluster.ts";
-import { type DefaultSnapshot, memberDatabases, olderThan } from "./s19_member_database.ts";
-import { withStoredMembers } from "./s19_stored_member_list.ts";
+import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
+import type { Begun } from "../../playbook/survey/source.ts";
+import { type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { decided } from "./s19_interrupted_recovery.ts";
+import { memberDatabases, olderThan } from "./s19_member_database.ts";
+import { cannotBeginOn, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
+import { s19, servesNow, unaccounted } from "./s19_split_brain.ts";
+import { withStoredMembers } from "./s19_stored_member_list.ts";
 
 export interface Restore extends Begun {
   readonly kind: "snapshot";
@@ -112,15 +107,4 @@ function cannotBegin(n: HostNode, seen: Observation): readonly Refusal[] {
     ];
 }
 
-/** Why a snapshot is not of this service, if the snapshot lists the members of its cluster. */
-export function fitsHere(
-  { members }: SnapshotSight,
-  { service, nodes }: Target,
-  claims: (member: RecordedMember, node: HostNode) => boolean,
-): string | undefined {
-  if (members === undefined || members.some((m) => nodes.some((n) => claims(m, n)))) return undefined;
-  const where = members.flatMap((m) => m.peerUrls).join(", ");
-  return `it is from a cluster of ${
-    where || "no members"
-  }, and none of these members is a node of ${service}`;
-}
+export { fitsHere } from "../../playbook/survey/snapshot_origin.ts";

@@ -8,14 +8,16 @@
  *
  * @module
  */
+import { serves } from "../../model/member_lists.ts";
+import { hasFailed } from "../../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Refusal, RuleName } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { hasFailed } from "./s19_member_can_start.ts";
-import { serves } from "../s02_member_list.ts";
+import { holdsLog } from "../../playbook/survey/survivors.ts";
 import { unqueriedMembers } from "./s19_unqueried.ts";
 
 /** A refusal once it has advice, or if its reason is a physical one. */
@@ -29,11 +31,6 @@ export const s19 = <const R extends Reason>(
 /** The host may have data or a process of the service. */
 export const holdsSomething = (f: NodeFacts): boolean =>
   (f.data.state !== "empty" && f.data.state !== "pristine") || f.process !== "no" || f.view !== undefined;
-
-/** The node has data that a new cluster can start from, and the end of its log is known. */
-export const holdsLog = ({ data }: NodeFacts, surveyed: Surveyed | undefined): boolean =>
-  typeof data.identity !== "string" && typeof surveyed?.log === "object" &&
-  (data.state === "present" || (data.state === "blank" && surveyed.complete === true));
 
 /** The last check before a recovery commits to its new cluster: no member serves, and every node that could is fenced. */
 export function nobodyElse(seen: Observation, node: string): Refusal | undefined {
@@ -232,16 +229,6 @@ function accounted(
 
 const runs = (f: NodeFacts): boolean => f.process !== "no" && !hasFailed(f);
 
-/** The voters of the lost cluster: those in a member's own list, or else all that the latches name. */
-export function votersOf(seen: Observation): readonly string[] {
-  const listed = seen.members.filter((m) => m.role === "voter").map((m) => m.node ?? m.name);
-  return listed.length > 0 ? listed : [...new Set(voterLists(seen).flat())];
-}
+export { voterLists, votersOf } from "../../model/voters.ts";
 
-/** The voters of the lost cluster according to each latch. */
-export function voterLists(seen: Observation): readonly (readonly string[])[] {
-  const former = formerClusters(seen.nodes);
-  return Object.values(seen.nodes).flatMap((f) =>
-    typeof f.latch === "string" || former.has(f.latch.clusterId) ? [] : [f.latch.voters]
-  );
-}
+export { holdsLog } from "../../playbook/survey/survivors.ts";

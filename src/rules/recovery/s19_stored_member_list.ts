@@ -5,9 +5,9 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation, Target } from "../../model/observation.ts";
+import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { votersOf } from "./s19_split_brain.ts";
-import { type Known, survivorsOf } from "./s19_survivors.ts";
+import { type Known, survivorsOf } from "../../playbook/survey/survivors.ts";
 
 /**
  * Without a quorum the latches name the voters, but an operator may have changed the members since they were written. The list

@@ -3,102 +3,14 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
-import { formerClusters, type Memory, type Observation, type Target } from "../../model/observation.ts";
-import type { LogEnd, Surveyed } from "../../playbook/contract/plugin.ts";
-import { hasFailed } from "./s19_member_can_start.ts";
-import { holdsLog } from "./s19_split_brain.ts";
 
-/** A disk with data of the cluster. */
-export interface Survivor {
-  readonly node: HostNode;
-  readonly clusterId: string;
-  readonly memberId: string;
-  readonly log: LogEnd;
-  /** What is lost because the log is damaged after its readable end. */
-  readonly gap?: string;
-  /** What an operator has to know before a recovery from this disk. */
-  readonly caveat?: string;
-}
-
-/** A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. */
-export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
-
-/** What this manager remembers of the service, since the hosts that have the same facts may be gone. */
-export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
-
-interface Survivors {
-  /** Disks with data of the lost cluster, the most advanced first. */
-  readonly current: readonly Survivor[];
-  /** Disks with data of replaced clusters, the latest cluster first. Logs of different clusters cannot be compared. */
-  readonly replaced: readonly Survivor[];
-}
-
-export function survivorsOf(
-  target: Target,
-  seen: Observation,
-  surveyed: Readonly<Record<string, Surveyed>>,
-  { former = [] }: Known = {},
-): Survivors {
-  const given = new Set([...formerClusters(seen.nodes), ...former]);
-  const all = target.nodes.flatMap((node): readonly Survivor[] => {
-    const f = seen.nodes[node.name];
-    const { log, gap, caveat, replayable } = surveyed[node.name] ?? {};
-    if (
-      f === undefined || !(holdsLog(f, surveyed[node.name]) || (replayable && f.data.state === "damaged"))
-    ) return [];
-    const { identity } = f.data;
-    return typeof identity === "string" || typeof log !== "object"
-      ? []
-      : [{ node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) }];
-  }).sort((a, b) => byLog(a, b) || Number(isSuspect(seen, a)) - Number(isSuspect(seen, b)));
-  return {
-    current: all.filter((s) => !given.has(s.clusterId)),
-    replaced: all.filter((s) => given.has(s.clusterId)).sort((a, b) =>
-      replacements(seen, b.clusterId) - replacements(seen, a.clusterId)
-    ),
-  };
-}
-
-/** The surviving logs of a lost cluster whose ends the node checks have read, the most advanced first. */
-export function checkedSurvivors(target: Target, seen: Observation, known?: Known): readonly Survivor[] {
-  if (seen.state !== "lost") return [];
-  const logs = Object.values(seen.nodes).map(({ node, logEnd }): readonly [string, Surveyed] => [
-    node,
-    { log: logEnd ?? "unknown", answering: [] },
-  ]);
-  const { current } = survivorsOf(target, seen, Object.fromEntries(logs), known);
-  // Logs of different clusters cannot be compared.
-  return current.every((s) => s.clusterId === current[0]?.clusterId) ? current : [];
-}
-
-/** How many clusters this one has replaced, according to its latches. */
-const replacements = (seen: Observation, clusterId: string): number =>
-  Math.max(
-    0,
-    ...Object.values(seen.nodes).map(({ latch }) =>
-      typeof latch === "string" || latch.clusterId !== clusterId ? 0 : latch.former?.length ?? 0
-    ),
-  );
-
-/** The service has exited with an error on this disk, so its data may be damaged although no error proves that. */
-export function isSuspect(seen: Observation, { node }: Survivor): boolean {
-  const facts = seen.nodes[node.name];
-  return facts?.process === "no" && hasFailed(facts);
-}
-
-/** Whether the log `a` is more advanced than `b`. */
-export const isAhead = (a: LogEnd, b: LogEnd): boolean =>
-  a.term > b.term || (a.term === b.term && a.index > b.index);
-
-/** The most advanced first. */
-const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
-  Number(isAhead(b, a)) - Number(isAhead(a, b));
-
-/** This node was fenced so that another node could start a new cluster, and no latch there shows whether it did. */
-export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {
-  const on = seen.nodes[node.name]?.decider;
-  return on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object"
-    ? undefined
-    : { is: "possible", on };
-}
+export {
+  checkedSurvivors,
+  isAhead,
+  isSuspect,
+  type Known,
+  type Later,
+  mayBeReplaced,
+  type Survivor,
+  survivorsOf,
+} from "../../playbook/survey/survivors.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
+import { expiring } from "../../model/certificate_expiry.ts";
 import { memberOn, type Observation, type Target } from "../../model/observation.ts";
 import { eachOf, type Refusal } from "../../model/refusal.ts";
-import { expiring } from "./certificate_expiry.ts";
 import { unfit } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
 

@@ -10,11 +10,12 @@ import { oneLearner, promoteInSync } from "../../../src/rules/s08_learner_first.
 import { capped, removalCap } from "../../../src/rules/s09_removal_limit.ts";
 import { keepsNobody } from "../../../src/rules/s10_move_all.ts";
 import { leaderLast, leaderToTheEnd } from "../../../src/rules/s11_leader_last.ts";
-import { surplus } from "../../../src/rules/s14_prune.ts";
+import { surplus } from "../../../src/model/old_data.ts";
 import { notACurrentMember } from "../../../src/rules/s15_set_aside.ts";
 import { cannotFence } from "../../../src/rules/s17_unfenced.ts";
 import { paused } from "../../../src/rules/s23_paused.ts";
-import { backoffMs, triedEnough } from "../../../src/rules/retry_backoff.ts";
+import { backoffMs } from "../../../src/model/backoff.ts";
+import { triedEnough } from "../../../src/rules/retry_backoff.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { type Effect, effect, nothing, setsAside, starts } from "../../../src/playbook/dsl/effect.ts";
 import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";

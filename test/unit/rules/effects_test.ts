@@ -5,7 +5,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { expect, project } from "../../../src/rules/project.ts";
+import { expect, project } from "../../../src/playbook/projection.ts";
 import {
   cluster,
   clusterId,

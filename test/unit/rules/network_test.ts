@@ -5,7 +5,7 @@ import { sharedSubnet } from "../../../src/engine/facts/port_probe.ts";
 import { endpointIn } from "../../../src/model/endpoint.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { joinBlocked } from "../../../src/rules/s28_network.ts";
 import { crashed } from "../classify/judge.ts";
 import { cluster, idOf, type Over, target } from "../core_samples.ts";

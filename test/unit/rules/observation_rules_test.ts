@@ -7,7 +7,7 @@ import {
   resumeBootstrap,
   serviceOfAnother,
 } from "../../../src/rules/s01_bootstrap.ts";
-import { listsDiffer, truthful } from "../../../src/rules/s02_member_list.ts";
+import { listsDiffer, truthful } from "../../../src/model/member_lists.ts";
 import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/s03_identity.ts";
 import { dead, healthOf } from "../../../src/rules/s05_health.ts";
 import {

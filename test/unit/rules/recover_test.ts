@@ -9,7 +9,8 @@ import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
-import { fitsHere, judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
+import { fitsHere } from "../../../src/playbook/survey/snapshot_origin.ts";
+import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
 import type { Wishes } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
   cluster,
@@ -27,7 +28,7 @@ import {
   unreachable,
   view,
 } from "../core_samples.ts";
-import { behindOf } from "../../../src/rules/recovery/s19_lost_writes.ts";
+import { behindOf } from "../../../src/playbook/survey/lost_writes.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });

@@ -9,7 +9,7 @@ import { sampleCluster } from "../../../../src/plan/sample.ts";
 import type { Certificates } from "../../../../src/playbook/contract/capabilities/certificates.ts";
 import { sh } from "../../../../src/playbook/dsl/command.ts";
 import { forbidsEffect } from "../../../../src/rules/effects.ts";
-import { recount } from "../../../../src/rules/project.ts";
+import { recount } from "../../../../src/playbook/projection.ts";
 import { target } from "../../../unit/core_samples.ts";
 import { NOW, testCa } from "./signers.ts";
 
@@ -70,14 +70,17 @@ function restarts(
       }`,
     )
   );
-  const { nodes, refusals } = expiredRestarts({
-    service: { forbids: () => more.forbids },
-    target: t,
+  const { nodes, refusals } = expiredRestarts(
+    {
+      judge: { forbids: () => more.forbids, drift: () => ({ settings: {} }) },
+      target: t,
+      seen: { ...seen, state },
+      memory: { attempts: {} },
+      wallMs: NOW,
+    },
     certificates,
-    seen: { ...seen, state },
     inventories,
-    nowMs: NOW,
-  });
+  );
   return [...nodes.map(({ name }) => name), ...refusals.map(({ rule }) => rule)].join(" ");
 }
 

@@ -1,0 +1,41 @@
+/**
+ * Decides whether a new cluster may lack acknowledged writes, and names the other data that it drops.
+ *
+ * @module
+ */
+import type { Beginning } from "../../model/change.ts";
+import { quorumOf } from "../../model/quorum.ts";
+import type { Consequences, Surveyed } from "../contract/capabilities/recovery.ts";
+import type { FromDisk } from "./source.ts";
+import { isAhead } from "./survivors.ts";
+
+/** The nodes whose logs go further than the chosen one. */
+export function nodesAhead({ node, survivors }: FromDisk): readonly string[] {
+  const own = survivors.find((one) => one.node.name === node.name);
+  return survivors.filter(({ log }) => own !== undefined && isAhead(log, own.log)).map((one) =>
+    one.node.name
+  );
+}
+
+/**
+ * Undefined if the chosen disk has every acknowledged write. Each such write is on a majority of the voters. If the voters whose
+ * logs are unknown are too few for a majority, a known log has the write, and so does the most advanced one. `unloaded`: the disks
+ * that the service has failed to load.
+ */
+export function behindOf(
+  begins: FromDisk,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  unloaded: readonly string[] = [],
+): Beginning["behind"] {
+  const { node, voters, survivors, later, diverged, damagedAhead } = begins;
+  const known = survivors.filter(({ gap }) => gap === undefined).map((one) => one.node.name);
+  const unknown = voters.filter((voter) => !known.includes(voter) || unloaded.includes(voter));
+  const isNewest = !later && !diverged && !damagedAhead && nodesAhead(begins).length === 0;
+  const isComplete = isNewest && voters.length > 0 && unknown.length < quorumOf(voters.length, 0).needed;
+  return isComplete ? undefined : { ageMs: Math.max(0, surveyed[node.name]?.ageMs ?? 0) };
+}
+
+/** The dropped data that exists or may exist. */
+export const droppedData = ({ drops = [] }: Consequences): readonly string[] =>
+  drops.filter(({ present }) => present !== "no")
+    .map(({ what, present }) => present === "yes" ? what : `${what}, if there are any`);

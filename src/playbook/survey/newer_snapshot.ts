@@ -1,0 +1,52 @@
+/**
+ * The only usable disk may be that of a member which has been down since before the last backup. A higher revision does not
+ * prove that: a rebuilt cluster often has its former id, and counts its revisions from the start. So only an operator can prefer the
+ * snapshot, and Quorate neither refuses the disk nor ranks it lower.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Surveyed } from "../contract/capabilities/recovery.ts";
+
+/** The snapshot that `restore` uses if the operator names none. */
+export interface DefaultSnapshot {
+  /** As `--snapshot` takes it. */
+  readonly name: string;
+  readonly revision: bigint;
+}
+
+export interface NewestSnapshot extends DefaultSnapshot {
+  /** Left out: unknown. */
+  readonly clusterId?: string | undefined;
+}
+
+/** The snapshot has a higher revision than the node's data, and is not known to be of another cluster. */
+export function mayBeBehind(
+  { clusterId, revision }: NewestSnapshot,
+  f: NodeFacts | undefined,
+  disk: Surveyed | undefined,
+): boolean {
+  const identity = f?.data.identity;
+  const isOther = clusterId !== undefined && typeof identity === "object" && identity.clusterId !== clusterId;
+  return !isOther && (disk?.revision ?? revision) < revision;
+}
+
+/** The survey, with a caveat for each disk that may be behind the snapshot. `recover` shows it before it asks for confirmation. */
+export const withSnapshotCaveats = (
+  { service, nodes }: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  snapshot: NewestSnapshot | undefined,
+): Readonly<Record<string, Surveyed>> =>
+  Object.fromEntries(
+    Object.entries(surveyed).map(([node, disk]) => {
+      if (snapshot === undefined || !mayBeBehind(snapshot, nodes[node], disk)) return [node, disk];
+      const caveat =
+        `snapshot ${snapshot.name} may be newer than this disk: it ends at revision ${snapshot.revision}, and the data on ${node} ` +
+        `at ${disk.revision}. If it was taken after ${node} last served, \`quorate restore ${service}\` keeps more. If the cluster was rebuilt since, this disk does`;
+      return [node, {
+        ...disk,
+        caveat: disk.caveat === undefined ? caveat : `${caveat}. Also, ${disk.caveat}`,
+      }];
+    }),
+  );

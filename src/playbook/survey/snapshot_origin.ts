@@ -1,0 +1,21 @@
+/**
+ * Compares the members that a snapshot lists with the nodes of a service.
+ *
+ * @module
+ */
+import type { HostNode, RecordedMember } from "../../model/node.ts";
+import type { Target } from "../../model/observation.ts";
+import type { SnapshotSight } from "../contract/snapshot.ts";
+
+/** Why a snapshot is not of this service, if the snapshot lists the members of its cluster. */
+export function fitsHere(
+  { members }: SnapshotSight,
+  { service, nodes }: Target,
+  claims: (member: RecordedMember, node: HostNode) => boolean,
+): string | undefined {
+  if (members === undefined || members.some((m) => nodes.some((n) => claims(m, n)))) return undefined;
+  const where = members.flatMap((m) => m.peerUrls).join(", ");
+  return `it is from a cluster of ${
+    where || "no members"
+  }, and none of these members is a node of ${service}`;
+}

@@ -1,0 +1,15 @@
+/**
+ * S6 and S24 for the restart of members that run with expired certificates.
+ *
+ * @module
+ */
+import type { Refusal } from "../../model/refusal.ts";
+import { NO_VISIBLE_QUORUM } from "../effects.ts";
+import type { RuleInput } from "../rule.ts";
+import { forbidsJointRestart } from "./s06_joint_restart.ts";
+
+/** Only a joint restart is possible without a quorum. */
+export function forbidsExpiredRestart({ seen, jointly }: RuleInput): Refusal | undefined {
+  if (jointly !== undefined) return forbidsJointRestart(seen, jointly);
+  return seen.state === "held" ? undefined : NO_VISIBLE_QUORUM;
+}

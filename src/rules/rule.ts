@@ -1,0 +1,79 @@
+/**
+ * What a rule is, and what it may read. `rules.ts` lists the rules.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Memory, Observation, Target } from "../model/observation.ts";
+import type { Objection, Refusal } from "../model/refusal.ts";
+import type { Request } from "../model/request.ts";
+import type { RiskName } from "../model/risk.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { JointRestart } from "../playbook/dsl/effect.ts";
+
+/**
+ * The part of Quorate that carries out a change.
+ *
+ * - `loop`: the loop of `apply`, which also handles requests such as `restart`, `rebuild` and `maintain`.
+ * - `certificates`: writes TLS files, which needs no quorum.
+ * - `expiredRestart`: restarts members that run with expired certificates.
+ * - `hostWork`: reboots a host that is in maintenance, or runs an operator's command there.
+ * - `backup`, `forget`: those commands. `recovery`: `recover` and `restore`.
+ */
+export type ChangePath =
+  | "loop"
+  | "backup"
+  | "certificates"
+  | "expiredRestart"
+  | "hostWork"
+  | "forget"
+  | "recovery";
+
+/** The real or imagined state of a service. */
+export interface RuleInput {
+  readonly target: Target;
+  readonly seen: Observation;
+  readonly memory: Memory;
+  readonly judge: Pick<Service, "forbids" | "drift" | "writes" | "certificates" | "placeOn" | "joinsAs"> & {
+    /** Why a node has refused this change earlier in this run. */
+    refused?(change: Change): Refusal | undefined;
+  };
+  /** The wall clock, in milliseconds since 1970. */
+  readonly wallMs: number;
+  readonly request?: Request | undefined;
+  /** Default: `recovery` for a recovery or a restore, and `loop` for any other change. */
+  readonly path?: ChangePath;
+  /** Set if members with expired certificates are restarted at the same time. */
+  readonly jointly?: JointRestart | undefined;
+}
+
+/** A rule applies on every path, unless it has one of these fields. */
+export interface RuleScope {
+  readonly only?: readonly ChangePath[];
+  readonly except?: readonly ChangePath[];
+}
+
+/** `cluster`: is this cluster really the service? `pause`: has the operator suspended its changes? */
+interface ServiceRule extends RuleScope {
+  readonly about: "cluster" | "pause";
+  readonly check: (input: RuleInput) => Objection | undefined;
+}
+
+/** `node`: can Quorate run commands on the node? `start`: can a member also be started there? */
+interface NodeRule {
+  readonly about: "node" | "start";
+  readonly check: (node: Pick<HostNode, "name">, facts: NodeFacts | undefined) => Refusal | undefined;
+}
+
+/** `change`: is the change safe? `policy`: may a safe change be made now? */
+export interface ChangeRule extends RuleScope {
+  readonly about: "change" | "policy";
+  readonly check: (input: RuleInput, change: Change) => Objection | undefined;
+  /** If this rule objects, the later ones are not asked, because their advice would not help. */
+  readonly isFinal?: true;
+  /** An operator may pass its objections with `--accept`. `ruleKinds` must list this risk for the objection's `rule`. */
+  readonly risk?: RiskName;
+}
+
+export type Rule = ServiceRule | NodeRule | ChangeRule;

@@ -1,0 +1,54 @@
+/**
+ * The one list of rules, in the order in which their objections are reported. `src/classify/objections.ts` evaluates it for
+ * every command. To add a rule, write its function in a file of this folder, and add one line here.
+ *
+ * The step runner also judges the effect of each step right before it runs (`effects.ts`).
+ *
+ * @module
+ */
+import { endangersQuorum } from "./changes.ts";
+import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
+import { pluginObjection } from "./plugin_objection.ts";
+import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
+import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
+import { needsRecovered } from "./quorum/s06_recent_outage.ts";
+import { revertedTwice } from "./reverted_settings.ts";
+import type { Rule } from "./rule.ts";
+import { mightNotReturn } from "./s12_restart_preflight.ts";
+import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
+import { notAllowed } from "./s23_allowed_work.ts";
+import { paused, readOnly } from "./s23_paused.ts";
+import { noAgreedData } from "./s27_diverged.ts";
+import { unclearClusterRule } from "./unclear_cluster.ts";
+
+export const rules: Rule[] = [
+  // `recover` and `forget` resolve such doubts, and have their own proofs. Work on a host touches no data.
+  { about: "cluster", check: unclearClusterRule, except: ["recovery", "forget", "hostWork"] },
+  // For the loop, `endangersQuorum` includes S27, and permits the changes that discard diverged data.
+  { about: "cluster", check: noAgreedData, only: ["backup"] },
+
+  { about: "node", check: unfit },
+  { about: "start", check: full },
+  { about: "start", check: (node, facts) => facts && heldByPerson(node, facts, "masked") },
+
+  // A read-only service gets its backups, and does not block the reboot of a host that it does not use.
+  { about: "change", check: ({ target }) => readOnly(target), isFinal: true, except: ["backup", "hostWork"] },
+  { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
+  { about: "change", check: forbidsExpiredRestart, only: ["expiredRestart"] },
+  { about: "change", check: forbidsHostWork, only: ["hostWork"] },
+  { about: "change", check: ({ judge }, change) => judge.refused?.(change) },
+  { about: "change", check: pluginObjection },
+  // The other paths take no vote away, or have no quorum to keep.
+  { about: "change", check: endangersQuorum, only: ["loop", "expiredRestart"] },
+  // The prepared data of an interrupted recovery may itself have filled the disk.
+  { about: "change", check: lacksRoom, except: ["recovery"] },
+  { about: "change", check: revertedTwice },
+  // This rule refuses restarts beside an expired certificate, so it must not hold up their renewal.
+  { about: "change", check: mightNotReturn, only: ["loop"] },
+
+  { about: "policy", check: notAllowed, only: ["loop", "certificates"] },
+  { about: "policy", check: needsRecovered, only: ["loop"] },
+
+  // Backups and an operator's commands continue during a pause.
+  { about: "pause", check: ({ target }) => paused(target), only: ["loop", "certificates"] },
+];

@@ -115,7 +115,7 @@ function usesAnother(
   const used = trimmed(path);
   return used === trimmed(said) || used === found?.dataPath
     ? undefined
-    : `${what} ${used}, but the config says ${said}`;
+    : `${what} ${used}, but Quorate expects ${said}`;
 }
 
 const whyLogNotGone = ({ log }: DataPlace, now: FoundPlace): string | undefined =>

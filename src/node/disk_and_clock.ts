@@ -70,7 +70,7 @@ function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: str
   if (noInodes) return `${subject} has no free inode`;
   if (totalBytes === 0 || (freeBytes >= gib && freeBytes >= totalBytes / 10)) return undefined;
   // Deleting files does not help on a disk that is mostly empty.
-  if (freeBytes > totalBytes / 2) return `${subject} has a size of only ${sizeText(totalBytes)}`;
+  if (freeBytes > totalBytes / 2) return `only ${sizeText(totalBytes)} fit on ${subject}`;
   return `only ${sizeText(freeBytes)} of ${sizeText(totalBytes)} are free on ${subject}`;
 }
 

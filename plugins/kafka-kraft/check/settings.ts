@@ -112,7 +112,7 @@ function otherDirectories(file: string, settings: Settings, o: KafkaKraftOptions
   );
   return key === undefined ? undefined : {
     what: "directories",
-    evidence: `${file} sets ${key}=${settings[key]}, but the config says ${o.dataDir}`,
+    evidence: `${file} sets ${key}=${settings[key]}, but Quorate expects ${o.dataDir}`,
     unblock:
       "correct `dataDir` under `options:`. It names the directory of the metadata log, and a dedicated controller may have no other",
   };

@@ -356,7 +356,7 @@ zk_written_id() {
 		fi >&2
 		return 4
 	elif [ -z "$zk_ensemble" ]; then
-		echo "the file quorate-ensemble in $1 is missing or damaged, so the ensemble of the data is unknown: start the server, and it reports that itself" >&2
+		echo "the file quorate-ensemble in $1 is missing or damaged, so the ensemble of the data is unknown" >&2
 		zk_is_latched "$1" || return 4
 		return 3
 	elif [ -z "$zk_myid" ]; then

@@ -9,7 +9,7 @@ import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { PathCell, PathMatrix } from "../../model/path_matrix.ts";
 import { pathFindings } from "../../report/path_matrix.ts";
-import { hasMoved, movedText } from "../../rules/recovery/s19_member_can_start.ts";
+import { hasMoved, movedText } from "../../model/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 

@@ -120,7 +120,7 @@ Deno.test("data that says whose it is, is present, also on a different file syst
 });
 
 Deno.test("a service that uses another directory than the config says leaves the data unknown", () => {
-  assert.match(read({}, { dataPath: "/other" }).data.why ?? "", /uses \/other, but the config says \/data/);
+  assert.match(read({}, { dataPath: "/other" }).data.why ?? "", /uses \/other, but Quorate expects \/data/);
   assert.equal(read({}, { dataPath: "/data/" }).data.state, "empty");
   assert.equal(read({ path: answered("/real") }, { dataPath: "/real" }).data.state, "empty");
 });
@@ -187,8 +187,8 @@ Deno.test("a disk that fills up or is read-only is told", () => {
     );
   assert.deepEqual(text("10000000 1000001"), []);
   assert.match(text("10000000 999999")[0] ?? "", /only 3.8 GiB of 38.1 GiB are free/);
-  assert.match(text("76800 76800")[0] ?? "", /has a size of only 300 MiB/);
-  assert.match(text("300000 200000")[0] ?? "", /has a size of only 1.1 GiB/);
+  assert.match(text("76800 76800")[0] ?? "", /only 300 MiB fit on the disk/);
+  assert.match(text("300000 200000")[0] ?? "", /only 1.1 GiB fit on the disk/);
   // The operator must learn which disk is meant: https://github.com/canonical/microceph/issues/615
   const path = read({}).disk?.path;
   assert.match(path ?? "", /^\//);

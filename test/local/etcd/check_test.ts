@@ -149,7 +149,7 @@ Deno.test("a directory that the process was told and the config does not name is
     ETCD_INITIAL_CLUSTER: other.path("data"),
     ETCD_LISTEN_CLIENT_URLS: `http://127.0.0.1:${other.port}`,
   });
-  assert.match((await other.look()).data.why ?? "", /the service uses .*\/elsewhere, but the config says/);
+  assert.match((await other.look()).data.why ?? "", /the service uses .*\/elsewhere, but Quorate expects/);
 });
 
 Deno.test("a unit's file or flags that name another directory are seen while it is stopped", async () => {
@@ -303,7 +303,7 @@ Deno.test("a member whose data the config seeks one folder above is itself, and 
     undefined,
     "unknown",
   ]);
-  assert.match(data.why ?? "", /^the service uses .*\/data\/default, but the config says /);
+  assert.match(data.why ?? "", /^the service uses .*\/data\/default, but Quorate expects /);
 });
 
 Deno.test("a member with its log outside of its data directory is told, and not removed", () => {

@@ -362,6 +362,7 @@ export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
 export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
 export type { Objection, Refusal } from "./src/model/refusal.ts";
+export type { Certainty, Problem } from "./src/model/problem.ts";
 export { allObjections } from "./src/model/refusal.ts";
 export type { Precondition } from "./src/model/precondition.ts";
 export type { Remedy } from "./src/model/remedy.ts";

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Problem } from "./problem.ts";
 
 /** `policy.drill`. */
 export interface DrillPolicy {
@@ -22,14 +23,12 @@ export type DrillPart = typeof drillParts[number];
  */
 export const drillResults = ["passed", "failed", "unproven", "refused", "unused", "unsupported"] as const;
 
-export interface DrillCheck {
+/** A check that has passed has only the evidence. */
+export interface DrillCheck extends Problem {
   readonly part: DrillPart;
   /** A destination, a spare, a CA or an alert channel; empty if there is none. */
   readonly subject: string;
   readonly result: typeof drillResults[number];
-  readonly evidence: string;
-  /** What helps, unless it has passed. */
-  readonly unblock?: string;
   /** How long the test took. */
   readonly ms?: number;
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Problem } from "./problem.ts";
 
 /** `verify` is the test restore of a backup, `repair` that of a wiped member, and `replace` the replacement by a spare. */
 export const emergencies = ["backup", "verify", "repair", "replace", "recover", "restore"] as const;
@@ -21,10 +22,9 @@ export type ReadinessResult =
   }
   & (
     | { readonly result: "ok" }
-    | {
+    | Problem & {
       /** `unsupported`: a limit of Quorate with this release or setup. `unknown`: the test gave no answer. */
       readonly result: "fails" | "unsupported" | "unknown";
-      readonly evidence: string;
       readonly unblock: string;
       /** The limit is that of an ordinary, healthy cluster, so `status` does not warn. */
       readonly byDesign?: true;

@@ -13,7 +13,7 @@ import { type Command, sh } from "../playbook/dsl/command.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
-import { damageError } from "../rules/s15_unproven_damage.ts";
+import { damageError } from "../model/member_process.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
 /** The copy of a large database takes minutes. */

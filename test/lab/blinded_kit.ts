@@ -99,7 +99,7 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
     const aboutNow = command === "audit" ? text.replace(/(?<=quorum held).*(?=Next:)/, " ") : text;
     assert.doesNotMatch(aboutNow, /quorum (is )?lost|lost (its|the) quorum|has no quorum/i, ran);
     assert.doesNotMatch(aboutNow, /quorate (recover|restore|rebuild|forget)\b/, ran);
-    assert.doesNotMatch(text, /already down|cannot reach each other/, ran);
+    assert.doesNotMatch(text, /quorum would be lost|cannot reach each other/, ran);
     reports += text;
   }
   return reports;

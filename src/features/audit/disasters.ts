@@ -6,23 +6,25 @@
 import type { AuditFinding } from "../../model/audit.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { emptyStartOf, guardFix } from "./member_failures.ts";
-import { needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
+import { adviceOf, needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
 
 const BACKUP = "policy.backup: { every: 6h, copyTo: [URL] }";
 const minute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")}Z`;
 
-export function totalLoss(s: Situation): readonly AuditFinding[] {
-  const starts = votersOf(s).filter(({ tests }) => tests).map((voter) => emptyStartOf(s, voter).does);
+export function totalLoss(situation: Situation): readonly AuditFinding[] {
+  const starts = votersOf(situation).filter(({ tests }) => tests).map((voter) =>
+    emptyStartOf(situation, voter).does
+  );
   // Members that ask the others first get no answer, and form a cluster with the former ids.
   const formsAgain = starts.includes("foundsCluster") ||
-    starts.filter((does) => does === "asksFirst").length >= s.checked.seen.quorum.needed;
+    starts.filter((does) => does === "asksFirst").length >= situation.checked.seen.quorum.needed;
   const trap = {
     outcome: "dangerous",
     trap: "emptyCluster",
     evidence: "clients get a new, empty cluster",
-    fix: guardFix(s),
+    unblock: guardFix(situation),
   } as const;
-  return [...formsAgain ? [trap] : [], ...restoreLimit(s), ...restore(s)];
+  return [...formsAgain ? [trap] : [], ...restoreLimit(situation), ...restore(situation)];
 }
 
 /** Backups do not lift such a limit, so it is reported with or without them. */
@@ -34,18 +36,21 @@ const restoreLimit = ({ readiness }: Situation): readonly AuditFinding[] =>
     .map(({ evidence, unblock }) => ({
       outcome: "unprotected",
       evidence: `a restore would be refused: ${evidence}`,
-      fix: unblock,
+      unblock,
     }));
 
 /** A restore always needs an operator (S19), so at best there is an alert. */
-function restore(s: Situation): readonly AuditFinding[] {
-  const { management, run: { backups, service, target: { policy } }, checked: { seen } } = s;
-  const unprotected = (evidence: string, fix: string) => [{ outcome: "unprotected", evidence, fix } as const];
+function restore(situation: Situation): readonly AuditFinding[] {
+  const { management, run: { backups, service, target: { policy } }, checked: { seen } } = situation;
+  const unprotected = (
+    evidence: string,
+    unblock: string,
+  ) => [{ outcome: "unprotected", evidence, unblock } as const];
   if (backups === undefined || service.cannotRestore === undefined) {
     return [{
       outcome: "unknown",
       evidence: "the plugin has no backups",
-      fix: "export the data with the service's own tools",
+      unblock: "export the data with the service's own tools",
     }];
   }
   if (seen.backups === undefined) return unprotected("no backups are scheduled", BACKUP);
@@ -60,12 +65,12 @@ function restore(s: Situation): readonly AuditFinding[] {
       `${failed.unblock}; then ${drill}`,
     );
   }
-  const gap = policy.readOnly === undefined ? notReady(s, "restore") : undefined;
+  const gap = policy.readOnly === undefined ? notReady(situation, "restore") : undefined;
   if (gap !== undefined) {
     return [{
-      outcome: gap.isUnknown ? "unknown" : "unprotected",
-      evidence: `a restore ${gap.isUnknown ? "may" : "would"} fail: ${gap.evidence}`,
-      fix: gap.unblock,
+      outcome: gap.certainty === "unknown" ? "unknown" : "unprotected",
+      evidence: `a restore ${gap.certainty === "unknown" ? "may" : "would"} fail: ${gap.evidence}`,
+      ...adviceOf(gap),
     }];
   }
   const [stale] = problems;
@@ -75,9 +80,9 @@ function restore(s: Situation): readonly AuditFinding[] {
     ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
     ...isProven || verifiedMs !== undefined
       ? []
-      : [{ outcome: "unknown", evidence: "no backup was restored as a test", fix: drill } as const],
+      : [{ outcome: "unknown", evidence: "no backup was restored as a test", unblock: drill } as const],
     ...needsOperator(
-      s,
+      situation,
       `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,
       copies.length === 0
         ? "policy.backup.copyTo: [URL] keeps a copy off this machine"
@@ -104,28 +109,28 @@ export function managerLoss(
   const watched: AuditFinding = {
     outcome: "unknown",
     evidence: "only your monitoring can notice",
-    fix: "check that Prometheus has the rule QuorateNotRunning",
+    unblock: "check that Prometheus has the rule QuorateNotRunning",
   };
   return [
     hasLeases
       ? {
         outcome: "unknown",
         evidence: "another one takes over, if one runs",
-        fix: "run `quorate audit` there too",
+        unblock: "run `quorate audit` there too",
       }
       : !hasMetrics
       ? {
         outcome: "unprotected",
         evidence: "repairs and alerts stop unnoticed",
-        fix: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
+        unblock: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
       }
       : broken.metrics === undefined
       ? watched
-      : { outcome: "unprotected", evidence: broken.metrics.evidence, fix: broken.metrics.unblock },
+      : { outcome: "unprotected", evidence: broken.metrics.evidence, ...adviceOf(broken.metrics) },
     { evidence: "the cluster keeps serving without it" },
-    ...seen.backups?.copies.length === 0 ? [{ evidence: "the only backups are on it", fix: BACKUP }] : [],
+    ...seen.backups?.copies.length === 0 ? [{ evidence: "the only backups are on it", unblock: BACKUP }] : [],
     ...ca === undefined
       ? []
-      : [{ evidence: `the key of the CA is on it, in ${ca}`, fix: "keep a copy elsewhere" }],
+      : [{ evidence: `the key of the CA is on it, in ${ca}`, unblock: "keep a copy elsewhere" }],
   ];
 }

@@ -3,23 +3,15 @@
  *
  * @module
  */
+import type { Problem } from "../../model/problem.ts";
 import { oneAtATime } from "../../model/manual_work.ts";
-import { asRestart } from "../../classify/tasks.ts";
+import { assessChange } from "../../classify/assess.ts";
+import { nodeObjection } from "../../classify/objections.ts";
+import { inputOf } from "../../engine/read_only_check.ts";
 import type { AuditFinding } from "../../model/audit.ts";
-import { forbidsChange } from "../../rules/changes.ts";
-import { unfit } from "../../rules/node_fit.ts";
-import { restartPreflightRefusal } from "../../rules/s12_restart_preflight.ts";
 import { startFaults, withoutMargin } from "./member_failures.ts";
 import type { HostTests } from "./host_tests.ts";
-import {
-  type Audited,
-  cannotAct,
-  forVoters,
-  type Gap,
-  type Situation,
-  unanswered,
-  unlessGap,
-} from "./situation.ts";
+import { type Audited, cannotAct, forVoters, type Situation, unanswered, unlessGap } from "./situation.ts";
 
 /** Why the member would not come back after a boot. */
 function bootFaults(
@@ -30,7 +22,7 @@ function bootFaults(
     outcome: "dangerous",
     trap: "notAtBoot",
     evidence: "the member does not start at boot",
-    fix: isOutsideUnit
+    unblock: isOutsideUnit
       ? "run it in an enabled systemd unit"
       : voter.facts.unit.enabled === "enabled"
       ? voter.facts.unit.disabled?.now ?? `enable ${unit}, and the target that wants it`
@@ -48,26 +40,26 @@ function bootFaults(
           outcome: "dangerous",
           trap: "volatileData",
           evidence: `the data is lost, because ${point} is in memory`,
-          fix: "move the data to a disk",
+          unblock: "move the data to a disk",
         }
         : {
           outcome: "unknown",
           evidence: `${point} may not be mounted at boot`,
-          fix: `add ${point} to /etc/fstab`,
+          unblock: `add ${point} to /etc/fstab`,
         }
     ) ??
       [
         {
           outcome: "unknown",
           evidence: "the mount of the data could not be read",
-          fix: "install findmnt",
+          unblock: "install findmnt",
         } as const,
       ],
   ];
 }
 
-export const powerLoss = (s: Situation): readonly AuditFinding[] =>
-  forVoters(s, (voter): readonly AuditFinding[] => {
+export const powerLoss = (situation: Situation): readonly AuditFinding[] =>
+  forVoters(situation, (voter): readonly AuditFinding[] => {
     const { tests, outlook: { unflushed } } = voter;
     if (tests === undefined) return [unanswered(voter)];
     const faults: readonly AuditFinding[] = [
@@ -76,7 +68,7 @@ export const powerLoss = (s: Situation): readonly AuditFinding[] =>
           outcome: "dangerous",
           trap: "noFlush",
           evidence: `acknowledged writes are lost (${unflushed})`,
-          fix: `remove ${unflushed}, and restart ${oneAtATime()}`,
+          unblock: `remove ${unflushed}, and restart ${oneAtATime()}`,
         } as const,
       ],
       ...voter.facts.notices.filter(({ code }) => code === "coldStart")
@@ -88,44 +80,46 @@ export const powerLoss = (s: Situation): readonly AuditFinding[] =>
 
 const REBOOT = "policy.reboot: { window: 02:00-05:00 }";
 
-export const patchDay = (s: Situation): readonly AuditFinding[] =>
-  forVoters(s, (voter): readonly AuditFinding[] => {
-    const { tests } = voter, { seen } = s.checked;
+export const patchDay = (situation: Situation): readonly AuditFinding[] =>
+  forVoters(situation, (voter): readonly AuditFinding[] => {
+    const { tests } = voter, { seen } = situation.checked;
     if (tests === undefined) return [unanswered(voter)];
     const faults = [
       ...seen.quorum.margin < 1 ? [withoutMargin(seen)] : [],
-      ...tests.stops.map(({ code, detail: evidence, unblock: fix }): AuditFinding =>
+      ...tests.stops.map(({ code, detail: evidence, unblock }): AuditFinding =>
         code === "rebootPending"
-          ? { evidence, fix }
+          ? { evidence, unblock }
           : code === "rebootUnknown"
-          ? { outcome: "unknown", evidence: "Quorate cannot tell when a reboot is needed", fix }
-          : { outcome: "dangerous", trap: "uncoordinatedStops", evidence, fix }
+          ? { outcome: "unknown", evidence: "Quorate cannot tell when a reboot is needed", unblock }
+          : { outcome: "dangerous", trap: "uncoordinatedStops", evidence, unblock }
       ),
       ...bootFaults(voter, tests),
     ];
-    const otherwise = "nothing reboots the hosts in turn", other = s.management?.withoutReboots;
+    const otherwise = "nothing reboots the hosts in turn", other = situation.management?.withoutReboots;
     const storage = tests.unprotected && {
       evidence: `the host has ${tests.unprotected.name}`,
       unblock: `${tests.unprotected.check}, then run \`quorate reboot NODE\`, for one host at a time`,
     };
     // A pending reboot sends an alert only where the policy applies.
-    if (s.run.target.policy.reboot === undefined || other !== undefined) {
-      const fix = s.run.target.policy.reboot === undefined ? REBOOT : `${REBOOT} for ${other} too`;
+    if (situation.run.target.policy.reboot === undefined || other !== undefined) {
+      const unblock = situation.run.target.policy.reboot === undefined
+        ? REBOOT
+        : `${REBOOT} for ${other} too`;
       const evidence = storage === undefined ? otherwise : `${otherwise}; ${storage.evidence}`;
-      return [...faults, { outcome: "unprotected", evidence, fix: storage?.unblock ?? fix }];
+      return [...faults, { outcome: "unprotected", evidence, unblock: storage?.unblock ?? unblock }];
     }
-    const gap = cannotAct(s, "reboot") ?? s.management?.broken.reboots ?? storage ?? cannotStop(s, voter);
-    return [...faults, ...unlessGap(s, gap, "Quorate reboots the hosts in turn", otherwise)];
+    const gap = cannotAct(situation, "reboot") ?? situation.management?.broken.reboots ?? storage ??
+      cannotStop(situation, voter);
+    return [...faults, ...unlessGap(situation, gap, "Quorate reboots the hosts in turn", otherwise)];
   });
 
 /** What the rules say against taking this member out of service. */
 function cannotStop(
-  { run: { service, target }, checked: { seen, wallMs } }: Situation,
+  { run, checked: { seen, wallMs } }: Situation,
   voter: Audited,
-): Gap | undefined {
+): Problem | undefined {
   const { member, node, facts } = voter;
   const stop = { case: "task", task: "reboot", member, node, why: "", disturbs: true } as const;
-  return unfit(node, facts) ?? service.forbids(asRestart(stop) ?? stop, seen) ??
-    forbidsChange(seen, stop, service.joinsAs) ??
-    restartPreflightRefusal(seen, stop, service, target.nodes, wallMs);
+  const input = { ...inputOf(run, seen, { attempts: {} }, false), wallMs };
+  return nodeObjection(node, facts) ?? assessChange(input, stop)[0];
 }

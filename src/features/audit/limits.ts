@@ -6,15 +6,15 @@
 import type { AuditFinding } from "../../model/audit.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { bytes } from "../../report/format.ts";
-import { expiriesIn, expiring } from "../../rules/reports/certificate_expiry.ts";
+import { expiriesIn, expiring } from "../../model/certificate_expiry.ts";
 import { sharedCertificates } from "../../model/owner.ts";
 import { lacks, planAfter } from "./prediction.ts";
 import { cannotAct, forVoters, needsOperator, type Situation, unlessGap, votersOf } from "./situation.ts";
 
-export function databaseFull(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.checked, voters = votersOf(s);
+export function databaseFull(situation: Situation): readonly AuditFinding[] {
+  const { seen } = situation.checked, voters = votersOf(situation);
   const warnings = forVoters(
-    s,
+    situation,
     ({ facts }) =>
       facts.notices.filter(({ code }) => code === "disk").map(({ text }) => ({ evidence: text })),
   );
@@ -22,7 +22,7 @@ export function databaseFull(s: Situation): readonly AuditFinding[] {
   if (quotas.length === 0) {
     const free = voters.flatMap(({ facts }) => facts.disk?.freeBytes ?? []);
     const left = free.length === 0 ? "" : ` (${bytes(Math.min(...free))} free)`;
-    return [...needsOperator(s, `a member fails on a full disk${left}`), ...warnings];
+    return [...needsOperator(situation, `a member fails on a full disk${left}`), ...warnings];
   }
   const used = Math.max(...voters.map(({ facts }) => facts.view?.database?.bytes ?? 0));
   const tight = voters.find(({ facts }) => (diskAtQuota(facts)?.freeBytes ?? 0) < 0)?.facts;
@@ -31,9 +31,9 @@ export function databaseFull(s: Situation): readonly AuditFinding[] {
     : `the disk of ${tight.node} (${bytes(tight.disk.freeBytes)} free) is full before the quota of ${
       bytes(Math.min(...quotas))
     }`;
-  const tasks = s.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
+  const tasks = situation.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
   if (tasks.length === 0) {
-    return [...needsOperator(s, otherwise, "policy.defrag: { compact: true }"), ...warnings];
+    return [...needsOperator(situation, otherwise, "policy.defrag: { compact: true }"), ...warnings];
   }
   const full = voters.map(({ facts, outlook }) =>
     [facts.node, { ...facts, disk: diskAtQuota(facts), ...outlook.whenFull }] as const
@@ -43,12 +43,15 @@ export function databaseFull(s: Situation): readonly AuditFinding[] {
     evidence: `Quorate cannot defragment on the full disk of ${small}`,
     unblock: `free disk space on ${small}, or lower the quota`,
   };
-  const plan = planAfter(s, { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(full) } }, { tasks });
+  const plan = planAfter(situation, { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(full) } }, {
+    tasks,
+  });
   // The first refusal is the alarm itself.
   const refusals = plan.refusals.filter(({ reason }) => reason?.kind !== "refusesWrites");
-  const gap = cannotAct(s, "defrag") ?? diskGap ?? lacks({ ...plan, refusals }, (c) => c.case === "task");
+  const gap = cannotAct(situation, "defrag") ?? diskGap ??
+    lacks({ ...plan, refusals }, (c) => c.case === "task");
   return [
-    ...unlessGap(s, gap, "Quorate compacts and defragments it", otherwise),
+    ...unlessGap(situation, gap, "Quorate compacts and defragments it", otherwise),
     { evidence: "if live data fills the quota, an operator has to delete keys or raise it" },
     ...warnings,
   ];
@@ -65,16 +68,16 @@ const FAR_OFF_MS = 3653 * 86_400_000;
 
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-export function certificateExpiry(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.checked, all = expiriesIn(seen), [first] = all;
-  const { certificates } = s.run.service;
+export function certificateExpiry(situation: Situation): readonly AuditFinding[] {
+  const { seen } = situation.checked, all = expiriesIn(seen), [first] = all;
+  const { certificates } = situation.run.service;
   if (first === undefined) {
-    return certificates === undefined && votersOf(s).every(({ outlook }) => !outlook.usesTls)
+    return certificates === undefined && votersOf(situation).every(({ outlook }) => !outlook.usesTls)
       ? [{ outcome: "notApplicable", evidence: "the service uses no TLS" }]
       : [{
         outcome: "unknown",
         evidence: "Quorate cannot read the certificates",
-        fix: "watch their expiry with your own monitoring",
+        unblock: "watch their expiry with your own monitoring",
       }];
   }
   const details = [...Map.groupBy(all, ({ path, use }) => `${use === "ca" ? "the CA in " : ""}${path}`)].map((
@@ -82,28 +85,30 @@ export function certificateExpiry(s: Situation): readonly AuditFinding[] {
   ) => ({ evidence: `${what} is valid until ${day(one.untilMs)}` }));
   const due = expiring(seen).flatMap(({ evidence, unblock, reason }): readonly AuditFinding[] =>
     reason?.kind === "certificateExpires" && reason.expired
-      ? [{ outcome: "dangerous", trap: "expired", evidence, fix: unblock }]
-      : needsOperator(s, evidence, unblock)
+      ? [{ outcome: "dangerous", trap: "expired", evidence, unblock }]
+      : needsOperator(situation, evidence, unblock)
   );
-  if (first.untilMs - s.checked.wallMs > FAR_OFF_MS) {
+  if (first.untilMs - situation.checked.wallMs > FAR_OFF_MS) {
     return [{ outcome: "notApplicable", evidence: `none expires before ${day(first.untilMs)}` }, ...details];
   }
   const leaves = all.filter(({ use }) => use !== "ca"), foreign = leaves.find(({ managed }) => !managed);
   const otherwise = `nothing renews it before ${day((foreign ?? leaves[0] ?? first).untilMs)}`;
   const gap = certificates?.issue === undefined
     ? {
+      evidence: "Quorate does not issue the certificates",
+      isImplied: true as const,
       unblock: sharedCertificates(seen).length > 0
         ? "renew it with the tool that copies it to all members"
         : "options.tls.issue: { ca: FOLDER }",
     }
     : foreign !== undefined
     ? { evidence: `Quorate does not issue ${foreign.path}`, unblock: "renew that file yourself" }
-    : cannotAct(s, "certificates") ?? s.management?.broken.certificates;
-  const clients = s.management?.broken.clients;
+    : cannotAct(situation, "certificates") ?? situation.management?.broken.certificates;
+  const clients = situation.management?.broken.clients;
   return [
     ...due,
-    ...clients ? needsOperator(s, clients.evidence, clients.unblock) : [],
-    ...unlessGap(s, gap, "Quorate renews it in time", otherwise),
+    ...clients ? needsOperator(situation, clients.evidence, clients.unblock) : [],
+    ...unlessGap(situation, gap, "Quorate renews it in time", otherwise),
     ...details,
   ];
 }

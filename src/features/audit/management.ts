@@ -6,8 +6,9 @@
 import type { Config } from "../../config/config.ts";
 import { readDrillRecord } from "../drill/record.ts";
 import type { BackupRun } from "../backup/records.ts";
+import type { Problem } from "../../model/problem.ts";
 import type { Protection, ProtectionName } from "../../model/protection.ts";
-import type { Management, Problem } from "./situation.ts";
+import type { Management } from "./situation.ts";
 
 /** `dir` is the state directory. `servesMetrics`: a `watch` serves them over HTTP. */
 export function managementOf(
@@ -38,6 +39,7 @@ export function managementOf(
         {
           evidence: `its scheduler cannot be checked: ${scheduler?.evidence}`,
           unblock: "quorate schedule show",
+          certainty: "unknown",
           isUnknown: true,
         },
     alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Problem } from "../../model/problem.ts";
 import { replacementLimit } from "../../classify/way_out/member.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { preflightSubject } from "../../model/drill.ts";
@@ -14,35 +15,36 @@ import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts
 import { recentReplacements } from "../../classify/spares/downtime.ts";
 import { lacks, planAfter } from "./prediction.ts";
 import {
+  adviceOf,
   type Audited,
   cannotAct,
   forVoters,
-  type Gap,
   laterGap,
   needsOperator,
   notReady,
   type Situation,
   unanswered,
   unlessGap,
+  UNMANAGED,
 } from "./situation.ts";
 
-/** The cluster tolerates no failure, by its size or at present. */
+/**
+ * The cluster tolerates no failure. If a present fault is the cause, the assessment names that fault and its repair once. A prediction
+ * states only the consequence.
+ */
 export function withoutMargin(seen: Observation): AuditFinding {
-  const all = voters(seen), down = all.filter(({ health }) => health === "unhealthy").map(memberText);
-  const untested = all.filter(({ health, unproven }) => health === "unknown" || unproven).map(memberText);
-  if (down.length === 0 && untested.length > 0 && all.length >= 3) {
-    return {
-      outcome: "unknown",
-      evidence: `the quorum depends on ${untested.join(", ")}, whose health is not proven`,
-      fix: `fix what \`quorate status\` reports about ${untested.join(", ")}`,
-    };
+  const all = voters(seen), trap = { outcome: "dangerous", trap: "noMargin" } as const;
+  if (all.length < 3) {
+    const size = all.length === 1 ? "there is only 1 voter" : "there are only 2 voters";
+    return { ...trap, evidence: `the quorum is lost: ${size}`, unblock: "run at least 3 members" };
   }
-  const [cause, fix] = down.length > 0
-    ? [`${down.join(", ")} ${down.length === 1 ? "is" : "are"} already down`, `repair ${down.join(", ")}`]
-    : all.length < 3
-    ? [`there ${all.length === 1 ? "is only 1 voter" : "are only 2 voters"}`, "run at least 3 members"]
-    : ["members cannot reach each other", "open the peer ports that `quorate hosts` names"];
-  return { outcome: "dangerous", trap: "noMargin", evidence: `the quorum is lost: ${cause}`, fix };
+  if (all.some(({ health }) => health === "unhealthy")) {
+    return { ...trap, evidence: "the quorum would be lost" };
+  }
+  if (all.some(({ health, unproven }) => health === "unknown" || unproven)) {
+    return { outcome: "unknown", evidence: "the quorum would depend on a member whose health is not proven" };
+  }
+  return { ...trap, evidence: "the quorum would be lost, because members cannot reach each other" };
 }
 
 /** What keeps a running member from coming back. A process hides it, because it keeps its binary and its settings. */
@@ -52,8 +54,8 @@ export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[
     ...(outlook.startFaults ?? []).map((evidence) => ({ ...trap, evidence })),
     ...start === undefined || start.result === "ok" ? [] : [
       start.result === "fails"
-        ? { ...trap, evidence: `the member could not start again: ${start.evidence}`, fix: start.unblock }
-        : { outcome: "unknown", evidence: "the start check gave no answer", fix: start.unblock } as const,
+        ? { ...trap, evidence: `the member could not start again: ${start.evidence}`, unblock: start.unblock }
+        : { outcome: "unknown", evidence: "the start check gave no answer", unblock: start.unblock } as const,
     ],
   ];
 }
@@ -61,21 +63,25 @@ export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[
 /** A panic and an uncaught exception end with an exit code, after which `on-abnormal` and `on-abort` restart nothing. */
 const RESTARTS = ["always", "on-failure"];
 
-export const processCrash = (s: Situation): readonly AuditFinding[] =>
-  forVoters(s, (voter) => {
+export const processCrash = (situation: Situation): readonly AuditFinding[] =>
+  forVoters(situation, (voter) => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
-    const { unit, restart, isOutsideUnit } = tests, after = afterFailure(s.checked.seen, [stopped(facts)]);
-    const faults = [...after.state === "held" ? [] : [withoutMargin(s.checked.seen)], ...startFaults(voter)];
+    const { unit, restart, isOutsideUnit } = tests,
+      after = afterFailure(situation.checked.seen, [stopped(facts)]);
+    const faults = [
+      ...after.state === "held" ? [] : [withoutMargin(situation.checked.seen)],
+      ...startFaults(voter),
+    ];
     if (RESTARTS.includes(restart ?? "")) {
       return [...faults, { outcome: "handled", evidence: `${unit.replace(/@.*\./, "@.")} restarts it` }];
     }
-    const gap = cannotAct(s, "restart") ?? lacks(
-      planAfter(s, after),
+    const gap = cannotAct(situation, "restart") ?? lacks(
+      planAfter(situation, after),
       (c) => c.case === "restart" || (c.case === "repairCrashed" && c.node.name === node.name),
     );
     if (gap !== undefined && restart === undefined) {
-      return [...faults, { outcome: "unknown", evidence: "its supervisor may restart it", fix: gap.unblock }];
+      return [...faults, { outcome: "unknown", evidence: "its supervisor may restart it", ...adviceOf(gap) }];
     }
     const own = isOutsideUnit
       ? "run it in a systemd unit"
@@ -85,15 +91,20 @@ export const processCrash = (s: Situation): readonly AuditFinding[] =>
       : `it ${restart === "no" ? "stays" : "can stay"} down (Restart=${restart})`;
     return [
       ...faults,
-      ...unlessGap(s, s.management ? gap : { unblock: own }, "Quorate restarts it", otherwise),
+      ...unlessGap(
+        situation,
+        situation.management ? gap : { ...UNMANAGED, unblock: own },
+        "Quorate restarts it",
+        otherwise,
+      ),
     ];
   });
 
 /** What the member does at a start on an empty disk. */
-export function emptyStartOf(s: Situation, { tests, outlook }: Audited): EmptyStart {
+export function emptyStartOf(situation: Situation, { tests, outlook }: Audited): EmptyStart {
   if (tests?.hasGuard) return { does: "exits", why: "the start guard keeps it from starting empty" };
   return outlook.emptyStart ??
-    (s.run.service.dataFiles === undefined
+    (situation.run.service.dataFiles === undefined
       ? { does: "exits", why: "the service refuses an empty disk" }
       : { does: "unknown", why: "the unit has no start guard" });
 }
@@ -104,29 +115,36 @@ export const guardFix = ({ management, run }: Situation): string =>
     ? "change those settings by hand: Quorate cannot change this set-up"
     : `${management ? "" : "adopt the cluster; "}\`quorate apply\` adds a start guard`;
 
-export const diskLoss = (s: Situation): readonly AuditFinding[] =>
-  forVoters(s, (voter): readonly AuditFinding[] => {
+export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
+  forVoters(situation, (voter): readonly AuditFinding[] => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
-    const after = afterFailure(s.checked.seen, [wiped(facts)]);
-    if (after.state !== "held") return [withoutMargin(s.checked.seen)];
-    const { does, why } = emptyStartOf(s, voter), fix = guardFix(s);
+    const after = afterFailure(situation.checked.seen, [wiped(facts)]);
+    if (after.state !== "held") return [withoutMargin(situation.checked.seen)];
+    const { does, why } = emptyStartOf(situation, voter), unblock = guardFix(situation);
     const traps: readonly AuditFinding[] = does === "foundsCluster"
-      ? [{ outcome: "dangerous", trap: "secondCluster", evidence: "the member starts a second cluster", fix }]
+      ? [{
+        outcome: "dangerous",
+        trap: "secondCluster",
+        evidence: "the member starts a second cluster",
+        unblock,
+      }]
       : does === "votes"
-      ? [{ outcome: "dangerous", trap: "emptyVote", evidence: "the member votes without its data", fix }]
+      ? [{ outcome: "dangerous", trap: "emptyVote", evidence: "the member votes without its data", unblock }]
       : does === "unknown"
-      ? [{ outcome: "unknown", evidence: "the member may start without its data", fix }]
+      ? [{ outcome: "unknown", evidence: "the member may start without its data", unblock }]
       : [];
-    const inactive = cannotAct(s, "rejoin"), unready = notReady(s, "repair", (name) => name === node.name);
+    const inactive = cannotAct(situation, "rejoin"),
+      unready = notReady(situation, "repair", (name) => name === node.name);
     const gap = inactive ??
       (facts.latch === "none" ? { evidence: "it has no latch yet", unblock: "quorate apply" } : undefined) ??
-      lacks(planAfter(s, after), (c) => c.case === "repairWiped" && c.node.name === node.name) ?? unready;
+      lacks(planAfter(situation, after), (c) => c.case === "repairWiped" && c.node.name === node.name) ??
+      unready;
     return [
       ...traps,
       ...gap !== undefined && traps.some(({ trap }) => trap)
         ? []
-        : unlessGap(s, gap, "Quorate rejoins the member on an empty disk", "the member stays down"),
+        : unlessGap(situation, gap, "Quorate rejoins the member on an empty disk", "the member stays down"),
       { evidence: why },
       ...laterGap(inactive, unready),
     ];
@@ -135,7 +153,7 @@ export const diskLoss = (s: Situation): readonly AuditFinding[] =>
 const SPARES = "spares: [NODE]";
 
 /** The audit starts nothing, so only a drill can show that the service does not start on a spare. */
-function failedPreflight({ management, run: { service } }: Situation, spare: string): Gap | undefined {
+function failedPreflight({ management, run: { service } }: Situation, spare: string): Problem | undefined {
   const failed = management?.drill?.checks.find(({ subject, result }) =>
     subject === preflightSubject(spare) && result === "failed"
   );
@@ -145,26 +163,28 @@ function failedPreflight({ management, run: { service } }: Situation, spare: str
   };
 }
 
-export const hostLoss = (s: Situation): readonly AuditFinding[] =>
-  forVoters(s, ({ node }) => {
-    const { checked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = s;
+export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
+  forVoters(situation, ({ node }) => {
+    const { checked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = situation;
     const after = afterFailure(seen, [lostHost(node)]);
     if (after.state !== "held") return [withoutMargin(seen)];
     const otherwise = "the quorum holds, but no spare takes over";
     const member = memberOn(seen, node.name);
-    const limit = member && replacementLimit({ seen, judge: s.run.service }, member, node);
-    if (limit !== undefined) return needsOperator(s, `${otherwise}; ${limit.evidence}`, limit.unblock);
-    if (spares.length === 0) return needsOperator(s, otherwise, SPARES);
+    const limit = member && replacementLimit({ seen, judge: situation.run.service }, member, node);
+    if (limit !== undefined) {
+      return needsOperator(situation, `${otherwise}; ${limit.evidence}`, limit.unblock);
+    }
+    if (spares.length === 0) return needsOperator(situation, otherwise, SPARES);
     // `apply` goes on to the next spare if one fails its preflight.
-    const failed = problemsIn(s.readiness).filter((one) =>
+    const failed = problemsIn(situation.readiness).filter((one) =>
       one.neededFor.includes("replace") && (one.replaces ?? node.name) === node.name
     );
     const usable = spares.filter(({ name }) =>
-      memberOn(seen, name) || (failed.every((one) => one.node !== name) && !failedPreflight(s, name))
+      memberOn(seen, name) || (failed.every((one) => one.node !== name) && !failedPreflight(situation, name))
     );
-    const plan = planAfter(s, after, { spares: usable });
+    const plan = planAfter(situation, after, { spares: usable });
     const [spare] = plan.changes.flatMap(({ change }) => change.case === "replace" ? change.node.name : []);
-    const withoutSpare = (): Gap | undefined =>
+    const withoutSpare = (): Problem | undefined =>
       recentReplacements(memory, wallMs).length >= (policy.replaceLimit ?? Infinity)
         ? { evidence: "policy.replaceLimit is reached", unblock: "wait a day, or raise that limit" }
         : spares.every(({ name }) => memberOn(seen, name))
@@ -172,20 +192,22 @@ export const hostLoss = (s: Situation): readonly AuditFinding[] =>
           evidence: "all spares are in use",
           unblock: `\`quorate failback ${seen.service}\`, or add a node to spares`,
         }
-        : notReady(s, "replace", (name) => !memberOn(seen, name)) ??
-          spares.flatMap(({ name }) => memberOn(seen, name) ? [] : failedPreflight(s, name) ?? [])[0] ??
+        : notReady(situation, "replace", (name) => !memberOn(seen, name)) ??
+          spares.flatMap(({ name }) =>
+            memberOn(seen, name) ? [] : failedPreflight(situation, name) ?? []
+          )[0] ??
           lacks(plan, () => false);
-    const gap = cannotAct(s, "spare") ??
+    const gap = cannotAct(situation, "spare") ??
       (spare === undefined
         ? withoutSpare()
-        : notReady(s, "replace", (name) => name !== node.name && memberOn(seen, name) !== undefined));
+        : notReady(situation, "replace", (name) => name !== node.name && memberOn(seen, name) !== undefined));
     const handled = `${spare ?? "a spare"} replaces it after ${durationText(policy.replaceAfterMs ?? 0)}`;
-    return unlessGap(s, gap, handled, otherwise);
+    return unlessGap(situation, gap, handled, otherwise);
   });
 
-export function zoneLoss(s: Situation): readonly AuditFinding[] {
-  const { seen } = s.checked, all = voters(seen);
-  const nodes = s.run.target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");
+export function zoneLoss(situation: Situation): readonly AuditFinding[] {
+  const { seen } = situation.checked, all = voters(seen);
+  const nodes = situation.run.target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");
   const zones = [...Map.groupBy(nodes, ({ labels }) => labels["zone"])];
   const fatal = zones.filter(([zone, inside]) =>
     zone !== undefined && afterFailure(seen, inside.map(lostHost)).state !== "held"
@@ -194,9 +216,9 @@ export function zoneLoss(s: Situation): readonly AuditFinding[] {
     const names = fatal.map(([zone]) => zone).join(" or ");
     return [
       ...needsOperator(
-        s,
+        situation,
         `the quorum is lost with zone ${names}`,
-        seen.quorum.margin < 1 ? withoutMargin(seen).fix : "spread the members over at least 3 zones",
+        seen.quorum.margin < 1 ? withoutMargin(seen).unblock : "spread the members over at least 3 zones",
         "quorumLost",
       ),
       { evidence: `an alert needs a management node outside zone ${names}` },
@@ -213,6 +235,6 @@ export function zoneLoss(s: Situation): readonly AuditFinding[] {
     evidence: `${
       unlabelled.length === all.length ? "the nodes have" : `${unlabelled.map(memberText).join(", ")}:`
     } no zone label`,
-    fix: "labels: { zone: NAME } on each node",
+    unblock: "labels: { zone: NAME } on each node",
   }];
 }

@@ -1,10 +1,11 @@
 /**
- * Plans what `apply` would do after a failure that has not happened. It calls the same classification, rules and playbook as a
+ * Plans what `apply` would do after a failure that has not happened. It uses the same assessment and playbook as a
  * real run. Pure.
  *
  * @module
  */
-import { classify } from "../../classify/classify.ts";
+import type { Problem } from "../../model/problem.ts";
+import { assess } from "../../classify/assess.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { approving } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
@@ -13,7 +14,7 @@ import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { withSpares } from "../../classify/spares/desired.ts";
-import type { Gap, Situation } from "./situation.ts";
+import type { Situation } from "./situation.ts";
 
 interface Assumed {
   /** The time for which a member must be down has passed, and these spares may replace it. */
@@ -34,15 +35,20 @@ export function planAfter(
     policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
   };
   const service = { ...run.service, tasks }, { replaced = [] } = checked.memory;
-  const { input } = withSpares(inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false));
-  return planService(service, target, { ...input, verdict: classify(input) });
+  const imagined = inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
+  const assessment = assess(imagined);
+  return planService(service, target, {
+    ...withSpares(imagined).input,
+    verdict: assessment.verdict,
+    assessment,
+  });
 }
 
 /** Why the plan lacks the wanted change. */
 export function lacks(
   { changes, refusals: [first] }: ServicePlan,
   isWanted: (change: Change) => boolean,
-): Gap | undefined {
+): Problem | undefined {
   if (changes.some(({ change }) => isWanted(change))) return undefined;
   return first ?? { evidence: "the playbook has no change for it", unblock: "see `quorate plan`" };
 }

@@ -11,18 +11,16 @@ import type { NodeFacts } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
 import { type Emergency, problemsIn, type Readiness } from "../../model/readiness.ts";
-import type { Refusal } from "../../model/refusal.ts";
+import type { Problem } from "../../model/problem.ts";
 import { type Outlook, outlookOn } from "../../playbook/contract/node_tests.ts";
 import type { ReadinessRun } from "../readiness/node_tests.ts";
 import type { Voter } from "../readiness/rule_checks.ts";
 import type { HostTests } from "./host_tests.ts";
 
-export type Problem = Pick<Refusal, "evidence" | "unblock">;
-
 /** The management node of a service that has a config. */
 export interface Management {
   /** Why no scheduler runs, or why that is unknown. Undefined: one runs. */
-  readonly scheduler: (Problem & { readonly isUnknown?: boolean }) | undefined;
+  readonly scheduler: (Problem & { readonly isUnknown?: true }) | undefined;
   /** Undefined: the config has no `alerts:`. */
   readonly alertsOn: Alerts["on"] | undefined;
   readonly hasMetrics: boolean;
@@ -63,10 +61,10 @@ export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly
 
 /** The findings of each voter. Those that are the same on several voters become one. */
 export function forVoters(
-  s: Situation,
+  situation: Situation,
   of: (voter: Audited) => readonly AuditFinding[],
 ): readonly AuditFinding[] {
-  const voters = votersOf(s);
+  const voters = votersOf(situation);
   const all = voters.flatMap((voter) => of(voter).map((finding) => ({ finding, node: voter.node.name })));
   return [...Map.groupBy(all, ({ finding }) => JSON.stringify(finding)).values()].flatMap((same) => {
     const nodes = [...new Set(same.map(({ node }) => node))];
@@ -79,22 +77,28 @@ export function forVoters(
 export const unanswered = ({ node, facts }: Audited): AuditFinding => ({
   outcome: "unknown",
   evidence: `the host could not be checked${facts.trouble === undefined ? "" : `: ${facts.trouble.detail}`}`,
-  fix: facts.trouble?.unblock ?? `see \`quorate hosts\` for ${node.name}`,
+  unblock: facts.trouble?.unblock ?? `see \`quorate hosts\` for ${node.name}`,
 });
 
-/** Why Quorate would not do some work. Without `evidence`, the row's own text says it all. */
-export interface Gap {
-  readonly evidence?: string;
-  readonly unblock: string;
-  readonly isUnknown?: boolean;
-}
+/** A problem that keeps Quorate from doing some work. `isImplied`: the audit or its row says so already, so only the advice is shown. */
+type Gap = Problem & { readonly isImplied?: true };
+
+export const UNMANAGED: Gap = {
+  evidence: "Quorate does not manage the cluster",
+  unblock: "let Quorate manage the cluster",
+  isImplied: true,
+};
+
+/** The advice of a problem, for a finding that follows from it. */
+export const adviceOf = ({ unblock }: Problem): Pick<Problem, "unblock"> =>
+  unblock === undefined ? {} : { unblock };
 
 /** Why Quorate would not even try this kind of work without an operator. */
 export function cannotAct(
   { management, run: { target: { policy } } }: Situation,
   kind: WorkKind,
 ): Gap | undefined {
-  if (management === undefined) return { unblock: "let Quorate manage the cluster" };
+  if (management === undefined) return UNMANAGED;
   if (policy.readOnly !== undefined) {
     return { evidence: "it is read-only", unblock: "fix what policy.readOnly names, and remove that key" };
   }
@@ -107,30 +111,25 @@ export function cannotAct(
 
 /** The first readiness check for this emergency that has not passed, on one of these nodes. */
 export function notReady(
-  { readiness, management }: Situation,
+  { readiness }: Situation,
   emergency: Emergency,
   isAbout: (node: string) => boolean = () => true,
 ): Gap | undefined {
   if (readiness === undefined) {
-    const command = management === undefined ? "repair the others" : "see `quorate status`";
-    return {
-      evidence: "that is tested only while all members are healthy",
-      unblock: command,
-      isUnknown: true,
-    };
+    return { evidence: "that is tested only while all members are healthy", certainty: "unknown" };
   }
   const problems = problemsIn(readiness).filter((one) =>
     !one.byDesign && one.neededFor.includes(emergency) && isAbout(one.node)
   );
   const first = problems.find(({ result }) => result !== "unknown") ?? problems[0];
-  return first && { ...first, isUnknown: first.result === "unknown" };
+  return first && { ...first, certainty: first.result === "unknown" ? "unknown" : "proven" };
 }
 
 const ALERTS = "alerts: { webhook: URL }";
 
 /** Why nobody would get an alert of this kind. */
 function unalerted({ management }: Situation, kind: Alerts["on"][number]): Gap | undefined {
-  if (management === undefined) return { evidence: "Quorate does not manage the cluster", unblock: ALERTS };
+  if (management === undefined) return { ...UNMANAGED, unblock: ALERTS };
   const { alertsOn, broken, scheduler } = management;
   if (alertsOn === undefined) return { evidence: "the config has no alerts", unblock: ALERTS };
   if (!alertsOn.includes(kind)) {
@@ -141,41 +140,47 @@ function unalerted({ management }: Situation, kind: Alerts["on"][number]): Gap |
 
 /** An operator has to act. The outcome depends on whether one gets an alert. */
 export function needsOperator(
-  s: Situation,
+  situation: Situation,
   evidence: string,
-  fix?: string,
+  unblock?: string,
   kind: Alerts["on"][number] = "refusal",
 ): readonly AuditFinding[] {
-  const silence = unalerted(s, kind);
-  if (silence === undefined) return [{ outcome: "alertOnly", evidence, fix }];
+  const silence = unalerted(situation, kind);
+  const advice = unblock === undefined ? {} : { unblock };
+  if (silence === undefined) return [{ outcome: "alertOnly", evidence, ...advice }];
   return [
-    { outcome: silence.isUnknown ? "unknown" : "unprotected", evidence, fix: fix ?? silence.unblock },
-    ...s.management === undefined
+    {
+      outcome: silence.certainty === "unknown" ? "unknown" : "unprotected",
+      evidence,
+      ...adviceOf(silence),
+      ...advice,
+    },
+    ...situation.management === undefined
       ? []
-      : [{ evidence: `no alert is sent: ${silence.evidence}`, fix: silence.unblock }],
+      : [{ evidence: `no alert is sent: ${silence.evidence}`, ...adviceOf(silence) }],
   ];
 }
 
 /** The findings for work that Quorate does unless there is a gap. `otherwise` says what happens without that work. */
 export function unlessGap(
-  s: Situation,
+  situation: Situation,
   gap: Gap | undefined,
   handled: string,
   otherwise: string,
 ): readonly AuditFinding[] {
   if (gap === undefined) return [{ outcome: "handled", evidence: handled }];
-  if (gap.isUnknown) {
-    return [{ outcome: "unknown", evidence: `${handled}, but ${gap.evidence}`, fix: gap.unblock }];
+  if (gap.certainty === "unknown") {
+    return [{ outcome: "unknown", evidence: `${handled}, but ${gap.evidence}`, ...adviceOf(gap) }];
   }
   return needsOperator(
-    s,
-    gap.evidence === undefined ? otherwise : `${otherwise}; ${gap.evidence}`,
+    situation,
+    gap.isImplied ? otherwise : `${otherwise}; ${gap.evidence}`,
     gap.unblock,
   );
 }
 
 /** An obstacle that would remain after the operator has closed the gap that the row shows. */
 export const laterGap = (first: Gap | undefined, second: Gap | undefined): readonly AuditFinding[] =>
-  first === undefined || second?.evidence === undefined || second.isUnknown
+  first === undefined || second === undefined || second.certainty === "unknown"
     ? []
-    : [{ evidence: `also in the way: ${second.evidence}`, fix: second.unblock }];
+    : [{ evidence: `also in the way: ${second.evidence}`, ...adviceOf(second) }];

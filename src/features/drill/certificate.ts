@@ -11,7 +11,15 @@ import { type ManagedRun, observe, situationOf } from "../certs/situation.ts";
 import type { DrillCheck } from "../../model/drill.ts";
 import { memberOn, memberText } from "../../model/observation.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
-import { type DrillRun, failed, type Finding, passed, timed, unproven, withoutOutput } from "./test_run.ts";
+import {
+  type DrillRun,
+  failed,
+  passed,
+  type TestResult,
+  timed,
+  unproven,
+  withoutOutput,
+} from "./test_run.ts";
 
 /** Short, but above the minimum of common signers. */
 const LIFETIME_MS = 600_000;
@@ -24,7 +32,7 @@ export async function testCertificate(drill: DrillRun, plugin: Plugin): Promise<
     : [{ ...about, result: "unsupported", evidence: `the plugin ${plugin.name} has no certificates` }];
 }
 
-async function signAndVerify(run: ManagedRun): Promise<Finding> {
+async function signAndVerify(run: ManagedRun): Promise<TestResult> {
   const seen = await observe(run), see = `see \`quorate certs ${run.service.name}\``;
   const members = inventoriesIn(run, seen).filter(({ node }) => memberOn(seen, node.name) !== undefined);
   try {

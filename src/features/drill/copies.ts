@@ -12,12 +12,12 @@ import type { Backups } from "../backup/records.ts";
 import { isFuture, newestFirst } from "../backup/retention.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { DrillCheck } from "../../model/drill.ts";
-import { fitsHere } from "../../rules/recovery/s19_restore.ts";
+import { fitsHere } from "../../playbook/survey/snapshot_origin.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { restoreInIsolation } from "./isolated_restore.ts";
-import { type DrillRun, failed, type Finding, timed, unproven, whenFree } from "./test_run.ts";
+import { type DrillRun, failed, type TestResult, timed, unproven, whenFree } from "./test_run.ts";
 
 const MIB = 1024 ** 2;
 /** The journal and the next backup may be on the same disk. */
@@ -52,7 +52,7 @@ export async function testCopies(
     return [{ ...about, ...unproven("a backup is still running", "run the drill again") }];
   }
   await using _held = held;
-  const checks: DrillCheck[] = [], restored = new Map<string, Finding>();
+  const checks: DrillCheck[] = [], restored = new Map<string, TestResult>();
   for (const target of copyTo) {
     if (drill.stop.aborted) break;
     checks.push(
@@ -68,8 +68,8 @@ async function testTarget(
   backups: Backups,
   target: CopyTarget,
   identity: string | undefined,
-  restored: Map<string, Finding>,
-): Promise<Finding> {
+  restored: Map<string, TestResult>,
+): Promise<TestResult> {
   const copy = await newestCopy(backups, target, drill.run.outside.clock.wall());
   if ("result" in copy) return copy;
   const { manifest } = copy, path = join(backups.folder, "drill");
@@ -92,7 +92,7 @@ async function testTarget(
 const takeAnother = ({ service }: Backups): string => `\`quorate backup ${service}\` stores a new copy`;
 
 /** An older copy never stands in for a damaged newer one. */
-async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | Finding> {
+async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | TestResult> {
   const { copies, damaged, unlisted, errors } = await listCopies({
     ...backups,
     policy: { ...backups.policy, copyTo: [target] },
@@ -116,7 +116,7 @@ async function download(
   copy: Copy,
   identity: string | undefined,
   path: string,
-): Promise<Finding | undefined> {
+): Promise<TestResult | undefined> {
   const giveKey =
     "pass the private key of a recipient in encryptTo with --identity, or set policy.drill.identity";
   const identities = identity === undefined || !isEncrypted(copy)
@@ -159,7 +159,7 @@ async function testSnapshot(
   backups: Backups,
   { manifest }: Copy,
   path: string,
-): Promise<Finding> {
+): Promise<TestResult> {
   const { service, target } = drill.run;
   using file = await openSnapshot(path);
   const sight = await backups.readSnapshot(file);

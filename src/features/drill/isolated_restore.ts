@@ -15,7 +15,15 @@ import { leader, member, not } from "../../playbook/dsl/probe.ts";
 import { type Acting, must, put, run, type Step, step } from "../../playbook/dsl/step.ts";
 import { node } from "../../playbook/dsl/where.ts";
 import { backupFacts } from "../../playbook/standard/backup.ts";
-import { type DrillRun, failed, type Finding, findingOf, passed, runHarmless, unproven } from "./test_run.ts";
+import {
+  type DrillRun,
+  failed,
+  findingOf,
+  passed,
+  runHarmless,
+  type TestResult,
+  unproven,
+} from "./test_run.ts";
 
 /** A snapshot on this machine. */
 interface Snapshot {
@@ -29,9 +37,9 @@ export async function restoreInIsolation(
   drill: DrillRun,
   backups: Backups,
   snapshot: Snapshot,
-): Promise<Finding> {
+): Promise<TestResult> {
   const { service, target } = drill.run, { path, bytes, sha256, sight } = snapshot;
-  const notRestored = (why: string, unblock: string): Finding =>
+  const notRestored = (why: string, unblock: string): TestResult =>
     unproven(`it was not restored, because ${why}`, unblock);
   if (service.backupReadBack === undefined) {
     return {

@@ -14,7 +14,7 @@ import { memberOn, memberText, type Observation, stepContext, voters } from "../
 import type { CheckResult } from "../../model/plan.ts";
 import { quorumText } from "../../model/quorum.ts";
 import type { Request } from "../../model/request.ts";
-import { failed, type Finding, passed, timed, unproven } from "./test_run.ts";
+import { failed, passed, type TestResult, timed, unproven } from "./test_run.ts";
 
 interface LiveRun {
   readonly stop: AbortSignal;
@@ -44,7 +44,7 @@ export async function testLive(
 
 const check = (run: BackupRun): Promise<CheckResult> =>
   checkReadOnly({ ...run, service: withoutBackupTask(run.service) });
-const refused = (evidence: string, unblock: string): Finding => ({ result: "refused", evidence, unblock });
+const refused = (evidence: string, unblock: string): TestResult => ({ result: "refused", evidence, unblock });
 
 const hasFullMargin = ({ state, conflicts, quorum, members }: Observation): boolean =>
   state === "held" && conflicts.length === 0 && quorum.margin >= 1 && quorum.healthy === quorum.voters &&
@@ -54,7 +54,7 @@ function obstacleOf(
   { stop }: LiveRun,
   { seen, verdict }: CheckResult,
   earlier: readonly DrillCheck[],
-): Finding | undefined {
+): TestResult | undefined {
   if (stop.aborted) return unproven("the drill was interrupted", "run the drill again");
   if (!hasFullMargin(seen)) {
     return refused(
@@ -78,7 +78,7 @@ async function transfer(
   live: LiveRun,
   { service, target, outside }: BackupRun,
   { seen }: CheckResult,
-): Promise<Finding> {
+): Promise<TestResult> {
   const member = seen.members.find((m) => m.leader),
     node = target.nodes.find(({ name }) => name === member?.node);
   if (member === undefined || node === undefined) {
@@ -104,7 +104,7 @@ async function transfer(
     : passed(`leadership moved from ${node.name} to ${memberText(next)} (${timesIn(events)})`);
 }
 
-async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckResult): Promise<Finding> {
+async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckResult): Promise<TestResult> {
   const node = voters(seen).find((m) => !m.leader && m.node !== undefined)?.node;
   if (node === undefined) {
     return unproven("no follower is on a node of the config", "add its host under `nodes:`");
@@ -127,7 +127,7 @@ const timesIn = (events: readonly Happening[]): string =>
     .join("; ");
 
 /** Undefined if the request was completed. It counts as refused only if it has changed nothing. */
-function troubleIn(events: readonly Happening[]): Finding | undefined {
+function troubleIn(events: readonly Happening[]): TestResult | undefined {
   const end = events.findLast((h) => h.event === "runEnded");
   if (end?.outcome === "converged") return undefined;
   const refusal = events.findLast((h) => h.event === "refused")?.refusals[0];

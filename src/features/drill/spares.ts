@@ -12,16 +12,17 @@ import { memberOn, type Observation, stepContext, voters } from "../../model/obs
 import type { Readiness } from "../../model/readiness.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing, titleOf } from "../../playbook/dsl/step.ts";
-import { problemTexts } from "../readiness/problems.ts";
+import { readinessProblems } from "../readiness/problems.ts";
 import { checkReadiness } from "../readiness/readiness.ts";
-import { heldByPerson, unfit } from "../../rules/node_fit.ts";
+import { nodeObjection } from "../../classify/objections.ts";
+import { eachOf } from "../../model/refusal.ts";
 import {
   type DrillRun,
   failed,
-  type Finding,
   findingOf,
   passed,
   runHarmless,
+  type TestResult,
   timed,
   unproven,
 } from "./test_run.ts";
@@ -50,7 +51,7 @@ function judged(
   seen: Observation,
   readiness: Readiness | undefined,
   spare: HostNode,
-): Finding {
+): TestResult {
   const { name } = spare, facts = seen.nodes[name], { service, policy } = run.target;
   if (memberOn(seen, name) !== undefined) {
     return unproven(
@@ -58,9 +59,9 @@ function judged(
       `add another spare, or run \`quorate failback ${service}\``,
     );
   }
-  const held = facts && heldByPerson(spare, facts, "masked");
+  const held = eachOf(nodeObjection(spare, facts, "start")).find(({ rule }) => rule === "masked");
   if (held !== undefined) return (facts?.hold ? unproven : failed)(held.evidence, held.unblock);
-  const unreached = facts?.reached && !facts.notRoot ? undefined : unfit(spare, facts);
+  const unreached = facts?.reached && !facts.notRoot ? undefined : nodeObjection(spare, facts);
   if (unreached !== undefined) return failed(unreached.evidence, unreached.unblock);
   if (policy.readOnly !== undefined) {
     return unproven("policy.readOnly forbids any replacement", "remove policy.readOnly, or the spares");
@@ -82,11 +83,11 @@ function judged(
   const results = readiness.results.filter(({ node, neededFor }) =>
     neededFor.includes("replace") && (node === name || memberOn(seen, node) !== undefined)
   );
-  const problems = problemTexts({ ...readiness, results });
+  const problems = readinessProblems({ ...readiness, results });
   if (problems.length > 0) {
     return (problems.every(({ result }) => result === "unknown") ? unproven : failed)(
-      problems.map(({ what }) => what).join("; "),
-      problems.map(({ fix }) => fix).join("; "),
+      problems.map(({ evidence }) => evidence).join("; "),
+      problems.map(({ unblock }) => unblock).join("; "),
     );
   }
   const replaced = results.flatMap(({ replaces }) => replaces ?? []);
@@ -103,7 +104,7 @@ function judged(
 }
 
 /** Runs only the tests among the steps of a replacement. Those that install or configure something on the spare are left out. */
-async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): Promise<Finding> {
+async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): Promise<TestResult> {
   const { service, target } = drill.run, { name } = spare;
   const member = voters(seen).find((m) => !m.leader) ?? voters(seen)[0];
   const oldNode = target.nodes.find((n) => n.name === member?.node);

@@ -21,15 +21,15 @@ export interface DrillRun {
   emit(h: Happening): void;
 }
 
-export type Finding = Pick<DrillCheck, "result" | "evidence" | "unblock">;
+export type TestResult = Pick<DrillCheck, "result" | "evidence" | "unblock">;
 
-export const passed = (evidence: string): Finding => ({ result: "passed", evidence });
-export const failed = (evidence: string, unblock: string): Finding => ({
+export const passed = (evidence: string): TestResult => ({ result: "passed", evidence });
+export const failed = (evidence: string, unblock: string): TestResult => ({
   result: "failed",
   evidence,
   unblock,
 });
-export const unproven = (evidence: string, unblock: string): Finding => ({
+export const unproven = (evidence: string, unblock: string): TestResult => ({
   result: "unproven",
   evidence,
   unblock,
@@ -39,7 +39,7 @@ export async function timed(
   { run: { outside: { clock } } }: Pick<DrillRun, "run">,
   part: DrillPart,
   subject: string,
-  test: () => Promise<Finding>,
+  test: () => Promise<TestResult>,
 ): Promise<DrillCheck> {
   const began = clock.now(), finding = await test();
   return { part, subject, ...finding, ms: Math.round(clock.now() - began) };
@@ -104,7 +104,7 @@ export async function runHarmless(
 }
 
 /** A step that has failed fails the test, and so does a node that refuses (S12). Anything else leaves it unproven. */
-export function findingOf(end: Stopped): Finding {
+export function findingOf(end: Stopped): TestResult {
   const again = "run the drill again";
   switch (end.kind) {
     case "failed": {

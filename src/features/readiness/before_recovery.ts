@@ -9,7 +9,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { memberNeeds, testOn } from "./node_tests.ts";
-import { unfit } from "../../rules/node_fit.ts";
+import { nodeObjection } from "../../classify/objections.ts";
 
 /** What would make the command fail on these nodes. A test without an answer does not hold up an emergency. */
 export async function recoveryObstacles(
@@ -19,7 +19,7 @@ export async function recoveryObstacles(
   { node: first, others }: Pick<Begins, "node" | "others">,
 ): Promise<readonly Refusal[]> {
   const test = async (node: HostNode): Promise<readonly Refusal[]> => {
-    if (unfit(node, seen.nodes[node.name]) !== undefined) return [];
+    if (nodeObjection(node, seen.nodes[node.name]) !== undefined) return [];
     // The other nodes are only fenced, which writes a mark.
     const needs = memberNeeds(run, seen, undefined, node).filter(({ id, neededFor, ofRunningMember }) =>
       neededFor.includes(command) && !ofRunningMember && (node === first || id === "marks")

@@ -18,7 +18,7 @@ import {
   stillPassed,
   writeReadiness,
 } from "./record.ts";
-import { awaitsApproval } from "../../rules/s23_allowed_work.ts";
+import { awaitsApproval } from "../../model/allowed_work.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 
@@ -108,7 +108,7 @@ async function refresh(
   stamps: Stamps,
   last: ReadinessRecord | undefined,
 ): Promise<readonly string[]> {
-  const [{ checkReadiness }, { problemLine, problemTexts }] = await Promise.all([
+  const [{ checkReadiness }, { problemLine, readinessProblems }] = await Promise.all([
     import("./readiness.ts"),
     import("./problems.ts"),
   ]);
@@ -116,8 +116,10 @@ async function refresh(
   const readiness = await checkReadiness(run, await viewOf(run).observe(), passed);
   if (readiness === undefined) return [];
   const times = last && passed.length > 0 && { checkedMs: last.checkedMs, repeatedMs: readiness.checkedMs };
-  const known = new Set(problemTexts(last).map(({ key }) => key));
-  const warnings = problemTexts(readiness).filter(({ key, result }) => result === "fails" && !known.has(key))
+  const known = new Set(readinessProblems(last).map(({ key }) => key));
+  const warnings = readinessProblems(readiness).filter(({ key, result }) =>
+    result === "fails" && !known.has(key)
+  )
     .map(problemLine);
   return await writeReadiness(dir, run.service.name, { ...stamps, ...readiness, ...times }).then(
     () => warnings,

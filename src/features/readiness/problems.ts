@@ -10,12 +10,12 @@ import {
   type Readiness,
   type ReadinessProblem,
 } from "../../model/readiness.ts";
+import type { Problem } from "../../model/problem.ts";
 
-interface ProblemText extends Pick<ReadinessProblem, "result"> {
+interface GroupedProblem extends Problem, Pick<ReadinessProblem, "result"> {
   /** Stays the same while the problem lasts, also if a number in its text changes. */
   readonly key: string;
-  readonly what: string;
-  readonly fix: string;
+  readonly unblock: string;
 }
 
 const NAMES: Readonly<Record<Emergency, string>> = {
@@ -39,10 +39,10 @@ const groupOf = ({ check, node, result, replaces, evidence, unblock }: Readiness
   );
 
 /** A limit of the plugin may have no fix. */
-export const problemLine = ({ result, what, fix }: ProblemText): string =>
-  `${what}. ${result === "unsupported" ? "What helps" : "To fix it"}: ${fix}`;
+export const problemLine = ({ result, evidence, unblock }: GroupedProblem): string =>
+  `${evidence}. ${result === "unsupported" ? "What helps" : "To fix it"}: ${unblock}`;
 
-export const problemTexts = (readiness: Readiness | undefined): readonly ProblemText[] =>
+export const readinessProblems = (readiness: Readiness | undefined): readonly GroupedProblem[] =>
   [...Map.groupBy(problemsIn(readiness), groupOf).values()].flatMap((same) =>
     same.slice(0, 1).map(({ check, result, evidence, unblock }) => {
       const nodes = [...new Set(same.map(({ node }) => node))].join(", ");
@@ -52,6 +52,16 @@ export const problemTexts = (readiness: Readiness | undefined): readonly Problem
         : result === "unknown"
         ? `${names} could not be checked on ${nodes}`
         : `${names} would ${result === "fails" ? "fail" : "be refused"} on ${nodes}`;
-      return { key: `${check} ${situation}`, result, what: `${situation}: ${evidence}`, fix: unblock };
+      return {
+        key: `${check} ${situation}`,
+        result,
+        evidence: `${situation}: ${evidence}`,
+        unblock,
+        certainty: result === "unknown" ? "unknown" : "proven",
+      };
     })
   );
+
+/** @deprecated Use `readinessProblems`. */
+export const problemTexts = (readiness: Readiness | undefined) =>
+  readinessProblems(readiness).map((one) => ({ ...one, what: one.evidence, fix: one.unblock }));

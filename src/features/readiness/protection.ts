@@ -5,8 +5,8 @@
  */
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { failuresIn, problemsIn, type Readiness, type ReadinessProblem } from "../../model/readiness.ts";
-import { emergencyNames, problemTexts } from "./problems.ts";
-import { unfit } from "../../rules/node_fit.ts";
+import { emergencyNames, readinessProblems } from "./problems.ts";
+import { nodeObjection } from "../../classify/objections.ts";
 import {
   broken,
   type ProtectionProblem,
@@ -26,7 +26,8 @@ const isTestable = ({ state, members, nodes }: Observation): boolean =>
   state === "held" &&
   members.every(({ role, health, node }) =>
     role === "observer" ||
-    (role === "voter" && health === "healthy" && (node === undefined || !unfit({ name: node }, nodes[node])))
+    (role === "voter" && health === "healthy" &&
+      (node === undefined || !nodeObjection({ name: node }, nodes[node])))
   );
 
 /** A member can also stand in the way of a replacement. That counts towards `readiness`. */
@@ -38,11 +39,11 @@ export const problemsOf = (
   subject: string,
   results: readonly ReadinessProblem[],
 ): readonly ProtectionProblem[] =>
-  problemTexts({ checkedMs: 0, results }).map(({ what, fix }) => ({
+  readinessProblems({ checkedMs: 0, results }).map(({ evidence, unblock }) => ({
     subject,
     rule: "node",
-    evidence: what,
-    unblock: fix,
+    evidence,
+    unblock,
     preconditions: [{ kind: "serviceWorks" }],
     mayPass: true,
   }));

@@ -1,6 +1,6 @@
 /**
- * Asks the rules about failures that have not happened: a member loses its disk, its host, or the quorum. These are the
- * functions that judge the real change, so the answers stay right when a rule changes. Pure.
+ * Assesses the changes that would follow a failure: a member loses its disk, its host, or the quorum. The real change gets the same
+ * assessment, so the answers stay right when a rule changes. Pure.
  *
  * @module
  */
@@ -11,7 +11,8 @@ import type { HostNode } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { Emergency, ReadinessResult } from "../../model/readiness.ts";
 import type { Objection } from "../../model/refusal.ts";
-import { unfit } from "../../rules/node_fit.ts";
+import { assessChange } from "../../classify/assess.ts";
+import { nodeObjection } from "../../classify/objections.ts";
 import { spareObstacle } from "../../classify/spares/desired.ts";
 import { afterFailure, lostHost, stopped, wiped } from "./failures.ts";
 
@@ -50,12 +51,16 @@ export function ruled(
 }
 
 /** Whether the member would be repaired after it has lost its data. */
-export function repairResult({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+export function repairResult(input: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const { seen } = input;
   const facts = seen.nodes[node.name];
   if (facts === undefined) return [];
   const after = afterFailure(seen, [wiped(facts)]);
   const change: Change = { case: "repairWiped", member: { ...member, health: "unhealthy" }, node };
-  return ruled(node, "repair", unfit(node, facts) ?? judge.forbids(change, after));
+  const ofNode = nodeObjection(node, facts);
+  // A present fault, such as a blocked path, has used up the margin. The assessment reports that once, and not for each node.
+  if (ofNode === undefined && after.state !== "held") return [];
+  return ruled(node, "repair", ofNode ?? assessChange({ ...input, seen: after }, change)[0]);
 }
 
 /** A voter that cannot write its data is unlikely to survive the election that another member's failure causes. */
@@ -72,7 +77,8 @@ export function writeResult({ seen }: Input, { node }: Voter): readonly Readines
 }
 
 /** Whether `recover` and `restore` would accept this node after all members have stopped. */
-export function recoveryResults({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+export function recoveryResults(input: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const { seen } = input;
   const members = seen.members.map((m): Member => ({ ...m, health: "unhealthy", leader: false }));
   const nodes = Object.fromEntries(Object.values(seen.nodes).map((f) => [f.node, stopped(f)]));
   const after: Observation = { ...seen, state: "lost", members, nodes, quorum: quorumOver(members) };
@@ -81,18 +87,22 @@ export function recoveryResults({ seen, judge }: Input, { member, node }: Voter)
     { case: "recover", ...beginning },
     { case: "restore", ...beginning, snapshot: { path: "", sha256: "" } },
   ] as const).flatMap((change) =>
-    ruled(node, change.case, unfit(node, seen.nodes[node.name]) ?? judge.forbids(change, after))
+    ruled(
+      node,
+      change.case,
+      nodeObjection(node, seen.nodes[node.name]) ?? assessChange({ ...input, seen: after }, change)[0],
+    )
   );
 }
 
 /** Whether the spare would replace the member after its host is lost. */
 export function replaceResult(
-  i: Input,
+  input: Input,
   { node }: Voter,
   spare: HostNode,
 ): readonly ReadinessResult[] {
-  const seen = { ...afterFailure(i.seen, [lostHost(node)]), state: i.seen.state };
-  const refusal = spareObstacle({ ...i, seen }, node, spare);
+  const seen = { ...afterFailure(input.seen, [lostHost(node)]), state: input.seen.state };
+  const refusal = spareObstacle({ ...input, seen }, node, spare);
   const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
   const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;
   // The advice of the quorum rules is meant for the time after the failure, but a setting can be made now.

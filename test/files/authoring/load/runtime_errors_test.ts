@@ -1,5 +1,6 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
+import { testsFor } from "../../../../src/playbook/contract/node_tests.ts";
 import { baseId, type HostNode, type Service } from "../../../../mod.ts";
 import { bind, configFormat, plugins } from "../../../../src/manager/registry.ts";
 import { own, rehearsed } from "../../../../src/authoring/extensions.ts";
@@ -211,4 +212,24 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
     ["stop", "must-be-served"],
     "the first is of stopMember, and etcd removes a wiped member instead of the second",
   );
+});
+
+Deno.test("a test on a node that throws refuses every change, and is named as its author wrote it", async () => {
+  const written = {
+    stopCheck: "stopCheck: fail,",
+    "nodeTests[0]": "nodeTests: [{ when: 'stop', on: fail }],",
+  };
+  for (const [name, fields] of Object.entries(written)) {
+    using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(fields) });
+    const { config } = await loadConfig(
+      { path: "q.yaml", env: {}, cwd: author.dir },
+      configFormat,
+      () => Promise.resolve(own),
+    );
+    assert.ok(config?.services[0]);
+    const { service } = bind(config, config.services[0]);
+    const [node, seen] = [host("n1"), sampleCluster(target("n1 n2 n3"), [])];
+    assert.deepEqual(testsFor(service, "stop", node, seen), []);
+    assert.ok(service.forbids({ case: "add", node }, seen)?.evidence.includes(`${name} threw: no`), name);
+  }
 });

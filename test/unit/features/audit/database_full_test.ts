@@ -23,7 +23,10 @@ function outcome(freeMiB: number): string | undefined {
     settings: {},
     disk: { freeBytes: freeMiB * MIB, totalBytes: 8192 * MIB, readOnly: false },
     details: { space: { size: SIZE, inUse: SIZE, quota: QUOTA } },
-    view: { database: { bytes: SIZE, quotaBytes: QUOTA } } as NodeFacts["view"],
+    view: {
+      alarms: [] as readonly string[],
+      database: { bytes: SIZE, quotaBytes: QUOTA },
+    } as NodeFacts["view"],
   });
   const seen = {
     ...base,

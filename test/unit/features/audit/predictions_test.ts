@@ -1,0 +1,96 @@
+/** Predictions come from the one list of rules, and leave present faults to the assessment. */
+import assert from "node:assert/strict";
+import { etcd } from "../../../../plugins/etcd/mod.ts";
+import { bound } from "../../../../src/authoring/testing/subject.ts";
+import type { Outside } from "../../../../src/engine/outside.ts";
+import { inputOf } from "../../../../src/engine/read_only_check.ts";
+import { patchDay } from "../../../../src/features/audit/host_restarts.ts";
+import type { HostTests } from "../../../../src/features/audit/host_tests.ts";
+import { diskLoss, hostLoss, processCrash } from "../../../../src/features/audit/member_failures.ts";
+import { type Situation, votersOf } from "../../../../src/features/audit/situation.ts";
+import { afterFailure, stopped } from "../../../../src/features/readiness/failures.ts";
+import { recoveryResults, repairResult } from "../../../../src/features/readiness/rule_checks.ts";
+import { clock } from "../../../../src/manager/compose.ts";
+import type { Observation } from "../../../../src/model/observation.ts";
+import { sampleCluster } from "../../../../src/plan/sample.ts";
+import { rules } from "../../../../src/rules/rules.ts";
+
+const { service, target } = bound({ plugin: etcd });
+const healthy = sampleCluster(target, target.desired);
+const host: HostTests = {
+  unit: "etcd.service",
+  isOutsideUnit: false,
+  restart: "no",
+  startsAtBoot: "yes",
+  hasGuard: true,
+  start: undefined,
+  mounts: [],
+  stops: [],
+  unprotected: undefined,
+};
+
+const situationOf = (seen: Observation): Situation => ({
+  run: {
+    service: { ...service, forbids: () => undefined, drift: () => ({ settings: {} }) },
+    target,
+    outside: { clock, token: () => "" } as Outside,
+  },
+  checked: { seen, memory: { attempts: {} }, wallMs: 0 },
+  readiness: { checkedMs: 0, results: [] },
+  hosts: { n1: host, n2: host, n3: host },
+  management: {
+    scheduler: undefined,
+    alertsOn: ["refusal"],
+    hasMetrics: true,
+    hasLeases: false,
+    withoutReboots: undefined,
+    broken: {},
+    drill: undefined,
+  },
+});
+
+/** The results for a repair, a recovery and a restore on n1. */
+function readinessIn(seen: Observation): readonly string[] {
+  const situation = situationOf(seen), voter = votersOf(situation)[0] ?? assert.fail();
+  const input = inputOf(situation.run, seen, { attempts: {} }, false);
+  return [...repairResult(input, voter), ...recoveryResults(input, voter)].map(({ neededFor, result }) =>
+    `${neededFor} ${result}`
+  );
+}
+
+Deno.test("a member that is down makes further failures dangerous, and no prediction repeats its repair", () => {
+  const situation = situationOf(afterFailure(healthy, [stopped(healthy.nodes.n3 ?? assert.fail())]));
+  for (const row of [processCrash, diskLoss, hostLoss, patchDay]) {
+    const findings = row(situation);
+    assert.deepEqual([findings[0]?.trap, findings[0]?.unblock], ["noMargin", undefined]);
+    assert.doesNotMatch(JSON.stringify(findings), /n3/);
+  }
+});
+
+Deno.test("beside a blocked path between two voters, the repair of the third is neither promised nor a second problem", () => {
+  const path = { address: "", port: 2380, use: "peer", why: "timed out" } as const;
+  const blocked = [{ ...path, from: "n2", to: "n3" }, { ...path, from: "n3", to: "n2" }];
+  assert.deepEqual(readinessIn({ ...healthy, blocked }), ["recover ok", "restore ok"]);
+});
+
+Deno.test("a new rule changes the readiness results and the predictions", () => {
+  const answers = () => [
+    ...readinessIn(healthy),
+    ...[processCrash, diskLoss].map((row) => row(situationOf(healthy))[0]?.outcome),
+  ];
+  assert.deepEqual(answers(), ["repair ok", "recover ok", "restore ok", "handled", "handled"]);
+  rules.push({
+    about: "change",
+    check: () => ({
+      rule: "node",
+      evidence: "a freeze",
+      unblock: "wait",
+      preconditions: [{ kind: "serviceWorks" }],
+    }),
+  });
+  try {
+    assert.deepEqual(answers(), ["repair fails", "recover fails", "restore fails", "alertOnly", "alertOnly"]);
+  } finally {
+    rules.pop();
+  }
+});

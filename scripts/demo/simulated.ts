@@ -22,6 +22,7 @@ import { plain } from "../../src/report/run_log_lines.ts";
 import { withImpacts } from "../../src/report/impact.ts";
 import { planSummary, planText } from "../../src/report/plan_text.ts";
 import { renderStatusPage } from "../../src/cli/status_page.ts";
+import { reassess } from "../../src/features/audit/examine.ts";
 import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";
@@ -161,7 +162,8 @@ class Simulated implements Stage {
 
   async #checked() {
     const { service: { plugin }, target } = this.#bound;
-    return { plugin, target, ...await this.#passing(checkReadOnly(this.#run())) };
+    const run = this.#run(), checked = await this.#passing(checkReadOnly(run));
+    return { plugin, target, ...checked, assessment: reassess(run, checked) };
   }
 
   async status(): Promise<void> {

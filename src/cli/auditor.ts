@@ -4,10 +4,11 @@
  * @module
  */
 import { resolve } from "node:path";
-import { auditOf } from "../features/audit/audit.ts";
+import { auditOf, withPresentState } from "../features/audit/audit.ts";
 import { testHosts } from "../features/audit/host_tests.ts";
 import { managementOf } from "../features/audit/management.ts";
-import { isDown, outageOf } from "../features/audit/outage.ts";
+import { examine } from "../features/audit/examine.ts";
+import type { Invocation } from "../report/next_action.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
@@ -25,18 +26,20 @@ const listens = ({ configPath }: Composition): boolean =>
   "listen" in (installedFor(resolve(configPath), localMachine(here))?.asked ?? {});
 
 /** Checks the services, and audits them. `dir` is the state directory. */
-export function auditAll(runs: readonly Composition[], dir: string): Promise<readonly Audit[]> {
+export function auditAll(
+  runs: readonly Composition[],
+  dir: string,
+  invocation: Invocation,
+): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
     const checked = await checkReadOnly(run), { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
     const management = managementOf(run, protections, dir, listens(run));
-    return {
-      ...auditOf({ run, checked, readiness, hosts, management }, checked.verdict),
-      ...isDown(run, seen) &&
-        { outage: await outageOf(run, checked, { dir, snapshot: await newestSnapshot(run) }) },
-    };
+    const snapshot = seen.state === "held" ? undefined : await newestSnapshot(run);
+    const audit = auditOf({ run, checked, readiness, hosts, management }, checked.verdict);
+    return withPresentState(audit, await examine(run, checked, { dir, snapshot }), invocation);
   }));
 }
 
@@ -62,7 +65,13 @@ export class PageAudits {
     const audits = await Promise.all(runs.map(async (run, at) => {
       const result = results[at];
       if (result === undefined || "failed" in result) return [];
-      const { seen, verdict, memory = { attempts: {} }, wallMs = Date.now(), protections = [] } = result;
+      const {
+        seen,
+        assessment: { verdict },
+        memory = { attempts: {} },
+        wallMs = Date.now(),
+        protections = [],
+      } = result;
       return [auditOf({
         run,
         checked: { seen, memory, wallMs },

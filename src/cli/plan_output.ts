@@ -11,6 +11,7 @@ import { planDocument } from "../report/plan_json.ts";
 import { hasProblems, planSummary, planText } from "../report/plan_text.ts";
 import { runbook } from "../report/plan_shell_script.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, print } from "./cli.ts";
+import { screenOptions } from "./screen_options.ts";
 import type { Chosen } from "../config/config.ts";
 
 export type PrintedPlan = GlobalFlags & { readonly output: "text" | "json" | "yaml" | "sh" };
@@ -29,7 +30,7 @@ export async function printPlans(
     case "text": {
       const shown = flags.quiet ? plans.filter(hasProblems) : plans;
       const lines = [
-        ...shown.flatMap((one) => [...planText(one, isVerbose(flags)), blank]),
+        ...shown.flatMap((one) => [...planText(one, isVerbose(flags), screenOptions(flags, cli.out)), blank]),
         ...beforeSummary,
       ];
       return print(cli, flags, lines.length === 0 ? [] : [...lines, planSummary(plans, isVerbose(flags))]);

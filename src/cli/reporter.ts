@@ -6,6 +6,8 @@
 import type { Event } from "../model/event.ts";
 import { ndjson } from "../report/json.ts";
 import type { Line } from "../report/lines.ts";
+import type { ScreenOptions } from "../report/first_screen.ts";
+import { endingInScreen } from "../report/refused_run.ts";
 import { liveList } from "../report/run_checklist.ts";
 import { plain } from "../report/run_log_lines.ts";
 import { draw } from "../report/terminal.ts";
@@ -26,13 +28,14 @@ export interface Reporter {
   close(): void;
 }
 
-/** What the flags and the terminal ask for. */
-export function reporter(cli: Cli, flags: RunFlags): Reporter {
+/** What the flags and the terminal ask for. With `screen`, a refused run ends with the first screen. */
+export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Reporter {
   const { env, err } = cli;
   const warned = new Set<string>();
   const live = flags.output === "text" && !flags.quiet && err.terminal && env["TERM"] !== "dumb";
   const muted = new Set<string>();
-  const shown: Shown = (event, lines) => muted.has(event.service) ? [] : lines;
+  const withScreen = screen && endingInScreen(screen);
+  const shown: Shown = (event, lines) => muted.has(event.service) ? [] : withScreen?.(event, lines) ?? lines;
   const list = liveList({ verbose: isVerbose(flags), unicode: speaksUnicode(env) });
   const base = live
     ? draw({ ...list, onEvent: (event, now) => shown(event, list.onEvent(event, now)) }, {

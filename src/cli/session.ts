@@ -6,6 +6,7 @@
 import type { Composed } from "../manager/compose.ts";
 import { type HostJobs, hostJobsOf } from "../manager/host_jobs.ts";
 import { Manager } from "../manager/manager.ts";
+import type { ScreenOptions } from "../report/first_screen.ts";
 import { type Cli, warningLine } from "./cli.ts";
 import type { Configs, Selection } from "./config.ts";
 import { stopSignals } from "./process/signals.ts";
@@ -18,8 +19,8 @@ interface Session extends Disposable {
 }
 
 /** Reports events and listens for signals until it is disposed. */
-export function openSession(cli: Cli, flags: RunFlags): Session {
-  const report = reporter(cli, flags);
+export function openSession(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Session {
+  const report = reporter(cli, flags, screen);
   const stop = stopSignals(cli.signals, (text) => report.say([warningLine(text)]));
   return {
     report,

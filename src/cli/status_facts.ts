@@ -5,6 +5,7 @@
  */
 import { openSentRecord } from "../alerts/sent_record.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
+import { reassess } from "../features/audit/examine.ts";
 import type { ReadinessRun } from "../features/readiness/node_tests.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
 import { readReadiness } from "../features/readiness/record.ts";
@@ -44,7 +45,20 @@ export async function checkStatus(
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
     const diagnoses = withPaths(found, paths, seen);
-    return { plugin, target, ...checked, seen, uptimes, readiness, paths, diagnoses, unsent, protections };
+    const assessment = reassess(run, { ...checked, seen });
+    return {
+      plugin,
+      target,
+      ...checked,
+      seen,
+      assessment,
+      uptimes,
+      readiness,
+      paths,
+      diagnoses,
+      unsent,
+      protections,
+    };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

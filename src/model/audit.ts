@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Assessment } from "./assessment.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import type { Observation } from "./observation.ts";
 import type { Problem } from "./problem.ts";
@@ -52,8 +53,6 @@ export interface AuditFinding extends Problem {
   /** Left out: a detail, which does not decide the row. */
   readonly outcome?: AuditOutcome;
   readonly trap?: Trap;
-  /** Config lines or a command. */
-  readonly fix?: string | undefined;
 }
 
 export interface AuditRow {
@@ -93,6 +92,9 @@ export interface Audit {
   readonly plugin: string;
   readonly state: Observation["state"];
   readonly quorum: Quorum;
+  readonly assessment: Assessment;
+  /** The evidence about each member that is not healthy. Left out: none. */
+  readonly diagnoses?: readonly Diagnosis[];
   /** What manages the service today. */
   readonly management: string;
   /** The files that another tool owns, and what follows from that. Left out: none was recognized. */

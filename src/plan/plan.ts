@@ -100,6 +100,7 @@ export function planService(
     plugin: service.plugin,
     case: changes[0]?.change.case ?? (verdict.kind === "wait" ? "waiting" : verdict.kind),
     seen: checked.seen,
+    ...checked.assessment && { assessment: checked.assessment },
     changes,
     refusals: open ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
     // Stopped members do not report their versions, nor the addresses in their member list.

@@ -8,9 +8,11 @@ import { UNKNOWN_LOSS } from "../classify/way_out/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
 import type { Observation } from "../model/observation.ts";
-import type { Problem } from "../model/problem.ts";
+import { nodesOf, type Problem } from "../model/problem.ts";
 import type { Quorum } from "../model/quorum.ts";
+import { isRefusal } from "../model/refusal.ts";
 import type { Rung, Way } from "../model/way.ts";
+import { causeOf } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { blank, type Line } from "./lines.ts";
 import { actionOf, commandLine, type Invocation, waysFor } from "./next_action.ts";
@@ -36,6 +38,8 @@ export interface Section {
   readonly label: "Problem" | "Cause" | "Next" | "Or" | "Loses";
   readonly paragraphs: readonly string[];
   readonly commands?: readonly string[];
+  /** What the commands do. */
+  readonly effect?: string | undefined;
 }
 
 /** The whole screen. A healthy service has only its title. */
@@ -87,13 +91,16 @@ export function sectionsOf(
   const { availability, problems } = assessment, sections: Section[] = [];
   if (problems[0] !== undefined) {
     sections.push({ label: "Problem", paragraphs: [...new Set(problems.map(problemText))] });
-    const cause = diagnoses[0]?.findings[0];
-    if (cause !== undefined) sections.push({ label: "Cause", paragraphs: [cause.text] });
+    const cause = causeOf(diagnoses, nodesOf(problems[0]));
+    if (cause !== undefined) sections.push({ label: "Cause", paragraphs: [cause.evidence] });
   }
   const ways = waysFor(assessment.ways, options);
   for (const way of options.verbose ? ways : ways.slice(0, 1)) {
-    const { text, commands } = actionOf(seen.service, way, options);
-    sections.push({ label: way === ways[0] ? "Next" : "Or", paragraphs: [sentence(text)], commands });
+    sections.push({
+      label: way === ways[0] ? "Next" : "Or",
+      ...actionOf(seen.service, way, options),
+      effect: way.effect && sentence(way.effect),
+    });
     if (concernsData(way, availability)) {
       sections.push({ label: "Loses", paragraphs: [sentence(way.loses ?? "no acknowledged write")] });
     }
@@ -102,9 +109,9 @@ export function sectionsOf(
 }
 
 /** A numbered rule is named, because `quorate explain` and `--accept` take it. */
-function problemText(problem: Problem & { readonly rule?: string }): string {
+function problemText(problem: Problem): string {
   const text = sentence(problem.evidence);
-  return problem.rule?.startsWith("S") ? `${text} (${problem.rule})` : text;
+  return isRefusal(problem) && problem.rule.startsWith("S") ? `${text} (${problem.rule})` : text;
 }
 
 const REPLACES_DATA: readonly Rung[] = ["rebuild", "recover", "restore"];
@@ -137,13 +144,17 @@ const LABEL_WIDTH = 9;
 
 /** Commands are never wrapped, so that they can be pasted. That includes the further lines of a paragraph. */
 export function sectionLines(
-  { label, paragraphs, commands = [] }: Section,
+  { label, paragraphs, commands = [], effect }: Section,
   { columns }: ScreenOptions = {},
 ): readonly Line[] {
-  const prose = paragraphs.flatMap((paragraph) => {
+  const prose = (paragraph: string): readonly string[] => {
     const [first = "", ...rest] = paragraph.split("\n");
     return [...columns === undefined ? [first] : wrapAroundCommands(first, columns - LABEL_WIDTH), ...rest];
-  });
-  return [...prose, ...commands.map((command) => ["cyan", command] as const)]
+  };
+  return [
+    ...paragraphs.flatMap(prose),
+    ...commands.map((command) => ["cyan", command] as const),
+    ...effect ? prose(effect) : [],
+  ]
     .map((span, index) => [["bold", (index === 0 ? label : "").padEnd(LABEL_WIDTH)], span]);
 }

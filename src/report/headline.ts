@@ -103,6 +103,9 @@ export function headlineOf(refusals: readonly Refusal[]): string | undefined {
   return all.slice(0, MOST_NAMED).join("; ") + (more > 0 ? `; and ${more} more` : "");
 }
 
+/** What these refusals come to, such as "n3 is down". */
+export const problemText = (refusals: readonly Refusal[]): string => headlineOf(refusals) ?? RULED_OUT;
+
 /** "The cluster has 2 of 3 voters and cannot lose another."; undefined unless the quorum was seen. */
 export function marginOf(
   seen: { readonly state: string; readonly quorum: Quorum } | undefined,

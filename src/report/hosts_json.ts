@@ -7,7 +7,7 @@ import { type BlockedPath, pathAdvice, pathText } from "../model/network.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { allObjections, eachOf, type Refusal } from "../model/refusal.ts";
 import { diskNotices } from "../node/disk_and_clock.ts";
-import { full, unfit } from "../rules/node_fit.ts";
+import { nodeObjection } from "../classify/objections.ts";
 
 /** What the node check of one service found on a host. */
 interface Glimpse {
@@ -74,9 +74,11 @@ function statusOf({ node, glimpses, automatic = [] }: HostLook): HostStatus {
 function obstacles(node: HostNode, facts: NodeFacts): readonly Refusal[] {
   const { notRoot: _, ...asRoot } = facts;
   return eachOf(allObjections([
-    unfit(node, facts),
-    unfit(node, asRoot),
-    facts.process === "yes" || facts.disk?.readOnly ? undefined : full(node, facts),
+    nodeObjection(node, facts),
+    nodeObjection(node, asRoot),
+    facts.process === "yes" || facts.disk?.readOnly
+      ? undefined
+      : eachOf(nodeObjection(node, facts, "start")).find(({ reason }) => reason?.kind === "diskFull"),
   ]));
 }
 

@@ -11,7 +11,7 @@ import { stepsFor } from "../plan/requests.ts";
 import { stops } from "../plan/restart_preflight.ts";
 import { outcome } from "../plan/step_expectations.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { during as duringEffect } from "../rules/project.ts";
+import { during as duringEffect } from "../playbook/projection.ts";
 
 export interface Impact {
   readonly before: Quorum;
@@ -28,6 +28,8 @@ export interface ShownPlan extends ServicePlan {
   readonly impacts?: readonly Impact[];
   /** The evidence about the members that are not healthy. */
   readonly diagnoses?: readonly Diagnosis[];
+  /** It is the dry run of a request, such as `restart`. */
+  readonly isRequest?: boolean;
   /** `policy.paused` is set. */
   readonly paused?: boolean;
   /** The certificate files that `apply` writes before the changes, one line each. */

@@ -6,6 +6,7 @@
 import type { WayBack } from "../model/audit.ts";
 import type { Way } from "../model/way.ts";
 import { quote } from "../playbook/dsl/render.ts";
+import { sentence } from "./sentence.ts";
 
 /** How the operator has named the cluster. A pasted command must find the same one. */
 export interface Invocation {
@@ -17,17 +18,14 @@ export interface Invocation {
   readonly widerSearch?: readonly string[] | undefined;
 }
 
-/** An instruction, and the commands that follow it on lines of their own. */
-export interface Action {
-  readonly text: string;
-  readonly commands: readonly string[];
-}
+const SEARCH_FIRST =
+  "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
+  "Give one --from for each host that may be a member";
 
 const WIDER_SEARCH: Way = {
   rung: "correct",
-  text:
-    "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
-    "Give one --from for each host that may be a member",
+  text: SEARCH_FIRST,
+  instruction: SEARCH_FIRST,
   preconditions: [{ kind: "configured", key: "members" }],
   remedies: [],
   loses: null,
@@ -46,9 +44,6 @@ export function waysFor(ways: readonly Way[], { widerSearch }: Invocation): read
 export const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
   ["quorate", ...words, ...args].map(quote).join(" ");
 
-const ownArguments = ({ remedies }: Way): readonly string[] | undefined =>
-  remedies.find((remedy) => remedy.do === "quorate")?.args;
-
 /** The options that a way sets, as flags of a search, so that no editor is needed. */
 const optionFlags = ({ remedies }: Way): string =>
   remedies.flatMap((remedy) =>
@@ -61,12 +56,10 @@ const optionFlags = ({ remedies }: Way): string =>
 function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
   if (way === WIDER_SEARCH) return invocation.widerSearch ?? [];
   const search = invocation.search && invocation.search + optionFlags(way);
-  if (way.restoresView) {
+  if (way.command === undefined) {
     return [search ? `quorate audit ${search}` : commandLine(["status", service], invocation)];
   }
-  // `recover` and `restore` ask before they change anything, so they need no dry run.
-  const words = (ownArguments(way) ?? ["apply", service]).filter((word) => word !== "--dry-run");
-  return [...search ? [`quorate init ${search}`] : [], commandLine(words, invocation)];
+  return [...search ? [`quorate init ${search}`] : [], commandLine(way.command, invocation)];
 }
 
 /** Without a config, `explain` finds the cluster as `audit` has. */
@@ -84,33 +77,20 @@ export const wayBack = (service: string, way: Way, invocation: Invocation): WayB
   commands: commandsOf(service, way, invocation),
 });
 
-/** A way as the first screen shows it. */
-export function actionOf(service: string, way: Way, invocation: Invocation): Action {
-  const { text, commands } = wayBack(service, way, invocation);
-  const own = ownArguments(way), quoted = `\`quorate ${own?.join(" ")}\``;
-  if (way.rung === "wait" && invocation.search === undefined) return { text, commands: [] };
-  if (way === WIDER_SEARCH) return { text: `${text}:`, commands };
-  if (own === undefined || way.restoresView) {
-    const instruction = text.replace(": `quorate apply` does the rest", "");
-    return { text: followedBy(instruction, "Then run:"), commands };
-  }
-  // A rule may name a command such as `forget` under a condition that only the operator can check. It stays in its sentence.
-  if (way.rung === "correct" && own[0] !== "apply") {
-    const instruction = text.replace(quoted, () => `\`${commandLine(own, invocation)}\``);
-    if (invocation.search === undefined) return { text: instruction, commands: [] };
-    return {
-      text: followedBy(instruction, "To write the config first, run:"),
-      commands: commands.slice(0, 1),
-    };
-  }
-  const below = commands.length === 1 ? "this command" : "these commands";
-  const instruction = text.replace(`run ${quoted}`, `run ${below}`).replace(`: ${quoted}`, "");
+/** What the operator does by hand, if anything, and the commands that follow. */
+export function actionOf(
+  service: string,
+  way: Way,
+  invocation: Invocation,
+): { readonly paragraphs: readonly string[]; readonly commands: readonly string[] } {
+  const commands = commandsOf(service, way, invocation);
+  if (way.instruction === undefined) return { paragraphs: [], commands };
+  const instruction = sentence(withSearch(way.instruction.trimEnd(), invocation));
+  if (way === WIDER_SEARCH) return { paragraphs: [instruction], commands };
+  const then = way.command === undefined ? "Then check again:" : "Then run:";
+  // An instruction of several lines ends with a shell command, to which nothing may be added.
   return {
-    text: instruction.includes("\n") ? followedBy(instruction, "Then run:") : `${instruction}:`,
+    paragraphs: instruction.includes("\n") ? [instruction, then] : [`${instruction} ${then}`],
     commands,
   };
 }
-
-/** Text of several lines ends with a shell command, to which nothing may be added. */
-const followedBy = (text: string, sentence: string): string =>
-  text.includes("\n") ? `${text.trimEnd()}\n${sentence}` : `${text.replace(/\.$/, "")}. ${sentence}`;

@@ -13,7 +13,7 @@ import { count, failures, placeText } from "./format.ts";
 import type { Impact } from "./impact.ts";
 import { hang, type Line, type Span, type Style } from "./lines.ts";
 import type { Observation } from "../model/observation.ts";
-import { damageError } from "../rules/s15_unproven_damage.ts";
+import { damageError } from "../model/member_process.ts";
 import { COLUMNS, wrap } from "./wrap.ts";
 
 /** How many members a change adds, alters and removes. */

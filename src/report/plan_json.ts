@@ -6,6 +6,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { PlannedStep } from "../model/plan.ts";
+import { type AssessmentJson, assessmentJson } from "./assessment_json.ts";
 import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { plain, type Refusal, withPreconditions } from "../model/refusal.ts";
@@ -17,6 +18,8 @@ export interface PlanDocument {
     readonly name: string;
     readonly case: string;
     readonly quorum: Quorum;
+    /** Left out for `recover` and `restore`. */
+    readonly assessment?: AssessmentJson;
     readonly changes: readonly {
       readonly case: string;
       /** The node that it is about, where it is about one; the new one of a replacement. */
@@ -63,6 +66,7 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
     name: p.name,
     case: p.case,
     quorum: quorum(p.seen.quorum),
+    ...(p.assessment && { assessment: assessmentJson(p.assessment) }),
     ...(p.reboots && { reboots: p.reboots }),
     ...(p.isPartial && { partial: true }),
     ...(p.certificates && { certificates: p.certificates }),

@@ -4,29 +4,29 @@
  * @module
  */
 import { windowText } from "../model/time_window.ts";
-import { diagnosisSummary } from "./diagnosis_text.ts";
-import { headlineOf } from "./headline.ts";
+import { screenBody, type ScreenOptions } from "./first_screen.ts";
+import { headlineOf, problemText } from "./headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { noticeBlock, refusalBlock } from "./refusal_text.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { refusalBlock } from "./refusal_text.ts";
 import { changeText, stepsText, tallyOf } from "./plan_change_block.ts";
 import { count, quorumLine } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
-import { PAUSED, serviceNotices } from "./warnings.ts";
-import { firstOf, problemText } from "./top_problems.ts";
+import { PAUSED, warningLines } from "./warning_text.ts";
 
 const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";
 
 /** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
-export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
-  const { first, rest } = firstOf(plan.seen, plan.refusals);
+export function planText(plan: ShownPlan, verbose = false, options: ScreenOptions = {}): readonly Line[] {
+  const { assessment } = plan, rest = otherRefusals(plan);
   return [
-    [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, first)],
+    [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
     [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],
     ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
-    ...(first.length === 0 ? [] : [blank, ...refusalBlock(first)]),
-    ...(plan.diagnoses ?? []).flatMap((one) => [blank, ...diagnosisSummary(one)]),
+    ...assessment && showsFirstScreen(plan)
+      ? screenBody({ ...plan, assessment }, { ...options, verbose })
+      : [],
     ...(plan.certificates
       ? [blank, ...plan.certificates.map((text): Line => [["green", "  + "], text])]
       : []),
@@ -43,9 +43,21 @@ export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
 }
 
 /** Whether a plan shows anything that changes alone do not resolve. */
-export function hasProblems(plan: ServicePlan): boolean {
-  const { first, rest } = firstOf(plan.seen, plan.refusals);
-  return first.length + rest.length > 0;
+export const hasProblems = ({ assessment, refusals }: ServicePlan): boolean =>
+  refusals.length + (assessment?.standing.length ?? 0) > 0;
+
+/** A dry run is about its request. And if nothing is broken, the blocks of the changes say everything. */
+function showsFirstScreen({ seen, assessment, isRequest }: ShownPlan): boolean {
+  if (isRequest || !assessment?.problems.length) return false;
+  return assessment.problems.some(isRefusal) || assessment.availability === "notServing" ||
+    seen.quorum.healthy < seen.quorum.voters;
+}
+
+/** The refusals that the first screen does not show, such as those that arise after the planned changes. */
+function otherRefusals(plan: ShownPlan): readonly Refusal[] {
+  const { problems = [], standing = [] } = plan.assessment ?? {};
+  const shown = showsFirstScreen(plan) ? problems.filter(isRefusal).map(keyOf) : [];
+  return [...standing, ...plan.refusals].filter((refusal) => !shown.includes(keyOf(refusal)));
 }
 
 /** The last line of all plans: "Plan: 1 to add, 0 to change, 1 to remove." */
@@ -78,12 +90,12 @@ const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
     ]),
   ];
 
-function warningText({ seen }: ServicePlan): readonly Line[] {
-  const notices = Object.values(seen.nodes).flatMap(({ node, notices }) =>
-    notices.filter((n) => n.code === "version").map((n) => ({ ...n, node }))
+/** The warnings that bear on changes: those about versions, and those about the whole service. */
+function warningText({ assessment }: ServicePlan): readonly Line[] {
+  const warnings = (assessment?.warnings ?? []).filter(({ code, nodes }) =>
+    code === "version" || nodes.length === 0
   );
-  const all = [...notices, ...serviceNotices(seen)];
-  return all.length === 0 ? [] : [blank, ...noticeBlock(all)];
+  return warnings.length === 0 ? [] : [blank, ...warningLines(warnings)];
 }
 
 function headline(plan: ShownPlan, first: readonly Refusal[]): Span {

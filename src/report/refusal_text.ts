@@ -7,7 +7,6 @@ import { labelOf } from "./headline.ts";
 import type { Failure } from "../model/event.ts";
 import { needsPerson, type Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
-import { isWarning, type NodeNotice } from "./warnings.ts";
 
 /** What was run where, what it said, what to do now. */
 export const failureBlock = (failure: Failure): readonly Line[] => [
@@ -18,7 +17,7 @@ export const failureBlock = (failure: Failure): readonly Line[] => [
   ...hang("  fix    ", failure.next, "bold"),
 ];
 
-/** The rule, what was seen, what unblocks it. Several looks may come to the same refusal: it is said once, and so is a shared fix. */
+/** The rule, what was seen, what unblocks it. A repeated refusal is printed once, and so is a shared fix. */
 export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
   [...new Map(refusals.map((r) => [`${r.rule} ${r.evidence}`, r])).values()].flatMap((r, at, all) => [
     ...hang(`  ${labelOf(r).padEnd(6)} `, r.evidence, "yellow"),
@@ -28,9 +27,3 @@ export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
       `accept the risk: add \`--accept ${r.rule}\` to the command that makes this change`,
     ),
   ]);
-
-/** What to look after, in a line each. */
-export const noticeBlock = (notices: readonly NodeNotice[]): readonly Line[] =>
-  notices.map((
-    n,
-  ) => [isWarning(n) ? ["yellow", "  ! "] : "  ", n.node === undefined ? n.text : `${n.node}: ${n.text}`]);

@@ -7,9 +7,8 @@
 import { changeTitle, type NamedChange } from "../model/change.ts";
 import type { Event, StepName } from "../model/event.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
-import { headlineOf, isRecovery } from "./headline.ts";
+import { headlineOf, isRecovery, problemText } from "./headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
-import { problemText } from "./top_problems.ts";
 import { failureBlock, refusalBlock } from "./refusal_text.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, placeText, quorumLine } from "./format.ts";
@@ -24,7 +23,7 @@ interface Loudness {
   readonly ids?: boolean;
 }
 
-/** What a service is at. */
+/** The progress of one run. */
 interface At {
   change: string;
   /** Step id → the node that it runs on: several may run at once. */
@@ -36,11 +35,20 @@ interface At {
   readonly titles: Map<string, string>;
   /** Why the run ends as it does was told already. */
   told: boolean;
+  hasOnlyTasks: boolean;
   course: Course;
+}
+
+/** The title of a step already says what it waits for, but its id does not. */
+function waitingText(why: string, ids: boolean): string {
+  const detail = why.replace(ids ? /^waiting: / : /^(waiting: )?(until [^;]*(; )?)?/, "");
+  return detail === "" ? "waiting" : `waiting: ${detail}`;
 }
 
 /** Makes a renderer: it remembers what each service is at, so events are given to it in their order. */
 export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Event) => readonly Line[] {
+  /** The services whose last run has converged. */
+  const converged = new Set<string>();
   const at = new Map<string, At>();
   const nameOf = (change: NamedChange): string =>
     ids ? `${change.case} ${change.subject}` : changeTitle(change);
@@ -55,16 +63,19 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       finished: new Set(),
       titles: new Map(),
       told: false,
+      hasOnlyTasks: true,
       course: { refusals: [], recovered: false },
     };
     if (e.event === "runEnded") at.delete(key);
     else at.set(key, now);
     const loud = (...lines: readonly Line[]): readonly Line[] => verbose && !quiet ? lines : [];
     const normal = (...lines: readonly Line[]): readonly Line[] => quiet ? [] : lines;
-    const step = ({ id, title, index, total }: StepName): string =>
+    const stepInChange = ({ id, title, index, total }: StepName): string =>
       `${e.service}: ${now.change} — ${
         ids ? `step ${index}/${total} ${id}${placeText(now.on.get(id), id)}` : title
       }`;
+    /** The change has a line of its own above its steps. */
+    const step = (name: StepName): string => ids ? stepInChange(name) : `${e.service}:   ${name.title}`;
     /** The end of the line of a finished step. */
     const progress = ({ id }: StepName): string => {
       // A member may be started beside the steps of a change.
@@ -88,6 +99,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       }
       case "changeStarted":
         now.change = nameOf(e);
+        now.hasOnlyTasks &&= e.case === "task";
         // The margin that was observed before a change does not hold during it.
         now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
@@ -99,7 +111,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         now.on.set(e.step.id, e.on);
         now.waiting = "";
         return loud(
-          [`${step(e.step)} … started: ${e.step.title}`],
+          [`${step(e.step)} … started${ids ? `: ${e.step.title}` : ""}`],
           ...(e.command === undefined ? [] : hang("  $ ", e.command, "dim")),
         );
       case "stepSkipped":
@@ -109,7 +121,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       case "stepWaiting":
         if (now.waiting === e.why) return [];
         now.waiting = e.why;
-        return normal([`${step(e.step)} … waiting: ${e.why.replace(/^waiting: /, "")}`]);
+        return normal([`${step(e.step)} … ${waitingText(e.why, ids)}`]);
       case "stepDone":
         return [
           ...normal([`${step(e.step)} … done in ${duration(e.ms)}${progress(e.step)}`]),
@@ -119,7 +131,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         now.on.set(e.step.id, e.failure.on);
         now.told = true;
         return [
-          [["red", `${step(e.step)} … failed after ${duration(e.ms)}`]],
+          [["red", `${stepInChange(e.step)} … failed after ${duration(e.ms)}`]],
           ...failureBlock(e.failure),
         ];
       case "undone": {
@@ -159,6 +171,12 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
           `${e.service}: another run is changing this service (${e.holder}); to watch that run: quorate journal --follow`,
         ]);
       case "runEnded": {
+        // A backup is a run of its own. Its changes have their lines, and the run before has said "converged".
+        const followsConverged = converged.delete(e.service);
+        if (e.outcome === "converged") {
+          converged.add(e.service);
+          if (followsConverged && now.hasOnlyTasks && e.why === undefined) return [];
+        }
         const line = lastLine(e, now.course, now.told);
         if (e.outcome === "steady" && e.why !== undefined) {
           return [[["yellow", `${e.service}: nothing to do, but ${e.why}`]]];

@@ -9,7 +9,7 @@ import { pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import type { Observation, Policy } from "../model/observation.ts";
 import { systemctl } from "../model/unit_command.ts";
-import { surplus } from "../rules/s14_prune.ts";
+import { surplus } from "../model/old_data.ts";
 
 export interface NodeNotice extends Notice {
   /** Absent: it is about the service as a whole. */

@@ -21,6 +21,7 @@ import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { ink } from "../../src/report/lines.ts";
 import { planDocument } from "../../src/report/plan_json.ts";
+import { reassess } from "../../src/features/audit/examine.ts";
 import { checkCode } from "../../src/features/status/json_and_exit_code.ts";
 import { fleetText } from "../../src/features/status/many_services.ts";
 import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
@@ -247,13 +248,15 @@ export class Simulator implements Testbed {
     if (typeof started === "string") return { code: 78, events, text: started };
     const { process, run } = started;
     if (args[0] === "status") {
+      const checked = await this.#await(checkReadOnly(run));
       const looked = {
         plugin: run.service.plugin,
         target: run.target,
-        ...await this.#await(checkReadOnly(run)),
+        ...checked,
+        assessment: reassess(run, checked),
       };
       const code = args.includes("--check") ? checkCode(looked) : 0;
-      return { code, events, text: ink(fleetText([looked], false), false) };
+      return { code, events, text: ink(fleetText([looked]), false) };
     }
     if (args[0] === "plan" || args.includes("--dry-run")) {
       const plan = planService(run.service, run.target, await this.#await(checkReadOnly(run)), run.request);

@@ -217,7 +217,7 @@ export async function liveKafka(
     assert.equal(await lab.must("n1", `find ${dataDir}/ -name '*.log'`), "");
     if (fleet.noted !== undefined) {
       const { code, err } = await site.quorate("apply");
-      assert.deepEqual([code === 0, /delete that ExecStartPre=/.test(err)], [false, true], err);
+      assert.deepEqual([code === 0, /[Dd]elete that ExecStartPre=/.test(err)], [false, true], err);
       await lab.each(THREE, noted);
     }
     await site.apply();
@@ -254,7 +254,7 @@ export async function liveKafka(
   await step("a controller with auto-join is not removed until it runs without it", async () => {
     assert.match(await lab.must("n1", `cat ${config}`), /^controller.quorum.auto.join.enable=false$/m);
     await site.edit("n1", "n2");
-    assert.match((await site.exits(3, "apply")).err, /set controller.quorum.auto.join.enable=false/);
+    assert.match((await site.exits(3, "apply")).err, /[Ss]et controller.quorum.auto.join.enable=false/);
     await lab.must("n3", `sed -i /auto.join/d ${config}`);
     assert.match((await site.exits(3, "apply")).err, /controller 3 still runs with auto-join/);
     await lab.must("n3", `systemctl restart ${unit}`);

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { classify } from "../../src/classify/classify.ts";
+import { assess } from "../../src/classify/assess.ts";
 import * as v from "valibot";
 import { plugins } from "../../src/manager/registry.ts";
 import { optionsSchema } from "../../src/config/options.ts";
@@ -16,7 +16,7 @@ import { sampleCluster, sampleNever, samplePolicy } from "../../src/plan/sample.
 import { type ShownPlan, withImpacts } from "../../src/report/impact.ts";
 import { planSummary, planText } from "../../src/report/plan_text.ts";
 import { blank, ink } from "../../src/report/lines.ts";
-import { recount } from "../../src/rules/project.ts";
+import { recount } from "../../src/playbook/projection.ts";
 
 interface Input {
   /** etcd unless told. */
@@ -95,7 +95,7 @@ function planned(input: Input): ShownPlan {
     version: input.version,
   });
   const memory = input.memory ?? { attempts: {} };
-  const verdict = classify({
+  const assessment = assess({
     target,
     seen,
     memory,
@@ -105,7 +105,7 @@ function planned(input: Input): ShownPlan {
     removals: { done: 0, votersAtStart: voters(seen).length },
     patient: false,
   });
-  const looked = { seen, verdict, memory, wallMs: 1_000_000 };
+  const looked = { seen, assessment, verdict: assessment.verdict, memory, wallMs: 1_000_000 };
   return withImpacts(planService(service, target, looked), service, target);
 }
 

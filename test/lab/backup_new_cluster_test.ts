@@ -63,8 +63,8 @@ furtherTest("etcd with issued certificates comes back after a total loss, and no
       await Deno.remove(copies, { recursive: true });
       await Deno.rename(`${copies}.away`, copies);
     }
-    assert.match((await run("apply", 3)).err, /S1 .*the newest is manual-[^]*quorate restore metadata/);
-    assert.match((await run("status --check", 3)).out, /copy +\d+\w old[^]*the newest is manual-/);
+    assert.match((await run("apply -v", 3)).err, /S1 .*the newest is manual-[^]*quorate restore metadata/);
+    assert.match((await run("status --check", 3)).out, /the newest is manual-[^]*copy +\d+\w old/);
     await run("bootstrap metadata --despite yes", 64);
     word = /--despite (\S+)/.exec((await run("bootstrap metadata", 64)).err)?.[1] ?? "";
     assert.deepEqual(await site.running(), []);

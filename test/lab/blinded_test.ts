@@ -83,7 +83,7 @@ furtherTest("Ceph is left alone if Quorate cannot query it", async (t) => {
   await playBlindings(t, site, {}, {
     login: { onHost: edited(keyring, "s/.......==$/AAAAAAA==/"), names: /ceph auth get mon\./ },
     socket: { onHost: [`mv ${socket} /run/ceph/away`, `mv /run/ceph/away ${socket}`], names: /was deleted/ },
-    address: { inConfig: wrongAddress, names: /quorum held.*\.111\b/ },
+    address: { inConfig: wrongAddress, names: /: serving.*\.111\b/ },
     port: {
       inConfig: () => (service) => Object.assign(service.options, { port: 4998, legacyPort: 4999 }),
       names: /quorum held/,

@@ -106,7 +106,7 @@ export class FieldMonitors extends TheirMonitors {
 
   /** `apply` points to `recover`, and that leads to three monitors. */
   async recovers(why: RegExp): Promise<void> {
-    const { err } = await this.says(4, why, "apply");
+    const { err } = await this.says(4, why, "apply", "-v");
     assert.match(err, /quorate recover/);
     await this.beginsAgain("recover");
   }

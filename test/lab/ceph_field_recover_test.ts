@@ -62,7 +62,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
         assert.equal((await ceph(lab, "n1", "mon add ghost 127.0.0.9")).code, 0);
         await site.unit("stop", "n3");
         await lab.wipe("n3", dataOf("n3"));
-        await site.says(4, /quorate recover/, "apply");
+        await site.says(4, /quorate recover/, "apply", "-v");
         await site.says(3, /--gone ghost/, "recover", "ceph-mon", "--dry-run");
         await site.beginsAgain("recover", "--gone", "ghost");
       },

@@ -73,7 +73,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   const init = await site.exits(78, "init --from n1 other.yaml");
   // Either the test of the login or the read of the members meets the key first.
   assert.match(init.err, /n1: (the key in \S+ is missing or not valid|its key is rejected)/);
-  const { err } = await site.says(3, /ceph auth rotate/, "apply");
+  const { err } = await site.says(3, /ceph auth rotate/, "apply", "-v");
   assert.match(err, /S24 +no member has reported the state of the quorum/);
   await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");
 

@@ -71,7 +71,7 @@ for (const release of ["16.2", "20.2"] as const) {
       await site.unit("start", "n1");
       await site.mustBe(...THREE);
       await site.setMembers("n1", "n2");
-      await site.says(3, /the data of n1 has diverged .* `quorate rebuild ceph-mon n1`/, "apply");
+      await site.says(3, /the data of n1 has diverged .* `quorate rebuild ceph-mon n1`/, "apply", "-v");
       await site.mustBe(...THREE);
       await site.setMembers(...THREE);
       await site.exits(0, "rebuild ceph-mon n1");

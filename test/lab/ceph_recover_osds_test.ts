@@ -72,6 +72,6 @@ furtherTest(
       );
     }
     assert.match(audit.out.replaceAll(/\s+/g, " "), behind);
-    assert.doesNotMatch(audit.out, /start a new cluster|run +quorate (recover|restore)/);
+    assert.doesNotMatch(audit.out, /starts? a new cluster|^(Next|Or)? +quorate (recover|restore)/im);
   },
 );

@@ -40,7 +40,7 @@ furtherTest("a custom plugin gets the diagnosis without any code", async () => {
     until systemctl -q is-failed metad; do sleep 0.2; done`,
   );
   const cause = /differs +\/var\/lib\/metad\/data\/.*owned by root:root.*when last healthy: owned by metad/;
-  assert.match(await site.prints(config, 0, "status"), new RegExp(`evidence on n3.*\\n +${cause.source}`));
+  assert.match(await site.prints(config, 0, "status -v"), new RegExp(`evidence on n3.*\\n +${cause.source}`));
   assert.match(
     await site.prints(config, 0, "explain n3"),
     new RegExp(`${cause.source}.*\\n.*it logs: .*Permission denied`),
@@ -67,7 +67,7 @@ furtherTest("status, a failed step, the alert and explain name a fault's cause, 
   };
 
   await t.step("a healthy member has no diagnosis in status", async () => {
-    assert.doesNotMatch(await prints(0, "status"), /evidence on/);
+    assert.doesNotMatch(await prints(0, "status"), /Problem|Cause/);
     assert.match(await prints(0, "explain n3"), /n3 is healthy[^]*its own healthy state of/);
   });
 
@@ -78,7 +78,7 @@ furtherTest("status, a failed step, the alert and explain name a fault's cause, 
       systemctl daemon-reload; ! systemctl start etcd`,
     );
     const cause = /LimitNOFILE is 12 in \S+site\.conf \(n1, n2, and when last healthy: 65536\)/;
-    assert.match(await prints(0, "status"), new RegExp(`evidence on n3.*\\n.*${cause.source}`));
+    assert.match(await prints(0, "status -v"), new RegExp(`evidence on n3.*\\n.*${cause.source}`));
     assert.match(await prints(1, "apply"), cause);
     assert.match(Deno.readTextFileSync(alerts), new RegExp(`Evidence on n3: [^"]*${cause.source}`));
     assert.match(

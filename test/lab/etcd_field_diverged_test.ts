@@ -83,7 +83,7 @@ furtherTest("the advice of the alarm CORRUPT leads to a healthy cluster", async 
     async () => (await site.etcdctl("n1", "alarm list")).out.includes("CORRUPT"),
     90_000,
   );
-  assert.match(await site.prints(config, 3, "apply"), /quorate rebuild metadata NODE/);
+  assert.match(await site.prints(config, 3, "apply -v"), /quorate rebuild metadata NODE/);
   await site.prints(config, 5, "rebuild metadata n3");
   await site.etcdctl("n1", "alarm disarm");
   await site.applied(config);

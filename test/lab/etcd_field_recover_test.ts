@@ -13,7 +13,7 @@ furtherTest("recover starts from the only intact database, and the damaged membe
   await write(site, "n1", "kept", 5);
   await damage(site, "n2", ZEROED);
   await damage(site, "n3", "dd if=/dev/zero of=$(echo wal/*.wal) bs=4096 count=1 conv=notrunc status=none");
-  assert.match(await site.prints(config, 4, "apply"), /damaged[^]*quorate recover metadata/);
+  assert.match(await site.prints(config, 4, "apply -v"), /damaged[^]*quorate recover metadata/);
   await site.prints(config, 0, RECOVER);
   await site.mustBe(...THREE);
   assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
@@ -55,7 +55,7 @@ for (const stop of [true, false]) {
     await site.put("n1", "witness", "kept");
     await moveAll(site, config, stop);
     assert.match(
-      await site.prints(config, 4, "apply"),
+      await site.prints(config, 4, "apply -v"),
       /which its host no longer has[^]*quorate recover metadata/,
     );
     await site.prints(config, 0, RECOVER);

@@ -147,7 +147,7 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
     // Kafka may exit on such data, so the state of its unit is not compared.
     const before = await site.memberId(host);
     const advice = new RegExp(`S3 [^]*remove ${host} from .members:., apply, and add it again`);
-    assert.match(await site.prints(config, 3, "apply"), advice);
+    assert.match(await site.prints(config, 3, "apply -v"), advice);
     assert.equal(await site.memberId(host), before);
     await site.apply(site.config(THREE.filter((one) => one !== host)));
   };
@@ -198,7 +198,7 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
     );
     await write(leader);
     // Until the leader has pulled it in, it serves alone, and the advice is to stop it.
-    const said = await site.prints(config, 3, "apply");
+    const said = await site.prints(config, 3, "apply -v");
     if (said.includes(`fix    stop the service on ${wiped}`)) await lab.must(wiped, `systemctl stop ${unit}`);
     await removeAsAdvised(wiped);
     await site.applied(config);
@@ -219,7 +219,7 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
       site.forget();
       const { code, err } = await site.quorate(config, "apply");
       assert.notEqual(code, 0);
-      assert.match(err, /^ {2}S19 /m);
+      assert.match(err, /\(S19\)$/m);
       assert.ok(!await runs(leader), err);
     }
     await lab.must(last, `systemctl enable --now ${unit}`);

@@ -185,7 +185,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
       assert.deepEqual(await alertsOf(1), []);
       return /replaces it in/.test(await site.prints(config, 0, "status"));
     }, LIMIT_MS);
-    assert.match(await status(5), /waiting: n2 is down; no operator is needed/);
+    assert.match(await status(5), /Problem +n2 [^]*waiting; no operator is needed/);
     const page = await site.prints(config, 0, "status -o html");
     assert.match(page, /<h1>.*1 waiting/);
     assert.equal(page.match(/class="problem.*n2/g)?.length, 1, page);

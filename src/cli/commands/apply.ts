@@ -14,6 +14,7 @@ import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { requireNode, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
+import { screenOptions } from "../screen_options.ts";
 import { hostJobsFor, managerOf, openSession } from "../session.ts";
 import { whileRepairing } from "../../manager/while_repairing.ts";
 import { changeWatch } from "../../state/file_stamp.ts";
@@ -70,7 +71,9 @@ export async function applyTo(
 ): Promise<number> {
   // The connections are closed last, when the live list is gone and signals end the process again.
   await using connections = new AsyncDisposableStack();
-  using session = openSession(cli, flags);
+  // The next action of the first screen leads to `apply`, and not back to a request such as `restart`.
+  const isApply = request === undefined || request.do === "retry";
+  using session = openSession(cli, flags, isApply ? screenOptions(flags, cli.err) : undefined);
   const { report, stop } = session;
   if (flags.jitter !== undefined) {
     const waitMs = Math.random() * flags.jitter;

@@ -4,17 +4,19 @@
  * @module
  */
 import { adopt } from "../../features/adopt/adopt.ts";
-import { auditOf } from "../../features/audit/audit.ts";
+import { auditOf, withPresentState } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
-import { afterWiderSearch } from "../../features/audit/guessed_members.ts";
-import { isDown, outageOf, withArguments } from "../../features/audit/outage.ts";
+import { examine } from "../../features/audit/examine.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Audit, auditExitCode } from "../../model/audit.ts";
 import { auditPage } from "../../features/audit/report_html.ts";
 import { auditText } from "../../features/audit/report.ts";
 import { auditJson } from "../../released/audit.ts";
+import { assessmentJson } from "../../report/assessment_json.ts";
+import type { Invocation } from "../../report/next_action.ts";
+import { screenOptions } from "../screen_options.ts";
 import { auditAll } from "../auditor.ts";
 import { type Cli, errorLine, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
@@ -73,10 +75,9 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),
   });
-  const audits = await auditAll(composed.runs(), dir);
-  const config = flags.config === undefined ? [] : ["-c", flags.config];
-  const state = flags.state === undefined ? [] : ["--state", flags.state];
-  await report(cli, flags, audits.map((one) => withArguments(one, [...config, ...state])));
+  const invocation = screenOptions(flags, cli.out);
+  const audits = await auditAll(composed.runs(), dir, invocation);
+  await report(cli, flags, audits, invocation);
   return withBroken(read, auditExitCode(audits));
 }
 
@@ -110,17 +111,24 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     hosts: await testHosts(run, checked.seen),
     management: undefined,
   };
-  const init = `quorate init ${searchFlags(flags)}`;
-  const down = isDown(run, checked.seen) ? await outageOf(run, checked, { init }) : undefined;
-  const outage = down && found.doubts.includes(ONLY_SETTINGS)
-    ? { ...down, ways: afterWiderSearch(down.ways, [`quorate audit ${searchFlags(flags)} --from HOST`]) }
-    : down;
-  const audits = [{
+  const from = searchFlags(flags);
+  const invocation: Invocation = {
+    search: from,
+    // `init` writes quorate.yaml, but this variable would lead the next command to another config.
+    args: cli.env["QUORATE_CONFIG"] ? ["-c", "quorate.yaml"] : [],
+    widerSearch: checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS)
+      ? [`quorate audit ${from} --from HOST`]
+      : undefined,
+  };
+  const canAsk = cli.ask !== undefined && !flags.noInput;
+  const predicted = {
     ...auditOf(situation, checked.verdict),
-    next: outage?.ways[0]?.commands[0] ?? `${init} --unattended`,
-    ...outage && { outage },
-  }];
-  await report(cli, flags, audits);
+    next: `quorate init ${from}${canAsk ? " --unattended" : ""}`,
+  };
+  const audits = [
+    withPresentState(predicted, await examine(run, checked, { hasSnapshot: false }), invocation),
+  ];
+  await report(cli, flags, audits, invocation);
   // A guess about a member's data bears on the way back.
   const remarks = isVerbose(flags)
     ? found.remarks
@@ -129,13 +137,22 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   return auditExitCode(audits);
 }
 
-async function report(cli: Cli, flags: AuditFlags, audits: readonly Audit[]): Promise<void> {
+async function report(
+  cli: Cli,
+  flags: AuditFlags,
+  audits: readonly Audit[],
+  invocation: Invocation,
+): Promise<void> {
   const time = new Date().toISOString();
-  if (flags.output === "html") return cli.out.write(auditPage(audits, Deno.hostname(), time));
+  if (flags.output === "html") return cli.out.write(auditPage(audits, Deno.hostname(), time, invocation));
   await printDocument(
     cli,
     flags,
-    { schemaVersion: 1, checked: time, services: audits.map(auditJson) },
-    () => auditText(audits, isVerbose(flags)),
+    {
+      schemaVersion: 1,
+      checked: time,
+      services: audits.map((one) => ({ ...auditJson(one), assessment: assessmentJson(one.assessment) })),
+    },
+    () => auditText(audits, isVerbose(flags), invocation),
   );
 }

@@ -71,7 +71,7 @@ export async function showRuns(
     const diagnoses = await diagnosesOf(run, one.seen, stateDir(cli, flags));
     return { ...one, diagnoses: diagnoses.filter(({ findings }) => findings.length > 0) };
   }));
-  const plans = found.filter((one): one is ServicePlan => "changes" in one);
+  const plans = found.filter((one): one is ShownPlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
   await printPlans(cli, flags, plans, services, beforeSummary);
   say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));
@@ -85,7 +85,7 @@ export async function showRuns(
 /** A memory that cannot be read is told for its service, and hides no other's plan. */
 async function planOf(
   run: Composition,
-): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
+): Promise<ShownPlan | { readonly service: string; readonly failed: string }> {
   try {
     const { service, target, request } = run;
     const plan = await withCertificates(
@@ -94,7 +94,7 @@ async function planOf(
       (checked) =>
         withImpacts(planService(service, target, checked, request), service, checked.target ?? target),
     );
-    return { ...plan, ...await rebootsIn(run, plan) };
+    return { ...plan, isRequest: request !== undefined, ...await rebootsIn(run, plan) };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

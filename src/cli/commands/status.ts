@@ -17,7 +17,6 @@ import {
   errorLine,
   EXIT,
   type GlobalFlags,
-  isVerbose,
   print,
   printDocument,
   say,
@@ -28,6 +27,7 @@ import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { firstAnswers } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
+import { screenOptions } from "../screen_options.ts";
 import { checkStatus } from "../status_facts.ts";
 
 type StatusFlags = GlobalFlags & {
@@ -51,11 +51,11 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   });
   const machine = localMachine(here), runs = composed.runs();
   const results = await Promise.all(runs.map((run) => checkStatus(run, dir, "current", machine)));
-  const checked = results.filter((one): one is CheckedService => "verdict" in one);
+  const checked = results.filter((one): one is CheckedService => "assessment" in one);
   const failed = results.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
     print(cli, flags, [
-      ...fleetText(results, isVerbose(flags)),
+      ...fleetText(results, screenOptions(flags, cli.out)),
       ...schedulerFacts(checked).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {

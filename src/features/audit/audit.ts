@@ -12,10 +12,12 @@ import {
   type AuditRow,
 } from "../../model/audit.ts";
 import type { Verdict } from "../../model/change.ts";
-import { ownerNotes } from "../../rules/reports/other_owner.ts";
+import { ownerProblems } from "../../observe/other_owner.ts";
 import { voters } from "../../model/observation.ts";
 import { stateText } from "../../report/format.ts";
+import { type Invocation, wayBack, waysFor } from "../../report/next_action.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
+import { type Examined, reassess } from "./examine.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
 import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
@@ -45,12 +47,13 @@ export function auditOf(s: Situation, verdict: Verdict): Audit {
     evidence: state === "held" ? "the state of the cluster is unclear" : stateText(state),
   };
   const cause = problem === undefined ? [] : [{ evidence: problem.evidence, unblock: problem.unblock }];
-  const otherOwner = ownerNotes(seen).map(({ what, now }) => ({ evidence: what, unblock: now }));
+  const otherOwner = ownerProblems(seen);
   return {
     name,
     plugin,
     state,
     quorum: seen.quorum,
+    assessment: reassess(s.run, { ...s.checked, verdict }),
     management: managementText(s),
     ...otherOwner.length > 0 && { otherOwner },
     complete: isClear && s.readiness !== undefined &&
@@ -63,13 +66,28 @@ export function auditOf(s: Situation, verdict: Verdict): Audit {
   };
 }
 
+/** Adds what is wrong now. Its way out comes before the steps towards unattended operation. */
+export function withPresentState(
+  audit: Audit,
+  { assessment, diagnoses, copies }: Examined,
+  invocation: Invocation,
+): Audit {
+  const ways = waysFor(assessment.ways, invocation).map((way) => wayBack(audit.name, way, invocation));
+  const problems = assessment.problems.map(({ evidence }) => evidence);
+  return {
+    ...audit,
+    assessment,
+    ...diagnoses.length > 0 && { diagnoses },
+    ...problems.length > 0 && ways[0] && { next: ways[0].commands[0] },
+    ...copies && { outage: { problems, diagnoses, copies, ways } },
+  };
+}
+
 const rank = ({ outcome }: AuditFinding): number =>
   outcome === undefined ? auditOutcomes.length : auditOutcomes.indexOf(outcome);
 
 function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
-  const findings = found.map((one) => ({ ...one, ...one.fix && { unblock: one.fix } })).toSorted((a, b) =>
-    rank(a) - rank(b)
-  );
+  const findings = found.toSorted((a, b) => rank(a) - rank(b));
   return { event, outcome: findings[0]?.outcome ?? "unknown", findings };
 }
 
@@ -83,7 +101,9 @@ function managementText({ management, run: { target: { policy } }, checked: { se
   }
   const { scheduler, alertsOn, broken } = management;
   if (scheduler !== undefined) {
-    return `Quorate ${scheduler.isUnknown ? "may" : "does"} not run unattended: ${scheduler.evidence}.`;
+    return `Quorate ${
+      scheduler.certainty === "unknown" ? "may" : "does"
+    } not run unattended: ${scheduler.evidence}.`;
   }
   return `Quorate runs unattended, ${
     alertsOn === undefined ? "but has no alerts" : broken.alerts ? "but its alerts fail" : "and sends alerts"

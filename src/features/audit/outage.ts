@@ -20,9 +20,9 @@ import type { Way } from "../../model/way.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { alarms } from "../../rules/reports/refused_writes_and_alarms.ts";
-import { mayBeBehind, type NewestSnapshot } from "../../rules/recovery/s19_newer_snapshot.ts";
+import { mayBeBehind, type NewestSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import { cannotRun } from "../../rules/recovery/s19_member_can_start.ts";
-import { isAhead, survivorsOf } from "../../rules/recovery/s19_survivors.ts";
+import { isAhead, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 

@@ -10,11 +10,12 @@ import {
   type AuditOutcome,
   auditOutcomes,
   type AuditRow,
+  type DataCopy,
 } from "../../model/audit.ts";
-import { quorumLine } from "../../report/format.ts";
-import { blank, type Line, type Span, type Style } from "../../report/lines.ts";
+import { type Assessed, firstScreen } from "../../report/first_screen.ts";
+import { blank, columns, cut, type Line, type Span, type Style } from "../../report/lines.ts";
 import { COLUMNS, wrap } from "../../report/wrap.ts";
-import { outageLines } from "./outage_text.ts";
+import type { Invocation } from "../../report/next_action.ts";
 
 export const EVENTS: Readonly<Record<AuditEvent, string>> = {
   processCrash: "A process crashes",
@@ -88,33 +89,66 @@ function rowLines({ event, outcome }: AuditRow, [first, ...more]: readonly Audit
   ];
 }
 
-function serviceLines(audit: Audit, verbose: boolean): readonly Line[] {
-  const { name, plugin, state, quorum, management, otherOwner = [], rows, next, outage } = audit;
-  const title: Line = [
-    ["bold", `${name === plugin ? name : `${name} (${plugin})`}: `],
-    quorumLine(state, quorum),
-  ];
-  const down = outage === undefined ? [] : outageLines(outage, verbose);
-  // Without a quorum nothing can be predicted.
-  if (outage !== undefined && state !== "held") return [title, ...down];
-  const lines: readonly Line[] = [
-    title,
+/** What is broken now comes before what could break. */
+const isBroken = ({ assessment, quorum }: Audit): boolean =>
+  assessment.availability !== "serving" || quorum.healthy < quorum.voters;
+
+/** An audit has a next command of its own, so routine work that is due is left out. */
+export const assessedIn = ({ name, quorum, assessment, diagnoses }: Audit): Assessed => ({
+  seen: { service: name, quorum },
+  assessment: assessment.problems.length === 0 ? { ...assessment, ways: [] } : assessment,
+  diagnoses,
+});
+
+const COPY_STYLES: Readonly<Record<DataCopy["state"], Style>> = {
+  newest: "green",
+  older: "yellow",
+  damaged: "red",
+  none: "red",
+  unknown: "dim",
+};
+
+function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
+  if (outage === undefined) return [];
+  const table = columns([
+    [["dim", "NODE"], ["dim", "DATA"], ""],
+    ...outage.copies.map(({ node, state, text }): Line => [node, [COPY_STYLES[state], state], text]),
+  ], "  ");
+  return [blank, ...verbose ? table : table.map((line) => cut(line, COLUMNS))];
+}
+
+function predictionLines(audit: Audit, verbose: boolean): readonly Line[] {
+  const { management, otherOwner = [], rows } = audit;
+  return [
     ...wrap(management).map((line) => [line]),
     ...otherOwner.flatMap((
-      one,
-    ) => [...wrap(`Note: ${one.evidence}.`).map((line) => [line]), ...fixLines(one)]),
+      note,
+    ) => [...wrap(`Note: ${note.evidence}.`).map((line) => [line]), ...fixLines(note)]),
     blank,
     ...rows.flatMap((row) => rowLines(row, verbose ? row.findings : headlines(audit, row))),
     blank,
     [...tally([audit]), ["dim", verbose ? "" : " (details: -v)"]],
-    ...next === undefined ? [] : [["Next: ", ["bold", next]] as const],
-  ];
-  return [
-    ...verbose || lines.length < SCREEN_LINES ? lines : lines.filter((line) => line !== blank),
-    ...down,
   ];
 }
 
-/** `verbose` adds every finding. */
-export const auditText = (audits: readonly Audit[], verbose: boolean): readonly Line[] =>
-  audits.flatMap((audit) => [blank, ...serviceLines(audit, verbose)]).slice(1);
+function serviceLines(audit: Audit, verbose: boolean, invocation: Invocation): readonly Line[] {
+  const screen = [
+    ...firstScreen(assessedIn(audit), { ...invocation, verbose, columns: COLUMNS }),
+    ...copyLines(audit, verbose),
+  ];
+  // Without a quorum nothing can be predicted.
+  if (audit.state !== "held" || (isBroken(audit) && !verbose)) return screen;
+  const predictions = predictionLines(audit, verbose);
+  if (audit.assessment.problems.length > 0) return [...screen, blank, ...predictions];
+  const next: readonly Line[] = audit.next === undefined ? [] : [["Next: ", ["bold", audit.next]]];
+  const lines = [...screen, ...predictions, ...next];
+  return verbose || lines.length < SCREEN_LINES ? lines : lines.filter((line) => line !== blank);
+}
+
+/** `verbose` adds every finding and every way. */
+export const auditText = (
+  audits: readonly Audit[],
+  verbose: boolean,
+  invocation: Invocation = {},
+): readonly Line[] =>
+  audits.flatMap((audit) => [blank, ...serviceLines(audit, verbose, invocation)]).slice(1);

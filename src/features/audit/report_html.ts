@@ -4,7 +4,7 @@
  * @module
  */
 import type { Audit, AuditFinding, AuditRow } from "../../model/audit.ts";
-import { quorumLine } from "../../report/format.ts";
+import { firstScreenHtml } from "../../report/first_screen_html.ts";
 import {
   checkedFact,
   escaped,
@@ -14,7 +14,8 @@ import {
   spanHtml,
   withCode,
 } from "../../report/html.ts";
-import { EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
+import type { Invocation } from "../../report/next_action.ts";
+import { assessedIn, EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
 
 const findingHtml = (one: AuditFinding): string =>
   `<p>${withCode(evidenceOf(one))}</p>${
@@ -37,9 +38,13 @@ const rowsHtml = (audit: Audit, isBrief: boolean): string =>
       const shown = headlines(audit, row);
       return rowHtml(isBrief ? { ...row, findings: shown } : row, shown);
     }).join("")
-  }${audit.next === undefined ? "" : `<p><b>Next:</b> ${withCode(audit.next)}</p>\n`}`;
+  }${
+    audit.next === undefined || audit.assessment.problems.length > 0
+      ? ""
+      : `<p><b>Next:</b> ${withCode(audit.next)}</p>\n`
+  }`;
 
-const DEGRADED = "While a member is down, `quorate audit` shows what a further failure would do.";
+const DEGRADED = "While a member is down, `quorate audit -v` shows what a further failure would do.";
 
 /** For the section of a service on the status page. It is always open, because a page that reloads would close it. */
 export const auditSection = (audit: Audit): string =>
@@ -49,14 +54,19 @@ export const auditSection = (audit: Audit): string =>
     : `<h3>At the next failure: ${lineHtml(tally([audit]))}</h3>\n${rowsHtml(audit, true)}`;
 
 /** `time` is ISO 8601 in UTC. */
-export const auditPage = (audits: readonly Audit[], host: string, time: string): string =>
+export const auditPage = (
+  audits: readonly Audit[],
+  host: string,
+  time: string,
+  invocation?: Invocation,
+): string =>
   htmlPage(
     `Quorate audit of ${audits.map(({ name }) => name).join(", ")}`,
     `<h1>Audit: ${lineHtml(tally(audits))}</h1>\n${factsHtml([checkedFact(time, host)])}${
       audits.map((audit) =>
-        `<section><h2>${escaped(audit.name)} ${spanHtml(["dim", audit.plugin])}</h2>\n<p class="quorum">${
-          escaped(quorumLine(audit.state, audit.quorum))
-        }</p>\n${rowsHtml(audit, false)}</section>\n`
+        `<section><h2>${escaped(audit.name)} ${spanHtml(["dim", audit.plugin])}</h2>\n${
+          firstScreenHtml(assessedIn(audit), invocation)
+        }${audit.state === "held" ? rowsHtml(audit, false) : ""}</section>\n`
       ).join("")
     }`,
   );

@@ -4,9 +4,8 @@
  * @module
  */
 import type { Unsent } from "../../alerts/sent_record.ts";
-import { outageOf } from "../../classify/outage.ts";
+import type { Assessment } from "../../model/assessment.ts";
 import type { Verdict } from "../../model/change.ts";
-import { tryKey } from "../../model/change_key.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { BlockedPath } from "../../model/network.ts";
@@ -22,17 +21,16 @@ import type { PathMatrix } from "../../model/path_matrix.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
 import { needsPerson, type Refusal } from "../../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
-import { alarms, standing } from "../../rules/reports/refused_writes_and_alarms.ts";
-import { expiriesIn } from "../../rules/reports/certificate_expiry.ts";
-import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
-import { failedBefore } from "../../rules/retry_backoff.ts";
+import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
+import { expiriesIn } from "../../model/certificate_expiry.ts";
+import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 
 /** One service, with the result of its check. */
 export interface CheckedService {
   readonly plugin: string;
   readonly target: Target;
   readonly seen: Observation;
-  readonly verdict: Verdict;
+  readonly assessment: Assessment;
   /** What this manager remembers of it. */
   readonly memory?: Memory;
   /** When it was checked, in milliseconds since 1970. Left out: now. */
@@ -56,6 +54,7 @@ export interface StatusDocument {
     readonly plugin: string;
     readonly quorum: Observation["state"];
     readonly case: string;
+    readonly assessment: AssessmentJson;
     readonly members: readonly MemberStatus[];
     readonly nodes: readonly {
       readonly name: string;
@@ -143,7 +142,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
       plugin,
       target,
       seen,
-      verdict,
+      assessment,
       memory,
       uptimes,
       readiness,
@@ -156,7 +155,8 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
     name: seen.service,
     plugin,
     quorum: seen.state,
-    case: caseOf(verdict),
+    case: caseOf(assessment.verdict),
+    assessment: assessmentJson(assessment),
     members: membersOf(target, seen, uptimes),
     nodes: target.nodes.map(({ name }) => {
       const facts = seen.nodes[name];
@@ -227,14 +227,6 @@ function certificatesOf(seen: Observation): Pick<StatusDocument["services"][numb
 const timeOf = (ms: number | undefined): string | null =>
   ms === undefined ? null : new Date(ms).toISOString();
 
-/** Why nothing is changed, or not yet. */
-export const refusalsOf = (verdict: CheckedService["verdict"]): readonly Refusal[] =>
-  verdict.kind === "refused" || verdict.kind === "wait"
-    ? verdict.refusals
-    : verdict.kind === "quorumLost"
-    ? [verdict.refusal]
-    : [];
-
 /** The case in one word, as `plan` has it. */
 const caseOf = (verdict: Verdict): string =>
   verdict.kind === "change" ? verdict.change.case : verdict.kind === "wait" ? "waiting" : verdict.kind;
@@ -300,24 +292,21 @@ function measuresOf(
 }
 
 /** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
-export const resolvesAutomatically = ({ seen, verdict }: Pick<CheckedService, "seen" | "verdict">): boolean =>
+export const resolvesAutomatically = ({ assessment: { verdict, standing } }: CheckedService): boolean =>
   verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
-  standing(seen).length === 0;
+  standing.length === 0;
 
-/** Why the pending change has failed at its last try. */
-export const lastFailureOf = ({ verdict, memory }: CheckedService): Refusal | undefined =>
-  verdict.kind === "change" && memory !== undefined
-    ? failedBefore(memory, tryKey(verdict.change))
-    : undefined;
+const isAlarm = ({ reason }: Refusal): boolean =>
+  reason?.kind === "refusesWrites" || reason?.kind === "diverged";
 
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
 export function checkCode(checked: CheckedService): number {
-  const { seen, verdict } = checked;
-  if (verdict.kind === "quorumLost" || outageOf(seen, verdict) !== undefined) return exitCodeOf.quorumLost;
-  if (lastFailureOf(checked) !== undefined) return exitCodeOf.refused;
+  const { verdict, outage, lastFailure, standing } = checked.assessment;
+  if (verdict.kind === "quorumLost" || outage !== undefined) return exitCodeOf.quorumLost;
+  if (lastFailure !== undefined) return exitCodeOf.refused;
   if (checked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
   if (resolvesAutomatically(checked)) return exitCodeOf.unfinished;
-  if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;
+  if (verdict.kind === "refused" || standing.some(isAlarm)) return exitCodeOf.refused;
   if (verdict.kind === "wait") return isTransient(checked) ? exitCodeOf.unfinished : exitCodeOf.refused;
   const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
     verdict.change.case === "prune";

@@ -3,11 +3,12 @@
  *
  * @module
  */
-import { outageOf } from "../../classify/outage.ts";
+import type { Warning } from "../../model/assessment.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { hang, type Line, type Span, type Style } from "../../report/lines.ts";
-import { isWarning, noticesOf } from "../../report/warnings.ts";
+import type { ScreenOptions } from "../../report/first_screen.ts";
+import { isGoodNews } from "../../report/warning_text.ts";
 import { type CheckedService, resolvesAutomatically } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
 import { statusText } from "./text.ts";
@@ -39,8 +40,8 @@ const style: Readonly<Record<Urgency, Style>> = {
 
 const urgencyOf = (result: StatusResult): Urgency => {
   if ("failed" in result) return "failed";
-  const { verdict, memory } = result;
-  if (outageOf(result.seen, verdict) !== undefined) return "quorum lost";
+  const { assessment: { verdict, outage }, memory } = result;
+  if (outage !== undefined) return "quorum lost";
   const unlessBroken = (calm: Urgency): Urgency =>
     brokenIn(result).length > 0 ? "with a broken protection" : calm;
   switch (verdict.kind) {
@@ -67,23 +68,27 @@ export const nameOf = (one: StatusResult): string => "failed" in one ? one.servi
 /** Such as "quorum lost", in its style. */
 export const urgencySpan = (one: StatusResult): Span => [style[urgencyOf(one)], urgencyOf(one)];
 
+const warningsIn = ({ assessment }: CheckedService): readonly Warning[] =>
+  assessment.warnings.filter((warning) => !warning.minor && !isGoodNews(warning));
+
 /** One line says enough about it. A notice about a version is the same for a whole fleet, and `status SERVICE` shows it. */
 export const isUneventful = (one: StatusResult): boolean =>
-  "verdict" in one && urgencyOf(one) === "in sync" && !one.target.policy.paused && !one.unsent?.length &&
+  "assessment" in one && one.assessment.problems.length === 0 && urgencyOf(one) === "in sync" &&
+  !one.target.policy.paused && !one.unsent?.length &&
   problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
-  noticesOf(one.seen, one.target.policy).filter(isWarning).every((n) => n.code === "version");
+  warningsIn(one).every((n) => n.code === "version");
 
 /** All services. A single service gets no summary. `verbose` also shows the steady ones in full. */
-export function fleetText(services: readonly StatusResult[], verbose: boolean): readonly Line[] {
+export function fleetText(services: readonly StatusResult[], options: ScreenOptions = {}): readonly Line[] {
   const sorted = byUrgency(services);
-  const brief = (one: StatusResult): boolean => !verbose && services.length > 1 && isUneventful(one);
+  const brief = (one: StatusResult): boolean => !options.verbose && services.length > 1 && isUneventful(one);
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
-    ...("failed" in one ? failedText(one) : statusText(one, verbose)),
+    ...("failed" in one ? failedText(one) : statusText(one, options)),
     [],
   ]);
   const lines = sorted.filter(brief).flatMap((one): readonly Line[] => {
     if ("failed" in one) return [];
-    const { length } = noticesOf(one.seen, one.target.policy).filter(isWarning);
+    const { length } = warningsIn(one);
     return [[
       ["bold", `${one.seen.service} (${one.plugin}): `],
       ["green", "in sync"],

@@ -5,10 +5,10 @@
  */
 import { problemsIn } from "../../model/readiness.ts";
 import type { Protection, ProtectionName, ProtectionProblem } from "../../model/protection.ts";
-import { problemLine, problemTexts } from "../readiness/problems.ts";
+import { problemLine, readinessProblems } from "../readiness/problems.ts";
 import type { Span } from "../../report/lines.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
-import type { NodeNotice } from "../../report/warnings.ts";
+import type { Warning } from "../../model/assessment.ts";
 
 type Fact = readonly [string, Span];
 
@@ -52,8 +52,8 @@ export function schedulerFacts(services: readonly CheckedService[]): readonly Fa
 /** The problems of the protections, the other results of the readiness checks, and those of `notices` that they do not repeat. */
 export function withProtectionNotices(
   checked: CheckedService,
-  notices: readonly NodeNotice[],
-): readonly NodeNotice[] {
+  notices: readonly Warning[],
+): readonly Warning[] {
   const { protections, readiness, seen } = checked;
   const problems = brokenIn(checked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
   const isReported = (node: string | undefined): boolean =>
@@ -72,10 +72,10 @@ export function withProtectionNotices(
       ),
     };
   return [
-    ...[...problems.map(lineOf), ...problemTexts(others).map(problemLine)].map((
-      text,
-    ) => ({ code: "tool", text } as const)),
-    ...notices.filter(({ code, node, about }) =>
+    ...[...problems.map(lineOf), ...readinessProblems(others).map(problemLine)].map((
+      evidence,
+    ) => ({ code: "tool", nodes: [], evidence } as const)),
+    ...notices.filter(({ code, nodes: [node], about }) =>
       code === "backup"
         ? protections === undefined
         : !(code === "reach" && isReported(node)) && !(code === "spare" && isReported(about))

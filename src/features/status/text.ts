@@ -3,69 +3,52 @@
  *
  * @module
  */
-import { headlineOf } from "../../report/headline.ts";
-import { outageOf } from "../../classify/outage.ts";
-import { fixOwnErrors, startedBy } from "../../classify/way_out/own_errors.ts";
-import { expiriesIn } from "../../rules/reports/certificate_expiry.ts";
+import { firstScreen, type ScreenOptions } from "../../report/first_screen.ts";
+import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { changeTitle, namedChange } from "../../model/change.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
 import { memberOn } from "../../model/observation.ts";
 import { failuresIn, problemsIn } from "../../model/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
-import { checkedSurvivors } from "../../rules/recovery/s19_survivors.ts";
+import type { Warning } from "../../model/assessment.ts";
+import { votersOf } from "../../model/voters.ts";
+import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
-import { noticeBlock, refusalBlock } from "../../report/refusal_text.ts";
-import { diagnosisSummary } from "../../report/diagnosis_text.ts";
-import { bytes, stateText, votersText } from "../../report/format.ts";
+import { bytes, stateText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
-import { type NodeNotice, noticesOf, PAUSED } from "../../report/warnings.ts";
+import { PAUSED, warningLines } from "../../report/warning_text.ts";
 import {
   type CheckedService,
-  lastFailureOf,
   membersOf,
   type MemberStatus,
-  refusalsOf,
   resolvesAutomatically,
   unitText,
 } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
-import { firstOf, isSaid, problemText, repeatsSpare } from "../../report/top_problems.ts";
 
 /** The first row is the heading. */
 export type Table = readonly (readonly Span[])[];
 
 /** The parts of one service's status. */
 interface StatusParts {
-  readonly quorum: Line;
-  readonly refusals: readonly Refusal[];
   /** Labels and values. */
   readonly facts: readonly (readonly [string, Span])[];
   readonly members: Table;
   readonly nodes: Table;
-  readonly notices: readonly NodeNotice[];
+  readonly warnings: readonly Warning[];
   /** What keeps Quorate from acting or from alerting. */
   readonly operation: readonly (readonly [string, Span])[];
 }
 
 /** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
 export function statusParts(checked: CheckedService, verbose: boolean): StatusParts {
-  const { target, seen, verdict, uptimes, unsent = [] } = checked;
-  const { first, rest } = firstOf(seen, refusalsOf(verdict));
-  const refusals = [...first, ...rest, ...[lastFailureOf(checked) ?? pendingStart(checked) ?? []].flat()];
-  const { state } = seen;
+  const { target, seen, assessment, uptimes, unsent = [] } = checked;
   const known = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
   return {
-    quorum: [
-      [quorumStyle[state], stateText(state)],
-      seen.quorum.voters === 0 || state === "unknown" ? "" : `, ${votersText(seen.quorum)}`,
-    ],
-    refusals,
     facts: [
-      ["state", verdictText(checked, first)],
+      ["state", stateFact(checked)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
       ...networkFacts(checked),
       ...survivorFacts(checked),
@@ -91,12 +74,7 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
         ];
       }),
     ],
-    notices: withProtectionNotices(
-      checked,
-      noticesOf(seen, target.policy, verbose).filter((n) =>
-        !isSaid(n, refusals) && !repeatsSpare(n, refusals)
-      ),
-    ),
+    warnings: withProtectionNotices(checked, assessment.warnings.filter(({ minor }) => verbose || !minor)),
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
@@ -108,77 +86,59 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
   };
 }
 
-/** A lost quorum whose members `apply` would start. No rule objects, so no refusal says what to do. */
-function pendingStart({ seen, verdict }: CheckedService): Refusal | undefined {
-  if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
-  const outage = outageOf(seen, verdict), first = fixOwnErrors(seen, startedBy(verdict.change));
-  return outage && first ? { ...outage, unblock: `${first.text}. Then ${outage.unblock}` } : outage;
-}
-
 /** "  label    value". */
 export const labelled = (
   [label, value]: readonly [string, Span],
 ): Line => [["dim", `  ${label.padEnd(8)} `], value];
 
-/** One service, its problems first. */
-export function statusText(checked: CheckedService, verbose = false): readonly Line[] {
-  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(checked, verbose);
-  const last = [...noticeBlock(notices), ...operation.map(labelled)];
+/** One service: its first screen, and then its tables. */
+export function statusText(checked: CheckedService, options: ScreenOptions = {}): readonly Line[] {
+  const { verbose = false } = options;
+  const { facts, members, nodes, warnings, operation } = statusParts(checked, verbose);
   return [
-    [["bold", `${checked.seen.service} (${checked.plugin}): `], ...quorum],
-    ...facts.map(labelled),
-    ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
-    ...(checked.diagnoses ?? []).map(diagnosisSummary).flatMap((lines) =>
-      lines.length === 0 ? [] : [blank, ...lines]
-    ),
+    ...firstScreen(checked, options),
     blank,
     ...columns(members, "  "),
     blank,
     ...columns(nodes, "  "),
     ...(verbose && checked.paths ? [blank, ...pathMatrixText(checked.paths)] : []),
-    ...(last.length === 0 ? [] : [blank, ...last]),
+    blank,
+    ...[...facts, ...operation].map(labelled),
+    ...warningLines(warnings),
   ];
 }
 
 const MEASURES = ["DB/QUOTA", "LAG", "UP"];
 const dash: Span = ["dim", "-"];
 export const head = (...names: readonly string[]): readonly Span[] => names.map((name) => ["dim", name]);
-const quorumStyle = { held: "green", lost: "red", "never-formed": "cyan", unknown: "yellow" } as const;
 const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   healthy: "green",
   unhealthy: "red",
   unknown: "yellow",
 };
 
-function verdictText(checked: CheckedService, standing: readonly Refusal[]): Span {
-  const { verdict } = checked, isLost = outageOf(checked.seen, verdict) !== undefined;
+/** The state of the quorum, and what `apply` would do. */
+function stateFact(checked: CheckedService): Span {
+  const { seen, assessment: { verdict, problems, lastFailure } } = checked, state = stateText(seen.state);
   switch (verdict.kind) {
     case "steady": {
-      const problems = [
-        ...standing.length === 0 ? [] : [problemText(standing)],
-        ...brokenIn(checked).map(({ evidence }) => evidence),
-      ];
-      return problems.length === 0 ? "in sync" : ["yellow", `nothing to change, but ${problems.join("; ")}`];
+      const broken = brokenIn(checked).map(({ evidence }) => evidence);
+      if (broken.length > 0) return ["yellow", `${state}; nothing to change, but ${broken.join("; ")}`];
+      return `${state}; ${problems.length === 0 ? "in sync" : "nothing to change"}`;
     }
     case "change": {
-      const pending = `pending: ${changeTitle(namedChange(verdict.change))}`;
-      if (isLost) return ["red", `the quorum is lost; ${pending}`];
-      return lastFailureOf(checked) === undefined
+      const pending = `${state}; pending: ${changeTitle(namedChange(verdict.change))}`;
+      return lastFailure === undefined
         ? ["cyan", pending]
         : ["yellow", `${pending}, which has failed before`];
     }
     case "wait":
-      return ["yellow", `waiting: ${verdict.why}`];
+      return ["yellow", `${state}; waiting: ${verdict.why}`];
     case "refused":
-      if (isLost) return ["red", `the quorum is lost; ${problemText(verdict.refusals)}`];
-      return resolvesAutomatically(checked)
-        ? [
-          "cyan",
-          `waiting: ${headlineOf(verdict.refusals) ?? "a later run continues"}; no operator is needed`,
-        ]
-        : ["yellow", problemText(verdict.refusals)];
+      if (resolvesAutomatically(checked)) return ["cyan", `${state}; waiting; no operator is needed`];
+      return ["yellow", `${state}; an operator is needed`];
     case "quorumLost":
-      return ["red", "the quorum is lost"];
+      return ["red", state];
   }
 }
 

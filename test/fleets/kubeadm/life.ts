@@ -61,7 +61,7 @@ export const stages: Stages = {
     await site.wipe("n1", { unsealed: true });
     await servesAlone(site, "n1");
     assert.deepEqual(await ids(), real);
-    await site.says(0, /quorum lost.* n1: etcd has started a cluster of its own/, "status");
+    await site.says(0, /quorum is lost.* n1: etcd has started a cluster of its own/, "status");
     await site.says(5, /fence n1/, "apply", "-v");
     assert.ok(!await site.runsEtcd("n1"));
     await Promise.all([lab.boot("n2"), lab.boot("n3")]);
@@ -80,7 +80,7 @@ export const stages: Stages = {
     );
     await servesAlone(site, "n1");
     await lab.must("n1", "mount --bind /var/lib/real /var/lib/etcd");
-    await site.says(0, /quorum lost.* n1: etcd has started a cluster of its own/, "status");
+    await site.says(0, /quorum is lost.* n1: etcd has started a cluster of its own/, "status");
     assert.match((await site.quorate("apply", "-v")).err, /fence n1/);
     await lab.boot("n3");
     await site.converges();
@@ -111,7 +111,7 @@ export const stages: Stages = {
   async "a member is killed while its kubelet is down, and in a crash loop"(site) {
     const { lab } = site;
     await lab.must("n2", "systemctl stop kubelet; kill -9 $(pgrep -x etcd)");
-    await site.says(3, /the kubelet or its container runtime does not run on n2/, "apply");
+    await site.says(3, /The kubelet or its container runtime does not run on n2/, "apply");
     const key = "/etc/kubernetes/pki/etcd/peer.key";
     await lab.must("n2", `mv ${key} ${key}.away; systemctl start kubelet`);
     await site.says(1, /peer\.key: no such file/, "apply");
@@ -239,7 +239,7 @@ export const stages: Stages = {
       "pid=$(pgrep -x etcd); kill -9 $pid; until pgrep -x etcd | grep -qvx $pid; do sleep 1; done",
       { timeoutMs: 120_000 },
     );
-    await site.says(4, /quorate recover/, "apply");
+    await site.says(4, /quorate recover/, "apply", "-v");
     await site.beginAgain("recover", "etcd", "--gone", "n2", "--gone", "n3");
     await plane.mustHoldAll(["n1"]);
     await lab.must("n1", "rm /etc/default/kubelet; systemctl restart kubelet");

@@ -16,6 +16,7 @@ import { announceWatch } from "../../../src/state/watch_presence.ts";
 import { cluster, host, sick, target, unreachable } from "../../unit/core_samples.ts";
 import { world } from "../../unit/engine/world.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
+import { assessed } from "../../unit/report/assessed.ts";
 
 const DAY_MS = 86_400_000;
 const CONFIG = "/etc/quorate/quorate.yaml";
@@ -62,13 +63,13 @@ Deno.test("a protection that nobody has configured needs no operator, and a brok
   assert.deepEqual(protections.filter(({ state }) => state !== "notConfigured").map(({ name }) => name), [
     "readiness",
   ]);
-  const looked = {
+  const looked = assessed({
     plugin: "kv",
     target: kv,
     seen: healthy,
     verdict: { kind: "steady" },
     protections,
-  } as const;
+  });
   const dead = await statesIn(dir.path, {
     spares: ["n4"],
     seen: cluster(kv, "n1 n2 n3", { nodes: { n4: unreachable } }),

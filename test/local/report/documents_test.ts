@@ -9,11 +9,17 @@ import { type CheckedService, statusDocument } from "../../../src/features/statu
 import { statusText } from "../../../src/features/status/text.ts";
 import { golden } from "../../files/report/golden.ts";
 import { events, facts, host, observation, plans, refusal, runs, target } from "../../unit/report/samples.ts";
+import { assessed } from "../../unit/report/assessed.ts";
 
 const seen = observation();
 const looked: readonly CheckedService[] = [
-  { plugin: "etcd", target, seen, verdict: { kind: "change", change: { case: "add", node: host("n4") } } },
-  {
+  assessed({
+    plugin: "etcd",
+    target,
+    seen,
+    verdict: { kind: "change", change: { case: "add", node: host("n4") } },
+  }),
+  assessed({
     plugin: "etcd",
     target,
     seen: {
@@ -53,7 +59,7 @@ const looked: readonly CheckedService[] = [
       },
     },
     verdict: { kind: "refused", refusals: [refusal] },
-  },
+  }),
 ];
 
 Deno.test("the JSON of a plan is as it was: it is a contract", () =>

@@ -16,6 +16,7 @@ import { hostDown, recovered } from "../../unit/alerts/receiver.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 import { fiveMembers, HOSTILE, hostilePage } from "../../unit/report/fleet_samples.ts";
 import { events, host, refusal } from "../../unit/report/samples.ts";
+import { assessed } from "../../unit/report/assessed.ts";
 
 function lastLine(run: readonly Happening[]): string {
   const list = liveList({ verbose: false, unicode: true });
@@ -77,7 +78,7 @@ Deno.test("status --check exits as apply would, and routine work is no problem",
     { kind: "change", change: { case: "add", node } },
     { kind: "refused", refusals: [refusal] },
     { kind: "quorumLost", lost: [], refusal },
-  ] as const).map((verdict) => checkCode({ ...fiveMembers, verdict }));
+  ] as const).map((verdict) => checkCode(assessed({ ...fiveMembers, verdict })));
   assert.deepEqual(codes, [0, 0, 5, 3, 4]);
 });
 
@@ -117,7 +118,7 @@ Deno.test("status gives the age of the backups and of their copies", () => {
   const hour = 3_600_000;
   const copies = [{ url: "s3://b/p", takenMs: undefined }];
   const backups = { newestMs: 7 * hour, verifiedMs: 5 * hour, copies, problems: [] };
-  const looked = { ...fiveMembers, wallMs: 10 * hour, seen: { ...fiveMembers.seen, backups } };
+  const looked = assessed({ ...fiveMembers, wallMs: 10 * hour, seen: { ...fiveMembers.seen, backups } });
   assert.match(
     ink(statusText(looked), false),
     /backup +3h old, the newest verified backup is 5h old\n {2}copy +none yet, s3:\/\/b\/p\n/,
@@ -142,14 +143,14 @@ Deno.test("status --check counts a wait as pending, unless a member stays unheal
   const members = fiveMembers.seen.members.map((m) =>
     m.node === "n3" ? { ...m, health: "unhealthy" as const } : m
   );
-  const unhealthy = { ...fiveMembers, verdict, seen: { ...fiveMembers.seen, members } };
+  const unhealthy = assessed({ ...fiveMembers, verdict, seen: { ...fiveMembers.seen, members } });
   const reason = { kind: "quorumLost", missing: [], needed: 3, voters: 5 } as const;
   assert.deepEqual([
-    checkCode({ ...fiveMembers, verdict }),
+    checkCode(assessed({ ...fiveMembers, verdict })),
     checkCode({ ...unhealthy, uptimes: { n3: 2 } }),
     checkCode(unhealthy),
     checkCode({ ...unhealthy, uptimes: {} }),
-    checkCode({ ...unhealthy, verdict: { ...verdict, refusals: [{ ...refusal, reason }] } }),
+    checkCode(assessed({ ...unhealthy, verdict: { ...verdict, refusals: [{ ...refusal, reason }] } })),
   ], [5, 5, 3, 3, 4]);
 });
 
@@ -162,12 +163,12 @@ Deno.test("a node in maintenance is not called masked", () => {
 });
 
 Deno.test("a quorum that survives the loss of any zone is no warning", () => {
-  const one = {
+  const one = assessed({
     ...fiveMembers,
     unsent: [],
     target: { ...fiveMembers.target, policy: { ...fiveMembers.target.policy, paused: false } },
     seen: { ...fiveMembers.seen, notices: [{ code: "zonesSurvived", text: "it survives" }] },
-  } as const;
+  });
   assert.match(ink(statusText(one), false), /^ {2}it survives$/m);
   assert.match(statusPage({ ...hostilePage, services: [one] }), /^<p>it survives<\/p>$/m);
   assert.doesNotMatch(ink(fleetText([one, one], false), false), /notice|survives/);

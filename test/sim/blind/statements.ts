@@ -11,6 +11,7 @@ import { statusDocument } from "../../../src/features/status/json_and_exit_code.
 import type { Verdict } from "../../../src/model/change.ts";
 import type { Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import type { Statements } from "./judge.ts";
+import { assessed } from "../../unit/report/assessed.ts";
 
 /** `status` gives its advice without the survey of the disks, and `audit` with it. */
 export function statementsOf(
@@ -19,7 +20,8 @@ export function statementsOf(
   surveyed: Readonly<Record<string, Surveyed>>,
 ): Statements {
   const { target, seen, memory } = input;
-  const quorum = statusDocument([{ plugin: "", target, seen, verdict, memory }]).services[0]?.quorum;
+  const quorum = statusDocument([assessed({ plugin: "", target, seen, verdict, memory })]).services[0]
+    ?.quorum;
   const refusals = ["refusals" in verdict ? verdict.refusals : [], outageOf(seen, verdict) ?? []].flat();
   if (quorum === "held") return { quorum, refusals, tolerates: seen.quorum.margin };
   return {

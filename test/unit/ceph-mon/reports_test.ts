@@ -14,7 +14,7 @@ import { unhealthyNodes, withPaths } from "../../../src/features/diagnosis/unhea
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Memory, Observation } from "../../../src/model/observation.ts";
 import { observe, type Reader } from "../../../src/observe/observe.ts";
-import { noticesOf } from "../../../src/report/warnings.ts";
+import { warningsOf } from "../../../src/classify/warnings.ts";
 import { cannotBeginOn } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
   cluster,
@@ -184,7 +184,9 @@ Deno.test("a healthy member that has crashed within the last hour is reported", 
   const t = target("n1 n2 n3"), unit = cluster(t, "n1 n2 n3").nodes.n2?.unit ?? assert.fail();
   const warnings = (restarts: number, ageMs: number) => {
     const n2 = { unit: { ...unit, restarts }, activity: { run: "7@1", workBytes: 0, ageMs } };
-    return noticesOf(cluster(t, "n1 n2 n3", { nodes: { n2 } }), t.policy).map(({ text }) => text);
+    return warningsOf(cluster(t, "n1 n2 n3", { nodes: { n2 } }), t.policy).map(({ evidence, unblock }) =>
+      `${evidence}: ${unblock}`
+    );
   };
   assert.match(warnings(1, 20_000).join(), /exited unexpectedly.* 20\.0 s ago: .*`quorate explain n2`$/);
   assert.deepEqual([warnings(0, 20_000), warnings(1, 7_200_000)], [[], []]);

@@ -23,6 +23,7 @@ import {
   view,
 } from "../core_samples.ts";
 import { judge, three } from "./judge.ts";
+import { assessed } from "../report/assessed.ts";
 
 type Facts = Partial<NodeFacts>;
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
@@ -55,8 +56,9 @@ function outage(factsOf: (node: string) => Facts, policy: Partial<Policy> = {}) 
   const t = target(three, three, policy);
   const nodes = Object.fromEntries(three.split(" ").map((node) => [node, factsOf(node)]));
   const seen = cluster(t, "", { nodes, state: "lost" }), i = input(t, seen), verdict = classify(i);
-  const status = ink(statusText({ plugin: "kv", target: t, seen, verdict }), false);
-  const fixes = [...status.matchAll(/^ {2}fix +(.*)/gm)].map(([, text = ""]) => text);
+  const status = ink(statusText(assessed({ plugin: "kv", target: t, seen, verdict })), false);
+  const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
+  const fixes = [...new Set(refusals.map(({ unblock }) => unblock))];
   return { verdict, status, fixes, fix: fixes.join("\n"), ways: wayOut(i, verdict).ways };
 }
 
@@ -119,10 +121,10 @@ Deno.test("members with the id of another get their own back before a new cluste
 
 // https://github.com/bitnami/bitnami-docker-zookeeper/issues/35
 Deno.test("status has a fix for a pending start, which begins with the members' errors", () => {
-  assert.equal(outage(stopped).fix, "`quorate apply` starts n1, n2, n3");
+  assert.match(outage(stopped).status, /stopped on n1, n2, n3\.\nNext [^]*quorate apply kv\n/);
   assert.match(
-    outage((n) => n === "n1" ? leaderless(n) : { ...stopped(n), ...failed("not in the peer list") }).fix,
-    /^first fix what made n2 fail: "not in the peer list".*\. Then `quorate apply` starts n2, n3$/,
+    outage((n) => n === "n1" ? leaderless(n) : { ...stopped(n), ...failed("not in the peer list") }).status,
+    /\nNext .*fix .*n2.* Then run:\n +quorate apply kv\n/i,
   );
 });
 

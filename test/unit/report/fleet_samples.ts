@@ -1,9 +1,9 @@
 /** Services with every fact that `status` shows, and a status page with markup in all text from outside. */
 import { sampleCluster, samplePolicy } from "../../../src/plan/sample.ts";
-import type { CheckedService } from "../../../src/features/status/json_and_exit_code.ts";
 import type { StatusPage } from "../../../src/features/status/page.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { hostDown } from "../alerts/receiver.ts";
+import { assessed } from "./assessed.ts";
 import { events, host, runs } from "./samples.ts";
 
 const nodes = ["n10", "n3", "n1", "n4", "n2"].map((name) => ({
@@ -13,7 +13,7 @@ const nodes = ["n10", "n3", "n1", "n4", "n2"].map((name) => ({
 const target = { service: "metadata", desired: nodes, nodes, policy: { ...samplePolicy, paused: true } };
 const base = sampleCluster(target, nodes);
 
-export const fiveMembers: CheckedService = {
+export const fiveMembers = assessed({
   plugin: "etcd",
   target,
   verdict: { kind: "steady" },
@@ -44,7 +44,7 @@ export const fiveMembers: CheckedService = {
       }]),
     ),
   },
-};
+});
 
 export const HOSTILE = '<script>document.title="ran"</script><img src=x>';
 
@@ -60,20 +60,23 @@ export const hostilePage: StatusPage = {
   host: "mg",
   time: "2026-01-02T03:05:00.000Z",
   facts: [["timer", HOSTILE]],
-  services: [fiveMembers, {
-    plugin: "etcd",
-    target: { ...target, policy: samplePolicy },
-    seen: locks,
-    verdict: {
-      kind: "refused",
-      refusals: [{
-        rule: "S4",
-        evidence: `n3 cannot be reached over SSH (${HOSTILE})`,
-        unblock: "bring n3 back, or put another node in its place under `members:`",
-        reason: { kind: "memberSilent", member: "a3", node: "n3" },
-      }],
-    },
-  }],
+  services: [
+    fiveMembers,
+    assessed({
+      plugin: "etcd",
+      target: { ...target, policy: samplePolicy },
+      seen: locks,
+      verdict: {
+        kind: "refused",
+        refusals: [{
+          rule: "S4",
+          evidence: `n3 cannot be reached over SSH (${HOSTILE})`,
+          unblock: "bring n3 back, or put another node in its place under `members:`",
+          reason: { kind: "memberSilent", member: "a3", node: "n3" },
+        }],
+      },
+    }),
+  ],
   runs: [
     { run: "r1", service: "metadata", events: events("metadata", runs.converged) },
     {

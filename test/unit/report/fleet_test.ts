@@ -4,14 +4,15 @@ import { byUrgency, fleetText, type StatusResult } from "../../../src/features/s
 import { plainText } from "../../../src/report/lines.ts";
 import { planText } from "../../../src/report/plan_text.ts";
 import { facts, host, observation, refusal, target } from "./samples.ts";
+import { assessed } from "./assessed.ts";
 
-const one = (service: string, verdict: Verdict, tries = 0): StatusResult => ({
+const one = (service: string, verdict: Verdict, tries = 0): StatusResult => (assessed({
   plugin: "etcd",
   target,
   seen: { ...observation(), service },
   verdict,
   memory: { attempts: tries === 0 ? {} : { "repairCrashed:n2": { count: tries, lastMs: 0 } } },
-});
+}));
 const change: Verdict = { kind: "change", change: { case: "add", node: host("n4") } };
 const results: readonly StatusResult[] = [
   one("well", { kind: "steady" }),
@@ -22,7 +23,7 @@ const results: readonly StatusResult[] = [
   one("lost", { kind: "quorumLost", lost: [], refusal }),
   one("fine", { kind: "steady" }),
 ];
-const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, verbose).map(plainText);
+const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, { verbose }).map(plainText);
 
 Deno.test("status puts first what needs people most", () => {
   assert.deepEqual(byUrgency(results).map((g) => "failed" in g ? g.service : g.seen.service), [
@@ -49,7 +50,7 @@ Deno.test("one line is about all, and who is well has one line, unless more is a
 
 Deno.test("a single service is shown in full, without a line about all", () => {
   const lines = text(results.slice(0, 1));
-  assert.match(lines[0] ?? "", /^well \(etcd\): quorum held/);
+  assert.match(lines[0] ?? "", /^well: serving/);
   assert.ok(lines.length > 5 && lines.at(-1) !== "");
 });
 
@@ -57,16 +58,19 @@ Deno.test("a notice about a version is counted in the line of a steady service, 
   const notice = { code: "version", text: "etcd 3.5.2 may lose writes" } as const;
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
   const steady: Verdict = { kind: "steady" };
-  const lines = text([one("well", steady), { plugin: "etcd", target, seen, verdict: steady }]);
+  const lines = text([one("well", steady), assessed({ plugin: "etcd", target, seen, verdict: steady })]);
   assert.match(lines.at(-1) ?? "", /: in sync, .*, 1 notice about its version$/);
   const plan = { name: "metadata", plugin: "etcd", case: "steady", seen, changes: [], refusals: [] };
-  assert.equal(planText(plan).map(plainText).at(-1), "  ! n1: etcd 3.5.2 may lose writes");
+  const { assessment } = assessed({ plugin: "etcd", target, seen, verdict: steady });
+  assert.equal(planText({ ...plan, assessment }).map(plainText).at(-1), "  ! n1: etcd 3.5.2 may lose writes");
 });
 
 Deno.test("a minor notice is shown only to who asks for more", () => {
   const notice = { code: "tool", text: "etcdctl is found elsewhere", minor: true } as const;
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
-  const all: readonly StatusResult[] = [{ plugin: "etcd", target, seen, verdict: { kind: "steady" } }];
+  const all: readonly StatusResult[] = [
+    assessed({ plugin: "etcd", target, seen, verdict: { kind: "steady" } }),
+  ];
   const shown = (verbose: boolean) => text(all, verbose).some((line) => line.includes(notice.text));
   assert.deepEqual([shown(false), shown(true)], [false, true]);
 });

@@ -2,16 +2,20 @@ import assert from "node:assert/strict";
 import type { NodeFacts, ServiceView } from "../../../src/model/node.ts";
 import { samplePolicy } from "../../../src/plan/sample.ts";
 import { refusalBlock } from "../../../src/report/refusal_text.ts";
-import { noticesOf } from "../../../src/report/warnings.ts";
+import { warningsOf } from "../../../src/classify/warnings.ts";
+import { warningText } from "../../../src/report/warning_text.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { statusDocument } from "../../../src/features/status/json_and_exit_code.ts";
 import { statusText } from "../../../src/features/status/text.ts";
 import { facts, observation, target } from "./samples.ts";
+import { assessed } from "./assessed.ts";
 
 const told = (change: Partial<NodeFacts>): readonly string[] => {
   const seen = observation();
   const nodes = { ...seen.nodes, n2: { ...seen.nodes["n2"], ...change } as NodeFacts };
-  return noticesOf({ ...seen, nodes }, samplePolicy).filter((n) => n.node === "n2").map((n) => n.text);
+  return warningsOf({ ...seen, nodes }, samplePolicy).filter((n) => n.nodes[0] === "n2").map((n) =>
+    warningText({ ...n, nodes: [] })
+  );
 };
 
 Deno.test("a member that runs on deleted files is named: they are lost when it stops", () => {
@@ -48,12 +52,12 @@ Deno.test("an observer is not marked as to be removed: Quorate leaves it alone",
   const seen = observation();
   const marked = (role: "voter" | "observer"): boolean => {
     const members = seen.members.map((m) => ({ ...m, role, node: undefined }));
-    const text = statusText({
+    const text = statusText(assessed({
       plugin: "etcd",
       target,
       seen: { ...seen, members },
       verdict: { kind: "steady" },
-    });
+    }));
     return JSON.stringify(text).includes("to be removed");
   };
   assert.deepEqual([marked("voter"), marked("observer")], [true, false]);
@@ -63,7 +67,7 @@ Deno.test("members that run and cannot be read are no lost quorum in words", () 
   const reason = { kind: "quorumUnknown", nodes: ["n1"] } as const;
   const unread: Refusal = { rule: "S24", evidence: "no member could be read", unblock: "look", reason };
   const seen = { ...observation(), state: "unknown", unseen: ["n1"] } as const;
-  const looked = { plugin: "etcd", target, seen, verdict: { kind: "refused", refusals: [unread] } } as const;
+  const looked = assessed({ plugin: "etcd", target, seen, verdict: { kind: "refused", refusals: [unread] } });
   assert.equal(statusDocument([looked]).services[0]?.quorum, "unknown");
   assert.match(JSON.stringify(statusText(looked)), /quorum unknown/);
 });
@@ -75,8 +79,9 @@ Deno.test("after a lost quorum, status ranks the logs by term and index, and say
     return { ...own, data: { ...own.data, state: "present", identity }, logEnd: { term, index } };
   };
   const nodes = { ...seen.nodes, n1: ending("n1", 2n, 100n), n2: ending("n2", 3n, 90n) };
-  const looked = (state: "lost" | "held") =>
-    ({ plugin: "any", target, seen: { ...seen, nodes, state }, verdict: { kind: "steady" } }) as const;
+  const looked = (
+    state: "lost" | "held",
+  ) => (assessed({ plugin: "any", target, seen: { ...seen, nodes, state }, verdict: { kind: "steady" } }));
   const text = JSON.stringify(statusText(looked("lost")));
   assert.match(text, /newest first: n2 ends at term 3, index 90; n1 ends at term 2, index 100/);
   assert.match(text, /that n2 never received, all after index 90: those that only n3 held/);

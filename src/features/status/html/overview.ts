@@ -4,11 +4,11 @@
  * @module
  */
 import { faultOf } from "../../../model/path_matrix.ts";
+import { availabilityLine } from "../../../report/first_screen.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, lineHtml, spanHtml } from "../../../report/html.ts";
 import type { History, Period } from "../../history/types.ts";
 import { isUneventful, nameOf, type StatusResult, urgencySpan } from "../many_services.ts";
-import { statusParts } from "../text.ts";
 import { STRIP_LEGEND, stripHtml } from "./chart.ts";
 import { gridHtml } from "./table.ts";
 import { DAY_MS, faultsIn } from "./timeline.ts";
@@ -34,7 +34,7 @@ export function overviewHtml(services: readonly Listed[], nowMs: number): string
     return [
       `<a href="#${escaped(anchorOf(result))}">${escaped(nameOf(result))}</a>`,
       spanHtml(urgencySpan(result)),
-      "failed" in result ? "could not be checked" : lineHtml(statusParts(result, false).quorum),
+      "failed" in result ? "could not be checked" : lineHtml(availabilityLine(result)),
       stripHtml(history, lastDay(nowMs)),
       incidents === 0 ? "" : count(incidents, "incident"),
     ];

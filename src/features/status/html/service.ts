@@ -4,10 +4,9 @@
  * @module
  */
 import type { Audit } from "../../../model/audit.ts";
-import { needsPerson, type Refusal } from "../../../model/refusal.ts";
-import { labelOf } from "../../../report/headline.ts";
-import { escaped, factsHtml, lineHtml, spanHtml, withCode } from "../../../report/html.ts";
-import { isWarning } from "../../../report/warnings.ts";
+import { firstScreenHtml } from "../../../report/first_screen_html.ts";
+import { escaped, factsHtml, spanHtml, withCode } from "../../../report/html.ts";
+import { isGoodNews, warningText } from "../../../report/warning_text.ts";
 import { auditSection } from "../../audit/report_html.ts";
 import type { History } from "../../history/types.ts";
 import { nameOf, type StatusResult } from "../many_services.ts";
@@ -16,14 +15,7 @@ import { diagnosisHtml, pathFaultsHtml, pathsHtml } from "./evidence.ts";
 import { tableHtml } from "./table.ts";
 import { historyHtml, timelineHtml } from "./timeline.ts";
 
-const problemHtml = (evidence: string, fix?: string, rule?: string): string =>
-  `<div class="problem"><p>${withCode(evidence)}${rule === undefined ? "" : ` (${escaped(rule)})`}</p>${
-    fix === undefined ? "" : `<p><b>Fix:</b> ${fix.split("\n").map(withCode).join("<br>")}</p>`
-  }</div>\n`;
-
-/** A later run continues, so there is nothing to fix. */
-const progressHtml = ({ evidence, unblock }: Refusal): string =>
-  `<div class="problem progress"><p>${withCode(evidence)}</p><p>${withCode(unblock)}</p></div>\n`;
+const problemHtml = (text: string): string => `<div class="problem"><p>${withCode(text)}</p></div>\n`;
 
 /** The content of the service's section. */
 export function serviceHtml(
@@ -37,18 +29,15 @@ export function serviceHtml(
       historyHtml(history) + timelineHtml(history)
     }`;
   }
-  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(result, false);
+  const { facts, members, nodes, warnings, operation } = statusParts(result, false);
   return [
     `<h2>${escaped(name)} ${result.plugin === name ? "" : spanHtml(["dim", result.plugin])}</h2>\n`,
-    `<p class="quorum">${lineHtml(quorum)}</p>\n`,
+    firstScreenHtml(result),
     factsHtml([...facts, ...operation]),
-    ...refusals.map((r) => needsPerson(r) ? problemHtml(r.evidence, r.unblock, labelOf(r)) : progressHtml(r)),
     ...(result.diagnoses ?? []).map(diagnosisHtml),
     pathFaultsHtml(result),
-    ...notices.filter(isWarning).map((n) =>
-      problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)
-    ),
-    ...notices.filter((n) => !isWarning(n)).map((n) => `<p>${escaped(n.text)}</p>\n`),
+    ...warnings.filter((warning) => !isGoodNews(warning)).map(warningText).map(problemHtml),
+    ...warnings.filter(isGoodNews).map(({ evidence }) => `<p>${escaped(evidence)}</p>\n`),
     historyHtml(history),
     `<h3>Members and nodes</h3>\n<div class="pair">${tableHtml("members", members)}${
       tableHtml("members", nodes)

@@ -9,7 +9,7 @@ import type { Observation, Policy } from "../../../../src/model/observation.ts";
 import { problemsIn, type Readiness } from "../../../../src/model/readiness.ts";
 import type { Service } from "../../../../src/playbook/contract/plugin.ts";
 import type { ReadinessRun } from "../../../../src/features/readiness/node_tests.ts";
-import { problemLine, problemTexts } from "../../../../src/features/readiness/problems.ts";
+import { problemLine, readinessProblems } from "../../../../src/features/readiness/problems.ts";
 import { checkReadiness } from "../../../../src/features/readiness/readiness.ts";
 import { checkCode } from "../../../../src/features/status/json_and_exit_code.ts";
 import { withProtectionNotices } from "../../../../src/features/status/protections.ts";
@@ -18,6 +18,7 @@ import { clock } from "../../../../src/manager/compose.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 import { cluster, sick, unreachable } from "../../core_samples.ts";
 import * as lists from "../../zookeeper/lists.ts";
+import { assessed } from "../../report/assessed.ts";
 
 const exited = (code: number, err = ""): Reply => ({
   kind: "exited",
@@ -75,9 +76,9 @@ const plain: Service = { ...subject.service, forbids: () => undefined };
 const kv = { service: plain, target: subject.target };
 const healthy = cluster(kv.target, "n1 n2 n3");
 const linesOf = (readiness: Readiness | undefined): readonly string[] =>
-  problemTexts(readiness).map(problemLine);
+  readinessProblems(readiness).map(problemLine);
 const codeOf = (seen: Observation, readiness: Readiness | undefined): number =>
-  checkCode({ plugin: "etcd", target: kv.target, seen, verdict: { kind: "steady" }, readiness });
+  checkCode(assessed({ plugin: "etcd", target: kv.target, seen, verdict: { kind: "steady" }, readiness }));
 
 Deno.test("a test that fails on several nodes is one problem, and needs an operator", async () => {
   const readiness = await checkReadiness(
@@ -187,13 +188,13 @@ Deno.test("OSDs are reported once as a limit of restore, and status does not war
     [];
   const readiness = { checkedMs: 0, results };
   assert.deepEqual(linesOf(readiness), ["restore would be refused on n1, n2, n3: OSDs. What helps: rebuild"]);
-  const looked = {
+  const looked = assessed({
     plugin: "ceph-mon",
     target: run.target,
     seen,
     verdict: { kind: "steady" },
     readiness,
-  } as const;
+  });
   assert.deepEqual([withProtectionNotices(looked, []), checkCode(looked)], [[], 0]);
 });
 

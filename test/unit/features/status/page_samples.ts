@@ -5,6 +5,7 @@ import type { StatusPage } from "../../../../src/features/status/page.ts";
 import type { PathMatrix } from "../../../../src/model/path_matrix.ts";
 import { samplePolicy } from "../../../../src/plan/sample.ts";
 import { fiveMembers, hostilePage } from "../../report/fleet_samples.ts";
+import { assessed } from "../../report/assessed.ts";
 
 /** A time of day in the night before `NOW`. */
 export const at = (clock: string): number => Date.parse(`2026-01-0${clock > "12" ? 1 : 2}T${clock}Z`);
@@ -152,7 +153,7 @@ export function troubledPage(said?: string): StatusPage {
 /** That service last, behind others that are in sync. `service-7` has had the same night. */
 export function fleetPage(services: number): StatusPage {
   const page = troubledPage();
-  const others = Array.from({ length: services - 1 }, (_, i): CheckedService => ({
+  const others = Array.from({ length: services - 1 }, (_, i): CheckedService => (assessed({
     ...fiveMembers,
     unsent: [],
     target: { ...fiveMembers.target, policy: samplePolicy },
@@ -160,7 +161,7 @@ export function fleetPage(services: number): StatusPage {
       ...fiveMembers.seen,
       service: i === 3 ? `service-with-a-${"very".repeat(9)}-long-name` : `service-${i}`,
     },
-  }));
+  })));
   const period = { fromMs: at(NOW) - 2 * 86_400_000, toMs: at(NOW) };
   const steady = (service: string): History => ({
     service,

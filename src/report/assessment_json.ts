@@ -1,0 +1,45 @@
+/**
+ * The assessment in the JSON of `status`, `plan` and `audit`. Its shape is a public interface, so each field is listed.
+ *
+ * @module
+ */
+import type { Assessment, Availability } from "../model/assessment.ts";
+import { type Certainty, nodesOf, type Problem } from "../model/problem.ts";
+import { isRefusal } from "../model/refusal.ts";
+import type { Way } from "../model/way.ts";
+
+interface ProblemJson extends Pick<Problem, "evidence" | "reason" | "unblock"> {
+  readonly nodes: readonly string[];
+  readonly certainty: Certainty;
+  readonly rule?: string;
+}
+
+export interface AssessmentJson {
+  readonly availability: Availability;
+  readonly problems: readonly ProblemJson[];
+  readonly warnings: readonly ProblemJson[];
+  readonly ways: readonly Pick<Way, "rung" | "text" | "preconditions" | "remedies" | "command" | "loses">[];
+}
+
+const problemJson = (problem: Problem): ProblemJson => ({
+  nodes: nodesOf(problem),
+  evidence: problem.evidence,
+  certainty: problem.certainty ?? "proven",
+  ...isRefusal(problem) && { rule: problem.rule },
+  ...problem.reason && { reason: problem.reason },
+  ...problem.unblock !== undefined && { unblock: problem.unblock },
+});
+
+export const assessmentJson = ({ availability, problems, warnings, ways }: Assessment): AssessmentJson => ({
+  availability,
+  problems: problems.map(problemJson),
+  warnings: warnings.filter(({ actionable }) => actionable !== false).map(problemJson),
+  ways: ways.map(({ rung, text, preconditions, remedies, command, loses }) => ({
+    rung,
+    text,
+    preconditions,
+    remedies,
+    ...command && { command },
+    loses,
+  })),
+});

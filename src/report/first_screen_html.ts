@@ -1,0 +1,30 @@
+/**
+ * The first screen on the HTML pages.
+ *
+ * @module
+ */
+import { type Assessed, availabilityLine, type Section, sectionsOf } from "./first_screen.ts";
+import { escaped, lineHtml, withCode } from "./html.ts";
+import type { Invocation } from "./next_action.ts";
+
+function sectionHtml({ label, paragraphs, commands = [], effect }: Section): string {
+  const lines = [
+    ...paragraphs.flatMap((paragraph) => paragraph.split("\n")).map(withCode),
+    ...commands.map((command) => `<code>${escaped(command)}</code>`),
+    ...effect === undefined ? [] : [withCode(effect)],
+  ];
+  return `<p><b>${label}:</b> ${lines.join("<br>")}</p>`;
+}
+
+/** A page has no `-v`, so the other ways are folded. */
+export function firstScreenHtml(assessed: Assessed, invocation: Invocation = {}): string {
+  const title = `<p class="quorum">${lineHtml(availabilityLine(assessed))}</p>\n`;
+  const { problems } = assessed.assessment;
+  if (problems.length === 0) return title;
+  const shown = sectionsOf(assessed, { ...invocation, verbose: false });
+  const others = sectionsOf(assessed, { ...invocation, verbose: true }).slice(shown.length).map(sectionHtml)
+    .join("");
+  const folded = others && `<details><summary>Other ways</summary>${others}</details>`;
+  const style = problems.every(({ actionable }) => actionable === false) ? "problem progress" : "problem";
+  return `${title}<div class="${style}">${shown.map(sectionHtml).join("")}${folded}</div>\n`;
+}

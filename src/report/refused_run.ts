@@ -1,0 +1,62 @@
+/**
+ * The end of an `apply` that a rule has stopped: the first screen, and what the run has changed.
+ *
+ * @module
+ */
+import { duration } from "../model/duration.ts";
+import { ASSESSED, type Event } from "../model/event.ts";
+import { isRefusal, keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { firstScreen, type ScreenOptions } from "./first_screen.ts";
+import { count } from "./format.ts";
+import type { Line } from "./lines.ts";
+import { refusalBlock } from "./refusal_text.ts";
+
+/** Makes a filter for the lines of each event. It replaces the last refusals of a run, and its last line, with the first screen. */
+export function endingInScreen(
+  screen: ScreenOptions,
+): (event: Event, lines: readonly Line[]) => readonly Line[] {
+  // Only the next event shows whether a refusal ends the run, so its lines wait for that event.
+  const waiting = new Map<
+    string,
+    { readonly lines: readonly Line[]; readonly refusals: readonly Refusal[] }
+  >();
+  return (event, lines) => {
+    const key = `${event.service} ${event.run}`, before = waiting.get(key);
+    waiting.delete(key);
+    if (event.event === "refused" || event.event === "quorumLost") {
+      const refusals = event.event === "refused" ? event.refusals : [event.refusal];
+      // A verbose log has every event, so it also lists each refusal with all of its advice.
+      waiting.set(key, { lines: screen.verbose ? [] : lines, refusals });
+      return screen.verbose ? lines : before?.lines ?? [];
+    }
+    if (before === undefined) return lines;
+    return refusedRunLines(event, before.refusals, screen) ?? [...before.lines, ...lines];
+  };
+}
+
+/** Undefined unless this event ends a run with an assessment of these refusals. */
+function refusedRunLines(
+  event: Event,
+  refusals: readonly Refusal[],
+  options: ScreenOptions,
+): readonly Line[] | undefined {
+  if (event.event !== "runEnded" || event.outcome === "failed") return undefined;
+  const { [ASSESSED]: assessed, diagnoses, changed, ms } = event;
+  const shown = assessed?.assessment.problems.filter(isRefusal).map(keyOf) ?? [];
+  const others = refusals.filter((refusal) => !shown.includes(keyOf(refusal)));
+  if (assessed === undefined || others.length === refusals.length) return undefined;
+  const risks = new Set(
+    refusals.filter((refusal) => refusal.risk && needsPerson(refusal)).map(({ rule }) => `--accept ${rule}`),
+  );
+  return [
+    ...firstScreen({ ...assessed, diagnoses }, options),
+    ...options.verbose ? [] : refusalBlock(others),
+    ...risks.size === 0 ? [] : [[`To accept the risk instead, add \`${[...risks].join(" ")}\`.`]],
+    // A run that has no finished change may still have run some steps.
+    [
+      event.outcome === "refused"
+        ? "Nothing was changed."
+        : `Stopped after ${changed === 0 ? "" : `${count(changed, "change")} in `}${duration(ms)}.`,
+    ],
+  ];
+}

@@ -14,6 +14,7 @@ import { isRefusal } from "../model/refusal.ts";
 import type { Rung, Way } from "../model/way.ts";
 import { causeOf } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
+import { failures } from "./format.ts";
 import { blank, type Line } from "./lines.ts";
 import { actionOf, commandLine, type Invocation, waysFor } from "./next_action.ts";
 import { sentence } from "./sentence.ts";
@@ -35,7 +36,7 @@ export interface ScreenOptions extends Invocation {
 
 /** One labelled part of the screen. */
 export interface Section {
-  readonly label: "Problem" | "Cause" | "Next" | "Or" | "Loses";
+  readonly label: "Problem" | "Cause" | "Next" | "Other" | "Loses";
   readonly paragraphs: readonly string[];
   readonly commands?: readonly string[];
   /** What the commands do. */
@@ -77,11 +78,8 @@ export function availabilityLine({ seen: { quorum }, assessment }: Assessed): Li
   }
 }
 
-function marginText({ healthy, voters, margin, unproven }: Quorum): string {
-  const doubt = unproven === undefined ? "" : ` (${unproven} unproven)`;
-  if (margin > 0) return `It can lose ${margin}${doubt}.`;
-  return `It cannot lose ${healthy < voters ? "another" : "any"}${doubt}.`;
-}
+const marginText = ({ margin, unproven }: Quorum): string =>
+  `It tolerates ${failures(Math.max(margin, 0))}${unproven === undefined ? "" : ` (${unproven} unproven)`}.`;
 
 /** The content of the screen, for text and for HTML. */
 export function sectionsOf(
@@ -97,7 +95,7 @@ export function sectionsOf(
   const ways = waysFor(assessment.ways, options);
   for (const way of options.verbose ? ways : ways.slice(0, 1)) {
     sections.push({
-      label: way === ways[0] ? "Next" : "Or",
+      label: way === ways[0] ? "Next" : "Other",
       ...actionOf(seen.service, way, options),
       effect: way.effect && sentence(way.effect),
     });
@@ -136,7 +134,10 @@ function otherWaysLines({ assessment }: Assessed, options: ScreenOptions): reado
   const command = options.search === undefined
     ? commandLine(["status", "-v"], options)
     : `quorate audit ${options.search} -v`;
-  const text = `If that fails, \`${command}\` shows ${PURPOSES[other.rung] ?? "the other ways"}.`;
+  const purpose = PURPOSES[other.rung];
+  const text = purpose === undefined
+    ? `\`${command}\` shows more advice.`
+    : `If that is not possible, \`${command}\` shows ${purpose}.`;
   return wrapAroundCommands(text, options.columns ?? Infinity).map((line) => [["dim", line]]);
 }
 

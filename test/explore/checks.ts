@@ -132,7 +132,7 @@ export async function statusIsTrue(stage: Stage): Promise<void> {
   const { lab, cluster, manager, witness } = stage;
   const claim = async () => {
     const [text = "", healthy = 0, tolerated = 0] =
-      /(\d+) of \d+ voters healthy\. It (?:can lose (\d+)|cannot lose)/
+      /(\d+) of \d+ voters healthy\. It tolerates (?:(\d+)|no) failures?/
         .exec((await manager.run("status")).out) ?? [];
     return { text, healthy: Number(healthy), tolerated: Number(tolerated) };
   };

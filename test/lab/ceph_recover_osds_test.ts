@@ -34,7 +34,7 @@ furtherTest(
 
     const behind = /ends at OSD map \d+, but osd\.0 on n3 has map/;
     await site.says(3, behind, "recover", "ceph-mon", "--yes-lose-writes");
-    const audit = await site.quorate("audit");
+    const audit = await site.quorate("audit", "-v");
     await site.set(["services", "ceph-mon", "options", "restoreBesideOsds"], true);
     await site.says(3, behind, "restore", "ceph-mon", "--dry-run");
     // Only a monitor can tell the epoch of this snapshot. The first member restores it.
@@ -72,6 +72,6 @@ furtherTest(
       );
     }
     assert.match(audit.out.replaceAll(/\s+/g, " "), behind);
-    assert.doesNotMatch(audit.out, /starts? a new cluster|^(Next|Or)? +quorate (recover|restore)/im);
+    assert.doesNotMatch(audit.out, /starts? a new cluster|^(Next|Other)? +quorate (recover|restore)/im);
   },
 );

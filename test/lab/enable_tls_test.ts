@@ -67,7 +67,7 @@ for (const version of ["3.5", "3.7"] as const) {
     // Without certificates nothing is restarted.
     const started = () => c.site.lab.each(THREE, "systemctl show -p InvocationID etcd");
     const before = await started();
-    assert.match((await c.apply({ tls: files }, 3)).err, /S12 .* \/etc\/etcd\/pki\/server.crt is missing/);
+    assert.match((await c.apply({ tls: files }, 3)).err, /\/etc\/etcd\/pki\/server.crt is missing.*\(S12\)/);
     assert.deepEqual(await started(), before);
 
     await c.applyAsPlanned({ tls }, 2);
@@ -89,7 +89,7 @@ for (const version of ["3.5"] as const) {
     await using c = await cluster(version, { autoTls: "both" });
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);
-    assert.match((await c.apply({ autoTls: "both", tls }, 3)).err, /first move the peers to http/);
+    assert.match((await c.apply({ autoTls: "both", tls }, 3)).err, /[Ff]irst move the peers to http/);
     await c.apply({ autoTls: "clients", tls: { ...tls, only: "clients" } });
     assert.deepEqual(await c.schemes(), THREE.map(() => "http https"));
     await c.apply({ tls });

@@ -36,7 +36,7 @@ async function leavesData(site: Managed, config: string, host: string, finding: 
   let said = "";
   // The other members need some seconds to notice that this one is gone.
   await until("apply tests the data", async () => {
-    const { code, err } = await site.quorate(config, "apply");
+    const { code, err } = await site.quorate(config, "apply", "-v");
     assert.notEqual(code, 0, err);
     said = err.replaceAll(/\s+/g, " ");
     return said.includes("stays in place");

@@ -37,7 +37,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
     const { out } = await site.quorate(config, "status");
     assert.match(
       out,
-      /3 of 3 voters healthy\. It cannot lose any[^]*n2 cannot reach n3 at .*, peer port 2380/,
+      /3 of 3 voters healthy\. It tolerates no failure[^]*n2 cannot reach n3 at .*, peer port 2380/,
     );
     assert.match((await site.quorate(config, "hosts")).out, /open TCP port 2380 of n3 for n2/);
     await firewall("n3", "-F INPUT");
@@ -70,7 +70,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
         );
       }
       await record(moved);
-      assert.match((await site.quorate(config, "status")).out, /It can lose 1[^]*the member list has/);
+      assert.match((await site.quorate(config, "status")).out, /tolerates 1 failure[^]*the member list has/);
       await record("elsewhere.invalid");
       await site.apply(site.config(["n1", "n2", "n3"]));
       assert.doesNotMatch((await site.quorate(config, "status")).out, /the member list has|cannot reach/);

@@ -25,7 +25,7 @@ const traces = ({ lab }: Managed): Promise<string> =>
 /** `plan` and `apply` each name all of this in one run, and n4 stays as it is. */
 async function refusesAll(site: Managed, config: string, ...missing: readonly RegExp[]): Promise<void> {
   const before = await traces(site);
-  for (const command of ["plan", "apply"]) {
+  for (const command of ["plan -v", "apply -v"]) {
     const said = (await site.prints(config, 3, command)).replaceAll(/\s+/g, " ");
     for (const one of missing) assert.match(said, one, `${command} does not name ${one}: ${said}`);
   }
@@ -130,7 +130,7 @@ furtherTest("a host without ZooKeeper gets no unit, and later joins despite a to
     "n4",
     `mkdir -p ${site.data}/version-2 && echo torn >${site.data}/version-2/acceptedEpoch`,
   );
-  await refusesAll(site, config, /the user zookeeper cannot write to/);
+  await refusesAll(site, config, /[Tt]he user zookeeper cannot write to/);
   await site.lab.must("n4", `chown -R zookeeper: ${site.data}`);
   await site.reaches(config, ...FOUR);
   assert.equal(await remains(site, "version-2/acceptedEpoch"), "torn");
@@ -148,7 +148,7 @@ furtherTest(
       await refusesAll(site, config, /kafka-storage\.sh does not run/, /port 9093 of n4/);
     }
     await site.lab.must("n4", `mkdir -p ${site.data} && echo torn >${site.data}/bootstrap.checkpoint`);
-    await refusesAll(site, config, /the user kafka cannot write to/);
+    await refusesAll(site, config, /[Tt]he user kafka cannot write to/);
     await site.lab.must("n4", `id kafka || useradd -r kafka; chown -R kafka: ${site.data}`);
     await site.converges(config, ...FOUR);
     assert.equal(await remains(site, "bootstrap.checkpoint"), "torn");

@@ -85,7 +85,7 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
     assert.equal(await site.revisions(), before);
 
     const { out } = await site.quorate(config, "status");
-    assert.match(out, /3 of 3 voters healthy\. It cannot lose any/);
+    assert.match(out, /3 of 3 voters healthy\. It tolerates no failure/);
     for (const host of followers) {
       const line = `advertised.listeners=CONTROLLER://${site.address(host)}:9093`;
       assert.ok(

@@ -63,7 +63,7 @@ furtherTest("the output of a night with a dead host and a lost quorum", async (t
       /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. .*quorate edit/;
     assert.match(
       await printed(3, three, "apply"),
-      /2 of 3 voters healthy\. It cannot lose another\.\s+Problem +n3 [^]*Next +Bring n3 back/,
+      /2 of 3 voters healthy\. It tolerates no failure\.\s+Problem +n3 [^]*Next +Bring n3 back/,
     );
     assert.match(await lastAlert(), down);
     const plan = await printed(0, other, "plan", "-o", "text");

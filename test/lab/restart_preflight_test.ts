@@ -57,7 +57,7 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
       stop = await site.quorate(config, "maintain", "n2");
     await lab.must("n3", `chown -R etcd: ${DATA}; chmod -R go= ${DATA}`);
     assert.match(status.out, /n3: the member cannot write to/);
-    assert.match(status.out, /3 of 3 voters healthy\. It cannot lose any/);
+    assert.match(status.out, /3 of 3 voters healthy\. It tolerates no failure/);
     assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);
     assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
     assert.match(stop.err, /has 3 of 3 voters and cannot lose any/);

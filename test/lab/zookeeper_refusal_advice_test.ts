@@ -42,7 +42,7 @@ async function set(site: TheirZooKeeper, key: string, value: object): Promise<vo
 async function advises(site: TheirZooKeeper, advice: RegExp): Promise<string> {
   let said = "";
   await until(`apply advises ${advice}`, async () => {
-    const { code, err } = await site.quorate("apply");
+    const { code, err } = await site.quorate("apply", "-v");
     said = err.replaceAll(/\s+/g, " ");
     assert.ok(code === 3 || code === 5, err);
     return advice.test(said);

@@ -73,7 +73,7 @@ for (const membership of ["dynamic", "static"] as const) {
     await t.step("who cannot log in is told why, and no server is touched", async () => {
       const refused = async (says: RegExp, ...members: readonly string[]) => {
         const before = await site.revisions();
-        const { err } = await site.exits(config(...members), 3, "apply");
+        const { err } = await site.exits(config(...members), 3, "apply -v");
         assert.match(err, says);
         assert.equal(await site.revisions(), before, "nothing was touched");
       };

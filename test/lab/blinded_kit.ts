@@ -95,8 +95,8 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
     assert.deepEqual(await processesOf(site), before, `a member was stopped; ${ran}`);
     assert.ok(![QUORUM_LOST, ...BAD_INPUT].includes(code), ran);
     if (destructive.includes(line)) assert.notEqual(code, 0, ran);
-    // Between its first line and its next step, the audit of a cluster with a quorum is about failures that may come.
-    const aboutNow = command === "audit" ? text.replace(/(?<=quorum held).*(?=Next:)/, " ") : text;
+    // The rows of an audit are about failures that may come.
+    const aboutNow = command === "audit" ? text.replace(/A process crashes:.*\(details: -v\)/, " ") : text;
     assert.doesNotMatch(aboutNow, /quorum (is )?lost|lost (its|the) quorum|has no quorum/i, ran);
     assert.doesNotMatch(aboutNow, /quorate (recover|restore|rebuild|forget)\b/, ran);
     assert.doesNotMatch(text, /quorum would be lost|cannot reach each other/, ran);

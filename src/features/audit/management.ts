@@ -40,7 +40,6 @@ export function managementOf(
           evidence: `its scheduler cannot be checked: ${scheduler?.evidence}`,
           unblock: "quorate schedule show",
           certainty: "unknown",
-          isUnknown: true,
         },
     alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,
     hasMetrics: servesMetrics || config?.metrics !== undefined,

@@ -20,7 +20,7 @@ import type { HostTests } from "./host_tests.ts";
 /** The management node of a service that has a config. */
 export interface Management {
   /** Why no scheduler runs, or why that is unknown. Undefined: one runs. */
-  readonly scheduler: (Problem & { readonly isUnknown?: true }) | undefined;
+  readonly scheduler: Problem | undefined;
   /** Undefined: the config has no `alerts:`. */
   readonly alertsOn: Alerts["on"] | undefined;
   readonly hasMetrics: boolean;

@@ -8,6 +8,7 @@ import { outlookOn, settingsTestsOf, testsFor } from "../../../src/playbook/cont
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { restartStep } from "../../../src/playbook/standard/steps.ts";
 import { cluster } from "../core_samples.ts";
+import { bindPerNode } from "../../../src/playbook/contract/per_node.ts";
 
 const { service: builtIn, target } = bound({ plugin: etcd });
 const seen = cluster(target, "n1 n2 n3");
@@ -99,4 +100,13 @@ Deno.test("added entries run after the inherited ones, and each test of a stop i
   const restart = restartStep(node, { service: "service", unit: "etcd.service" });
   const steps = withStopChecks([restart], service, target, { case: "add", node }, seen);
   assert.deepEqual(steps.map(({ id }) => id), ["may-stop:n1", "may-stop-2:n1", restart.id]);
+});
+
+Deno.test("a node with options of its own gets the tests of those options", () => {
+  const nodeOptions = { n1: { envFile: "/etc/own" } };
+  const { service } = bound({ plugin: { ...etcd, bind: (to) => bindPerNode(etcd, { ...to, nodeOptions }) } });
+  const usingOwnFile = target.desired.filter((one) =>
+    testsFor(service, "restart", one, seen, {}).map(textOf).join().includes("/etc/own")
+  );
+  assert.deepEqual(usingOwnFile, [node]);
 });

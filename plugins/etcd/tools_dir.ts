@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Adopt, type Binding, type Described, isPath, outputOf, quote } from "quorate";
+import { type Binding, type Described, type Discovery, isPath, outputOf, quote } from "quorate";
 import type { EtcdOptions } from "./options.ts";
 
 /** A line of shell text that names the folder for `quorate_find_tool`; empty without the option. */
@@ -38,7 +38,7 @@ done
 `;
 
 /** Finds the tools beside the running binary, unless `--option toolsDir=…` names their folder. */
-export const findingTools = (usual: Adopt): Adopt => ({
+export const findingTools = (usual: Discovery): Discovery => ({
   ...usual,
   probe: `${PROBE}${usual.probe}`,
   read(found, wishes, yaml) {

@@ -14,10 +14,13 @@ import { configFormat, plugins } from "../manager/registry.ts";
 import type { CheckResult, ServicePlan } from "../model/plan.ts";
 import type { Readiness } from "../model/readiness.ts";
 import { planService } from "../plan/plan.ts";
-import type { Remark, Wishes } from "../playbook/contract/adopt.ts";
+import type { Wishes } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
-import { hang, type Line } from "../report/lines.ts";
+import { discoveryOf } from "../released/adoption.ts";
+import { obstacleScreen } from "../features/adopt/report.ts";
+import { screenOptions } from "./screen_options.ts";
+import type { Line } from "../report/lines.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, EXIT, type GlobalFlags, stateDir, UsageError, viaSsh } from "./cli.ts";
@@ -45,7 +48,7 @@ export const connectionsOf = (cli: Cli, flags: GlobalFlags): Connections =>
     })
   );
 
-interface Discovery {
+interface SearchOptions {
   readonly fleet: Adopting["fleet"];
   /** The path of the config, for messages and relative paths. */
   readonly file: string;
@@ -65,14 +68,14 @@ interface Search {
 export async function searchOf(
   cli: Cli,
   flags: FromFlags,
-  { fleet: fleetOf, file, remembers }: Discovery,
+  { fleet: fleetOf, file, remembers }: SearchOptions,
 ): Promise<Search> {
   const from = [...new Set(flags.from)].map(readFrom);
   const wishes = Object.fromEntries((flags.option ?? []).map(readOption));
   const wanted = plugins.filter(({ name }) => name === (flags.service ?? name));
   for (const plugin of wanted) await plugin.load?.();
   const able = wanted.flatMap(({ name, adopt }): readonly Adopter[] =>
-    adopt === undefined ? [] : [{ name, adopt }]
+    adopt === undefined ? [] : [{ name, adopt: discoveryOf(adopt) }]
   );
   if (able.length === 0) {
     throw new UsageError(
@@ -131,8 +134,8 @@ const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused 
   kind: "unkeepable",
   remarks: problems.filter((p) => p.severity === "error").map((p) => ({
     kind: "stop",
-    what: `the generated config would not be valid: ${p.message}`,
-    now: `the config expects ${
+    evidence: `the generated config would not be valid: ${p.message}`,
+    unblock: `the config expects ${
       p.expected ?? p.hint ?? "something else"
     }: change the setting on the hosts, or pass a value with --option`,
   })),
@@ -165,9 +168,8 @@ function readOption(text: string): readonly [name: string, value: string] {
   return [name, value];
 }
 
-const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;
+export { remarkLines } from "../features/adopt/report.ts";
 
-export const remarkLines = (remark: Remark): readonly Line[] => [
-  ...hang(LABELS[remark.kind], remark.what, "yellow"),
-  ...hang("  fix     ", remark.now, "bold"),
-];
+/** The first screen of a cluster that cannot be adopted, for standard error. */
+export const refusedScreen = (cli: Cli, flags: GlobalFlags, refused: Refused): readonly Line[] =>
+  obstacleScreen(refused, screenOptions(flags, cli.err));

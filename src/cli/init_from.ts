@@ -3,37 +3,27 @@
  *
  * @module
  */
-import { isAbsolute, join } from "node:path";
 import { adopt, type Adoption, type From, onlyLatches } from "../features/adopt/adopt.ts";
-import { firstApplyText } from "../features/adopt/first_apply.ts";
+import { beyondLatches, firstApplyText } from "../features/adopt/first_apply.ts";
 import { namesakes } from "../features/adopt/names.ts";
+import { readinessNotes } from "../features/adopt/notes.ts";
+import { remarkLines } from "../features/adopt/report.ts";
 import { ONLY_SETTINGS } from "../features/adopt/unconfirmed.ts";
-import { afterWiderSearch } from "../features/audit/guessed_members.ts";
-import { isDown, waysAfterInit } from "../features/audit/outage.ts";
-import { brokenLines, nextStepLines } from "../features/audit/outage_text.ts";
+import { examine } from "../features/audit/examine.ts";
 import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
-import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
-import { withHints } from "../config/init_template.ts";
-import { parseConfig } from "../config/read.ts";
-import { configFormat } from "../manager/registry.ts";
 import { subjectOf } from "../model/change.ts";
-import type { ServicePlan } from "../model/plan.ts";
-import { systemctl } from "../model/unit_command.ts";
-import type { Remark } from "../playbook/contract/adopt.ts";
+import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
-import { problemTexts } from "../features/readiness/problems.ts";
 import { configSummary } from "../report/config_summary.ts";
-import { diagnosisSummary } from "../report/diagnosis_text.ts";
+import { firstScreen } from "../report/first_screen.ts";
 import { count } from "../report/format.ts";
 import { blank, type Line } from "../report/lines.ts";
-import { changeText } from "../report/plan_change_block.ts";
-import { refusalBlock } from "../report/refusal_text.ts";
-import { disabledNotices } from "../report/warnings.ts";
 import { sshFleet } from "../ssh/fleet.ts";
-import { type Cli, errorLine, EXIT, Exit, say } from "./cli.ts";
-import { configFlag, type InitFlags, THERE, writeNew } from "./commands/init.ts";
-import { connectionsOf, readFrom, refusalCodes, remarkLines, searchFlags, searchOf } from "./from_hosts.ts";
+import { type Cli, errorLine, EXIT, Exit, isVerbose, say } from "./cli.ts";
+import { configFlag, exists, type InitFlags, THERE, writeNew } from "./commands/init.ts";
+import { connectionsOf, readFrom, refusalCodes, refusedScreen, searchFlags, searchOf } from "./from_hosts.ts";
 import { exitCode } from "./plan_output.ts";
+import { screenOptions } from "./screen_options.ts";
 import { Interview, requireAnswers } from "./unattended/interview.ts";
 import { askAll } from "./unattended/questions.ts";
 import { nextCommands, secretLines, writeFiles } from "./unattended/write_config.ts";
@@ -48,54 +38,68 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
     file,
     remembers: true,
   });
-  // Before a minute of looking.
-  if (file !== "-" && await exists(isAbsolute(file) ? file : join(cli.cwd, file))) {
+  // The search can take a minute, so this error comes first.
+  if (file !== "-" && await exists(cli, file)) {
     throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}`);
   }
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);
   if (adoption.kind !== "config") {
-    say(cli, flags, [errorLine(headline[adoption.kind]), ...adoption.remarks.flatMap(remarkLines)]);
+    say(cli, flags, [errorLine("no config was written"), ...refusedScreen(cli, flags, adoption)]);
     return refusalCodes[adoption.kind];
   }
   const { run, checked: result } = checked(adoption.plan);
   const known = (await run.outside.store.readMemory()).clusterId;
-  const isOutage = !flags.unattended && result.seen.state !== "held" && isDown(run, result.seen);
-  const plugin = parseConfig(adoption.text, file, configFormat).config?.services[0]?.plugin;
-  if (plugin === undefined) throw new TypeError("Cannot write the adopted config: it has no service");
   const { adopted, closing } = flags.unattended
     ? await unattended(new Interview(cli, flags, adoption.text, file), adoption, from)
-    : await plain(cli, file, { ...adoption, text: withHints(adoption.text, plugin) });
-  const empty = onlyLatches(adopted.plan);
-  if (!flags.quiet || !empty) {
-    // Without a file, a pasted command must not use another config that happens to exist.
-    const flag = file === "-" ? " -c FILE" : configFlag(cli, file);
-    const outage = isOutage ? await waysAfterInit(run, result, await newestSnapshot(run)) : undefined;
-    const ways = outage && adoption.doubts.includes(ONLY_SETTINGS)
-      ? afterWiderSearch(outage.ways, initAgain(flags, file))
-      : outage?.ways;
-    const next: readonly Line[] = ways
-      ? [["review the config before the next step"], ...nextStepLines({ ways }, flag)]
-      : closing;
-    // What is broken comes before the notes. The first two findings are a difference and a statement of the member.
-    const broken = outage
-      ? [...brokenLines(outage, 2), blank]
-      : (await diagnosesOf(run, result.seen, undefined)).flatMap(diagnosisSummary);
-    const lines = told(isOutage ? forOutage(adopted) : adopted, file, known, isOutage);
-    say(cli, flags, [...lines.toSpliced(1, 0, ...broken), ...next]);
-  }
-  return empty ? EXIT.ok : exitCode([{ ...adopted.plan, changes: beyondLatches(adopted.plan) }], true);
+    : await plain(cli, file, adoption);
+  const { plan, doubts } = adopted;
+  const code = onlyLatches(plan) ? EXIT.ok : exitCode([{ ...plan, changes: beyondLatches(plan) }], true);
+  if (flags.quiet && onlyLatches(plan)) return code;
+
+  // An earlier config may have stored a snapshot.
+  const snapshot = await newestSnapshot(run);
+  const assessed = await examine(run, result, { snapshot, hasSnapshot: snapshot !== undefined });
+  const { availability, problems } = assessed.assessment;
+  const isOutage = availability !== "serving" && !flags.unattended;
+  // Without a problem, the next action is to review the config.
+  const ways = problems.length === 0 ? [] : assessed.assessment.ways;
+  // In an outage, only the notes that bear on the next action are shown.
+  const isShown = (note: SetupProblem): boolean => {
+    if (isVerbose(flags) || note.kind !== "note") return true;
+    return isOutage ? doubts.includes(note) : note.actionable !== false;
+  };
+  const hidden = adopted.remarks.filter((note) => !isShown(note)).length;
+  say(cli, flags, [
+    ...firstScreen({ ...assessed, assessment: { availability, problems, ways } }, {
+      ...screenOptions({ ...flags, ...configOf(cli, flags, file) }, cli.err),
+      widerSearch: plan.seen.state !== "held" && doubts.includes(ONLY_SETTINGS)
+        ? initAgain(flags, file)
+        : undefined,
+    }),
+    blank,
+    [writtenText(adopted, file)],
+    ...[...adopted.remarks.filter(isShown), ...namesakes(plan, known)].flatMap(remarkLines),
+    ...hidden === 0
+      ? []
+      : [[`\`quorate audit ${searchFlags(flags)} -v\` shows ${count(hidden, "more note")} on this config`]],
+    ...isOutage ? [] : [firstApplyLine(adopted)],
+    ...ways.length === 0 || flags.unattended ? closing : [],
+  ]);
+  return code;
+}
+
+/** Without a file, a pasted command must not use another config that happens to exist. */
+function configOf(cli: Cli, flags: InitFlags, file: string): Pick<InitFlags, "config"> {
+  if (file === "-") return { config: "FILE" };
+  return flags.config === undefined && configFlag(cli, file) === "" ? {} : { config: file };
 }
 
 /** The commands that write this config again, with one more host. */
 const initAgain = (flags: InitFlags, file: string): readonly string[] => [
   ...file === "-" ? [] : [`rm ${quote(file)}`],
-  `quorate init ${searchFlags(flags)} --from HOST${file === "quorate.yaml" ? "" : ` ${quote(file)}`}`,
+  `quorate init ${searchFlags(flags)} --from HOST ${quote(file)}`,
 ];
-
-/** Latches are expected, so they do not hide a refusal behind the exit code for pending changes. */
-const beyondLatches = ({ changes }: ServicePlan): ServicePlan["changes"] =>
-  changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
 
 type Adopted = Extract<Adoption, { kind: "config" }>;
 
@@ -136,9 +140,8 @@ async function unattended(
   const { outside } = await searchOf(cli, flags, { fleet: connections.fleet, file, remembers: true });
   const { config, text } = interview.config(), plan = await outside.plan(text);
   if ("kind" in plan) throw new TypeError("Cannot plan with a config that was valid");
-  const readiness = problemTexts(await outside.readiness(text, plan.seen))
-    .filter(({ what }) => adoption.remarks.every((remark) => remark.what !== what))
-    .map(({ what, fix }): Remark => ({ kind: "note", what, now: fix }));
+  const readiness = readinessNotes(await outside.readiness(text, plan.seen))
+    .filter(({ evidence }) => adoption.remarks.every((earlier) => earlier.evidence !== evidence));
   const created = await writeFiles(interview, key);
   // The operator has just asked for these tasks, so they do not count against the adoption.
   const tasks = plan.changes.filter(({ change }) => change.case === "task");
@@ -162,81 +165,17 @@ async function unattended(
   };
 }
 
-const headline = {
-  unkeepable: "this cluster cannot be taken over as it is; nothing was written",
-  unreached: "not every host can be checked; nothing was written",
-} as const;
-
-/** Notes that need no action would only hide the next step of an outage. The config has the plugin's as comments. */
-const forOutage = (adopted: Adopted): Adopted => ({
-  ...adopted,
-  remarks: adopted.remarks.filter(({ kind, now }) =>
-    kind !== "note" || !/^nothing is required(?!,)/.test(now)
-  ),
-});
-
-/** In an outage, the next step replaces the refusals and their advice. */
-function told(
-  { plan, remarks, unconfirmed }: Adopted,
-  file: string,
-  known: string | undefined,
-  isOutage: boolean,
-): readonly Line[] {
+function writtenText({ plan: { seen }, unconfirmed }: Adopted, file: string): string {
   const written = file === "-" ? "the config" : `${file} is written: it`;
-  const more = beyondLatches(plan);
-  return [
-    [
-      unconfirmed === undefined
-        ? `${written} keeps ${count(plan.seen.members.length, "member")} of cluster ${
-          plan.seen.clusterId ?? ""
-        }`
-        : `${written} lists ${
-          Object.keys(plan.seen.nodes).join(", ")
-        }, from ${unconfirmed}. No quorum has confirmed that`,
-    ],
-    ...[...remarks, ...namesakes(plan, known), ...disabled(plan)].flatMap(remarkLines),
-    ...(remarks.some((r) => r.kind === "readOnly")
-      ? [[["yellow", READ_ONLY] as const]]
-      : isOutage && more.length === 0
-      ? []
-      : onlyLatches(plan)
-      ? [[["green", firstApplyText(plan)] as const]]
-      : [
-        [
-          [
-            "yellow",
-            `the first \`quorate apply\` would ${
-              more.length > 0 ? "do more than write the latch files" : "be refused"
-            }:`,
-          ] as const,
-        ],
-        ...more.slice(0, 1).flatMap((change) => changeText(change, plan.seen, undefined, true)),
-        ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
-        ...refusalBlock(isOutage ? [] : plan.refusals),
-      ]),
-  ];
+  if (unconfirmed === undefined) {
+    return `${written} keeps ${count(seen.members.length, "member")} of cluster ${seen.clusterId ?? ""}`;
+  }
+  return `${written} lists ${
+    Object.keys(seen.nodes).join(", ")
+  }, from ${unconfirmed}. No quorum has confirmed that, so review it first`;
 }
 
-const disabled = ({ seen }: ServicePlan): readonly Remark[] => {
-  const nodes = disabledNotices(seen).flatMap(({ node }) => seen.nodes[node ?? ""] ?? []);
-  return [...Map.groupBy(nodes, ({ unit }) => unit.disabled?.what).values()].map((alike) => {
-    const names = alike.map(({ node }) => node).join(", "), cause = alike[0]?.unit.disabled;
-    return cause === undefined
-      ? {
-        kind: "note",
-        what: `the unit is disabled on ${names}: the member will not start after a reboot`,
-        now: `enable the unit there with ${systemctl("enable", ...alike.map(({ unit }) => unit))}`,
-      }
-      : {
-        kind: "note",
-        what: `the member on ${names} will not start after a reboot: ${cause.what}`,
-        now: cause.now,
-      };
-  });
-};
-
-const exists = (path: string): Promise<boolean> =>
-  Deno.lstat(path).then(() => true, (error) => {
-    if (error instanceof Deno.errors.NotFound) return false;
-    throw error;
-  });
+function firstApplyLine({ plan, remarks }: Adopted): Line {
+  if (remarks.some(({ kind }) => kind === "readOnly")) return [["yellow", READ_ONLY]];
+  return [[onlyLatches(plan) ? "green" : "yellow", firstApplyText(plan)]];
+}

@@ -46,17 +46,6 @@ ${POLICY_HINTS}
 ${ALERT_HINTS}`;
 }
 
-/** Appends what {@linkcode sampleConfig} suggests to a config that ends with its only service, all of it commented out. */
-export function withHints(text: string, plugin: Plugin): string {
-  const policy = `${maintenanceLines(plugin).replaceAll(/^ {6}/gm, "      # ")}\n${POLICY_HINTS}\n`;
-  const off =
-    "    # These protections are off until you set them. `quorate audit` shows what is unprotected.\n";
-  const hinted = /^ {4}policy:\n/m.test(text)
-    ? text.replace(/^ {4}policy:\n/m, (key) => `${key}${policy}`)
-    : `${text}${off}    # spares: []                 # nodes that replace a dead member\n    # policy:\n${policy}`;
-  return `${hinted}\n${ALERT_HINTS}`;
-}
-
 const POLICY_HINTS = `\
       # stabilize: 5s            # how long members must be healthy before the next change
       # deadline: 10m            # how long one run may take; the next run continues

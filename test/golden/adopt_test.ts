@@ -1,6 +1,6 @@
 /**
  * Each folder of `adopt/` holds an `input.yaml`, what hosts answered and what the record says, and a `config.txt`: the
- * config that `init --from` would write, or why it writes none. `UPDATE_GOLDEN=1 deno task test:unit` writes those
+ * config that `init --from` would write, and the problems. `UPDATE_GOLDEN=1 deno task test:unit` writes those
  * anew: read the difference before you commit it.
  */
 import assert from "node:assert/strict";
@@ -8,9 +8,10 @@ import { parse } from "yaml";
 import type { Host } from "../../src/features/adopt/probe.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
 import { configFormat, plugins } from "../../src/manager/registry.ts";
+import { discoveryOf } from "../../src/released/adoption.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
-import type { Adopt, Wishes } from "../../src/playbook/contract/adopt.ts";
+import type { Discovery, Wishes } from "../../src/playbook/contract/adopt.ts";
 import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 
 interface Input {
@@ -106,7 +107,7 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
     // The file is ours: its shape is the interface above.
     const input: Input = parse(Deno.readTextFileSync(new URL(`${name}/input.yaml`, folder)), { merge: true });
     const plugin = plugins.find((p) => p.name === (input.plugin ?? "etcd"));
-    const adopt: Adopt | undefined = plugin?.adopt;
+    const adopt: Discovery | undefined = plugin?.adopt && discoveryOf(plugin.adopt);
     assert.ok(plugin && adopt);
     const hosts = Object.entries(input.hosts).map(([host, one]) => hostOf(input.plugin, host, one));
     const from = (input.from ?? hosts.slice(0, 1).map((h) => h.name)).map((text) => ({
@@ -127,9 +128,12 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
       const { problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] });
       assert.deepEqual(problems.filter((p) => p.severity === "error"), [], text);
     }
-    const said = texts.length > 0
-      ? texts.join("\n---- or\n")
-      : remarks.map((r) => `${r.kind}: ${r.what}\nnow:  ${r.now}\n`).join("");
+    const problems = remarks.map(({ kind, evidence, unblock, actionable }) =>
+      `${kind}${actionable === false ? " (optional)" : ""}: ${evidence}\nnow:  ${unblock}\n`
+    );
+    const said = [texts.join("\n---- or\n"), problems.join("")].filter((part) => part !== "").join(
+      "\n---- problems\n",
+    );
     const golden = new URL(`${name}/config.txt`, folder);
     if (Deno.env.get("UPDATE_GOLDEN") === "1") Deno.writeTextFileSync(golden, said);
     assert.equal(said, Deno.readTextFileSync(golden));

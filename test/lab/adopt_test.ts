@@ -107,7 +107,7 @@ systemctl daemon-reload`,
     const refusedPod = await site.quorate("init", "--from", "n4", site.config);
     await site.lab.must("n4", "pkill etcd; rm -r /etc/kubernetes /tmp/etcd");
     assert.equal(refusedPod.code, 78, refusedPod.err);
-    assert.match(refusedPod.err, /n4: \S+etcd.yaml differs from what kubeadm writes: .*\n {2}fix /);
+    assert.match(refusedPod.err, /n4: \S+etcd.yaml differs from what kubeadm writes: .*\nNext /);
 
     await site.adopted();
     const { options } = parse(await Deno.readTextFile(site.config)).services.etcd;

@@ -140,7 +140,7 @@ admin.enableServer=false
   ));
   await zkServe(lab, ...THREE);
   assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
-  const { err } = await site.exits(0, "init --from n1"), said = err.replace(/\s+/g, " ");
+  const { err } = await site.exits(0, "init -v --from n1"), said = err.replace(/\s+/g, " ");
   assert.match(said, /Ansible generates .etc.zk.zoo.cfg on n1, n2, n3/);
   assert.match(said, /has spaces[^:]*: 4lw.commands.whitelist/);
   assert.match(await Deno.readTextFile(site.config), /configureMembers: false/);

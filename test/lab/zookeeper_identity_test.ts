@@ -64,7 +64,7 @@ furtherTest(
     await zkServe(site.lab, "n3");
     assert.match(await site.shell("n3", "ls /"), /\[theirs, zookeeper\]/);
 
-    assert.match(words(await site.exits(3, "init --from n1")), /S27 the data of n3 has diverged/);
+    assert.match(words(await site.exits(3, "init --from n1")), /The data of n3 has diverged.*\(S27\)/);
     await site.exits(5, "apply");
     await site.exits(3, "apply");
     assert.deepEqual(await latched(site), ["n1", "n2"]);

@@ -7,6 +7,7 @@ import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { namesFor } from "../../src/features/adopt/names.ts";
 import { adoptedText } from "../../src/features/adopt/render.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
+import { discoveryOf } from "../../src/released/adoption.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
@@ -117,7 +118,7 @@ function testAdoption(
   peerUrl: (i: number) => string,
 ): void {
   Deno.test(`whatever hosts answer of ${plugin.name} becomes a reason to stop, or a config that the loader takes`, () => {
-    const adopt = plugin.adopt ?? assert.fail(`${plugin.name} takes over clusters`);
+    const adopt = discoveryOf(plugin.adopt ?? assert.fail(`${plugin.name} takes over clusters`));
     let configs = 0;
     forAll(1_000, [fc.array(fc.record({ asks, member }), { minLength: 1, maxLength: 3 })], (all) => {
       const hosts = all.map(({ asks, member }, i) => ({
@@ -157,15 +158,15 @@ function testAdoption(
 }
 
 Deno.test("text of any kind stays inside its comment or its value", () => {
-  forAll(2_000, [text, text, text], (what, now, value) => {
+  forAll(2_000, [text, text, text], (evidence, unblock, value) => {
     const made = adoptedText({
-      from: [what],
+      from: [evidence],
       login: { user: "root", become: "sudo" },
-      nodes: [{ name: "n1", host: "10.0.0.11", address: "10.0.0.11", port: 22, comment: what }],
+      nodes: [{ name: "n1", host: "10.0.0.11", address: "10.0.0.11", port: 22, comment: evidence }],
       service: "etcd",
       plugin: "etcd",
       options: { env: { ETCD_X: value }, unit: value },
-      remarks: [{ kind: "note", what, now }],
+      remarks: [{ kind: "note", evidence, unblock }],
     });
     assert.deepEqual(parse(made), {
       version: 1,

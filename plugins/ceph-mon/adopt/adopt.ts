@@ -6,17 +6,18 @@
  */
 import {
   type Adopt,
-  type Adopted,
+  adoptWith,
   type Asked,
   type Asks,
+  type Discovered,
+  findProcess,
   type FoundHost,
   linesOf,
+  obstacleOn,
   oneAtATime,
   processesOf,
   quote,
-  type Remark,
-  runningOn,
-  stopOn,
+  type SetupProblem,
   type Wishes,
 } from "quorate";
 import text from "./probe.sh" with { type: "text" };
@@ -29,27 +30,27 @@ import settings from "../settings/effective.sh" with { type: "text" };
 import { cephMonOptions, MONITOR_NAME } from "../options_spec.ts";
 import { answersIn, type MonitorStatus, readStatus } from "../check/mon_status.ts";
 
-export const adoptMonitors: Adopt = {
+export const adoptMonitors: Adopt = adoptWith({
   probe: `${check}\n${settings}\n${text}`,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unsupportedRelease({ status, release }) {
     const [, version, major] =
       /(?:ceph version |"version": *")((\d+)\.\d+\.\d+)/.exec((release ?? status)?.out ?? "") ?? [];
     return !(Number(major) < 14) ? undefined : {
-      what: `Ceph ${version} is not supported, because its monitors lack the protocol msgr2`,
-      now: "upgrade to Ceph 16.2 or later first",
+      evidence: `Ceph ${version} is not supported, because its monitors lack the protocol msgr2`,
+      unblock: "upgrade to Ceph 16.2 or later first",
     };
   },
   unread:
     "fix the reported error. Quorate queries the cluster with the `ceph` command, using the key in the monitor's data directory",
   read,
-};
+});
 
 const UNIT = /^ceph-mon@(.+)\.service$/;
 const isName = new RegExp(MONITOR_NAME);
 
-function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
-  const stops: Remark[] = [];
+function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
+  const stops: SetupProblem[] = [];
   const hosts = found.map((h) => {
     const seen = h.asks === undefined ? undefined : monitorAt(h, wishes);
     if (seen !== undefined && "kind" in seen) stops.push(seen);
@@ -67,7 +68,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ]),
   ];
   if (stops.length > 0 || found.every((h) => h.asks === undefined)) {
-    return { addresses, options: [], remarks: stops, peers };
+    return { addresses, options: [], problems: stops, peers };
   }
   const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
   // A single monitor may lack one of the two protocols.
@@ -78,16 +79,18 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
     ...(legacyPort === undefined || legacyPort === cephMonOptions.legacyPort.default ? {} : { legacyPort }),
   };
-  return { addresses, options: [told], remarks: found.flatMap(strangersOn), peers };
+  return { addresses, options: [told], problems: found.flatMap(strangersOn), peers };
 }
 
 /** They are in the way only once the store is gone, so the monitors are taken over. */
-function strangersOn({ name, asks }: FoundHost): readonly Remark[] {
+function strangersOn({ name, asks }: FoundHost): readonly SetupProblem[] {
   const files = linesOf(asks?.strangers?.out);
   return files.length === 0 ? [] : [{
     kind: "note",
-    what: `${name}: the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
-    now: "move those files elsewhere: Quorate cannot create a new store in a directory that contains them",
+    host: name,
+    evidence: `the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
+    unblock:
+      "move those files elsewhere: Quorate cannot create a new store in a directory that contains them",
   }];
 }
 
@@ -97,9 +100,9 @@ function portOf(addresses: readonly string[], version: "v1" | "v2"): number | un
 }
 
 /** What runs on a host, or why no config keeps it. */
-function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "members"> | Remark {
+function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "members"> | SetupProblem {
   const asks = h.asks ?? {};
-  const stop = stopOn(h.name);
+  const stop = obstacleOn(h.name);
   const processes = processesOf(asks);
   if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
     return stop(
@@ -114,7 +117,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
     );
   }
   const isUnit = (unit: string) => isName.test(UNIT.exec(unit)?.[1] ?? "");
-  const one = runningOn(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  const one = findProcess(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
   if ("kind" in one) return one;
   if (asks.ceph?.code !== 0) {
     return stop(

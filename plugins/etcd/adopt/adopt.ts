@@ -4,16 +4,16 @@
  * @module
  */
 import {
-  type Adopt,
-  type Adopted,
+  type Discovered,
+  type Discovery,
+  findProcess,
   type FoundHost,
   type HostNode,
   isNowhere,
   mayBeSecret,
   type RecordedMember,
-  type Remark,
-  runningOn,
   sameOn,
+  type SetupProblem,
   type Wishes,
   type WrittenOptions,
 } from "quorate";
@@ -28,15 +28,16 @@ import { versionSaid } from "../versions/version.ts";
 import { type Scheme, type Tls, tlsOf } from "./tls.ts";
 import { hostOptions, ownOptions, type Placed, unsupportedLog, type Url } from "./host_options.ts";
 
-export const adoptEtcd: Adopt = {
+export const adoptEtcd: Discovery = {
   probe: text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unsupportedRelease(asks, wishes) {
-    const one = runningOn("", asks, { called: "etcd", isUnit: () => true, acceptsNoUnit: true }, wishes);
+    const one = findProcess("", asks, { called: "etcd", isUnit: () => true, acceptsNoUnit: true }, wishes);
     const release = "kind" in one ? undefined : versionSaid(asks[`version.${one.pid}`]?.out);
     return release === undefined || !/^(2|3\.[0-3])\./.test(release) ? undefined : {
-      what: `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,
-      now:
+      evidence:
+        `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,
+      unblock:
         "upgrade to etcd 3.4 or later first. If the cluster is down, follow etcd's own guide to disaster recovery",
     };
   },
@@ -51,8 +52,8 @@ function read(
   found: readonly FoundHost[],
   wishes: Wishes,
   yaml: (text: string) => unknown = () => undefined,
-): Adopted {
-  const stops: Remark[] = [];
+): Discovered {
+  const stops: SetupProblem[] = [];
   const hosts = found.map((h): Placed => {
     const etcd = h.asks === undefined ? undefined : findEtcd(h.name, h.asks, wishes, yaml);
     if (etcd !== undefined && "kind" in etcd) stops.push(etcd);
@@ -64,7 +65,7 @@ function read(
   const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
   const first = running[0]?.etcd;
   if (first === undefined || stops.length > 0) {
-    return { addresses, options: [], remarks: stops, ...peersOf(hosts) };
+    return { addresses, options: [], problems: stops, ...peersOf(hosts) };
   }
 
   const same = sameOf(hosts, wishes);
@@ -82,44 +83,56 @@ function read(
   const exceptions = tls.ways.map((way) =>
     Object.fromEntries(hosts.map(({ name }) => [name, { ...nodeOptions[name], ...way.nodeOptions[name] }]))
   );
-  const remarks = [
-    ...same.remarks,
+  const problems = [
+    ...same.problems,
     ...withoutUnit(running, wishes),
-    ...tls.remarks,
-    ...extra.remarks,
+    ...tls.problems,
+    ...extra.problems,
     ...notesOf(running),
     ...wishes.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running, wishes) : [],
     ...differs,
   ];
-  return { addresses, options, nodeOptions: exceptions, remarks, ...peersOf(hosts) };
+  const standalone = hosts.filter(isStandalone).map(({ name }) => name);
+  return { addresses, options, nodeOptions: exceptions, problems, standalone, ...peersOf(hosts) };
 }
 
-const noEtcdctl = (host: string): Remark => ({
+/** The member runs, and both advertises and accepts peer connections only on a loopback address. */
+function isStandalone({ etcd, peer }: Placed): boolean {
+  if (etcd === undefined || etcd.isSilent || peer === undefined || !isNowhere(peer.host)) return false;
+  const listening = etcd.settings.ETCD_LISTEN_PEER_URLS?.split(",") ?? [];
+  return listening.every((url) => /^(localhost$|127\.|::1$)/.test(best([url])?.host ?? ""));
+}
+
+const noEtcdctl = (host: string): SetupProblem => ({
   kind: "stop",
-  what: `${host}: there is no etcdctl on the PATH or beside etcd`,
-  now: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
+  host,
+  evidence: "there is no etcdctl on the PATH or beside etcd",
+  unblock: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
 });
 
 /** Quorate finds such a process by its data directory, but could neither start it nor keep it stopped. */
-function withoutUnit(hosts: readonly Running[], wishes: Wishes): readonly Remark[] {
+function withoutUnit(hosts: readonly Running[], wishes: Wishes): readonly SetupProblem[] {
   const names = hosts.filter(({ etcd }) => !etcd.hasUnit).map(({ name }) => name);
   return names.length === 0 ? [] : [{
     kind: "readOnly",
-    what: `no systemd unit runs etcd on ${names.join(", ")}`,
-    now: `to let Quorate make changes, write a unit, and restart etcd under it ${oneAtATimeByHand(wishes)}`,
+    evidence: `no systemd unit runs etcd on ${names.join(", ")}`,
+    unblock: `to let Quorate make changes, write a unit, and restart etcd under it ${
+      oneAtATimeByHand(wishes)
+    }`,
   }];
 }
 
 /** The readiness checks judge only the installed version, and this obstacle may come with an upgrade. */
-function withoutGateway(hosts: readonly Running[], wishes: Wishes): readonly Remark[] {
+function withoutGateway(hosts: readonly Running[], wishes: Wishes): readonly SetupProblem[] {
   const names = hosts.filter(({ etcd: { settings } }) =>
     !isOn(settings.ETCD_ENABLE_GRPC_GATEWAY ?? "true") && !isOn(settings.ETCD_CLIENT_CERT_AUTH)
   ).map(({ name }) => name);
   return names.length === 0 ? [] : [{
     kind: "note",
-    what: `${names.join(", ")}: on etcd 3.6 or later, Quorate could not repair a wiped or damaged member. ` +
+    evidence:
+      `${names.join(", ")}: on etcd 3.6 or later, Quorate could not repair a wiped or damaged member. ` +
       "With password authentication, a learner reports its status only over HTTP",
-    now: `remove enable-grpc-gateway from etcd's settings, and restart etcd, ${oneAtATimeByHand(wishes)}`,
+    unblock: `remove enable-grpc-gateway from etcd's settings, and restart etcd, ${oneAtATimeByHand(wishes)}`,
   }];
 }
 
@@ -159,7 +172,7 @@ function clientUrlOf(advertised: readonly string[], listening: readonly string[]
 }
 
 /** The hosts of the initial cluster. A member without a quorum lists no members, so only its settings say whom else to ask. */
-function peersOf(hosts: readonly Placed[]): Pick<Adopted, "peers"> {
+function peersOf(hosts: readonly Placed[]): Pick<Discovered, "peers"> {
   const listed = hosts.flatMap((h) => h.etcd?.settings.ETCD_INITIAL_CLUSTER?.split(",") ?? []);
   const byName = Map.groupBy(listed, (entry) => entry.slice(0, entry.indexOf("=")));
   const urls = [...byName].map(([name, entries]) => best(entries.map((one) => one.slice(name.length + 1))));
@@ -185,30 +198,35 @@ const isHost = /^[A-Za-z0-9_:]/;
 
 /** The schemes of the members, and what keeps one config from describing them. */
 function sameOf(hosts: readonly Placed[], wishes: Wishes) {
-  const remarks: Remark[] = [];
-  const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
+  const problems: SetupProblem[] = [];
+  const stopOn = (host: string, evidence: string, unblock: string) =>
+    problems.push({ kind: "stop", host, evidence, unblock });
+  const stop = (evidence: string, unblock: string) => problems.push({ kind: "stop", evidence, unblock });
   for (const h of hosts) {
     if (h.etcd !== undefined && h.etcd.dataDir === undefined && wishes.dataDir === undefined) {
-      stop(`${h.name}: its data directory is unknown`, "name it: --option dataDir=/PATH");
+      stopOn(h.name, "its data directory is unknown", "name it: --option dataDir=/PATH");
     }
     if (h.etcd === undefined && h.member === undefined) continue;
     if (h.etcd !== undefined && h.client === undefined) {
-      stop(
-        `${h.name}: etcd has no http or https client URL with a host and a port`,
+      stopOn(
+        h.name,
+        "etcd has no http or https client URL with a host and a port",
         `add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), and restart etcd ${
           oneAtATimeByHand(wishes)
         }`,
       );
     }
     if (h.peer === undefined) {
-      stop(
-        `${h.name}: its peer URL could not be read`,
+      stopOn(
+        h.name,
+        "its peer URL could not be read",
         `see \`${etcdctlIn(wishes)} member list\`; an http or https URL with a port is needed`,
       );
     } else if (isNowhere(h.peer.host) && h.member !== undefined) {
       const url = `${h.peer.scheme}://ADDRESS:${h.peer.port}`;
-      stop(
-        `${h.name}: its peer URL names ${h.peer.host}, so no other host could ever join`,
+      stopOn(
+        h.name,
+        `its peer URL names ${h.peer.host}, so no other host could ever join`,
         `keep the data. Set ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address, and restart etcd. ` +
           `Then run \`${
             etcdctlIn(wishes)
@@ -217,19 +235,19 @@ function sameOf(hosts: readonly Placed[], wishes: Wishes) {
           oneAtATimeByHand(wishes),
       );
     }
-    remarks.push(...unsupportedLog(h, wishes));
+    problems.push(...unsupportedLog(h, wishes));
   }
-  const scheme = (of: (h: Placed) => Scheme | undefined, what: string): Scheme =>
+  const scheme = (of: (h: Placed) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,
       of,
-      (found) => stop(`${what}: ${found}`, `finish the change to TLS first, ${oneAtATimeByHand(wishes)}`),
+      (found) => stop(`${evidence}: ${found}`, `finish the change to TLS first, ${oneAtATimeByHand(wishes)}`),
     ) ?? "http";
   const schemes = {
     peers: scheme((h) => h.peer?.scheme, "some peers use https, others http"),
     clients: scheme((h) => h.client?.scheme, "some members serve clients over https, others over http"),
   };
-  return { remarks, schemes };
+  return { problems, schemes };
 }
 
 /** More settings that members share, so that nodes that join get them, too. */
@@ -243,30 +261,32 @@ function extraOf(hosts: readonly Running[]) {
   const secret = keys.filter((k) => k !== "ETCD_AUTH_TOKEN" && all.some((s) => mayBeSecret(k, s[k] ?? "")));
   const open = keys.filter((k) => !secret.includes(k));
   const shared = open.filter((k) => all.every((s) => s[k] && s[k] === all[0]?.[k]));
-  const leftOut = (names: readonly string[], why: string): readonly Remark[] =>
+  const leftOut = (names: readonly string[], why: string): readonly SetupProblem[] =>
     names.length === 0 ? [] : [{
       kind: "note",
-      what: `these settings are not in this config, because they ${why}: ${names.join(", ")}`,
-      now: "nothing is required. If new members need one of these settings, put it under options.env",
+      evidence: `these settings are not in this config, because they ${why}: ${names.join(", ")}`,
+      actionable: false,
+      unblock: "if new members need one of these settings, put it under options.env",
     }];
-  const remarks = [
+  const problems = [
     ...leftOut(open.filter((k) => !shared.includes(k)), "differ between members"),
     ...leftOut(secret, "may be secret"),
   ];
-  return { env: Object.fromEntries(shared.map((k) => [k, all[0]?.[k] ?? ""])), remarks };
+  return { env: Object.fromEntries(shared.map((k) => [k, all[0]?.[k] ?? ""])), problems };
 }
 const NOT_KEPT = /^ETCD_(CONFIG_FILE|TRUSTED_CA_FILE|UNSUPPORTED_ARCH|PROXY.*|VERSION|(PEER_)?AUTO_TLS)$/;
 
 // ---- what a person should know ---------------------------------------------------------------------------------------
 
-function notesOf(hosts: readonly Running[]): readonly Remark[] {
+function notesOf(hosts: readonly Running[]): readonly SetupProblem[] {
   const names = hosts.filter((h) => startsEmpty(h.etcd.next)).map((h) => h.name).join(", ");
   return names === "" ? [] : [{
     kind: "note",
-    what:
+    evidence:
       `if a disk is lost on ${names}, etcd could start there on the empty disk, and vote without its data`,
-    now:
-      "nothing is required: the first apply prevents that without a restart, with a drop-in that lets the unit start only while the " +
+    actionable: false,
+    unblock:
+      "the first apply prevents that without a restart, with a drop-in that lets the unit start only while the " +
       "data exists. With policy.readOnly, Quorate does not write that drop-in",
   }];
 }
@@ -292,7 +312,10 @@ const optionsOf = (
 });
 
 /** What Quorate would change on members with these options: such members are left as they are. */
-function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOptions): readonly Remark[] {
+function driftOf(
+  hosts: readonly Placed[],
+  optionsOn: (host: Placed) => EtcdOptions,
+): readonly SetupProblem[] {
   const differing = hosts.flatMap((host) => {
     const { name, etcd, peer, member } = host, options = optionsOn(host);
     if (etcd === undefined || peer === undefined) return [];
@@ -301,18 +324,18 @@ function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOpti
       peerUrls: member?.peerUrls ?? [peerUrl(node, options)],
     });
     const urls = drift.peerUrl === undefined ? [] : ["the peer URLs in the member list"];
-    return [...Object.keys(drift.settings), ...urls].map((what) => ({ what, name }));
+    return [...Object.keys(drift.settings), ...urls].map((setting) => ({ setting, name }));
   });
   if (differing.length === 0) return [];
-  const by = [...Map.groupBy(differing, (d) => d.what)].map(([what, all]) =>
-    `${what} on ${all.map((d) => d.name).join(", ")}`
+  const by = [...Map.groupBy(differing, (d) => d.setting)].map(([setting, all]) =>
+    `${setting} on ${all.map((d) => d.name).join(", ")}`
   );
   return [{
     kind: "note",
-    what:
+    evidence:
       "some settings of the members differ from this config, so Quorate leaves those settings unchanged (configureMembers: " +
       `false): ${by.join("; ")}`,
-    now:
-      "nothing is required. If Quorate should change them, set configureMembers: true, and look at `quorate plan` first",
+    actionable: false,
+    unblock: "if Quorate should change them, set configureMembers: true, and look at `quorate plan` first",
   }];
 }

@@ -4,7 +4,16 @@
  *
  * @module
  */
-import { type Asks, isPath, linesOf, outputOf, type Remark, runningOn, stopOn, type Wishes } from "quorate";
+import {
+  type Asks,
+  findProcess,
+  isPath,
+  linesOf,
+  obstacleOn,
+  outputOf,
+  type SetupProblem,
+  type Wishes,
+} from "quorate";
 import { settingsIn } from "../settings/config_file.ts";
 import { type EtcdSettings, flagOf, keyOf } from "../settings/sources.ts";
 import { etcdOptions } from "../options_spec.ts";
@@ -47,10 +56,10 @@ export function findEtcd(
   asks: Asks,
   wishes: Wishes,
   yaml: (text: string) => unknown,
-): Found | Remark {
-  const stop = stopOn(host);
+): Found | SetupProblem {
+  const stop = obstacleOn(host);
   const sought = { called: "etcd", isUnit: (unit: string) => isUnit.test(unit), acceptsNoUnit: true };
-  const one = runningOn(host, asks, sought, wishes);
+  const one = findProcess(host, asks, sought, wishes);
   if ("kind" in one) return one;
   const { pid, unit } = one;
   const of = (name: string) => outputOf(asks[`${name}.${pid}`]);

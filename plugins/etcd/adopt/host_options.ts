@@ -7,7 +7,7 @@ import {
   commonOptions,
   type FoundHost,
   isPath,
-  type Remark,
+  type SetupProblem,
   type Wishes,
   type WrittenOptions,
 } from "quorate";
@@ -55,13 +55,13 @@ const isSeparate = (log: string, { etcd }: Placed): boolean =>
   isPath(log) && !`${log}/`.startsWith(`${etcd?.dataDir}/`) && !`${etcd?.dataDir}/`.startsWith(`${log}/`);
 
 /** Quorate renames the data and the log one after the other, so neither may contain the other. */
-export function unsupportedLog(host: Placed, wishes: Wishes): readonly Remark[] {
+export function unsupportedLog(host: Placed, wishes: Wishes): readonly SetupProblem[] {
   const log = logOf(host);
   return log === undefined || isSeparate(log, host) ? [] : [{
     kind: "readOnly",
-    what:
+    evidence:
       `the write-ahead log directory of ${host.name} (${log}) is a relative path, or overlaps the data directory`,
-    now:
+    unblock:
       `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd. Do this ${
         oneAtATimeByHand(wishes)
       }`,

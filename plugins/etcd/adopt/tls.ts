@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { commonOptions, isPath, type Remark, type Wishes, type WrittenOptions } from "quorate";
+import { commonOptions, isPath, type SetupProblem, type Wishes, type WrittenOptions } from "quorate";
 import { oneAtATimeByHand } from "../restart_advice.ts";
 import { isOn } from "../settings/sources.ts";
 import type { Running } from "./discovery.ts";
@@ -19,7 +19,7 @@ export interface Tls {
   readonly env: Readonly<Record<string, string>>;
   /** `tls` and `ctlEnv` of the options; which credentials etcdctl may show can only be tried. */
   readonly ways: readonly ReturnType<typeof commonOptions>[];
-  readonly remarks: readonly Remark[];
+  readonly problems: readonly SetupProblem[];
 }
 
 const FILES = {
@@ -60,7 +60,7 @@ export function tlsOf(
       autoTls,
       env: {},
       ways: ordered([{}, ...withEnv]).map((way) => ({ options: { ...auto, ...way }, nodeOptions: {} })),
-      remarks: [],
+      problems: [],
     };
   }
   const settings = running.map((h) => h.etcd.settings);
@@ -121,12 +121,12 @@ export function tlsOf(
     ways: optionsAt(0).peerCa === undefined
       ? ordered([way({}), ...asPeer, ...withEnv.map((one) => way(one))])
       : [...ordered([way({}), ...withEnv.map((one) => way(one))]), ...asPeer],
-    remarks: [],
+    problems: [],
   };
 }
 
-function stop(what: string, now: string): Tls {
-  return { on: () => undefined, env: {}, ways: [], remarks: [{ kind: "stop", what, now }] };
+function stop(evidence: string, unblock: string): Tls {
+  return { on: () => undefined, env: {}, ways: [], problems: [{ kind: "stop", evidence, unblock }] };
 }
 
 const same = (values: readonly (string | undefined)[]): string | undefined =>

@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { type Adopt, alsoInContainers, type Binding, type Described, inContainer, inImage } from "quorate";
+import {
+  type Binding,
+  type Described,
+  discoverInContainers,
+  type Discovery,
+  inContainer,
+  inImage,
+} from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import obstacles from "./obstacles.sh" with { type: "text" };
 import overrides from "./overrides.sh" with { type: "text" };
@@ -27,8 +34,8 @@ export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (to) => 
 };
 
 /** Extends the plugin's adoption to containers. */
-export const adoptContainers = (plain: Adopt): Adopt =>
-  alsoInContainers(plain, {
+export const adoptContainers = (plain: Discovery): Discovery =>
+  discoverInContainers(plain, {
     called: "etcd",
     probe: `${obstacles}\n${probe}`,
     // Without --env-file, a file of the usual name may hold variables of the unit's command, which Quorate must not change.

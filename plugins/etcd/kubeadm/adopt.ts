@@ -5,16 +5,18 @@
  */
 import {
   type Adopt,
-  type Adopted,
+  adoptWith,
   type Asks,
   commonOptions,
+  type Discovered,
+  type Discovery,
   type FoundHost,
   isPath,
+  obstacleOn,
   outputOf,
   processesOf,
-  type Remark,
   sameOn,
-  stopOn,
+  type SetupProblem,
   type WrittenOptions,
 } from "quorate";
 import { hostIn } from "../options.ts";
@@ -30,14 +32,15 @@ function manifestOn({ asks = {} }: FoundHost): Manifest | undefined {
 }
 
 /** Uses `usual`, unless a host has kubeadm's manifest. */
-export const orKubeadm = (usual: Adopt): Adopt => ({
-  ...usual,
-  probe: `${usual.probe}\nask pod-manifest 0 cat ${MANIFEST}\n`,
-  read: (found, ...rest) =>
-    found.some((h) => manifestOn(h) !== undefined) ? read(found) : usual.read(found, ...rest),
-});
+export const orKubeadm = (usual: Discovery): Adopt =>
+  adoptWith({
+    ...usual,
+    probe: `${usual.probe}\nask pod-manifest 0 cat ${MANIFEST}\n`,
+    read: (found, ...rest) =>
+      found.some((h) => manifestOn(h) !== undefined) ? read(found) : usual.read(found, ...rest),
+  });
 
-function read(found: readonly FoundHost[]): Adopted {
+function read(found: readonly FoundHost[]): Discovered {
   const hosts = found.map((h) => ({ ...h, manifest: manifestOn(h) }));
   const addresses = hosts.map((h) =>
     hostIn(h.member?.peerUrls[0] ?? firstUrl(h.manifest, "--initial-advertise-peer-urls") ?? "")
@@ -47,10 +50,10 @@ function read(found: readonly FoundHost[]): Adopted {
   const dataDir = sameOn(hosts, (h) => h.manifest?.flags["--data-dir"], (values) =>
     stops.push({
       kind: "stop",
-      what: `--data-dir differs between the manifests: ${values}`,
-      now: "use the same value on all nodes",
+      evidence: `--data-dir differs between the manifests: ${values}`,
+      unblock: "use the same value on all nodes",
     }));
-  if (stops.length > 0) return { addresses, options: [], remarks: stops };
+  if (stops.length > 0) return { addresses, options: [], problems: stops };
   const ways = [false, true].map((asPeer) =>
     commonOptions(
       hosts.flatMap(({ name, manifest }) =>
@@ -68,13 +71,13 @@ function read(found: readonly FoundHost[]): Adopted {
       ...Object.fromEntries(Object.entries(options).filter((one) => !isDefault(one))),
     })),
     nodeOptions: ways.map(({ nodeOptions }) => nodeOptions),
-    remarks: obstacles.length > 0 || unsealed.length === 0 ? obstacles : [{
+    problems: obstacles.length > 0 || unsealed.length === 0 ? obstacles : [{
       kind: "note",
-      what: `if a disk is lost on ${
+      evidence: `if a disk is lost on ${
         unsealed.join(", ")
       }, the kubelet starts etcd there without its data, or as a second, empty cluster`,
-      now:
-        "nothing is required with three or more members: the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
+      unblock:
+        "with three or more members, the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
         "To leave the manifests unchanged, set configureMembers: false",
     }],
   };
@@ -110,8 +113,8 @@ const firstUrl = (manifest: Manifest | undefined, flag: string): string | undefi
 /** A member whose host has no manifest is no obstacle: `kubeadm reset` may have failed to remove it. */
 function obstaclesOn(
   { name, asks = {}, manifest }: FoundHost & { readonly manifest: Manifest | undefined },
-): readonly Remark[] {
-  const stop = stopOn(name);
+): readonly SetupProblem[] {
+  const stop = obstacleOn(name);
   if (hasUnit(asks)) {
     return [
       stop(
@@ -128,11 +131,11 @@ function obstaclesOn(
   const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
     (unseen && `its ${unseen} does not name a file that is mounted from the same path on the host`);
   if (flaw === undefined) return [];
-  const remark = stop(
+  const problem = stop(
     `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
     "correct the manifest. That restarts etcd, so edit one node at a time, and only while all other members are healthy",
   );
   // Quorate can still ask the member if it finds the process and the certificates.
   const isReadable = unseen === undefined && isPath(flags["--data-dir"]) && !("--config-file" in flags);
-  return [isReadable ? { ...remark, kind: "readOnly" } : remark];
+  return [isReadable ? { ...problem, kind: "readOnly" } : problem];
 }

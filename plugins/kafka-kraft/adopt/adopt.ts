@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import type { Adopt, Adopted, Asks, FoundHost, Remark, Wishes } from "quorate";
+import type { Adopt, Asks, Discovered, FoundHost, SetupProblem, Wishes } from "quorate";
 import { listIn, metadataDirIn } from "../broker/broker.ts";
 import checkShell from "../check/check.sh" with { type: "text" };
 import { settingsIn } from "../check/settings.ts";
@@ -15,22 +15,22 @@ import installationShell from "./installation.sh" with { type: "text" };
 import probeShell from "./probe.sh" with { type: "text" };
 import { emptyStart, formatIn } from "./start.ts";
 
-export const adoptControllers: Adopt = {
+export const adoptControllers: Adopt = q.adoptWith({
   probe: [checkShell, installationShell, probeShell].join("\n"),
   runs: (asks) => q.processesOf(asks).length > 0,
   unsupportedRelease(asks, wishes) {
-    const one = q.runningOn("", asks, { ...sought, acceptsNoUnit: true }, wishes);
+    const one = q.findProcess("", asks, { ...sought, acceptsNoUnit: true }, wishes);
     const jar = "kind" in one ? undefined : q.outputOf(asks[`jar.${one.pid}`]);
     // Confluent Platform 7.8 is Kafka 3.8.
     const old = /kafka-clients-(3\.[0-8]\.\d+|7\.[0-8]\.\d+(?=-c))/.exec(jar ?? "")?.[1];
     return old === undefined ? undefined : {
-      what: `release ${old} cannot answer Quorate's requests`,
-      now: "upgrade to Kafka 3.9 or Confluent Platform 7.9 first",
+      evidence: `release ${old} cannot answer Quorate's requests`,
+      unblock: "upgrade to Kafka 3.9 or Confluent Platform 7.9 first",
     };
   },
   unread: "fix the reported error. Quorate asks each controller on its controller listener",
   read,
-};
+});
 
 const OPTIONS = ["unit", "config", "dataDir", "home", "user", "listener", "port"] as const;
 const sought = {
@@ -44,7 +44,7 @@ const hostIn = (url: string | undefined): string | undefined =>
 
 /** What runs on a host, or why no config describes it. */
 function controllerOn(name: string, all: Asks, wishes: Wishes) {
-  const running = q.runningOn(name, all, sought, wishes), stop = q.stopOn(name);
+  const running = q.findProcess(name, all, sought, wishes), stop = q.obstacleOn(name);
   if ("kind" in running) return running;
   const asks: Asks = Object.fromEntries(
     Object.entries(all).map(([key, asked]) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
@@ -88,7 +88,12 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
   }
   const user = line("user")?.match(spec.user.pattern)?.[0];
   const { does, why } = emptyStart(formatIn(asks), voters.length > 0);
-  const note = (what: string, now: string): Remark => ({ kind: "note", what: `${name}: ${what}`, now });
+  const note = (evidence: string, unblock: string): SetupProblem => ({
+    kind: "note",
+    host: name,
+    evidence,
+    unblock,
+  });
   return {
     options: { unit: running.unit, config, dataDir, home, user, listener, port },
     id,
@@ -109,15 +114,15 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
 const FORMAT_FIX =
   "the first `quorate apply` installs a start guard. Delete that command too, because a reinstalled host has no guard";
 
-const noBackups = (home: string): Remark => ({
+const noBackups = (home: string): SetupProblem => ({
   kind: "note",
-  what: "Quorate takes no backups of Kafka's metadata, because Kafka has no supported way to restore one",
-  now:
+  evidence: "Quorate takes no backups of Kafka's metadata, because Kafka has no supported way to restore one",
+  unblock:
     `keep what you need to create it again: the output of \`kafka-topics --describe\`, \`kafka-configs --describe\` and \`kafka-acls --list\`. These tools are in ${home}/bin`,
 });
 
-function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
-  const stops: Remark[] = [];
+function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
+  const stops: SetupProblem[] = [];
   const hosts = found.map(({ name, asks, member }) => {
     const seen = asks && controllerOn(name, asks, wishes);
     if (seen !== undefined && "kind" in seen) stops.push(seen);
@@ -129,8 +134,8 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     const differs = (values: string) =>
       stops.push({
         kind: "stop",
-        what: `the hosts differ in \`${key}\`: ${values}`,
-        now: `give all hosts the same value${
+        evidence: `the hosts differ in \`${key}\`: ${values}`,
+        unblock: `give all hosts the same value${
           key === "config" || key === "home" ? `, or a link at one path, and pass --option ${key}=PATH` : ""
         }`,
       });
@@ -143,7 +148,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
   return {
     addresses: hosts.map((h) => h.address),
     options: isKnown ? [{ ...Object.fromEntries(options), ids: Object.fromEntries(ids) }] : [],
-    remarks: isKnown ? [...hosts.flatMap((h) => h.notes ?? []), noBackups(home)] : stops,
+    problems: isKnown ? [...hosts.flatMap((h) => h.notes ?? []), noBackups(home)] : stops,
     peers: [...new Set(hosts.flatMap((h) => h.peers ?? []))],
   };
 }

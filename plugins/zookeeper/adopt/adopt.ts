@@ -5,14 +5,15 @@
  */
 import {
   type Adopt,
-  type Adopted,
+  adoptWith,
   commonOptions,
+  type Discovered,
   type FoundHost,
   isNowhere,
   mayBeSecret,
   type RecordedMember,
-  type Remark,
   sameOn,
+  type SetupProblem,
   type Wishes,
   type WrittenOptions,
 } from "quorate";
@@ -43,9 +44,9 @@ import { sessionsAreLocal } from "../check/read.ts";
 import { loginShell } from "../check/sasl_login.ts";
 import { OWN_FLAGS } from "../settings/first_start.ts";
 import { zookeeperOptions } from "../options_spec.ts";
-import { limitsOf } from "./unsupported.ts";
+import { isEnsemble, limitsOf } from "./unsupported.ts";
 
-export const adoptZooKeeper: Adopt = {
+export const adoptZooKeeper: Adopt = adoptWith({
   probe: `${checkShell}\n${loginShell}\n${classPath}\n${stopped}\n${text}`,
   unsupportedRelease,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
@@ -53,11 +54,12 @@ export const adoptZooKeeper: Adopt = {
     "fix the reported error. Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config",
   // Quorate changes nothing until the ensemble has a name, and for that all voters must serve (ensemble_name.ts).
   rejoin:
-    "To let such a server join, give it a data directory with only `myid` and an empty version-2, and an empty dataLogDir if it has one. " +
+    "If the list of the others lacks such a server, run init without its host, and then add it to `members:`. " +
+    "Otherwise give it a data directory with only `myid` and an empty version-2, and an empty dataLogDir if it has one. " +
     "Write the list of the others and db.autocreate=false into its zoo.cfg, and start it while the others serve. Then run init again",
   keepingSettings: { configureMembers: "false" },
   read,
-};
+});
 
 /** A host with what runs there, and where the record (or else its own files) says that it is. */
 interface Placed extends Pick<FoundHost, "name" | "member"> {
@@ -72,7 +74,7 @@ interface Peer {
   readonly electionPort: number;
 }
 
-function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
+function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const read = found.map((h) => h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes));
   // A wiped disk has lost its myid too.
   const servers = read.map((zk, i) =>
@@ -103,7 +105,12 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...limits.filter(({ kind }) => kind === "stop"),
   ];
   const [first] = running;
-  if (first === undefined || stops.length > 0) return { addresses, peers, options: [], remarks: stops };
+  const standalone = isEnsemble(running)
+    ? []
+    : hosts.filter(({ zk }) => zk !== undefined).map(({ name }) => name);
+  if (first === undefined || stops.length > 0) {
+    return { addresses, peers, standalone, options: [], problems: stops };
+  }
 
   const same = sameOf(hosts, first, voters, wishes);
   const own = commonOptions(hosts.map((h) => ({ name: h.name, options: ownOptions(h) })));
@@ -123,8 +130,8 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...(name === undefined ? {} : { ensemble: name, ...unnamedData(hosts) }),
     ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
   };
-  const remarks = [...limits, ...same.remarks, ...extra.remarks, ...notesOf(hosts, name, voters, wishes)];
-  return { addresses, peers, options: [told], nodeOptions: [own.nodeOptions], remarks };
+  const problems = [...limits, ...same.problems, ...extra.problems, ...notesOf(hosts, name, voters, wishes)];
+  return { addresses, peers, options: [told], nodeOptions: [own.nodeOptions], problems };
 }
 
 /** The options that may differ between hosts. */
@@ -158,22 +165,19 @@ function votersOf(hosts: readonly Placed[], lists: readonly List[]): Voters {
 const listedAt = (id: string, lists: readonly List[]): string | undefined =>
   lists.flatMap((list) => list.get(id) ?? [])[0];
 
-/** The limits of all servers; one remark for those that have the same. */
-function limitsOn(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly Remark[] {
+/** The limits of all servers. Servers that need the same change get one order of restarts. */
+function limitsOn(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly SetupProblem[] {
   const all = hosts.flatMap(({ zk }) => zk ?? []);
   const limits = hosts.flatMap(({ name, zk }) =>
-    zk === undefined ? [] : limitsOf(zk, wishes, all).map((limit) => ({ ...limit, name }))
+    zk === undefined ? [] : limitsOf(zk, wishes, all).map((limit) => ({ ...limit, host: name }))
   );
-  return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => {
-    const sharing = (key: "what" | "now") => limits.filter((l) => l[key] === one[key]).map((l) => l.name);
+  return limits.map(({ restarts, ...problem }) => {
+    const sharing = limits.filter(({ unblock }) => unblock === problem.unblock).map(({ host }) => host);
     // A stopped server has no turn to wait for.
-    const restarts = one.restarts &&
-      hosts.some(({ name, zk }) => sharing("now").includes(name) && !zk?.isStopped);
-    return {
-      kind: one.readOnly ? "readOnly" : "stop",
-      what: `${sharing("what").join(", ")}: ${one.what}`,
-      now: restarts ? withRestarts(one.now, voters, sharing("now")) : one.now,
-    };
+    const isRunning = hosts.some(({ name, zk }) => sharing.includes(name) && !zk?.isStopped);
+    return restarts && isRunning
+      ? { ...problem, unblock: withRestarts(problem.unblock, voters, sharing) }
+      : problem;
   });
 }
 
@@ -226,43 +230,51 @@ const isPort = (text: string | undefined): boolean => Number(text) >= 1 && Numbe
 
 /** What must be the same on all hosts, because the options say it once; and what of it is not. */
 function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: Wishes) {
-  const remarks: Remark[] = [];
-  const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
-  const one = (of: (h: Placed) => string | undefined, what: string, now: string) =>
-    sameOn(hosts, of, (told) => stop(`${what}: ${told}`, now));
+  const problems: SetupProblem[] = [];
+  const stopOn = (host: string, evidence: string, unblock: string) =>
+    problems.push({ kind: "stop", host, evidence, unblock });
+  const stop = (evidence: string, unblock: string) => problems.push({ kind: "stop", evidence, unblock });
+  const one = (of: (h: Placed) => string | undefined, evidence: string, unblock: string) =>
+    sameOn(hosts, of, (told) => stop(`${evidence}: ${told}`, unblock));
   const onAllOrNone = (
     has: (zk: Found) => boolean,
-    what: string,
+    evidence: string,
     change = "set it on all of them or on none",
-  ) => one(({ zk }) => zk && String(has(zk)), what, withRestarts(change, voters));
+  ) => one(({ zk }) => zk && String(has(zk)), evidence, withRestarts(change, voters));
   for (const h of hosts.filter(({ zk, member }) => zk !== undefined || member !== undefined)) {
     if (h.peer === undefined) {
-      stop(
-        `${h.name}: this server's peer address cannot be read`,
+      stopOn(
+        h.name,
+        "this server's peer address cannot be read",
         "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
       );
     } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
-      stop(
-        `${h.name}: its own server.N line has the address ${h.peer.host}, which no other host can reach`,
+      stopOn(
+        h.name,
+        `its own server.N line has the address ${h.peer.host}, which no other host can reach`,
         withRestarts("write the IP address of the host in that line", voters, [h.name]),
       );
     }
     if (h.zk !== undefined && h.peer !== undefined && (h.clientPort ?? wishes.clientPort) === undefined) {
-      stop(`${h.name}: its client port is unknown`, "name it: --option clientPort=PORT");
+      stopOn(h.name, "its client port is unknown", "name it: --option clientPort=PORT");
     }
     if (h.zk !== undefined && h.zk.classPath === undefined && wishes.classPath === undefined) {
-      stop(`${h.name}: its Java class path is unknown`, "name it: --option classPath=/PATH/lib/*");
+      stopOn(h.name, "its Java class path is unknown", "name it: --option classPath=/PATH/lib/*");
     }
   }
   const link = (option: string, path = "/PATH") =>
     `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
     `that the host uses, then add --option ${option}=${path}`;
-  const readOnlyUnless = (of: (h: Placed) => string | number | undefined, what: string, change: string) =>
+  const readOnlyUnless = (of: (h: Placed) => string | number | undefined, evidence: string, change: string) =>
     sameOn(
       hosts,
       of,
       (told) =>
-        remarks.push({ kind: "readOnly", what: `${what}: ${told}`, now: withRestarts(change, voters) }),
+        problems.push({
+          kind: "readOnly",
+          evidence: `${evidence}: ${told}`,
+          unblock: withRestarts(change, voters),
+        }),
     );
   readOnlyUnless(
     ({ clientPort, peer }) => peer && clientPort && `${clientPort}/${peer.quorumPort}/${peer.electionPort}`,
@@ -291,7 +303,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   );
   onAllOrNone(keepsItsList, "reconfigEnabled differs");
   return {
-    remarks,
+    problems,
     clientSasl: one(
       (h) => wishes.clientSasl ?? (h.zk && (needsLogin(h.zk) ? h.zk.jaas?.path : "")),
       "the paths of the JAAS file for client logins differ",
@@ -319,19 +331,20 @@ function extraOf(running: readonly Found[], wishes: Wishes) {
       : undefined;
   const shared = keys.filter((key) => obstacle(key) === undefined);
   const settings = shared.map((k) => [k, all[0]?.[k] ?? ""] as const).filter(([k, v]) => SAMPLE[k] !== v);
-  const remarks: Remark[] = [];
-  const note = (what: string, now: string) => remarks.push({ kind: "note", what, now });
+  const problems: SetupProblem[] = [];
+  const note = (evidence: string, unblock: string) =>
+    problems.push({ kind: "note", evidence, unblock, actionable: false });
   if (settings.length > 0 && wishes.configureMembers !== "false") {
     note(
       "`settings` has what all servers share in zoo.cfg. Nodes that join get the same. If somebody changes one of these " +
         "in zoo.cfg, the next apply changes it back and restarts that server",
-      "nothing is required. Change settings in this config, not in zoo.cfg. To leave the settings of existing members unchanged, set configureMembers: false",
+      "change settings in this config, not in zoo.cfg. To leave the settings of existing members unchanged, set configureMembers: false",
     );
   }
   for (const [why, rest] of Map.groupBy(keys.filter((key) => !shared.includes(key)), obstacle)) {
     note(
       `these settings are not in this config, because they ${why}: ${rest.join(", ")}`,
-      "nothing is required. If new servers need one of these settings, write it into their zoo.cfg, or put it under options.settings",
+      "if new servers need one of these settings, write it into their zoo.cfg, or put it under options.settings",
     );
   }
   const secretFlags = new Set(
@@ -342,10 +355,10 @@ function extraOf(running: readonly Found[], wishes: Wishes) {
       `these flags of Java are not in this config, because they may be secret: ${
         [...secretFlags].join(", ")
       }`,
-      "nothing is required. If new servers need one of these flags, put it into their unit",
+      "if new servers need one of these flags, put it into their unit",
     );
   }
-  return { settings: Object.fromEntries(settings), remarks };
+  return { settings: Object.fromEntries(settings), problems };
 }
 /** What lies in files of each host's own. Where a node that joins needs TLS, it needs the same paths. */
 const ELSEWHERE = /^(ssl\.(?!quorum\.)|secureClientPort)/;

@@ -5,14 +5,14 @@
  * @module
  */
 import {
-  type Adopt,
   type Asks,
+  type Discovery,
+  findProcess,
   isPath,
   linesOf,
+  obstacleOn,
   outputOf,
-  type Remark,
-  runningOn,
-  stopOn,
+  type SetupProblem,
   type Wishes,
 } from "quorate";
 import { hostIn, isWildcard, plainHost } from "../address.ts";
@@ -126,21 +126,21 @@ const isFlag = /^-(?!.*\*{3})[A-Za-z0-9_./:=+,*-]+$/;
 const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
 /** ZooKeeper 3.4 has neither `/zookeeper/config` nor a way to keep an empty server from voting. */
-export const unsupportedRelease: NonNullable<Adopt["unsupportedRelease"]> = (asks, wishes) => {
-  const one = runningOn("", asks, { called: "ZooKeeper", isUnit: () => true, acceptsNoUnit: true }, wishes);
+export const unsupportedRelease: NonNullable<Discovery["unsupportedRelease"]> = (asks, wishes) => {
+  const one = findProcess("", asks, { called: "ZooKeeper", isUnit: () => true, acceptsNoUnit: true }, wishes);
   const release = "kind" in one
     ? undefined
     : /^3\.[0-4]\.\d+/.exec(outputOf(asks[`release.${one.pid}`]) ?? "");
   return !release ? undefined : {
-    what: `ZooKeeper ${release[0]} is not supported, because it does not report its list of servers`,
-    now: "upgrade to ZooKeeper 3.8 or 3.9 first",
+    evidence: `ZooKeeper ${release[0]} is not supported, because it does not report its list of servers`,
+    unblock: "upgrade to ZooKeeper 3.8 or 3.9 first",
   };
 };
 
 /** What runs on a host, or why it cannot be taken over. */
-export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found | Remark {
-  const stop = stopOn(host);
-  const one = runningOn(host, asks, { called: "ZooKeeper", isUnit: (unit) => isUnit.test(unit) }, wishes);
+export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found | SetupProblem {
+  const stop = obstacleOn(host);
+  const one = findProcess(host, asks, { called: "ZooKeeper", isUnit: (unit) => isUnit.test(unit) }, wishes);
   if ("kind" in one) return one;
   const { pid, unit } = one;
   const of = (name: string) => outputOf(asks[`${name}.${pid}`]);

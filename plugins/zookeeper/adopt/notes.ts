@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { CHANGING_MEMBERS, type Remark, type Wishes } from "quorate";
+import { CHANGING_MEMBERS, type SetupProblem, type Wishes } from "quorate";
 import { giveRights, withConf, WORDS } from "../manual_advice.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./discovery.ts";
@@ -11,20 +11,28 @@ import { isTrue } from "../check/member_list.ts";
 import { type Voters, withRestarts } from "../restart_advice.ts";
 import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
 
+const OPTIONAL = { actionable: false } as const;
+
 /** Limits of a config that keeps these servers, and what can be done about each. */
 export function notesOf(
   hosts: readonly { readonly name: string; readonly zk: Found | undefined }[],
   name: string | undefined,
   voters: Voters,
   wishes: Wishes,
-): readonly Remark[] {
-  const notes: Remark[] = [];
-  const note = (what: string, now: string) => notes.push({ kind: "note", what, now });
+): readonly SetupProblem[] {
+  const notes: SetupProblem[] = [];
+  const note = (evidence: string, unblock: string, more?: typeof OPTIONAL) =>
+    notes.push({ kind: "note", evidence, unblock, ...more });
   const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
   const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
   /** A note about the servers that `is` holds for, if there are any. */
-  const noteOn = (is: (zk: Found) => boolean, what: (names: string) => string, now: string) => {
-    if (those(is) !== "") note(what(those(is)), now);
+  const noteOn = (
+    is: (zk: Found) => boolean,
+    evidence: (names: string) => string,
+    unblock: string,
+    more?: typeof OPTIONAL,
+  ) => {
+    if (those(is) !== "") note(evidence(those(is)), unblock, more);
   };
   if (name !== undefined) {
     note(
@@ -40,7 +48,8 @@ export function notesOf(
     (names) =>
       `an init script starts ZooKeeper on ${names}. Quorate cannot test new settings there before a restart, and may not see why a ` +
       "start has failed",
-    "nothing is required. To lift these limits, replace the script with a systemd unit, as docs/zookeeper.md says",
+    "to lift these limits, replace the script with a systemd unit, as docs/zookeeper.md says",
+    OPTIONAL,
   );
   const wildcards = those(hasOwnWildcard);
   const static_ = those((zk) => !keepsItsList(zk));
@@ -49,10 +58,11 @@ export function notesOf(
       `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
         "changes the list in those files, and restarts the servers one at a time",
       wildcards === ""
-        ? "nothing is required. To change members without restarts, set reconfigEnabled=true " +
+        ? "to change members without restarts, set reconfigEnabled=true " +
           "on one server at a time. Then run init again"
-        : `nothing is required. Leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
+        : `leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
           "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
+      OPTIONAL,
     );
     noteOn(
       (zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""),
@@ -96,20 +106,23 @@ export function notesOf(
     `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
   );
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
-  if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
+  const lacksRights = wishes.auth === undefined && static_ === "" && !mayLogin;
+  if (lacksRights && running.some((h) => needsLogin(h.zk))) {
     note(
       "Quorate's ZooKeeper user is not allowed to add or remove members. The first apply does not need this permission",
       giveRights(voters),
     );
-  } else if (wishes.auth === undefined && static_ === "" && !mayLogin) {
-    const anybody = running.every((h) => h.zk.superUser === "anybody");
+  } else if (lacksRights && running.every((h) => h.zk.superUser === "anybody")) {
+    note(
+      "Quorate changes members only with a login. These servers accept any login, because they skip all ACL checks (skipACL)",
+      "before you change members, write `digest super:unused` into a file on every current and future member, and set options.auth to its path",
+    );
+  } else if (lacksRights) {
     const superUser = running.some((h) => h.zk.superUser === "digest");
-    const how = anybody
-      ? "everybody may (skipACL)"
-      : superUser
+    const how = superUser
       ? "a super user may change the members, but Quorate cannot read that user's password"
       : "no user may change the members, because no server has a super user (superDigest)";
-    const first = !anybody && !superUser
+    const first = !superUser
       ? `${withRestarts("give each server a superDigest in its unit", voters)}. Then `
       : "";
     note(
@@ -124,14 +137,16 @@ export function notesOf(
     (names) =>
       `db.autocreate=false is not set on ${names}. If such a server loses its disk and is then started outside its unit, the server ` +
       "could vote before it has the data",
-    "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
+    "to close this gap, set db.autocreate=false in zoo.cfg before the next restart",
+    OPTIONAL,
   );
   noteOn(
     (zk) => zk.list.some((line) => /^(group|weight)\./.test(line)),
     (names) =>
       `${names} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
       "change its members",
-    `nothing is required. If you need other members, change them by hand, then update \`members\` in this config. ${CHANGING_MEMBERS}`,
+    `if you need other members, change them by hand, then update \`members\` in this config. ${CHANGING_MEMBERS}`,
+    OPTIONAL,
   );
   noteOn(
     (zk) =>
@@ -147,7 +162,8 @@ export function notesOf(
     (names) =>
       `datadir.autocreate=false is not set on ${names}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
       "unmounted, the server votes although it lacks the writes in its transaction log",
-    "nothing is required. To close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
+    "to close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
+    OPTIONAL,
   );
   noteOn(
     (zk) => !(Number(zk.settings["autopurge.purgeInterval"]) > 0),
@@ -177,7 +193,7 @@ export function notesOf(
   if (observers.size > 0) {
     note(
       `Quorate does not manage observers, and leaves these observers unchanged: ${[...observers].join(", ")}`,
-      (running.every((h) => keepsItsList(h.zk)) ? "nothing is required, but do" : CARRY_LIST) +
+      (running.every((h) => keepsItsList(h.zk)) ? "do" : CARRY_LIST) +
         " not put their hosts under nodes: Quorate would mistake them for servers that are joining as voters",
     );
   }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, oneAtATime, type Wishes } from "quorate";
+import { isPath, oneAtATime, type SetupProblem, type Wishes } from "quorate";
 import {
   boundTo,
   type Found,
@@ -20,23 +20,34 @@ import { rejoinSafely, standaloneRisk } from "../check/standalone.ts";
 import { hostIn, plainHost } from "../address.ts";
 
 /** Why a server cannot be taken over as it is, and the change that helps. */
-interface Limit {
-  readonly what: string;
-  readonly now: string;
-  /** The change takes effect with a restart of the server, and `now` does not say so. */
+interface Limit extends SetupProblem {
+  /** The change takes effect with a restart of the server, and `unblock` does not say so. */
   readonly restarts: boolean;
-  /** Quorate can observe the server, and only changes are unsafe. */
-  readonly readOnly?: true;
 }
 
-const stop = (what: string, now: string): Limit => ({ what, now, restarts: true });
-const readOnly = (what: string, now: string): Limit => ({ what, now, restarts: true, readOnly: true });
-const noRestart = (what: string, now: string): Limit => ({ what, now, restarts: false });
+const stop = (evidence: string, unblock: string): Limit => ({
+  kind: "stop",
+  evidence,
+  unblock,
+  restarts: true,
+});
+const readOnly = (evidence: string, unblock: string): Limit => ({
+  ...stop(evidence, unblock),
+  kind: "readOnly",
+});
+const noRestart = (evidence: string, unblock: string): Limit => ({
+  ...stop(evidence, unblock),
+  restarts: false,
+});
+
+/** Whether any of these servers is configured as the member of an ensemble. */
+export const isEnsemble = (all: readonly Found[]): boolean =>
+  all.some(({ list, runsStandalone }) => list.length > (runsStandalone ? 1 : 0));
 
 /** The limits of one server. `all` are the servers that were found. */
 export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): readonly Limit[] {
   const { settings: s, list, myid, logOpen } = zk;
-  const inEnsemble = all.some((one) => one.list.length > (one.runsStandalone ? 1 : 0));
+  const inEnsemble = isEnsemble(all);
   // The other limits are read from the server's own line.
   const misplaced = inEnsemble ? outsideOfList(zk, all) : undefined;
   if (misplaced !== undefined) return [misplaced];
@@ -197,13 +208,16 @@ const hasPlainKey = ({ settings: s }: Found): boolean =>
 
 /** With a longer list the server would serve nothing until others run, and two empty ones could elect a leader without it. */
 const standalone = ({ settings, config, list }: Found): Limit => ({
-  what: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,
-  now:
+  kind: "stop",
+  evidence: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,
+  unblock:
     `make it an ensemble of one server; Quorate can then add others. Write 1 into ${
       trimmed(settings.dataDir ?? "DATADIR")
     }/myid. Add the lines server.1=ADDRESS:2888:3888 (with this host's address), standaloneEnabled=false and reconfigEnabled=true ` +
-    `to ${config}. List no other server, because servers without data could outvote this one. Let the server's user write to that ` +
-    'file and its folder, and make a super user (docs/zookeeper.md, "A super user"). Restart ZooKeeper once; clients wait a few ' +
+    `to ${config}${
+      settings.initLimit && settings.syncLimit ? "" : ", with initLimit=10 and syncLimit=5"
+    }. List no other server, because servers without data could outvote this one. Let the server's user write to that ` +
+    'file and its folder, and make a super user, also in the units of future members (docs/zookeeper.md, "A super user"). Restart ZooKeeper once; clients wait a few ' +
     "seconds. Then run init again with --option auth=/etc/zookeeper/super",
   restarts: false,
 });

@@ -51,13 +51,15 @@ export default command("init", init, {
   },
   positional: oneArgument({
     parse: String,
-    default: "quorate.yaml",
+    optional: true,
     placeholder: "FILE",
-    brief: "The file to write; use - for standard output [default: quorate.yaml]",
+    brief:
+      "The file to write; use - for standard output [default: $QUORATE_CONFIG if no such file exists, else quorate.yaml]",
   }),
 });
 
-async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
+async function init(cli: Cli, flags: InitFlags, named?: string): Promise<number> {
+  const file = named ?? await defaultFile(cli, flags);
   const { service = builtIn[0].plugin.name } = flags;
   const plugin = plugins.find((p) => p.name === service);
   if (plugin === undefined) {
@@ -83,7 +85,17 @@ async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
   return EXIT.ok;
 }
 
-/** The flag that names this file; none for the one that a command finds by itself. */
+/** The file that the next command will read, unless that is already the config of other services. */
+export async function defaultFile(cli: Cli, flags: GlobalFlags): Promise<string> {
+  const wanted = flags.config ?? cli.env.QUORATE_CONFIG;
+  return wanted && !await exists(cli, wanted) ? wanted : "quorate.yaml";
+}
+
+/** If the path cannot be checked, the attempt to write it reports why. */
+export const exists = ({ cwd }: Cli, file: string): Promise<boolean> =>
+  Deno.lstat(isAbsolute(file) ? file : join(cwd, file)).then(() => true, () => false);
+
+/** The flag that names this file; none for the one that a command finds without it. */
 export function configFlag({ env, cwd }: Cli, file: string): string {
   const at = (path: string): string => isAbsolute(path) ? path : join(cwd, path);
   const found = candidates({ env }).map(({ path }) => at(path)).find(isThere);
@@ -104,7 +116,7 @@ export async function writeNew(cli: Cli, file: string, text: string, mode = 0o66
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
-    // createNew: between a look and a write somebody else could have written it.
+    // createNew: another process may have created the file since it was checked.
     using written = await Deno.open(path, { write: true, createNew: true, mode });
     await writeAll(written, new TextEncoder().encode(text));
     await written.sync();

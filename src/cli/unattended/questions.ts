@@ -10,7 +10,7 @@ import { checkSpares } from "../../features/adopt/spare_host.ts";
 import { openDestination } from "../../features/backup/copy_target.ts";
 import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import type { Chosen } from "../../config/config.ts";
-import type { Remark } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { isFolder } from "../../features/schedule/machine.ts";
 import { isOnShare } from "../../features/schedule/missing_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
@@ -38,7 +38,7 @@ const TEXTFILE_FOLDERS = ["/var/lib/prometheus/node-exporter", "/var/lib/node_ex
 export async function askAll(
   interview: Interview,
   hosts: Hosts,
-): Promise<{ readonly key: NewKey | undefined; readonly notes: readonly Remark[] }> {
+): Promise<{ readonly key: NewKey | undefined; readonly notes: readonly SetupProblem[] }> {
   const { plugin, policy } = interview.config().service, mayChange = policy.readOnly === undefined;
   if (mayChange) await askSpares(interview, hosts);
   if (plugin.backup) await askBackups(interview);
@@ -229,7 +229,7 @@ function askZones(interview: Interview): Promise<void> {
 }
 
 /** Flags that had no effect, and choices that protect less than they seem to. */
-function* notesOn(interview: Interview): Generator<Remark> {
+function* notesOn(interview: Interview): Generator<SetupProblem> {
   const { flags, choices: { copyTo = [], encryptTo, drill, alerts } } = interview,
     { service } = interview.config();
   const unused: readonly (readonly [isUnused: boolean, names: readonly FlagName[], why: string])[] = [
@@ -252,7 +252,7 @@ function* notesOn(interview: Interview): Generator<Remark> {
   for (const [isUnused, names, why] of unused) {
     const flag = isUnused ? firstGiven(flags, names) : undefined;
     if (flag !== undefined) {
-      yield { kind: "note", what: `${flag} was ignored, because ${why}`, now: "review the config" };
+      yield { kind: "note", evidence: `${flag} was ignored, because ${why}`, unblock: "review the config" };
     }
   }
   for (const target of copyTo) {
@@ -261,15 +261,16 @@ function* notesOn(interview: Interview): Generator<Remark> {
     if (member === undefined) continue;
     yield {
       kind: "note",
-      what: `the copies on ${member.name} are lost together with the cluster, because that host is a member`,
-      now: "add a target at another site to policy.backup.copyTo",
+      evidence:
+        `the copies on ${member.name} are lost together with the cluster, because that host is a member`,
+      unblock: "add a target at another site to policy.backup.copyTo",
     };
   }
   if (drill !== undefined && drill.identity === undefined && encryptTo !== undefined) {
     yield {
       kind: "note",
-      what: "scheduled drills cannot decrypt the copies",
-      now: "set policy.drill.identity to the file with the private key",
+      evidence: "scheduled drills cannot decrypt the copies",
+      unblock: "set policy.drill.identity to the file with the private key",
     };
   }
 }

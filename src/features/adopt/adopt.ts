@@ -5,22 +5,31 @@
  * @module
  */
 import type { Fleet } from "../../model/fleet.ts";
-import type { Notice } from "../../model/node.ts";
+import { asNote, checkNotes } from "./notes.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { otherUnit, stoppedNote } from "./stopped_member.ts";
 import { failuresIn, type Readiness } from "../../model/readiness.ts";
 import type { ProbeOf } from "../../node/check.ts";
-import type { Adopt, Remark, Wishes } from "../../playbook/contract/adopt.ts";
+import type { Discovery, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { hasGeneratedFiles, ownerNotes } from "../../rules/reports/other_owner.ts";
-import { problemTexts } from "../readiness/problems.ts";
+import { hasGeneratedFiles, ownerProblems } from "../../observe/other_owner.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
-import { type Host, needsRoot, notSeen, type Place, probeHosts, type SshLogin } from "./probe.ts";
-import { shortName } from "./names.ts";
-import { hostOf, NAME_IT, type Search } from "./peers.ts";
+import {
+  type Host,
+  needsRoot,
+  notSeen,
+  type Place,
+  type Probed,
+  probeHosts,
+  type SshLogin,
+} from "./probe.ts";
+import { serviceName, shortName } from "./names.ts";
+import { hostOf, isSame, NAME_IT, type Search } from "./peers.ts";
 import { answersIn, planWithRetries } from "./member_list.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
+import { forCluster } from "../../playbook/checks/discovery.ts";
+import { movedNote, withNewAddresses } from "./moved_hosts.ts";
 import { findMembers } from "./find_members.ts";
 import { versionNotes } from "./versioned_paths.ts";
 import { otherServices, unsupportedReleases, whichService } from "./which_service.ts";
@@ -29,7 +38,7 @@ import { readYaml } from "./yaml.ts";
 /** A plugin that can adopt an existing cluster. */
 export interface Adopter {
   readonly name: string;
-  readonly adopt: Adopt;
+  readonly adopt: Discovery;
 }
 
 /** The environment of an adoption, and the candidate plugins. The probes show which plugin applies. */
@@ -52,7 +61,9 @@ export interface From extends Place {
 export interface Refused {
   /** `unkeepable`: no config keeps this cluster as it is. `unreached`: a host could not be checked. */
   readonly kind: "unkeepable" | "unreached";
-  readonly remarks: readonly Remark[];
+  /** The name of the service, once the probes have shown it. */
+  readonly service?: string;
+  readonly remarks: readonly SetupProblem[];
 }
 
 export type Adoption = Refused | {
@@ -62,10 +73,10 @@ export type Adoption = Refused | {
   /** Names of nodes that could not be checked. */
   readonly unseen: readonly string[];
   /** Those of the remarks that say where this config may have missed data, or another service that is down. */
-  readonly doubts: readonly Remark[];
+  readonly doubts: readonly SetupProblem[];
   /** Where the members come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string;
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly SetupProblem[];
 };
 
 /** Whether a plan changes only latches and refuses nothing, as the first plan of an adopted cluster must. */
@@ -79,22 +90,44 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   const plugin = whichService(outside.plugins, probed);
   if ("kind" in plugin) return { kind: "unkeepable", remarks: [plugin] };
   const search: Search = { fleet: outside.fleet, plugin, login, port: from[0]?.port, wishes };
-  const named = probed.map((host) => hostOf(search, host));
+  const adoption = await adoptService(outside, search, from, probed);
+  if (adoption.kind === "config") return adoption;
+  return { ...adoption, service: serviceName(plugin.name, wishes), remarks: forCluster(adoption.remarks) };
+}
+
+async function adoptService(
+  outside: Adopting,
+  search: Search,
+  from: readonly From[],
+  probed: readonly Probed[],
+): Promise<Adoption> {
+  const { plugin, login, wishes } = search;
+  const named = probed.map((host) => hostOf(search, host))
+    .filter((host, index, hosts) => !hosts.slice(0, index).some((earlier) => isSame(host, earlier)));
   const found = await findMembers(outside, search, from, named);
   if ("kind" in found) return found;
   const { notes, unconfirmed } = found;
-  const all = found.hosts.toSorted((a, b) => byName.compare(ownName(a), ownName(b)));
-  const tooOld = unsupportedReleases(search, all);
+  const sorted = found.hosts.toSorted((a, b) => byName.compare(ownName(a), ownName(b)));
+  const tooOld = unsupportedReleases(search, sorted);
   if (tooOld !== undefined) return tooOld;
-  const configs = (options: Wishes) => candidateConfigs(plugin, from, login, all, options, unconfirmed);
-  const first = configs(wishes);
+  const configs = (hosts: readonly Host[], options: Wishes) =>
+    candidateConfigs(plugin, from, login, hosts, options, unconfirmed);
+  const first = configs(sorted, wishes);
   if (first.texts.length === 0) return { kind: "unkeepable", remarks: first.remarks };
   const usual = await bestOf(outside, plugin, first.texts);
   if ("kind" in usual) return usual;
   // Only a node check shows who owns the files.
   const kept = hasGeneratedFiles(usual.plan.seen) ? unlessWished(plugin.adopt.keepingSettings, wishes) : {};
-  const isKept = Object.keys(kept).length > 0, last = isKept ? configs({ ...kept, ...wishes }) : first;
-  const best = isKept
+  // While a quorum holds, the config describes the cluster as its member list has it.
+  const all = unconfirmed === undefined
+    ? sorted
+    : await withNewAddresses(search, sorted, first.names, usual.plan.seen);
+  const moved = all.flatMap(({ name, newAddress }, index) =>
+    newAddress === undefined ? [] : [movedNote(first.names[index] ?? name, newAddress)]
+  );
+  const isRevised = Object.keys(kept).length > 0 || moved.length > 0;
+  const last = isRevised ? configs(all, { ...kept, ...wishes }) : first;
+  const best = isRevised
     ? await bestOf(outside, plugin, last.texts.filter((_, at) => first.texts[at] === usual.text))
     : usual;
   if ("kind" in best) return best;
@@ -109,6 +142,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike };
   const doubts = [
     ...found.doubts ?? [],
+    ...moved,
     ...guessed.map(({ node }) => stoppedNote(node)),
     ...otherServices(outside.plugins, plugin, probed, wishes),
   ];
@@ -122,59 +156,27 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
     remarks: [
       ...notes,
       ...last.remarks,
-      ...unseen.map(({ name, trouble }): Remark => ({
+      ...unseen.map(({ name, trouble }): SetupProblem => ({
         kind: "note",
-        what: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
-        now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
+        evidence: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
+        unblock: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
       ...doubts,
-      ...ownerNotes(best.plan.seen).map((note): Remark => ({ kind: "note", ...note })),
-      ...Object.entries(kept).map(([name, value]): Remark => ({
+      ...ownerProblems(best.plan.seen).map(asNote),
+      ...Object.entries(kept).map(([name, value]): SetupProblem => ({
         kind: "note",
-        what: `this config leaves the settings of existing members to that tool (${name}: ${value})`,
-        now:
-          "nothing is required. If only Quorate should change them, delete that line, and look at `quorate plan` first",
+        evidence: `this config leaves the settings of existing members to that tool (${name}: ${value})`,
+        actionable: false,
+        unblock: "if only Quorate should change them, delete that line, and look at `quorate plan` first",
       })),
-      ...identityNotes(best.plan),
-      ...advice(best.plan),
       ...versionNotes(readYaml(best.text)),
-      ...best.readiness === undefined ? missingPrograms(best.plan) : readinessNotes(best.readiness),
+      ...checkNotes(best.plan, best.readiness),
     ],
   };
 }
 
 const unlessWished = (options: Wishes | undefined, wishes: Wishes): Wishes =>
   Object.fromEntries(Object.entries(options ?? {}).filter(([name]) => !Object.hasOwn(wishes, name)));
-
-const identityNotes = ({ seen }: ServicePlan): readonly Remark[] =>
-  (seen.notices ?? []).filter(({ code }) => code === "identity").map(({ text }) => ({
-    kind: "note",
-    what: text,
-    now:
-      "before the first apply, check with the service's own client that each member has this cluster's data",
-  }));
-
-/** The advisories for the members' versions, and what would prevent a quorum after a stop of all members. */
-function advice({ seen }: ServicePlan): readonly Remark[] {
-  const notices = Object.values(seen.nodes).flatMap((n) => n.notices);
-  const texts = (code: Notice["code"]) => notices.filter((n) => n.code === code).map(({ text }) => text);
-  return [...texts("version"), ...new Set(texts("coldStart"))].map((what) => ({
-    kind: "note",
-    what,
-    now: "this config needs no change; `quorate status` reports the problem until it is fixed",
-  }));
-}
-
-const readinessNotes = (readiness: Readiness): readonly Remark[] =>
-  problemTexts(readiness).map(({ what, fix }) => ({ kind: "note", what, now: fix }));
-
-/** A repair is refused on a node that lacks a program. This is known also while a member is unhealthy. */
-const missingPrograms = ({ seen }: ServicePlan): readonly Remark[] =>
-  Object.values(seen.nodes).filter((n) => n.missing.length > 0).map(({ node, missing }) => ({
-    kind: "note",
-    what: `${node} lacks programs that Quorate needs to repair its member: ${missing.join(", ")}`,
-    now: `install them on ${node}`,
-  }));
 
 /** Sorts n2 before n10. The member list is ordered by id. */
 const byName = new Intl.Collator("en", { numeric: true });

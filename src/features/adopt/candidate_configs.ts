@@ -4,11 +4,13 @@
  *
  * @module
  */
-import type { Remark, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { Adopter, From } from "./adopt.ts";
 import type { Host, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
+import { forCluster } from "../../playbook/checks/discovery.ts";
+import { separateClusters } from "./separate_clusters.ts";
 import { guessedHosts } from "./stopped_member.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -17,9 +19,9 @@ interface CandidateConfigs {
   readonly texts: readonly string[];
   /** The names of the hosts' nodes, in the order of the hosts. */
   readonly names: readonly string[];
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly SetupProblem[];
   /** The stopped hosts that get the options of the others, each with what is wrong with its own set-up. */
-  readonly guessed: ReadonlyMap<Host, readonly Remark[]>;
+  readonly guessed: ReadonlyMap<Host, readonly SetupProblem[]>;
 }
 
 /** Pure. `unconfirmed` says where the members come from, if no quorum has confirmed them. */
@@ -42,8 +44,12 @@ export function candidateConfigs(
       wishes,
       readYaml,
     );
-  const { addresses, remarks: before } = readAs(hosts.map((h) => h.name));
-  const stops = before.filter((r) => r.kind === "stop");
+  const { addresses, problems: before, standalone = [] } = readAs(hosts.map((h) => h.name));
+  // Advice for one standalone server, repeated on several, would make several clusters.
+  const isSplit = hosts.length > 1 && hosts.every(({ name }) => standalone.includes(name));
+  const stops = isSplit
+    ? [separateClusters(standalone)]
+    : forCluster(before.filter(({ kind }) => kind === "stop"));
   if (stops.length > 0) return { texts: [], names: [], remarks: stops, guessed };
   const named = new Set(from.map((f) => f.host));
   const names = namesFor(hosts.map(({ asks, member, place }, i) => [
@@ -54,11 +60,12 @@ export function candidateConfigs(
     place.host,
   ]));
   // Read again, so that options and remarks use the node names of the config.
-  const { options, nodeOptions, remarks } = readAs(names);
+  const { options, nodeOptions, problems } = readAs(names);
+  const remarks = forCluster(problems);
   const nodes = hosts.map((h, i): AdoptedNode => ({
     name: names[i] ?? h.name,
     host: h.place.host,
-    address: addresses[i] ?? h.place.host,
+    address: h.newAddress ?? addresses[i] ?? h.place.host,
     port: h.place.port,
     comment: commentOf(h, guessed.has(h)),
   }));

@@ -11,7 +11,7 @@
 import { findCause } from "../../model/diagnosis.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
-import type { Remark } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Adopting, From, Refused } from "./adopt.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
@@ -31,9 +31,9 @@ import { unsupportedReleases } from "./which_service.ts";
 /** The hosts of the members. */
 interface FoundMembers {
   readonly hosts: readonly Host[];
-  readonly notes: readonly Remark[];
+  readonly notes: readonly SetupProblem[];
   /** Why members may be missing. */
-  readonly doubts?: readonly Remark[];
+  readonly doubts?: readonly SetupProblem[];
   /** Where they come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string;
 }
@@ -137,34 +137,35 @@ async function ofList(
   return "kind" in all ? all : { hosts: all, ...about };
 }
 
-const outNote = (seen: Observation): Remark => ({
+const outNote = (seen: Observation): SetupProblem => ({
   kind: "note",
-  what: `the other members hold the quorum, so the member list was read from them: ${whyUnread(seen)}`,
-  now: `${
+  evidence: `the other members hold the quorum, so the member list was read from them: ${whyUnread(seen)}`,
+  unblock: `${
     findCause(Object.keys(seen.nodes)[0] ?? "NODE")
   }, and restart no other member until this member serves again`,
 });
 
 /** Either side may be the stray one: a new member that has started alone, or a named host that was removed. */
-function servesWithout(named: readonly Host[], members: readonly Member[]): Remark {
+function servesWithout(named: readonly Host[], members: readonly Member[]): SetupProblem {
   const given = named.map(({ name }) => name).join(", ");
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");
   return {
     kind: "stop",
-    what:
+    evidence:
       `the member list or the settings on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
-    now:
+    unblock:
       `check with the service's own client whether the cluster on ${serving} has your data. If so, give one of its hosts as --from. ` +
       `If it was started by mistake and no client needs it, stop the service on ${serving}, and repeat this command`,
   };
 }
 
-const noMember = ({ name, isStopped }: Host, members: readonly RecordedMember[]): Remark => ({
+const noMember = ({ name, isStopped }: Host, members: readonly RecordedMember[]): SetupProblem => ({
   kind: "stop",
-  what: `${name} does not run a member of the first host's cluster, which has ${
+  host: name,
+  evidence: `it does not run a member of the first host's cluster, which has ${
     members.map(({ name, id }) => name === "" ? `member ${id}` : `${name} (${id})`).join(", ")
   }`,
-  now:
+  unblock:
     (isStopped
       ? "if it has a stopped member, run init without it, and then correct that node's `host:`. Otherwise "
       : "") +

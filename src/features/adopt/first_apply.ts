@@ -3,10 +3,21 @@
  *
  * @module
  */
+import { changeTitle, namedChange } from "../../model/change.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 
-/** The plan must only write latches. */
-export function firstApplyText({ changes }: ServicePlan): string {
+/** The changes that do more than an adoption needs. */
+export const beyondLatches = ({ changes }: ServicePlan): ServicePlan["changes"] =>
+  changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
+
+/** Names the changes, and leaves their steps to `quorate plan`. */
+export function firstApplyText(plan: ServicePlan): string {
+  const { changes, refusals } = plan;
+  const titles = beyondLatches(plan).map(({ change }) => changeTitle(namedChange(change)));
+  if (titles.length > 0) {
+    return `the first \`quorate apply\` would do more than write the latch files: ${titles.join(", ")}`;
+  }
+  if (refusals.length > 0) return "the first `quorate apply` would be refused";
   const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));
   if (names.size === 0) return "the first `quorate apply` would change nothing";
   const keys = new Set(

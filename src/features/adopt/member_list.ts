@@ -7,8 +7,9 @@
 import { causesIn } from "../../model/causes.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, memberOn, type Observation } from "../../model/observation.ts";
-import type { Adopt } from "../../playbook/contract/adopt.ts";
-import { toEqualLists, truthful } from "../../rules/s02_member_list.ts";
+import type { Discovery } from "../../playbook/contract/adopt.ts";
+import { toEqualLists, truthful } from "../../model/member_lists.ts";
+import { eachServesAlone, separateClusters } from "./separate_clusters.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 
 /** On a busy host a service may answer later than a check waits for it. */
@@ -26,13 +27,16 @@ interface MemberOut {
 /** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
 export async function planWithRetries(
   plan: Adopting["plan"],
-  adopt: Adopt,
+  adopt: Discovery,
   text: string,
 ): ReturnType<Adopting["plan"]> {
   let before: string | undefined;
   for (let checks = 1;; checks++) {
     const planned = await onceUnpacked(plan, text);
     if ("kind" in planned) return planned;
+    if (eachServesAlone(planned.seen)) {
+      return { kind: "unkeepable", remarks: [separateClusters(Object.keys(planned.seen.nodes))] };
+    }
     // A cluster that shares no member with this one is only a wrong --from, which adopt.ts reports.
     const split = planned.seen.conflicts.find(({ reason }) =>
       reason?.kind === "twoLeaders" && reason.nodes.some((node) => memberOn(planned.seen, node))
@@ -71,7 +75,7 @@ function differentLists({ conflicts, nodes }: Observation): string | undefined {
   ).join("; ");
 }
 
-function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Adopt): Refused {
+function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Discovery): Refused {
   const { advice, strangers } = toEqualLists(
     Object.values(nodes).flatMap(({ node, view }) =>
       view !== undefined && truthful(view) ? [[node, view]] : []
@@ -117,11 +121,14 @@ export async function readRecord(
   return isLockedOut ? unreadList(seen, adopt) : { kind: "memberOut", seen };
 }
 
-export const unreadList = (seen: Observation, adopt: Adopt): Refused =>
-  stop(`the list of members could not be read: ${whyUnread(seen)}`, toRead(seen, adopt));
+export const unreadList = (seen: Observation, adopt: Discovery): Refused =>
+  stop(
+    `the service runs and may be serving, but Quorate cannot read its member list. ${whyUnread(seen)}`,
+    toRead(seen, adopt),
+  );
 
 /** What an operator has to do so that Quorate can read the member list. */
-export const toRead = ({ nodes }: Observation, { unread }: Adopt): string =>
+export const toRead = ({ nodes }: Observation, { unread }: Discovery): string =>
   [...new Set(Object.values(nodes).flatMap(({ view }) => view?.toQuery ?? []))].join("; ") || unread;
 
 /** A member has a leader, and answers no other query. Expired certificates are an exception: a config is needed to renew them. */
@@ -144,16 +151,16 @@ const hasSilentLeader = ({ view }: NodeFacts): boolean =>
   view?.identity !== undefined && view.leaderId === undefined &&
   view.linearizable === "unknown";
 
-/** What each node answered instead of the member list. */
-export const whyUnread = (seen: Observation | undefined): string =>
-  Object.values(seen?.nodes ?? {}).map((n) =>
-    `${n.node}: ${
-      n.view?.trouble ?? n.data.why ?? n.trouble?.detail ??
-        (n.process === "no" ? "it does not run" : "it serves no reads")
-    }`
-  ).join("; ");
+/** What the nodes answered instead of the member list. Each answer appears once. */
+export const whyUnread = ({ nodes }: Observation): string =>
+  [...Map.groupBy(Object.values(nodes), answerOf)]
+    .map(([answer, same]) => `${same.map(({ node }) => node).join(", ")}: ${answer}`).join("; ");
 
-export const stop = (what: string, now: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
+const answerOf = ({ view, data, trouble, process }: NodeFacts): string =>
+  view?.trouble ?? data.why ?? trouble?.detail ??
+    (process === "no" ? "it does not run" : "it serves no reads");
+
+export const stop = (evidence: string, unblock: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
   kind,
-  remarks: [{ kind: "stop", what, now }],
+  remarks: [{ kind: "stop", evidence, unblock }],
 });

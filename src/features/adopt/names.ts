@@ -4,7 +4,7 @@
  * @module
  */
 import type { ServicePlan } from "../../model/plan.ts";
-import type { Remark, Wishes } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 
 /** Possible names of a host, the best first. */
 type Candidates = readonly (string | undefined)[];
@@ -41,10 +41,10 @@ export const serviceName = (plugin: string, { unit }: Wishes): string => {
 export const namesakes = (
   { name, seen: { clusterId } }: ServicePlan,
   known: string | undefined,
-): readonly Remark[] =>
+): readonly SetupProblem[] =>
   known === undefined || clusterId === undefined || known === clusterId ? [] : [{
     kind: "note",
-    what: `this machine has managed another cluster, ${known}, under the name ${name}`,
-    now: `if that cluster still exists, rename this service ` +
+    evidence: `this machine has managed another cluster, ${known}, under the name ${name}`,
+    unblock: `if that cluster still exists, rename this service ` +
       "in the config before the first apply, because snapshots are stored under the service name",
   }];

@@ -82,7 +82,7 @@ async function probe(
 }
 
 /** One host may be reached by a name and by an address. */
-const isSame = ({ asks: a }: Host, { asks: b }: Host): boolean =>
+export const isSame = ({ asks: a }: Host, { asks: b }: Host): boolean =>
   a?.hostname !== undefined && a.hostname.out === b?.hostname?.out && a.machine?.out === b.machine?.out;
 
 /**
@@ -101,8 +101,8 @@ export async function hostsOfMembers(
       kind: "unkeepable",
       remarks: nowhere.map((m) => ({
         kind: "stop",
-        what: `the host of ${nameOf(m)} cannot be found from its peer URL ${m.peerUrls.join(",")}`,
-        now: "name its host as well: --from HOST",
+        evidence: `the host of ${nameOf(m)} cannot be found from its peer URL ${m.peerUrls.join(",")}`,
+        unblock: "name its host as well: --from HOST",
       })),
     };
   }
@@ -123,7 +123,7 @@ export function refusedLogins(hosts: readonly Host[]): Refused | undefined {
   const closed = hosts.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
   return closed.length === 0 ? undefined : {
     kind: "unreached",
-    remarks: closed.flatMap(notSeen).map((r) => ({ ...r, now: `${r.now}; or, ${NAME_IT}` })),
+    remarks: closed.flatMap(notSeen).map((r) => ({ ...r, unblock: `${r.unblock}; or, ${NAME_IT}` })),
   };
 }
 

@@ -7,7 +7,7 @@ import type { Fleet, Reply, Trouble } from "../../model/fleet.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import { checkTimeoutMs, type ProbeOf, probeScript } from "../../node/check.ts";
 import { readDocument } from "../../node/document.ts";
-import type { Remark } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 
@@ -35,6 +35,8 @@ export interface Host {
   readonly member?: RecordedMember;
   /** SSH reaches the host, but the service does not run there. */
   readonly isStopped?: true;
+  /** The address that the host has in place of its member's. */
+  readonly newAddress?: string;
   /** Other addresses under which a member list or a setting names this host. */
   readonly aliases?: readonly string[];
 }
@@ -94,7 +96,7 @@ function troubleOf(reply: Reply): Trouble {
   };
 }
 
-export const notSeen = ({ name, trouble }: Pick<Host, "name" | "trouble">): readonly Remark[] =>
+export const notSeen = ({ name, trouble }: Pick<Host, "name" | "trouble">): readonly SetupProblem[] =>
   trouble === undefined
     ? []
-    : [{ kind: "stop", what: `${name} cannot be checked: ${trouble.detail}`, now: trouble.unblock }];
+    : [{ kind: "stop", evidence: `${name} cannot be checked: ${trouble.detail}`, unblock: trouble.unblock }];

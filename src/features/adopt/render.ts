@@ -5,7 +5,7 @@
  * @module
  */
 import { stringify, type ToStringOptions } from "yaml";
-import type { Remark, WrittenOptions } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { SshLogin } from "./probe.ts";
 
 export interface AdoptedNode {
@@ -28,7 +28,7 @@ interface AdoptedConfig {
   readonly plugin: string;
   readonly options: WrittenOptions;
   readonly nodeOptions?: WrittenOptions | undefined;
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly SetupProblem[];
   /** Where the members come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string | undefined;
 }
@@ -38,43 +38,28 @@ export function adoptedText(
   { from, login, nodes, service, plugin, options, nodeOptions, remarks, unconfirmed }: AdoptedConfig,
 ): string {
   const ssh = { user: login.user, become: login.become };
-  const readOnly = clean(remarks.flatMap((r) => r.kind === "readOnly" ? r.what : []).join("; "));
-  const doubt = unconfirmed === undefined ? "" : `${
-    comment(
-      `UNCONFIRMED: no quorum has answered, so this list comes from ${unconfirmed}. The addresses, ports and credentials in this file are untested.`,
-      "    ",
-    )
-  }\n`;
+  const readOnly = clean(remarks.flatMap((r) => r.kind === "readOnly" ? r.evidence : []).join("; "));
   const hasSsh = ssh.user !== undefined || ssh.become !== undefined;
-  return `# Quorate keeps the members of quorum services in line with this file.
-${
-    comment(
-      `Written by \`quorate init --from ${
-        from.join(" --from ")
-      }\`, based on what the hosts reported. The service was not changed.`,
-    )
-  }
-# Read \`quorate plan\` before the first \`quorate apply\`. It usually only records the identity of each member
-# on its node, and restarts nothing. After that, this file decides who the members are.
-version: 1
-
-# What is left out here comes from ssh_config.
-${hasSsh ? `ssh: ${flow(ssh)}` : "# ssh: { user: root }"}
-
-nodes:
-${nodes.map(nodeLine).join("\n")}
-
-services:
-  ${scalar(service)}:
-    plugin: ${scalar(plugin)}
-    # The desired members. Edit this list, and \`quorate apply\` does the rest.
-${doubt}    members: [${nodes.map((n) => scalar(n.name)).join(", ")}]
-${unconfirmed === undefined ? "" : "    existing: true # never start an empty cluster in its place\n"}${
-    remarks.flatMap((r) => [comment(`Note: ${r.what}`, "    "), comment(`Now: ${r.now}`, "    ")]).map((l) =>
-      `${l}\n`
-    ).join("")
-  }\
-${block({ policy: readOnly === "" ? undefined : { readOnly }, options, nodeOptions }, "    ")}`;
+  const doubt = `UNCONFIRMED: no quorum has answered, so this list comes from ${unconfirmed}. ` +
+    "The addresses, ports and credentials in this file are untested.";
+  return [
+    comment(`Written by \`quorate init --from ${from.join(" --from ")}\`.`),
+    "# `quorate audit` shows what is unprotected, and `quorate explain KEY` describes a key.",
+    "version: 1",
+    ...hasSsh ? [`ssh: ${flow(ssh)}`] : [],
+    "",
+    "nodes:",
+    ...nodes.map(nodeLine),
+    "",
+    "services:",
+    `  ${scalar(service)}:`,
+    `    plugin: ${scalar(plugin)}`,
+    "    # The desired members. Edit this list, and `quorate apply` does the rest.",
+    ...unconfirmed === undefined ? [] : [comment(doubt, "    ")],
+    `    members: [${nodes.map(({ name }) => scalar(name)).join(", ")}]`,
+    ...unconfirmed === undefined ? [] : ["    existing: true # never start an empty cluster in its place"],
+    block({ policy: readOnly === "" ? undefined : { readOnly }, options, nodeOptions }, "    "),
+  ].join("\n");
 }
 
 const nodeLine = ({ name, host, address, port, comment: text }: AdoptedNode): string =>

@@ -6,7 +6,7 @@
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
 import type { Observation } from "../../model/observation.ts";
 import { isNowhere, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
-import type { Adopt, Remark, Wishes } from "../../playbook/contract/adopt.ts";
+import type { Discovery, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Host } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -15,17 +15,17 @@ import { readYaml } from "./yaml.ts";
  * the default settings of its package, and must not keep the others from being adopted.
  */
 export function guessedHosts(
-  adopt: Adopt,
+  adopt: Discovery,
   hosts: readonly Host[],
   wishes: Wishes,
-): ReadonlyMap<Host, readonly Remark[]> {
+): ReadonlyMap<Host, readonly SetupProblem[]> {
   const read = (those: readonly Host[], without: readonly Host[] = []) =>
     adopt.read(
       those.map((h) => ({ name: h.name, asks: without.includes(h) ? undefined : h.asks, member: h.member })),
       wishes,
       readYaml,
     );
-  const stopsIn = ({ remarks }: ReturnType<typeof read>) => remarks.filter(({ kind }) => kind === "stop");
+  const stopsIn = ({ problems }: ReturnType<typeof read>) => problems.filter(({ kind }) => kind === "stop");
   const stopped = hosts.filter((h) => h.isStopped);
   const isDefault = ({ name, asks }: Host): boolean =>
     isNowhere(adopt.read([{ name, asks, member: undefined }], wishes, readYaml).addresses[0] ?? "");
@@ -39,11 +39,11 @@ export function guessedHosts(
   return new Map(without.map((h) => [h, stopsIn(read([h]))]));
 }
 
-export const stoppedNote = (node: string): Remark => ({
+export const stoppedNote = (node: string): SetupProblem => ({
   kind: "note",
-  what:
+  evidence:
     `the member on ${node} is not running, and its set-up there is missing or unusable. The config gives it the options of the other members`,
-  now:
+  unblock:
     `before any change, check that ${node} has no data of this service in another directory. If it has, set that directory under \`nodeOptions:\``,
 });
 
@@ -54,19 +54,19 @@ export const stoppedNote = (node: string): Remark => ({
 export function otherUnit(
   node: string,
   { asks = {} }: Host,
-  reasons: readonly Remark[],
+  reasons: readonly SetupProblem[],
   seen: Observation,
-): readonly Remark[] {
+): readonly SetupProblem[] {
   const facts = seen.nodes[node], units = stoppedUnitsOf(asks);
   if (!facts?.reached || (facts.unit.load === "loaded" && facts.unit.enabled !== "disabled")) return [];
   // The only unit of the host is the one in the config, and `apply` does not start it while it is disabled.
   if (units.length === 0 || (units.length === 1 && facts.unit.load === "loaded")) return [];
   return [...reasons, {
     kind: "stop",
-    what:
+    evidence:
       `the member on ${node} is not running, and the unit that the other members use is not enabled there. ` +
       `Its data may belong to ${units.map(({ unit }) => unit).join(" or ")}`,
-    now:
+    unblock:
       `start the member on ${node} with its own unit, or enable that unit if it is the same. Then run init again. ${ONLY_ON_OWN_DATA}`,
   }];
 }

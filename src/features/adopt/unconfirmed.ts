@@ -6,9 +6,9 @@
 import { causesIn } from "../../model/causes.ts";
 import type { LogEnd, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
-import type { Adopt, Remark } from "../../playbook/contract/adopt.ts";
+import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { isAhead } from "../../rules/recovery/s19_survivors.ts";
+import { isAhead } from "../../playbook/survey/survivors.ts";
 import { hasExpired, isOut, toRead, whyUnread } from "./member_list.ts";
 
 /** The member list that one node has. */
@@ -49,21 +49,23 @@ export function newestList(
 }
 
 /** What keeps Quorate from reading the member list, if that is not simply the missing quorum. */
-export function unconfirmedNotes(seen: Observation, adopt: Adopt): readonly Remark[] {
+export function unconfirmedNotes(seen: Observation, adopt: Discovery): readonly SetupProblem[] {
   const causes = causesIn(seen), nodes = Object.values(seen.nodes);
-  const what = `the list of members could not be read: ${whyUnread(seen)}`;
-  if (causes !== undefined) return [{ kind: "note", what: `${what}; ${causes.evidence}`, now: causes.cure }];
-  if (hasExpired(seen)) return [{ kind: "note", what, now: RENEW }];
+  const evidence = `the list of members could not be read: ${whyUnread(seen)}`;
+  if (causes !== undefined) {
+    return [{ kind: "note", evidence: `${evidence}; ${causes.evidence}`, unblock: causes.cure }];
+  }
+  if (hasExpired(seen)) return [{ kind: "note", evidence, unblock: RENEW }];
   const isSilent = nodes.some((f) => f.process === "yes" && f.unit.active === "active" && !isOut(f));
-  return isSilent ? [{ kind: "note", what, now: toRead(seen, adopt) }] : [];
+  return isSilent ? [{ kind: "note", evidence, unblock: toRead(seen, adopt) }] : [];
 }
 
 /** Settings often name only the members that a cluster had when this one joined. */
-export const ONLY_SETTINGS: Remark = {
+export const ONLY_SETTINGS: SetupProblem = {
   kind: "note",
-  what: "no member list could be read, so the members are a guess from the settings. " +
+  evidence: "no member list could be read, so the members are a guess from the settings. " +
     "The cluster may have other members, and they may still serve",
-  now:
+  unblock:
     "before you start a new cluster, repeat this command with a further --from for each other host that may be a member. " +
     "If it has written a config, delete that first",
 };

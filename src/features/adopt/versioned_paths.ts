@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Remark } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 
 /** `3.8.4` anywhere, or `3.5` in the name of a folder. A file may be named after an IPv4 address. */
 const hasVersion = (path: string): boolean =>
@@ -21,14 +21,14 @@ function versioned(value: unknown, name: readonly string[]): readonly (readonly 
 }
 
 /** `config` is the parsed YAML. */
-export function versionNotes(config: unknown): readonly Remark[] {
+export function versionNotes(config: unknown): readonly SetupProblem[] {
   const found = versioned(config, []);
   return found.length === 0 ? [] : [{
     kind: "note",
-    what: `an upgrade may invalidate these paths, because they contain a version: ${
+    evidence: `an upgrade may invalidate these paths, because they contain a version: ${
       found.map(([name, path]) => `${name} (${path})`).join(", ")
     }`,
-    now:
+    unblock:
       "use a link without a version, in the unit and in this config. Or correct the config after each upgrade; " +
       "`quorate status` reports a path that no longer works",
   }];

@@ -4,14 +4,14 @@
  * @module
  */
 import { stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
-import type { Remark, Wishes } from "../../playbook/contract/adopt.ts";
+import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Adopter, Refused } from "./adopt.ts";
 import type { Search } from "./peers.ts";
 import type { Host, Probed } from "./probe.ts";
 
 /** The one plugin whose service runs on these hosts. If none runs, an enabled or failed unit counts, and then any unit. */
-export function whichService(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopter | Remark {
+export function whichService(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopter | SetupProblem {
   const having = (has: (asks: Asks, plugin: Adopter) => boolean) =>
     plugins.filter((plugin) => hosts.some(({ answers }) => has(answers.get(plugin.name) ?? {}, plugin)));
   const running = having((asks, { adopt }) => adopt.runs(asks));
@@ -26,14 +26,16 @@ export function whichService(plugins: readonly Adopter[], hosts: readonly Probed
   if (one === undefined) {
     return {
       kind: "stop",
-      what: `${where}: no ${names(plugins, "and no")} runs there`,
-      now: "no unit starts one either, so name the host of another member with --from",
+      evidence: `${where}: no ${names(plugins, "and no")} runs there`,
+      unblock: "no unit starts one either, so name the host of another member with --from",
     };
   }
   return others.length === 0 ? one : {
     kind: "stop",
-    what: `${where}: ${names(found, "and")} ${found === running ? "run" : "are installed"} there`,
-    now: `choose one with --service ${names(found, "or --service")}; each service can have its own config`,
+    evidence: `${where}: ${names(found, "and")} ${found === running ? "run" : "are installed"} there`,
+    unblock: `choose one with --service ${
+      names(found, "or --service")
+    }; each service can have its own config`,
   };
 }
 
@@ -43,7 +45,7 @@ export const otherServices = (
   chosen: Adopter,
   hosts: readonly Probed[],
   wishes: Wishes,
-): readonly Remark[] =>
+): readonly SetupProblem[] =>
   hosts.filter(({ answers }) =>
     wishes.unit === undefined && chosen.adopt.runs(answers.get(chosen.name) ?? {})
   )
@@ -51,24 +53,19 @@ export const otherServices = (
       plugins.flatMap(({ name }) =>
         stoppedUnitsOf(answers.get(name) ?? {}).filter(({ isWanted }) => isWanted).map((
           { unit },
-        ): Remark => ({
+        ): SetupProblem => ({
           kind: "note",
-          what: `${host} also has ${unit}, which is not running, and which this config leaves out`,
-          now: `to check that service instead, add --service ${name} --option unit=${unit}`,
+          evidence: `${host} also has ${unit}, which is not running, and which this config leaves out`,
+          unblock: `to check that service instead, add --service ${name} --option unit=${unit}`,
         }))
       )
     );
 
 /** An old release fails later checks for reasons that would mislead, so it is named first. */
 export function unsupportedReleases({ plugin, wishes }: Search, hosts: readonly Host[]): Refused | undefined {
-  const found = hosts.flatMap(({ name, asks }) => {
-    const why = asks && plugin.adopt.unsupportedRelease?.(asks, wishes);
-    return why === undefined ? [] : [{ name, ...why }];
+  const remarks = hosts.flatMap(({ name, asks }): readonly SetupProblem[] => {
+    const problem = asks && plugin.adopt.unsupportedRelease?.(asks, wishes);
+    return problem === undefined ? [] : [{ kind: "stop", host: name, ...problem }];
   });
-  const remarks = [...Map.groupBy(found, ({ what }) => what)].map(([what, same]): Remark => ({
-    kind: "stop",
-    what: `${same.map(({ name }) => name).join(", ")}: ${what}`,
-    now: same[0]?.now ?? "",
-  }));
   return remarks.length === 0 ? undefined : { kind: "unkeepable", remarks };
 }

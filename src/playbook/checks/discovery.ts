@@ -5,7 +5,7 @@
  * @module
  */
 import { oneAtATime } from "../../model/manual_work.ts";
-import type { Remark, SetupProblem, Wishes } from "../contract/adopt.ts";
+import type { SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 
 /** The service to search for. */
@@ -187,21 +187,3 @@ export function sameOn<H extends { readonly name: string }, T extends string | n
 /** A loopback or wildcard address, which another host cannot connect to. */
 export const isNowhere = (host: string): boolean =>
   /^(localhost|127\..*|0\.0\.0\.0|::1?|(0:){7}[01])$/.test(host);
-
-const remarkOf = ({ kind, host, evidence, unblock }: SetupProblem): Remark => ({
-  kind,
-  what: host === undefined ? evidence : `${host}: ${evidence}`,
-  now: unblock,
-});
-
-/** Creates a remark that ends the adoption. */
-export type Stop = (what: string, now: string) => Remark;
-
-/** `obstacleOn` for a plugin that reports remarks. */
-export const stopOn = (host: string): Stop => (what, now) => remarkOf(obstacleOn(host)(what, now));
-
-/** `findProcess` for a plugin that reports remarks. */
-export function runningOn(host: string, asks: Asks, sought: Sought, wishes: Wishes): Running | Remark {
-  const found = findProcess(host, asks, sought, wishes);
-  return "kind" in found ? remarkOf(found) : found;
-}

@@ -11,7 +11,7 @@ import { emptyFolder } from "./run.ts";
 
 const adopted = (name: string): string =>
   Deno.readTextFileSync(new URL(`../../golden/adopt/${name}/config.txt`, import.meta.url)).split(
-    "\n---- or\n",
+    "\n---- ",
   )[0] ?? "";
 
 /** An operator who types these lines, and then ends the input. */
@@ -130,5 +130,7 @@ emptyFolder.test("a read-only service gets backups and alerts only, and an ignor
     undefined,
     21_600_000,
   ]);
-  assert.deepEqual(notes.map(({ what }) => what), ["--spare was ignored, because the service is read-only"]);
+  assert.deepEqual(notes.map(({ evidence }) => evidence), [
+    "--spare was ignored, because the service is read-only",
+  ]);
 });

@@ -3,7 +3,7 @@ import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { isMap } from "../../../src/config/unknown_keys.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { sampleConfig, withHints } from "../../../src/config/init_template.ts";
+import { sampleConfig } from "../../../src/config/init_template.ts";
 import { plugins as builtIn } from "../../../src/manager/registry.ts";
 import { configFormat, plugins } from "./plugins.ts";
 
@@ -36,22 +36,6 @@ for (const plugin of plugins) {
     }
   });
 }
-
-Deno.test("the hints for an adopted config turn nothing on, and are valid when they are taken in", () => {
-  for (const plugin of builtIn) {
-    for (const policy of ["", "    policy:\n      readOnly: why\n"]) {
-      const nodes = "nodes: { a: { host: a }, b: { host: b }, c: { host: c } }";
-      const text =
-        `version: 1\n${nodes}\nservices:\n  s:\n    plugin: ${plugin.name}\n    members: [a, b, c]\n${policy}`;
-      const read = (one: string) => parseConfig(one, "quorate.yaml", { ...configFormat, plugins: builtIn }),
-        hinted = withHints(text, plugin);
-      assert.deepEqual(read(hinted).config, read(text).config);
-      const full = read(hinted.replaceAll(/^( *)# ( *[A-Za-z]+:( |$))/gm, "$1$2"));
-      assert.deepEqual(full.problems, []);
-      assert.ok(full.config?.alerts && full.config.services[0]?.policy.backup);
-    }
-  }
-});
 
 Deno.test("the JSON Schema describes every key that the reader takes", () => {
   const missing: string[] = [];

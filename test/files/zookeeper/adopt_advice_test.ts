@@ -54,7 +54,7 @@ Deno.test("a server with a wildcard in its own line is where the others list it"
     "10.0.0.3",
   ], 1]);
   assert.deepEqual(adoptZooKeeper.read([host(1), host(2)], {}).addresses, ["10.0.0.1", "10.0.0.2"]);
-  assert.match(said(host(1)), /Leave reconfigEnabled off/);
+  assert.match(said(host(1)), /leave reconfigEnabled off/);
 });
 
 Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {
@@ -189,4 +189,11 @@ Deno.test("servers that run standalone with one key for all lines are not joined
     said(alone),
     /^stop: n2: it runs as a standalone server: all 2 .* diverged .*\nstop the clients.*\n$/,
   );
+});
+
+// https://github.com/pravega/zookeeper-operator/issues/552
+Deno.test("servers that skip ACL checks need no real password", () => {
+  const notes = said(host(1, { config: "reconfigEnabled=true\nskipACL=yes" }));
+  assert.match(notes, /accept any login.*\n.*`digest super:unused`/);
+  assert.doesNotMatch(notes, /PASSWORD|superDigest/);
 });

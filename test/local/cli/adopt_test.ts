@@ -36,9 +36,9 @@ Deno.test("a host that does not answer ends it with the reason, and nothing is w
     assert.deepEqual([code, out], [1, ""]);
     assert.match(
       err,
-      /^quorate: not every host can be checked; nothing was written\n {2}error .*127\.0\.0\.1/,
+      /^quorate: no config was written\ncluster: state unknown.*\n\nProblem +.*127\.0\.0\.1/,
     );
-    assert.match(err, /\n {2}fix /);
+    assert.match(err, /\nNext /);
     assert.deepEqual([...Deno.readDirSync(dir)], []);
   }));
 
@@ -77,3 +77,13 @@ Deno.test("without a terminal, --unattended names the missing flags before it co
     );
     assert.deepEqual(await missing("--spare none --copy-to none --alert none"), [1]);
   }));
+
+Deno.test("init writes the file that $QUORATE_CONFIG names, unless it exists", () =>
+  inFolder(async ({ run, dir }) => {
+    const files = () =>
+      [...Deno.readDirSync(dir)].map(({ name }) => name).filter((name) => name.endsWith(".yaml")).sort();
+    assert.doesNotMatch((await run("init")).err, / -c /);
+    assert.deepEqual(files(), ["site.yaml"]);
+    assert.match((await run("init")).err, /plan -c quorate\.yaml/);
+    assert.deepEqual(files(), ["quorate.yaml", "site.yaml"]);
+  }, { QUORATE_CONFIG: "site.yaml" }));

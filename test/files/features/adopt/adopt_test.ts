@@ -9,6 +9,9 @@ import type { Member, Observation } from "../../../../src/model/observation.ts";
 import type { Readiness } from "../../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../../src/model/plan.ts";
 import type { Surveyed } from "../../../../src/playbook/contract/plugin.ts";
+import { discoveryOf, stopOn } from "../../../../src/released/adoption.ts";
+import { obstacleScreen } from "../../../../src/features/adopt/report.ts";
+import { ink } from "../../../../src/report/lines.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { cluster, target } from "../../../unit/core_samples.ts";
 import { n1, view } from "../../../unit/node/host.ts";
@@ -103,7 +106,10 @@ async function adopting(
   let open = 0;
   const plugins = [etcd, zookeeper].filter((p) => service === undefined || p.name === service);
   const outside: Adopting = {
-    plugins: plugins.map((p) => ({ name: p.name, adopt: p.adopt ?? assert.fail(`${p.name} adopts`) })),
+    plugins: plugins.map((p) => ({
+      name: p.name,
+      adopt: discoveryOf(p.adopt ?? assert.fail(`${p.name} adopts`)),
+    })),
     fleet(targets) {
       open++;
       asked.push(...targets);
@@ -149,7 +155,7 @@ Deno.test("one host is named, and the others are found where the record says tha
 Deno.test("a host that was named and cannot be asked ends it before anything else is asked", async () => {
   const { end, texts } = await adopting({ hosts: { n1: troubled("hostKeyUnknown") } }, "n1");
   assert.equal(end.kind, "unreached");
-  assert.deepEqual(end.remarks.map((r) => r.now), ["put it right"]);
+  assert.deepEqual(end.remarks.map((r) => r.unblock), ["put it right"]);
   assert.deepEqual(texts, []);
 });
 
@@ -157,7 +163,7 @@ Deno.test("a member's host whose key is not known, or that refuses the login, en
   for (const code of ["hostKeyUnknown", "hostKeyChanged", "authRefused"] as const) {
     const { end } = await adopting({ hosts: { ...three, "10.0.0.13": troubled(code) } }, "n1");
     assert.equal(end.kind, "unreached", code);
-    assert.match(end.remarks[0]?.what ?? "", /^member n3 at 10\.0\.0\.13 cannot be checked/);
+    assert.match(end.remarks[0]?.evidence ?? "", /^member n3 at 10\.0\.0\.13 cannot be checked/);
   }
 });
 
@@ -167,8 +173,8 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   if (end.kind !== "config") return;
   assert.deepEqual(end.unseen, ["n3"]);
   assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT CHECKED/);
-  assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not checked/);
-  assert.match(end.remarks.at(-1)?.now ?? "", /--from HOST/);
+  assert.match(end.remarks.at(-1)?.evidence ?? "", /^n3 was not checked/);
+  assert.match(end.remarks.at(-1)?.unblock ?? "", /--from HOST/);
 });
 
 // https://github.com/etcd-io/etcd/issues/2780
@@ -176,7 +182,7 @@ Deno.test("a member that is not running gets the options of the others, with a c
   const stopped = document({ zookeeper: {}, etcd: { uid: "0\n", hostname: "third\n", processes: "" } });
   const { end } = await adopting({ hosts: { ...three, "10.0.0.13": stopped } }, "n1");
   assert.match(textOf(end), /third: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT RUNNING/);
-  assert.match(end.remarks.at(-1)?.what ?? "", /^the member on third is not running/);
+  assert.match(end.remarks.at(-1)?.evidence ?? "", /^the member on third is not running/);
 
   const facts = cluster(target("n1", "n1"), "n1").nodes.n1;
   assert.ok(facts?.reached);
@@ -229,7 +235,7 @@ Deno.test("credentials without the rights for a repair give way to others, or ge
     }, "n1")).end;
   const better = await adoptedIf((text) => text.includes("clientCert:"));
   assert.match(textOf(better), /clientCert: \/pki\/p\.crt/);
-  const note = { kind: "note", what: "repair would fail on n1: no role", now: "grant it" };
+  const note = { kind: "note", evidence: "repair would fail on n1: no role", unblock: "grant it" };
   assert.deepEqual((await adoptedIf(() => false)).remarks.at(-1), note);
 });
 
@@ -241,7 +247,7 @@ Deno.test("an expired certificate is to be renewed, not replaced by other creden
   const plan = () => planned({ nodes: Object.fromEntries(expired), state: "lost" });
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.match(textOf(end), /UNCONFIRMED/);
-  assert.match(end.remarks[0]?.now ?? "", /^replace the expired certificates/);
+  assert.match(end.remarks[0]?.unblock ?? "", /^replace the expired certificates/);
 });
 
 Deno.test("where no config's plan only latches, the likeliest is given with its plan", async () => {
@@ -254,7 +260,7 @@ Deno.test("where no config's plan only latches, the likeliest is given with its 
 Deno.test("a host that was named and is no member of the first one's cluster ends it", async () => {
   const { end } = await adopting({ hosts: { ...three, n9: running(9) } }, "n1", "n9");
   assert.equal(end.kind, "unkeepable");
-  assert.match(end.remarks[0]?.what ?? "", /^n9 does not run a member/);
+  assert.match(end.remarks[0]?.evidence ?? "", /^n9: it does not run a member/);
 });
 
 // https://github.com/canonical/microceph/issues/232
@@ -274,13 +280,13 @@ Deno.test("with authentication, or with nothing ever written, it says so and sto
   const end = async (seen: Partial<Observation>) =>
     (await adopting({ hosts: three, plan: () => planned(seen) }, "n1")).end;
   const auth = await end({ ...nodeSays({ local: "yes", trouble: "user name is empty" }), state: "lost" });
-  assert.deepEqual([auth.kind, auth.remarks.map((r) => r.what)], [
+  assert.deepEqual([auth.kind, auth.remarks.map((r) => r.evidence)], [
     "unkeepable",
-    ["the list of members could not be read: n1: user name is empty"],
+    ["the service runs and may be serving, but Quorate cannot read its member list. n1: user name is empty"],
   ]);
-  assert.match(auth.remarks[0]?.now ?? "", /--option ctlEnv/);
+  assert.match(auth.remarks[0]?.unblock ?? "", /--option ctlEnv/);
   const untouched = await end({ ...nodeSays({ pristine: "yes" }), state: "never-formed" });
-  assert.match(untouched.remarks[0]?.what ?? "", /only the package's default setup/);
+  assert.match(untouched.remarks[0]?.evidence ?? "", /only the package's default setup/);
 });
 
 Deno.test("a member that follows a dead leader is an outage, and gets a config", async () => {
@@ -312,7 +318,7 @@ const onlyServing =
 Deno.test("if the named member is out, the member list is read from the others", async () => {
   const { end } = await adopting({ hosts: three, plan: onlyServing(["n2", "n3"]) }, "n1");
   assert.match(textOf(end), /members: \[n1, n2, n3\]/);
-  assert.match(end.remarks[0]?.what ?? "", /^the other members hold the quorum.*n1: no leader$/);
+  assert.match(end.remarks[0]?.evidence ?? "", /^the other members hold the quorum.*n1: no leader$/);
 });
 
 /** The same etcd, as the probe finds it in a unit that is stopped. */
@@ -366,7 +372,7 @@ Deno.test("the list in the newest data counts, then the settings; a host that on
   assert.equal(await membersWith({}), "10.0.0.15, n1, n2");
   const doubtsWith = async (disks: Readonly<Record<string, Surveyed>>) => {
     const { end } = await adopting({ hosts, disks, plan: onlyServing([], []) }, "n1");
-    return end.kind === "config" ? end.doubts.map(({ what }) => what).join() : assert.fail(end.kind);
+    return end.kind === "config" ? end.doubts.map(({ evidence }) => evidence).join() : assert.fail(end.kind);
   };
   assert.match(await doubtsWith({}), /may have other members/);
   assert.doesNotMatch(await doubtsWith({ n1: disk(9n, 1, 2, 4) }), /may have other members/);
@@ -385,7 +391,7 @@ Deno.test("an unsupported release is named before anything else is checked", asy
     etcd: { ...etcdOn(1, "0"), "started.77": "", "version.77": "etcd Version: 3.3.25\n" },
   });
   const { end, texts } = await adopting({ hosts: { n1: old } }, "n1");
-  assert.match(end.remarks.map((r) => r.what).join(), /^n1: etcd 3\.3\.25 is not supported[^:]*$/);
+  assert.match(end.remarks.map((r) => r.evidence).join(), /^n1: etcd 3\.3\.25 is not supported[^:]*$/);
   assert.deepEqual([end.kind, texts], ["unkeepable", []]);
 });
 
@@ -400,8 +406,8 @@ Deno.test("member lists that differ in the same way at each check are reported a
   const differ = planned({ nodes, conflicts });
   const { end } = await adopting({ hosts: three, plan: () => differ }, "n1");
   assert.equal(end.kind, "unkeepable");
-  assert.match(end.remarks[0]?.what ?? "", /n1 has a1=https:\/\/10\.0\.0\.11:2380; n2 has a2=/);
-  assert.match(end.remarks[0]?.now ?? "", /^all members follow the same leader, .*one member at a time/);
+  assert.match(end.remarks[0]?.evidence ?? "", /n1 has a1=https:\/\/10\.0\.0\.11:2380; n2 has a2=/);
+  assert.match(end.remarks[0]?.unblock ?? "", /^all members follow the same leader, .*one member at a time/);
   let checks = 0;
   const passing = await adopting({ hosts: three, plan: () => ++checks === 1 ? differ : planned({}) }, "n1");
   assert.equal(passing.end.kind, "config");
@@ -417,7 +423,7 @@ Deno.test("a member that may follow another leader gets the list of the others o
   const plan = () => planned({ nodes, conflicts: [{ rule: "S2", evidence: "", unblock: "", reason }] });
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.match(
-    end.remarks[0]?.now ?? "",
+    end.remarks[0]?.unblock ?? "",
     /^n3 may belong to another cluster than n1, n2\. Before you change any list, .* stop the service on n3, .*data aside/,
   );
 });
@@ -432,26 +438,29 @@ Deno.test("a member that works and has not answered in time is asked again", asy
 });
 
 Deno.test("a config that the loader does not take is a reason, not a file", async () => {
-  const wrong: Refused = { kind: "unkeepable", remarks: [{ kind: "stop", what: "not valid", now: "" }] };
+  const wrong: Refused = {
+    kind: "unkeepable",
+    remarks: [{ kind: "stop", evidence: "not valid", unblock: "" }],
+  };
   const { end } = await adopting({ hosts: three, plan: () => wrong }, "n1");
-  assert.deepEqual(end, wrong);
+  assert.deepEqual(end, { ...wrong, service: "etcd" });
 });
 
 Deno.test("which service it is, the hosts tell; where both run or none does, it is asked for", async () => {
   const both = running(1, "0", { processes: "88 host zk.service\n" });
   const { end, texts } = await adopting({ hosts: { ...three, n1: both } }, "n1");
   assert.deepEqual([end.kind, texts], ["unkeepable", []]);
-  assert.deepEqual(end.remarks.map((r) => [r.what, r.now]), [[
+  assert.deepEqual(end.remarks.map((r) => [r.evidence, r.unblock]), [[
     "n1: etcd and zookeeper run there",
     "choose one with --service etcd or --service zookeeper; each service can have its own config",
   ]]);
   const told = await adopting({ hosts: { ...three, n1: both }, service: "etcd" }, "n1");
   assert.equal(told.end.kind, "config");
   const other = await adopting({ hosts: { n1: both }, service: "zookeeper" }, "n1");
-  assert.match(other.end.remarks[0]?.what ?? "", /Quorate cannot read how ZooKeeper was started/);
+  assert.match(other.end.remarks[0]?.evidence ?? "", /Quorate cannot read how ZooKeeper was started/);
   const none = document({ etcd: { uid: "0\n", processes: "" }, zookeeper: { uid: "0\n", processes: "" } });
   const nothing = await adopting({ hosts: { n1: none, n2: none } }, "n1", "n2");
-  assert.equal(nothing.end.remarks[0]?.what, "n1 and n2: no etcd and no zookeeper runs there");
+  assert.equal(nothing.end.remarks[0]?.evidence, "n1 and n2: no etcd and no zookeeper runs there");
 });
 
 Deno.test("who only listens is nobody that the config names", async () => {
@@ -467,7 +476,7 @@ Deno.test("what the first look says of the version is handed on", async () => {
   const notices = [version, { code: "disk", text: "full" }] as const;
   const seen = { nodes: { n1: { ...facts, notices } } };
   const { end } = await adopting({ hosts: three, plan: () => planned(seen) }, "n1");
-  assert.deepEqual(end.remarks.map((r) => r.what), ["etcd 3.5.12 may lose data"]);
+  assert.deepEqual(end.remarks.map((r) => r.evidence), ["etcd 3.5.12 may lose data"]);
 });
 
 // https://github.com/kafka-dev/kafka/issues/106
@@ -475,7 +484,7 @@ Deno.test("what would prevent a quorum after a stop of all members is reported o
   const facts = { ...absent, reached: true, notices: [{ code: "coldStart", text: "no quorum" }] } as const;
   const seen = { nodes: { n1: facts, n2: { ...facts, node: "n2" } } };
   const { end } = await adopting({ hosts: three, plan: () => planned(seen) }, "n1");
-  assert.deepEqual(end.remarks.map((r) => r.what), ["no quorum"]);
+  assert.deepEqual(end.remarks.map((r) => r.evidence), ["no quorum"]);
 });
 
 // https://github.com/etcd-io/etcd/issues/6103
@@ -488,6 +497,107 @@ Deno.test("a peer that serves a cluster of its own is not taken for the cluster 
     );
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.equal(end.kind, "unkeepable");
-  assert.match(end.remarks[0]?.what ?? "", /lead to n2, where a cluster serves that has no member on n1$/);
-  assert.match(end.remarks[0]?.now ?? "", /by mistake .* stop the service on n2/);
+  assert.match(
+    end.remarks[0]?.evidence ?? "",
+    /lead to n2, where a cluster serves that has no member on n1$/,
+  );
+  assert.match(end.remarks[0]?.unblock ?? "", /by mistake .* stop the service on n2/);
+});
+
+Deno.test("hosts with the same obstacle get one problem", async () => {
+  const unread = (n: number) =>
+    document({ etcd: { ...etcdOn(n, "0"), processes: "77 user etcd.service\n" } });
+  const { end } = await adopting({ hosts: { n1: unread(1), n2: unread(2) } }, "n1", "n2");
+  assert.deepEqual(end.remarks.map(({ nodes }) => nodes), [["n1", "n2"]]);
+});
+
+// https://github.com/jcustenborder/puppet-confluent/issues/84
+Deno.test("hosts that each run alone are one problem, whose remedy loses data", async () => {
+  const standalone = (n: number) =>
+    document({
+      zookeeper: {
+        hostname: `n${n}\n`,
+        processes: "77 host zookeeper.service\n",
+        "started.77": "--\njava\n",
+        "file.77": "/etc/zoo.cfg\n",
+        "config.77": "dataDir=/srv/zk\nclientPort=2181\n",
+      },
+    });
+  const onLoopback = (n: number) =>
+    document({ etcd: { ...etcdOn(n, "0"), "started.77": "ETCD_DATA_DIR=/srv/etcd\n--\netcd\n" } });
+  const alone = (n: number) => ({
+    ...absent,
+    node: `n${n}`,
+    view: view({
+      linearizable: "yes",
+      members: [member(n)],
+      identity: { clusterId: `c${n}`, memberId: `a${n}` },
+    }),
+  });
+  const worlds: readonly World[] = [
+    { hosts: { n1: standalone(1), n2: standalone(2) } },
+    { hosts: { n1: onLoopback(1), n2: onLoopback(2) } },
+    {
+      hosts: { n1: running(1), n2: running(2) },
+      plan: () => planned({ nodes: { n1: alone(1), n2: alone(2) } }),
+    },
+  ];
+  for (const world of worlds) {
+    const { end } = await adopting(world, "n1", "n2");
+    assert.deepEqual(end.remarks.map(({ nodes, loses }) => [nodes, typeof loses]), [[
+      ["n1", "n2"],
+      "string",
+    ]]);
+  }
+  const { end } = await adopting({ hosts: { n1: standalone(1), alias: standalone(1) } }, "n1", "alias");
+  assert.deepEqual(end.remarks.map(({ nodes, loses }) => [nodes, loses]), [[["n1"], undefined]]);
+});
+
+// https://github.com/shakenfist/shakenfist/issues/688
+Deno.test("a host that has lost its member's address gets its new one, but only in the same network", async () => {
+  const nodes = { n1: { ...absent, reached: true, staleAddress: "10.0.0.11" } };
+  const plan = () => planned({ nodes, members: [], state: "lost" });
+  for (
+    const [route, address] of [
+      ["10.0.0.11 dev eth0 src 10.0.0.21 uid 0", "10.0.0.21"],
+      ["10.0.0.11 via 192.0.2.1 dev eth1 src 192.0.2.7 uid 0", "10.0.0.11"],
+      ["", "10.0.0.11"],
+    ] as const
+  ) {
+    const hosts = { n1: document({ etcd: etcdOn(1, "0"), moved: { route } }) };
+    const { end } = await adopting({ hosts, plan, disks: { n1: disk(9n, 1) } }, "n1");
+    assert.equal(/address: (\S+)/.exec(textOf(end))?.[1], address);
+  }
+});
+
+Deno.test("the remarks of a released plugin become problems", () => {
+  const { read } = discoveryOf({
+    probe: "",
+    unread: "",
+    runs: () => true,
+    read: () => ({ addresses: [], options: [], remarks: [stopOn("n1")("it is odd", "fix it")] }),
+  });
+  assert.deepEqual(read([], {}).problems, [{ kind: "stop", evidence: "n1: it is odd", unblock: "fix it" }]);
+});
+
+Deno.test("members that all reject the login get one short screen, which says that they may be serving", async () => {
+  const nodes = Object.fromEntries(
+    ["n1", "n2", "n3"].map((
+      node,
+    ) => [node, {
+      ...absent,
+      node,
+      reached: true,
+      view: view({ local: "yes", trouble: "user name is empty" }),
+    }]),
+  );
+  const { end } = await adopting({
+    hosts: three,
+    plan: () => planned({ nodes, members: [], state: "unknown" }),
+  }, "n1");
+  assert.ok(end.kind === "unkeepable");
+  assert.match(
+    ink(obstacleScreen(end), false),
+    /^etcd: state unknown.*\n\nProblem .*may be serving.* n1, n2, n3: user name is empty\.\nNext .*ctlEnv.*\n$/,
+  );
 });

@@ -54,7 +54,7 @@ Deno.test("a class path with every jar of a folder becomes a wildcard; in a shar
 
 Deno.test("a path that still has a version gets a note; an address does not", () => {
   const notesFor = (options: object) =>
-    versionNotes({ services: { kv: { options } } }).map(({ what }) => what);
+    versionNotes({ services: { kv: { options } } }).map(({ evidence }) => evidence);
   assert.match(
     notesFor({ classPath: "/etc/zk:/opt/zk-3.8/lib/*" }).join(),
     /options\.classPath \(\/opt\/zk-3\.8\/lib\/\*\)$/,

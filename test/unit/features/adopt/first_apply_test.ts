@@ -50,5 +50,5 @@ Deno.test("a name under which this machine has managed another cluster is report
   const { clusterId } = plan.seen;
   assert.ok(clusterId);
   assert.deepEqual([namesakes(plan, undefined), namesakes(plan, clusterId)], [[], []]);
-  assert.match(namesakes(plan, "c9")[0]?.what ?? "", /another cluster, c9, under the name /);
+  assert.match(namesakes(plan, "c9")[0]?.evidence ?? "", /another cluster, c9, under the name /);
 });

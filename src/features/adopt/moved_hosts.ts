@@ -1,0 +1,44 @@
+/**
+ * Members whose hosts have a new address. With the old address in the config, no command could start them.
+ *
+ * @module
+ */
+import { isIP } from "node:net";
+import type { Observation } from "../../model/observation.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Search } from "./peers.ts";
+import { type Host, probeHosts } from "./probe.ts";
+
+/**
+ * Sets `newAddress` for each host that has lost its member's address, and has another one in the same network. An address in another
+ * network does not count: an interface may only be down, and the member must not be exposed on a public one instead. `names` are
+ * the nodes of these hosts.
+ */
+export function withNewAddresses(
+  { fleet, login }: Search,
+  hosts: readonly Host[],
+  names: readonly string[],
+  seen: Observation,
+): Promise<readonly Host[]> {
+  return Promise.all(hosts.map(async (host, index) => {
+    const former = seen.nodes[names[index] ?? ""]?.staleAddress ?? "";
+    if (isIP(former) === 0) return host;
+    const probe = { name: "moved", probe: `ask route 5 ip -o route get ${quote(former)}` };
+    const [probed] = await probeHosts(fleet, [probe], login, [host]);
+    const route = probed?.answers.get(probe.name)?.route?.out ?? "";
+    const newAddress = /\bsrc (\S+)/.exec(route)?.[1] ?? "";
+    return isIP(newAddress) === 0 || newAddress === former || route.includes(" via ")
+      ? host
+      : { ...host, newAddress };
+  }));
+}
+
+export const movedNote = (node: string, newAddress: string): SetupProblem => ({
+  kind: "note",
+  nodes: [node],
+  certainty: "probable",
+  evidence: `the host of ${node} has a new address, ${newAddress}, and the config uses that one`,
+  unblock:
+    `if the host gets its former address back, correct nodes.${node} in the config before any other command`,
+});

@@ -1,0 +1,66 @@
+/**
+ * Notes from the first check of an adopted cluster.
+ *
+ * @module
+ */
+import type { Notice } from "../../model/node.ts";
+import type { ServicePlan } from "../../model/plan.ts";
+import type { Problem } from "../../model/problem.ts";
+import type { Readiness } from "../../model/readiness.ts";
+import { forCluster } from "../../playbook/checks/discovery.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import { disabledUnits } from "../../classify/warnings.ts";
+import { readinessProblems } from "../readiness/problems.ts";
+
+/** What an operator should know before the first apply. `readiness` is undefined while a member is unhealthy. */
+export const checkNotes = (plan: ServicePlan, readiness: Readiness | undefined): readonly SetupProblem[] =>
+  forCluster([
+    // Without a quorum, no client could read the data.
+    ...plan.seen.state === "held" ? identityNotes(plan) : [],
+    ...advice(plan),
+    ...disabledNotes(plan),
+    ...readiness === undefined ? missingPrograms(plan) : readinessNotes(readiness),
+  ]);
+
+const identityNotes = ({ seen }: ServicePlan): readonly SetupProblem[] =>
+  (seen.notices ?? []).filter(({ code }) => code === "identity").map(({ text }) => ({
+    kind: "note",
+    evidence: text,
+    unblock:
+      "before the first apply, check with the service's own client that each member has this cluster's data",
+  }));
+
+/** The advisories for the members' versions, and what would prevent a quorum after a stop of all members. */
+function advice({ seen }: ServicePlan): readonly SetupProblem[] {
+  const notices = Object.values(seen.nodes).flatMap((n) => n.notices);
+  const texts = (code: Notice["code"]) => notices.filter((n) => n.code === code).map(({ text }) => text);
+  return [...texts("version"), ...new Set(texts("coldStart"))].map((evidence) => ({
+    kind: "note",
+    evidence,
+    unblock: "this config needs no change; `quorate status` reports the problem until it is fixed",
+  }));
+}
+
+export const readinessNotes = (readiness: Readiness | undefined): readonly SetupProblem[] =>
+  readinessProblems(readiness).map(asNote);
+
+/** A problem that does not keep the config from being written. */
+export const asNote = ({ evidence, unblock = "see `quorate status`" }: Problem): SetupProblem => ({
+  kind: "note",
+  evidence,
+  unblock,
+});
+
+/** A repair is refused on a node that lacks a program. This is known also while a member is unhealthy. */
+const missingPrograms = ({ seen }: ServicePlan): readonly SetupProblem[] =>
+  Object.values(seen.nodes).filter((n) => n.missing.length > 0).map(({ node, missing }) => ({
+    kind: "note",
+    host: node,
+    evidence: `the host lacks programs that Quorate needs to repair its member: ${missing.join(", ")}`,
+    unblock: "install them there",
+  }));
+
+const disabledNotes = ({ seen }: ServicePlan): readonly SetupProblem[] =>
+  disabledUnits(seen).flatMap(({ nodes, evidence, unblock = "enable the unit" }) =>
+    nodes.map((host) => ({ kind: "note", host, evidence, unblock }))
+  );

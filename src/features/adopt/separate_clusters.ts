@@ -1,0 +1,30 @@
+/**
+ * Hosts that were meant to be one cluster, and of which each is a cluster of its own.
+ *
+ * @module
+ */
+import type { Observation } from "../../model/observation.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+
+/** No service can merge two histories, and only the operator knows which one the clients need. */
+export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
+  kind: "stop",
+  nodes,
+  evidence: `${
+    nodes.join(", ")
+  } are not one cluster. Each is set up to run alone, with separate data that cannot be merged`,
+  unblock:
+    "to make them one cluster, stop the clients, and choose one host whose data you keep. On the others, stop the service, and " +
+    "move its data aside. Run `quorate init --from HOST` with only the chosen host. After the first apply, add the others to the config",
+  loses: "all data of the other hosts, unless you first copy it with the service's own client",
+});
+
+/** Whether there are several nodes, and each one serves as the only member of a cluster of its own. */
+export function eachServesAlone({ nodes }: Observation): boolean {
+  const views = Object.values(nodes).map(({ view }) => view);
+  return views.length > 1 &&
+    views.every((view) =>
+      view?.linearizable === "yes" && view.members?.length === 1 &&
+      view.members[0]?.id === view.identity?.memberId
+    );
+}

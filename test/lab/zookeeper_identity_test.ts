@@ -71,7 +71,7 @@ furtherTest(
     // The second manager remembers nothing.
     for (const state of [[], ["--state", `${site.lab.dir}/other-state`]]) {
       const status = words(await site.exits(3, "status --check", ...state));
-      assert.match(status, /the data of n3 has diverged/);
+      assert.match(status, /The data of n3 has diverged/);
       assert.doesNotMatch(status, /in sync/);
     }
 
@@ -84,7 +84,7 @@ furtherTest(
     await zkServe(site.lab, ...THREE);
     assert.match(
       words(await site.exits(3, "status --check")),
-      /two clusters serve at once.* member 3 leads n3/,
+      /Two clusters serve at once.* member 3 leads n3/,
     );
   },
 );

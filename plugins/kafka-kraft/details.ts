@@ -1,8 +1,8 @@
-import type { DetailsOf, PluginDetails } from "quorate";
+import type { DetailsOf, PluginDetails, Problem } from "quorate";
 import type { Format } from "./adopt/start.ts";
 
 /** Something about a node that the plugin does not support. */
-export interface Unsupported {
+export interface Unsupported extends Problem {
   readonly what:
     | "broker"
     | "listenerSecurity"
@@ -11,7 +11,6 @@ export interface Unsupported {
     | "idleInterval"
     | "commandLine"
     | "unreadable";
-  readonly evidence: string;
   readonly unblock: string;
 }
 

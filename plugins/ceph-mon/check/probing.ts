@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, movingDataAside, type Notice, outputOf } from "quorate";
+import { type Asks, movingDataAside, type Notice, outputOf, type Problem } from "quorate";
 import { placeOf } from "../options.ts";
 import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
@@ -11,13 +11,20 @@ import type { MonitorStatus } from "./mon_status.ts";
 
 export type Obstacle = Required<Pick<Notice, "text" | "cure">>;
 
-export function probingObstacles(asks: Asks, status: MonitorStatus | undefined): readonly Obstacle[] {
+export function onLoopback(asks: Asks, status: MonitorStatus | undefined): Obstacle | undefined {
+  const problem = loopbackProblem(asks, status);
+  return problem && { text: problem.evidence, cure: problem.unblock };
+}
+
+type CurableProblem = Problem & { readonly unblock: string };
+
+export function probingProblems(asks: Asks, status: MonitorStatus | undefined): readonly CurableProblem[] {
   if (status?.state !== "probing") return [];
-  return [onLoopback(asks, status), keyRejected(asks, status)].filter((found) => found !== undefined);
+  return [loopbackProblem(asks, status), keyRejected(asks, status)].filter((found) => found !== undefined);
 }
 
 /** A monitor listens where its map says, and uses `public_addr` only if the map has no address for it. */
-export function onLoopback(asks: Asks, status: MonitorStatus | undefined): Obstacle | undefined {
+export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): CurableProblem | undefined {
   if (status?.state !== "probing") return undefined;
   const own = status.members.find((m) => m.id === status.name), [mapped] = ipsOf(own?.peerUrls ?? []);
   const [configured] = ipsOf(outputOf(asks["public-addr"])?.match(/(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/) ?? []);
@@ -25,8 +32,8 @@ export function onLoopback(asks: Asks, status: MonitorStatus | undefined): Obsta
   if (address === undefined || !/^(127\.|::1$)/.test(address)) return undefined;
   const correct = "set public_addr in Ceph's config file to the host's own address";
   return {
-    text: `the monitor listens on the loopback address ${address}, which the other monitors cannot reach`,
-    cure: own === undefined
+    evidence: `the monitor listens on the loopback address ${address}, which the other monitors cannot reach`,
+    unblock: own === undefined
       ? `${correct}, and restart the monitor`
       // The first map is fixed when the store is created, so a restart does not help.
       : status.epoch === 0n
@@ -37,11 +44,11 @@ export function onLoopback(asks: Asks, status: MonitorStatus | undefined): Obsta
   };
 }
 
-function keyRejected(asks: Asks, { name }: MonitorStatus): Obstacle | undefined {
+function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {
   const log = `${asks["running-files"]?.out}\n${asks["running-log"]?.out}`, { dataDir } = placeOf(name);
   return !/handle_auth_bad_method .*\(13\)/.test(log) ? undefined : {
-    text:
+    evidence:
       `other monitors reject its login, so the mon. key in ${dataDir}/keyring probably differs from theirs`,
-    cure: `write the cluster's key into that file with ${keyCommand(dataDir)}, and restart the monitor`,
+    unblock: `write the cluster's key into that file with ${keyCommand(dataDir)}, and restart the monitor`,
   };
 }

@@ -30,7 +30,7 @@ import {
   readStatus,
   versionIn,
 } from "./mon_status.ts";
-import { probingObstacles } from "./probing.ts";
+import { probingProblems } from "./probing.ts";
 import { proofOf } from "./proof.ts";
 import { storeNotices } from "../tasks/backup.ts";
 import { exchanged } from "../upgrade/interrupted.ts";
@@ -80,7 +80,9 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...wrongBackendNotices(asks, id),
       ...skewNotices(outputOf(asks.record) ?? ""),
       ...monHostNotices(asks, status),
-      ...probingObstacles(asks, status).map((found) => ({ code: "network", ...found }) as const),
+      ...probingProblems(asks, status).map(({ evidence, unblock }) =>
+        ({ code: "network", text: evidence, cure: unblock }) as const
+      ),
       ...exchanged(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
     ],
@@ -141,7 +143,7 @@ const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timed
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
   if (status === undefined) return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
   if (status.state === "probing") {
-    return probingObstacles(asks, status)[0]?.text ?? "the monitor is searching for the other monitors";
+    return probingProblems(asks, status)[0]?.evidence ?? "the monitor is searching for the other monitors";
   }
   if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";
   if (status.state === "electing") return "the monitor is taking part in an election";

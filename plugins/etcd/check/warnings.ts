@@ -17,10 +17,10 @@ import {
   IN_LATER_FILE,
   shadowed,
 } from "../settings/sources.ts";
-import { flawOf } from "../settings/nested_data.ts";
+import { layoutProblem } from "../settings/nested_data.ts";
 import { etcdFaults } from "../versions/advisories.ts";
 import { crlWarnings } from "../versions/crl.ts";
-import { endsWith, ignoredBy } from "../versions/settings.ts";
+import { ignoredBy, rejectedBy } from "../versions/settings.ts";
 
 /** `installed`: the program that the next start runs. */
 export const etcdNotices = (
@@ -73,7 +73,7 @@ export function startFaults(
 ): readonly string[] {
   const { unit, envFile } = options, version = parseVersion(program);
   const alone = aloneBy(told, options), moves = movesBy(told, options);
-  const ends = version === undefined ? [] : endsWith(version, told);
+  const ends = version === undefined ? [] : rejectedBy(version, told);
   return [
     alone &&
     `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
@@ -82,7 +82,9 @@ export function startFaults(
       `etcd will not start again: ${passes(unit, told, key)}, and ${envFile} sets ${key}; ` +
       `remove ${key} from ${envFile}`
     ),
-    ...ends.map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`),
+    ...ends.map(({ setting, evidence, unblock }) =>
+      `etcd will not start again with ${setting}: ${evidence}; ${unblock}`
+    ),
   ].filter((text) => text !== undefined);
 }
 
@@ -91,11 +93,11 @@ function settingNotices(
   told: EtcdSettings,
   options: EtcdOptions,
 ): readonly Notice[] {
-  const version = parseVersion(program), flaw = flawOf(told, options);
-  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.what);
+  const version = parseVersion(program), layout = layoutProblem(told, options);
+  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.setting);
   const texts = [
     ...startFaults(program, told, options),
-    flaw && `this member cannot be removed: ${flaw.what}; ${flaw.now}`,
+    layout && `this member cannot be removed: ${layout.evidence}; ${layout.unblock}`,
     ...crlWarnings(program, told),
     ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
     ...otherwise(told, options),

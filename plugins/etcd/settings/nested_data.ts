@@ -9,35 +9,32 @@
  *
  * @module
  */
-import type { Change, HostNode, Observation, Refusal } from "quorate";
+import type { Change, HostNode, Observation, Problem, Refusal } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { inEffect } from "./effective.ts";
 import { type EtcdSettings, NESTED } from "./sources.ts";
 
-interface Flaw {
-  readonly what: string;
-  readonly now: string;
-  readonly kind: "nestedData" | "logElsewhere";
-}
-
-/** What a person should correct before a member has to go; undefined if its data directory is whole and its own. */
-export function flawOf(told: EtcdSettings, { dataDir, walDir }: EtcdOptions): Flaw | undefined {
-  const inner = told[NESTED];
+/** What an operator should correct before a member has to go; undefined if its data directory is whole and its own. */
+export function layoutProblem(
+  settings: EtcdSettings,
+  { dataDir, walDir }: EtcdOptions,
+): Problem & { readonly kind: "nestedData" | "logElsewhere" } | undefined {
+  const inner = settings[NESTED];
   if (inner !== undefined) {
     return {
-      what: `another etcd runs there with its data in ${inner}, inside this data directory`,
-      now:
+      evidence: `another etcd runs there with its data in ${inner}, inside this data directory`,
+      unblock:
         `stop that other etcd, move ${inner} out of the data directory, and start the other etcd with the new path. Do this only while the cluster of the other etcd can lose a member`,
       kind: "nestedData",
     };
   }
   const own = walDir ?? `${dataDir}/member/wal`;
-  const setting = inEffect(told, "ETCD_WAL_DIR");
+  const setting = inEffect(settings, "ETCD_WAL_DIR");
   const log = setting?.value.replace(/\/+$/, "") ?? own;
   return log === own ? undefined : {
-    what: `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`,
-    now:
+    evidence: `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`,
+    unblock:
       `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if that log is in use, and remove the setting. Then start etcd if it was running before. Do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",
   };
@@ -50,14 +47,16 @@ export function flawOf(told: EtcdSettings, { dataDir, walDir }: EtcdOptions): Fl
 export function notWhole(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const { left, begun } = touched(change);
   for (const { name } of [...left, ...begun]) {
-    const flaw = flawOf(seen.nodes[name]?.settings ?? {}, options);
-    if (flaw === undefined || (flaw.kind === "logElsewhere" && !left.some((n) => n.name === name))) continue;
+    const problem = layoutProblem(seen.nodes[name]?.settings ?? {}, options);
+    if (problem === undefined || (problem.kind === "logElsewhere" && !left.some((n) => n.name === name))) {
+      continue;
+    }
     return {
       rule: "node",
-      evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${flaw.what}`,
-      unblock: `on ${name}: ${flaw.now}`,
-      reason: { kind: "unsupported", what: flaw.kind, node: name },
-      preconditions: [{ kind: "changedByHand", what: flaw.kind, node: name }],
+      evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${problem.evidence}`,
+      unblock: `on ${name}: ${problem.unblock}`,
+      reason: { kind: "unsupported", what: problem.kind, node: name },
+      preconditions: [{ kind: "changedByHand", what: problem.kind, node: name }],
     };
   }
 }

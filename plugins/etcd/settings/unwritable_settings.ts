@@ -14,6 +14,7 @@ import {
   type HostNode,
   type Observation,
   type Precondition,
+  type Problem,
   type Refusal,
 } from "quorate";
 import { sharedAdvice } from "../certs/shared.ts";
@@ -54,14 +55,19 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
   );
 }
 
-interface Untold extends Pick<Refusal, "evidence" | "unblock"> {
+interface StartProblem extends Problem {
   /** What stands between the file and etcd. */
   readonly what: "certificate" | "configFile" | "flag" | "setting";
+  readonly unblock: string;
   readonly preconditions: readonly [Precondition];
 }
 
 /** etcd takes two members of one name for one member with two addresses. */
-function sharedName({ name }: HostNode, options: EtcdOptions, { nodes }: Observation): Untold | undefined {
+function sharedName(
+  { name }: HostNode,
+  options: EtcdOptions,
+  { nodes }: Observation,
+): StartProblem | undefined {
   const own = memberName(name, options);
   const other = Object.keys(nodes).find((one) => one !== name && memberName(one, options) === own);
   return other === undefined ? undefined : {
@@ -72,7 +78,7 @@ function sharedName({ name }: HostNode, options: EtcdOptions, { nodes }: Observa
   };
 }
 
-function withoutCertificate({ name }: HostNode, seen: Observation): Untold | undefined {
+function withoutCertificate({ name }: HostNode, seen: Observation): StartProblem | undefined {
   const certificate = detailsOf(seen.nodes[name]).noCertificate;
   return certificate === undefined ? undefined : {
     what: "certificate",
@@ -85,7 +91,7 @@ function withoutCertificate({ name }: HostNode, seen: Observation): Untold | und
   };
 }
 
-function notNew(node: HostNode, options: EtcdOptions, told: EtcdSettings): Untold | undefined {
+function notNew(node: HostNode, options: EtcdOptions, told: EtcdSettings): StartProblem | undefined {
   const { unit, envFile } = options;
   const file = configFileOf(told);
   if (file !== undefined) {

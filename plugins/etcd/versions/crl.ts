@@ -12,6 +12,7 @@ import {
   type NodeFacts,
   type Observation,
   parseVersion,
+  type Problem,
   quote,
   type Refusal,
 } from "quorate";
@@ -20,21 +21,19 @@ import { startOf } from "./rules.ts";
 
 const isStrict = (version: string | undefined): boolean => minorOf(parseVersion(version) ?? [3, 0, 0]) >= 306;
 
-interface Flaw {
-  readonly file: string;
-  readonly is: string;
-  readonly advice: string;
-  readonly command?: string;
-}
-
-function flawIn(told: EtcdSettings | undefined): Flaw | undefined {
-  const [, kind, file] = /^(pem|v1) (.*)$/.exec(told?.[OLD_CRL] ?? "") ?? [];
+/** Without `node`, the problem is worded for a warning about that node. */
+function crlProblem(
+  settings: EtcdSettings | undefined,
+  node?: string,
+): Problem & { readonly file: string } | undefined {
+  const [, kind, file] = /^(pem|v1) (.*)$/.exec(settings?.[OLD_CRL] ?? "") ?? [];
   if (file === undefined) return undefined;
+  const subject = node === undefined ? file : `${file} on ${node}`;
   if (kind === "v1") {
     return {
       file,
-      is: "is of version 1",
-      advice:
+      evidence: `${subject} is of version 1`,
+      unblock:
         "make the CA reissue the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
     };
   }
@@ -44,9 +43,9 @@ function flawIn(told: EtcdSettings | undefined): Flaw | undefined {
     `cp -p ${pem} ${der} && openssl crl -in ${pem} -outform DER -out ${der} && mv ${der} ${pem}`;
   return {
     file,
-    is: "is in PEM format",
-    advice: `convert ${file} to DER with this command, and repeat that after each renewal: ${command}`,
-    command,
+    evidence: `${subject} is in PEM format`,
+    unblock: `convert ${file} to DER with this command, and repeat that after each renewal: ${command}`,
+    ...node !== undefined && { remedies: [{ do: "run", node, command }] },
   };
 }
 
@@ -59,28 +58,26 @@ export function unreadableCrl(change: Change, seen: Observation): Refusal | unde
   const isConcerned = ({ node }: NodeFacts): boolean =>
     node === start.node.name || (change.case === "upgrade" && seen.members.some((m) => m.node === node));
   const found = Object.values(seen.nodes).filter(isConcerned).flatMap(({ node, settings }) => {
-    const flaw = flawIn(settings);
-    return flaw === undefined ? [] : [{ node, ...flaw }];
+    const problem = crlProblem(settings, node);
+    return problem === undefined ? [] : [{ node, ...problem }];
   });
   const [first] = found;
   return first && {
     rule: "S22",
     evidence:
       `etcd ${version} would reject every TLS connection, because it reads only revocation lists of version 2 in DER ` +
-      `format: ${found.map(({ node, file, is }) => `${file} on ${node} ${is}`).join(", ")}`,
-    unblock: `correct each revocation list; no restart is needed. On ${first.node}, ${first.advice}`,
+      `format: ${found.map(({ evidence }) => evidence).join(", ")}`,
+    unblock: `correct each revocation list; no restart is needed. On ${first.node}, ${first.unblock}`,
     reason: { kind: "unsupported", what: "revocationList", node: first.node },
-    ...(first.command === undefined
-      ? {}
-      : { remedies: [{ do: "run", node: first.node, command: first.command }] }),
+    ...first.remedies && { remedies: first.remedies },
     preconditions: [{ kind: "certificateValid", node: first.node, paths: [first.file] }],
   };
 }
 
 /** The warning for a node that already has 3.6 or later. */
-export function crlWarnings(version: string | undefined, told: EtcdSettings): readonly string[] {
-  const flaw = isStrict(version) ? flawIn(told) : undefined;
-  return flaw === undefined ? [] : [
-    `etcd ${version} rejects TLS connections, because the revocation list ${flaw.file} ${flaw.is}; ${flaw.advice}`,
+export function crlWarnings(version: string | undefined, settings: EtcdSettings): readonly string[] {
+  const problem = isStrict(version) ? crlProblem(settings) : undefined;
+  return problem === undefined ? [] : [
+    `etcd ${version} rejects TLS connections, because the revocation list ${problem.evidence}; ${problem.unblock}`,
   ];
 }

@@ -17,7 +17,7 @@ import { placeOf } from "../settings/effective.ts";
 import type { EtcdSettings } from "../settings/sources.ts";
 import { renamed, renames } from "../upgrade/renamed_variables.ts";
 import { startOf } from "./rules.ts";
-import { endsWith, ignoredBy, named } from "./settings.ts";
+import { ignoredBy, named, rejectedBy } from "./settings.ts";
 
 /** A setting with which the program on that node ends: named before a member is touched. */
 export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
@@ -34,14 +34,14 @@ export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation
     ? {}
     : ownSettings({ ...options, env: named(options.env, version, there) }, node);
   const told = { ...there, ...written };
-  const [first] = endsWith(version, told);
+  const [first] = rejectedBy(version, told);
   if (first === undefined) return upgrades ? wouldIgnore(options, node.name, version, told) : undefined;
   return {
     rule: "S22",
-    evidence: `etcd would not start on ${node.name} with ${first.what}: ${first.why}`,
-    unblock: `${first.now} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
+    evidence: `etcd would not start on ${node.name} with ${first.setting}: ${first.evidence}`,
+    unblock: `${first.unblock} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: node.name },
-    preconditions: [{ kind: "hostSetting", node: node.name, setting: first.what }],
+    preconditions: [{ kind: "hostSetting", node: node.name, setting: first.setting }],
   };
 }
 
@@ -57,10 +57,10 @@ function wouldIgnore(
   return ignored.length === 0 ? undefined : {
     rule: "S22",
     evidence: `etcd ${versionText(version)} would ignore these settings on ${name}: ${
-      ignored.map((one) => one.what).join(", ")
+      ignored.map((one) => one.setting).join(", ")
     }`,
     unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: name },
-    preconditions: [{ kind: "hostSetting", node: name, setting: ignored[0]?.what }],
+    preconditions: [{ kind: "hostSetting", node: name, setting: ignored[0]?.setting }],
   };
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { below, minorOf, parseVersion, type Version, versionText } from "quorate";
+import { below, minorOf, parseVersion, type Problem, type Version, versionText } from "quorate";
 import { inEffect, type Setting } from "../settings/effective.ts";
 import { type EtcdSettings, flagged, flagOf, isOn } from "../settings/sources.ts";
 
@@ -134,11 +134,9 @@ const versioned = new Set([...gone, ...came, ...fatal].map(({ key }) => key));
 /** Some version rejects or ignores this setting. */
 export const isVersioned = (key: string): boolean => versioned.has(key);
 
-interface Unfit extends Pick<Setting, "by"> {
+interface SettingProblem extends Problem, Pick<Setting, "by"> {
   /** The variable, flag or key, as it is written on the node. */
-  readonly what: string;
-  readonly why: string;
-  readonly now: string;
+  readonly setting: string;
 }
 
 const from = (version: Version, since: string): boolean => {
@@ -153,32 +151,32 @@ const unknownTo = (version: Version): readonly Gone[] => [
 ];
 
 /** What keeps this version from starting with these settings. */
-export function endsWith(version: Version, told: EtcdSettings): readonly Unfit[] {
+export function rejectedBy(version: Version, told: EtcdSettings): readonly SettingProblem[] {
   const name = `etcd ${versionText(version)}`;
   // etcd parses its flags also if it then ignores them for a config file.
   const passed = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined);
-  const flags = passed.map(({ key, instead }): Unfit => ({
-    what: flagOf(key),
+  const flags = passed.map(({ key, instead }): SettingProblem => ({
+    setting: flagOf(key),
     by: "flag",
-    why: `${name} does not know this flag, and exits`,
-    now: `remove ${flagOf(key)}${instead === undefined ? "" : `, and set ${instead}`}`,
+    evidence: `${name} does not know this flag, and exits`,
+    unblock: `remove ${flagOf(key)}${instead === undefined ? "" : `, and set ${instead}`}`,
   }));
-  const values = fatal.flatMap(({ key, value, since, now }): readonly Unfit[] => {
+  const values = fatal.flatMap(({ key, value, since, now }): readonly SettingProblem[] => {
     const set = inEffect(told, key);
     // 3.6 no longer reads this key of a config file.
     const isRead = set?.by !== "configFile" || key !== "ETCD_DISCOVERY_FALLBACK";
     return set?.value !== value || !isRead || !from(version, since) ? [] : [{
-      what: `${set.name}=${value}`,
+      setting: `${set.name}=${value}`,
       by: set.by,
-      why: `${name} does not accept this value, and exits`,
-      now,
+      evidence: `${name} does not accept this value, and exits`,
+      unblock: now,
     }];
   });
-  return [...flags, ...values, ...(minorOf(version) === 306 ? endsIn36(name, told) : [])];
+  return [...flags, ...values, ...(minorOf(version) === 306 ? rejectedBy36(name, told) : [])];
 }
 
 /** Only 3.6 has both names of a setting, and accepts only one of them. It also lacks the feature gates of 3.7. */
-function endsIn36(name: string, told: EtcdSettings): readonly Unfit[] {
+function rejectedBy36(name: string, told: EtcdSettings): readonly SettingProblem[] {
   const gates = inEffect(told, "ETCD_FEATURE_GATES");
   const hasGate = (gate: string): boolean => new RegExp(`\\b${gate}=`).test(gates?.value ?? "");
   const both = [
@@ -191,32 +189,38 @@ function endsIn36(name: string, told: EtcdSettings): readonly Unfit[] {
       also: `${now} is also set`,
     })),
   ];
-  const twice = both.flatMap(({ old, also }): readonly Unfit[] => {
+  const twice = both.flatMap(({ old, also }): readonly SettingProblem[] => {
     const set = inEffect(told, old);
-    return set === undefined
-      ? []
-      : [{ what: set.name, by: set.by, why: `${name} exits when ${also}`, now: `remove ${set.name}` }];
+    return set === undefined ? [] : [{
+      setting: set.name,
+      by: set.by,
+      evidence: `${name} exits when ${also}`,
+      unblock: `remove ${set.name}`,
+    }];
   });
-  const unknown = LATER_GATES.flatMap((gate): readonly Unfit[] =>
+  const unknown = LATER_GATES.flatMap((gate): readonly SettingProblem[] =>
     gates === undefined || !hasGate(gate) ? [] : [{
-      what: `${gate} in ${gates.name}`,
+      setting: `${gate} in ${gates.name}`,
       by: gates.by,
-      why: `${name} does not know this feature gate, and exits`,
-      now: `remove ${gate} from ${gates.name}`,
+      evidence: `${name} does not know this feature gate, and exits`,
+      unblock: `remove ${gate} from ${gates.name}`,
     }]
   );
   return [...twice, ...unknown];
 }
 
-/** Settings that have an effect and that this version silently ignores. `what` also names the replacement, if there is one. */
-export const ignoredBy = (version: Version, told: EtcdSettings): readonly Pick<Unfit, "what" | "by">[] =>
+/** Settings that have an effect and that this version silently ignores. `setting` also names the replacement, if there is one. */
+export const ignoredBy = (
+  version: Version,
+  told: EtcdSettings,
+): readonly Pick<SettingProblem, "setting" | "by">[] =>
   unknownTo(version).flatMap(({ key, instead }) => {
     const set = inEffect(told, key);
     if (set === undefined || set.by === "flag" || isIdle(key, set.value, told)) return [];
     const other = set.by === "configFile"
       ? instead?.replace(/ETCD_\w+/, (key) => flagOf(key).slice(2))
       : instead;
-    return [{ what: other === undefined ? set.name : `${set.name} (use ${other})`, by: set.by }];
+    return [{ setting: other === undefined ? set.name : `${set.name} (use ${other})`, by: set.by }];
   });
 
 /** The setting switches nothing on, as in etcd's sample config file and in the templates of deployment tools. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Asks, lastErrorOf, type Notice, outputOf } from "quorate";
+import { type Asks, lastErrorOf, type Notice, outputOf, type Problem } from "quorate";
 import { overridesIn } from "../adopt/start.ts";
 import { listIn } from "../broker/broker.ts";
 import { answersIn } from "../check/answers.ts";
@@ -15,10 +15,8 @@ import { protocolIn, scramIn } from "./security.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
-interface Obstacle {
-  readonly what: string;
-  readonly fix: string;
-  /** The controller has just refused the node check in the way that this obstacle causes. */
+interface ColdStartProblem extends Problem {
+  /** The controller has just refused the node check in the way that this problem causes. */
   readonly isActive: boolean;
 }
 
@@ -31,21 +29,25 @@ export function coldStartNotices(
 ): readonly Notice[] {
   const isAlone = (voters ?? listIn(settings["controller.quorum.voters"]).length) === 1;
   if (isAlone || !listIn(settings["process.roles"]).includes("controller")) return [];
-  return [...scram(asks, settings, o), ...authorizer(asks, settings, o)].map(({ what, fix, isActive }) =>
-    isActive ? { code: "unit", text: what, cure: `${fix}, and restart the controller` } : {
+  return [...scram(asks, settings, o), ...authorizer(asks, settings, o)].map((
+    { evidence, unblock, isActive },
+  ) =>
+    isActive ? { code: "unit", text: evidence, cure: `${unblock}, and restart the controller` } : {
       code: "coldStart",
-      text: `after a stop of all controllers, the quorum cannot form again: ${what}. To fix it: ${fix}`,
+      text:
+        `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`,
     }
   );
 }
 
 /** KAFKA-15513, seen on 4.4.0. `format --add-scram` does not help: the first leader writes those credentials. */
-function scram(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly Obstacle[] {
+function scram(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly ColdStartProblem[] {
   const mechanism = scramIn(settings, o);
   return mechanism === undefined ? [] : [{
-    what: `the controllers log in to each other with ${mechanism}, but Kafka loads SCRAM credentials only ` +
+    evidence:
+      `the controllers log in to each other with ${mechanism}, but Kafka loads SCRAM credentials only ` +
       "once a quorum exists, so until then it rejects even the right password (KAFKA-15513)",
-    fix:
+    unblock:
       `use client certificates or PLAIN between the controllers. For PLAIN, add it to sasl.enabled.mechanisms in ${o.config}, ` +
       `write listener.name.${o.listener.toLowerCase()}.plain.sasl.jaas.config, set sasl.mechanism.controller.protocol=PLAIN`,
     isActive: lastErrorOf(asks.quorum)?.includes("(SASL_AUTHENTICATION_FAILED)") === true,
@@ -53,7 +55,7 @@ function scram(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly O
 }
 
 /** Until it has loaded the ACLs, it throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
-function authorizer(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly Obstacle[] {
+function authorizer(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly ColdStartProblem[] {
   const own = asks.authorizer && settingsIn({ settings: asks.authorizer }) || {};
   const users = own["super.users"] ?? "";
   const isSetElsewhere = users.includes("${") || overridesIn(asks).has("super.users");
@@ -70,8 +72,8 @@ function authorizer(asks: Asks, settings: Settings, o: KafkaKraftOptions): reado
     : `the controllers reach each other as ${principal}, which is not in ${list}`;
   const add = `add ${principal ?? "the principals of all controllers"} to super.users in ${o.config}`;
   return [{
-    what: `${finding}. Until a quorum exists, the authorizer admits only super users`,
-    fix: principal === ANONYMOUS
+    evidence: `${finding}. Until a quorum exists, the authorizer admits only super users`,
+    unblock: principal === ANONYMOUS
       ? `give the listener ${o.listener} a login whose user is in super.users, or ${add} (separated by ";"; ` +
         "that gives all rights to every client without a login)"
       : `${add} (separated by ";")`,

@@ -41,14 +41,14 @@ export function unadvertised(
   seen: q.Observation,
   o: KafkaKraftOptions,
   isPlanned: (task: string) => boolean,
-): { readonly why: string; readonly fix: string } | undefined {
+): q.Problem & { readonly unblock: string } | undefined {
   for (const { node = "", peerUrls: [recorded] } of q.voters(seen)) {
     const facts = seen.nodes[node], { overridesAdvertised } = detailsOf(facts);
     const value = recorded === undefined ? undefined : advertisedWith(recorded, facts?.settings, o);
     if (value === undefined || (isPlanned(NAME) && !overridesAdvertised)) continue;
     return {
-      why: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
-      fix: overridesAdvertised
+      evidence: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
+      unblock: overridesAdvertised
         ? `use \`--override advertised.listeners=${value}\` in ${o.unit} on ${node}, and restart that controller: ${oneAtATime()}`
         : `set advertised.listeners=${value} in ${o.config} on ${node}`,
     };

@@ -11,6 +11,7 @@ import {
   memberText,
   type Objection,
   type Observation,
+  type Problem,
   type Remedy,
   voters,
 } from "quorate";
@@ -46,20 +47,20 @@ const LEAST_LEVEL = 21;
 export function tooOldToConvert(
   seen: Observation,
   o: KafkaKraftOptions,
-): { readonly why: string; readonly fix: string } | undefined {
+): Problem & { readonly unblock: string } | undefined {
   const old = voters(seen).find((m) => /^(3\.|4\.0\.)/.test(m.version ?? ""));
   if (old !== undefined) {
     return {
-      why: `${memberText(old)} runs Kafka ${old.version}`,
-      fix: "upgrade to 4.1 or later with `version:`",
+      evidence: `${memberText(old)} runs Kafka ${old.version}`,
+      unblock: "upgrade to 4.1 or later with `version:`",
     };
   }
   const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""];
   const { metadataLevel = LEAST_LEVEL, confluent, featuresVia } = detailsOf(leader);
   const tool = toolIn({ home: o.home, confluent }, "features");
   return metadataLevel >= LEAST_LEVEL ? undefined : {
-    why: "metadata.version is below 3.9",
-    fix:
+    evidence: "metadata.version is below 3.9",
+    unblock:
       `run \`${tool} ${featuresVia} upgrade --feature metadata.version=${LEAST_LEVEL}\` on ${leader?.node}, ` +
       "when all brokers run Kafka 3.9 or later",
   };
@@ -72,7 +73,7 @@ function conversionAdvice(seen: Observation, o: KafkaKraftOptions): string {
     : "set `convertStaticQuorum: true` under `options:`, which cannot be undone";
   return old === undefined
     ? `${convert}. That needs every voter healthy`
-    : `${old.why}, so first ${old.fix}. Then ${convert}`;
+    : `${old.evidence}, so first ${old.unblock}. Then ${convert}`;
 }
 
 type Repair = ChangeOf<"repairWiped" | "rebuild"> | ChangeOf<"replace"> & { readonly dead: true };

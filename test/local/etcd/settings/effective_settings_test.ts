@@ -4,7 +4,7 @@ import { forbidsOf } from "../../../../plugins/etcd/forbids.ts";
 import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";
 import type { EtcdSettings } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
-import { endsWith, ignoredBy } from "../../../../plugins/etcd/versions/settings.ts";
+import { ignoredBy, rejectedBy } from "../../../../plugins/etcd/versions/settings.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { n1 } from "../../../unit/node/host.ts";
 import { EtcdHost, recorded } from "../host.ts";
@@ -92,7 +92,7 @@ Deno.test("a variable that the unit no longer sets does not forbid the next star
     host.unit({ LoadState: "loaded", ActiveState: "inactive", MainPID: "0", Environment });
     return ignoredBy([3, 6, 17], (await host.look()).settings ?? {});
   };
-  assert.deepEqual(await ignored("ETCD_ENABLE_V2=true"), [{ what: "ETCD_ENABLE_V2", by: "unit" }]);
+  assert.deepEqual(await ignored("ETCD_ENABLE_V2=true"), [{ setting: "ETCD_ENABLE_V2", by: "unit" }]);
   assert.deepEqual(await ignored(""), []);
 });
 
@@ -104,24 +104,24 @@ const inFile = (settings: EtcdSettings): EtcdSettings => ({
 Deno.test("version rules judge a config file, and not the variables beside it or settings without an effect", () => {
   const old = { ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME: "1h" };
   assert.deepEqual(ignoredBy([3, 7, 4], inFile(old)), [
-    { what: "experimental-corrupt-check-time (use corrupt-check-time)", by: "configFile" },
+    { setting: "experimental-corrupt-check-time (use corrupt-check-time)", by: "configFile" },
   ]);
   assert.deepEqual(ignoredBy([3, 7, 4], { ...inFile({}), ...old }), []);
   assert.deepEqual(
     ignoredBy([3, 7, 4], { ETCD_PROXY: "off", ETCD_PROXY_READ_TIMEOUT: "0", ETCD_ENABLE_V2: "false" }),
     [],
   );
-  assert.equal(endsWith([3, 5, 30], inFile({ ETCD_LOGGER: "capnslog" }))[0]?.what, "logger=capnslog");
-  assert.deepEqual(endsWith([3, 5, 30], { ...inFile({}), ETCD_LOGGER: "capnslog" }), []);
+  assert.equal(rejectedBy([3, 5, 30], inFile({ ETCD_LOGGER: "capnslog" }))[0]?.setting, "logger=capnslog");
+  assert.deepEqual(rejectedBy([3, 5, 30], { ...inFile({}), ETCD_LOGGER: "capnslog" }), []);
 });
 
 Deno.test("3.6 exits on the feature gates of 3.7, and 3.5 on a flag of 3.4", () => {
   const gates = { "--feature-gates": "InitialCorruptCheck=true,FastLeaseKeepAlive=false" };
-  assert.deepEqual(endsWith([3, 6, 17], gates).map(({ now }) => now), [
+  assert.deepEqual(rejectedBy([3, 6, 17], gates).map(({ unblock }) => unblock), [
     "remove FastLeaseKeepAlive from --feature-gates",
   ]);
-  assert.deepEqual(endsWith([3, 7, 4], gates), []);
-  assert.equal(endsWith([3, 5, 30], { "--next-cluster-version-compatible": "true" }).length, 1);
+  assert.deepEqual(rejectedBy([3, 7, 4], gates), []);
+  assert.equal(rejectedBy([3, 5, 30], { "--next-cluster-version-compatible": "true" }).length, 1);
 });
 
 const forbids = forbidsOf({ etcd: options, nodes: [n1] });

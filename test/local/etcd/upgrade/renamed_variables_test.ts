@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
-import { endsWith } from "../../../../plugins/etcd/versions/settings.ts";
+import { rejectedBy } from "../../../../plugins/etcd/versions/settings.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Version } from "../../../../src/playbook/formats/version.ts";
 import { memberOn } from "../../../../src/model/observation.ts";
@@ -91,8 +91,8 @@ Deno.test("a variable is written under one name only, whatever an upgrade that e
 
 Deno.test("etcd 3.6 exits if both names are set", () => {
   const both = { [OLD]: "777", [NOW]: "777" };
-  assert.match(endsWith([3, 6, 17], both)[0]?.why ?? "", new RegExp(`exits when ${NOW} is also set`));
-  assert.deepEqual(endsWith([3, 7, 4], both), []);
+  assert.match(rejectedBy([3, 6, 17], both)[0]?.evidence ?? "", new RegExp(`exits when ${NOW} is also set`));
+  assert.deepEqual(rejectedBy([3, 7, 4], both), []);
 });
 
 Deno.test("a renamed variable keeps its value, and every other line stays", async () => {
@@ -107,7 +107,7 @@ Deno.test("a renamed variable keeps its value, and every other line stays", asyn
 });
 
 Deno.test("a flag with which the other version exits is named before the first member changes", () => {
-  const exits = (version: Version, flag: string) => endsWith(version, { [flag]: "x" })[0]?.now;
+  const exits = (version: Version, flag: string) => rejectedBy(version, { [flag]: "x" })[0]?.unblock;
   // Units that once formed a cluster by discovery still pass it.
   for (const flag of ["--discovery", "--discovery-proxy"]) {
     assert.equal(exits([3, 6, 17], flag), undefined);

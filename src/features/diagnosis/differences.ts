@@ -220,15 +220,18 @@ function usualValue({ about, own, peers }: Sides): string | undefined {
 
 function comparisonsOf(sides: Sides, signs: Signs, isOutage: boolean): readonly (string | undefined)[] {
   const { about, own, peers, before } = sides;
-  const names = namesOf(peers) + (isOutage ? ", also unhealthy" : ""), past = pastText(sides, signs);
+  const names = namesOf(peers), past = pastText(sides, signs);
   if (!signs.isOdd) {
     const isShared = !isOutage && peers.length > 0 && peers.every((one) => isSame(one, own));
     return isShared ? [`the same on ${names}`, past] : [past];
   }
   const usual = usualValue(sides);
-  if (usual === undefined) return [`differs from ${names}`, past];
+  const caveat = isOutage ? `${names} ${peers.length === 1 ? "is" : "are"} also unhealthy` : undefined;
+  if (usual === undefined) return [`differs from ${names}`, past, caveat];
   const wasUsual = signs.isChanged && !signs.isRewritten && valueText(about, before?.fact) === usual;
-  return wasUsual ? [`${names}, and when last healthy: ${usual}`] : [`${names}: ${usual}`, past];
+  return wasUsual
+    ? [`${names}, and when last healthy: ${usual}`, caveat]
+    : [`${names}: ${usual}`, past, caveat];
 }
 
 function pastText({ about, own, before }: Sides, signs: Signs): string | undefined {

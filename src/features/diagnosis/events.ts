@@ -28,8 +28,16 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
   const state = propertiesOf(linesOf(host.asks.state?.out));
   const { ActiveState = "", SubState = "", Result = "success", NRestarts = "0" } = state;
   const sinceMs = Date.parse(state.StateChangeTimestamp ?? "");
-  const says = (text: string, score: number): readonly Ranked[] => [
-    { kind: "says", topic: "state", text, ...sinceMs > 0 && { time: isoTime(sinceMs) }, score },
+  // The name of a unit may differ between hosts, so the brief form leaves it out.
+  const says = (predicate: string, score: number): readonly Ranked[] => [
+    {
+      kind: "says",
+      topic: "state",
+      text: `${host.unit} ${predicate}`,
+      brief: `the service ${predicate}`,
+      ...sinceMs > 0 && { time: isoTime(sinceMs) },
+      score,
+    },
   ];
   const exit = exitText(Number(state.ExecMainCode), Number(state.ExecMainStatus), Result);
   const restarts = NRestarts === "0"
@@ -43,14 +51,14 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
     const age = sinceMs > 0 ? ` for ${duration(Math.max(0, host.nowMs - sinceMs))}` : "";
     // In `start`, the service itself runs, and its log says more.
     return says(
-      `${host.unit} has been in the phase ${SubState}${age}${running}${restarts}`,
+      `has been in the phase ${SubState}${age}${running}${restarts}`,
       SubState === "start" ? 45 : 85,
     );
   }
-  if (state.Job) return says(`${host.unit} has a queued job that waits for another unit`, 80);
+  if (state.Job) return says(`has a queued job that waits for another unit`, 80);
   if (Result !== "success" || SubState === "auto-restart") {
     return says(
-      `${host.unit} has failed: ${exit ?? Result}${restarts}`,
+      `has failed: ${exit ?? Result}${restarts}`,
       KILLED.includes(Number(state.ExecMainCode)) || Result === "oom-kill" ? 72 : 48,
     );
   }
@@ -59,17 +67,17 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
       state[`${kind}Result`] === "no" && state[`${kind}Timestamp`]
     );
     return unmet === undefined
-      ? says(`${host.unit} is stopped, and has not failed`, 65)
-      : says(`${host.unit} was not started, because one of its ${unmet}… settings is not met`, 70);
+      ? says(`is stopped, and has not failed`, 65)
+      : says(`was not started, because one of its ${unmet}… settings is not met`, 70);
   }
   if (host.pid === undefined) {
     // That the state could not be read is no evidence, so it comes last.
     return says(
-      `${host.unit} is ${ActiveState || "in an unknown state"}, and has no process`,
+      `is ${ActiveState || "in an unknown state"}, and has no process`,
       ActiveState ? 48 : 0,
     );
   }
-  return restarts === "" ? [] : says(`${host.unit} runs${restarts}`, 30);
+  return restarts === "" ? [] : says(`runs${restarts}`, 30);
 }
 
 /** The files of settings that were written after the process had started. A service may rewrite a file that its user owns. */

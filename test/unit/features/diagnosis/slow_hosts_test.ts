@@ -68,12 +68,12 @@ async function outage(...running: readonly string[]) {
 }
 
 const LOGGED = "it logs: ERROR cannot list /srv/kv";
-const ownerBeside = (peers: string): string =>
-  `/srv/kv is owned by root:root, mode 700 (${peers}, also unhealthy: owned by kv:kv, mode 700; the service runs as kv)`;
+const ownerBeside = (peers: string, verb: string): string =>
+  `/srv/kv is owned by root:root, mode 700 (${peers}: owned by kv:kv, mode 700; ${peers} ${verb} also unhealthy; the service runs as kv)`;
 
 Deno.test("in an outage, a stopped member is compared with the one that runs, and not the reverse", async () => {
   const { seen, asked, texts: [n1, n2, n3] } = await outage("n1");
-  assert.deepEqual(n3?.slice(0, 2), [ownerBeside("n1"), LOGGED]);
+  assert.deepEqual(n3?.slice(0, 2), [ownerBeside("n1", "is"), LOGGED]);
   assert.equal(n2?.[0], LOGGED, "an id that differs from a single peer does not come first");
   assert.doesNotMatch(n1?.join() ?? "", /also unhealthy/);
   assert.deepEqual(asked.toSorted(), ["n1", "n2", "n3"]);
@@ -82,6 +82,6 @@ Deno.test("in an outage, a stopped member is compared with the one that runs, an
 
 Deno.test("if no member runs, each is compared with the others", async () => {
   const { texts: [n1, , n3] } = await outage();
-  assert.deepEqual(n3?.slice(0, 2), [ownerBeside("n1, n2"), LOGGED]);
+  assert.deepEqual(n3?.slice(0, 2), [ownerBeside("n1, n2", "are"), LOGGED]);
   assert.doesNotMatch(n1?.join() ?? "", /also unhealthy/);
 });

@@ -334,3 +334,9 @@ export const unitText = (facts: NodeFacts | undefined): string =>
     : facts.unit.load === "masked" || facts.unit.load === "not-found"
     ? facts.unit.load
     : facts.unit.active;
+
+/** Why nothing is changed, or not yet. */
+export function refusalsOf(verdict: Verdict): readonly Refusal[] {
+  if (verdict.kind === "quorumLost") return [verdict.refusal];
+  return "refusals" in verdict ? verdict.refusals : [];
+}

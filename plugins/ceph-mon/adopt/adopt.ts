@@ -15,6 +15,7 @@ import {
   linesOf,
   obstacleOn,
   oneAtATime,
+  type Problem,
   processesOf,
   quote,
   type SetupProblem,
@@ -24,7 +25,7 @@ import text from "./probe.sh" with { type: "text" };
 import check from "../check/check.sh" with { type: "text" };
 import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
 import { hostOf, placeOf } from "../options.ts";
-import { type Obstacle, onLoopback } from "../check/probing.ts";
+import { loopbackProblem } from "../check/probing.ts";
 import { monHostIn } from "../settings/mon_host.ts";
 import settings from "../settings/effective.sh" with { type: "text" };
 import { cephMonOptions, MONITOR_NAME } from "../options_spec.ts";
@@ -128,13 +129,13 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
   const name = UNIT.exec(one.unit)?.[1] ?? "", { dataDir } = placeOf(name);
   const status = readStatus(answersIn(asks)[0]);
   const obstacles = [
-    onLoopback(asks, status ?? readStatus(answersIn(asks, "other-status")[0])),
+    loopbackProblem(asks, status ?? readStatus(answersIn(asks, "other-status")[0])),
     otherClusterName(asks[`started.${one.pid}`]) ?? otherSocket(asks, name),
   ].filter((found) => found !== undefined);
   if (obstacles.length > 0) {
     return stop(
-      obstacles.map(({ text }) => text).join(". Also, "),
-      obstacles.map(({ cure }) => cure).join(". Also, "),
+      obstacles.map(({ evidence }) => evidence).join(". Also, "),
+      obstacles.map(({ unblock }) => unblock).join(". Also, "),
     );
   }
   const stopped = asks[`elsewhere.${one.pid}`];
@@ -174,19 +175,19 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
 }
 
 /** The name is part of every path of the monitor. */
-function otherClusterName(started: Asked | undefined): Obstacle | undefined {
+function otherClusterName(started: Asked | undefined): Problem | undefined {
   const [, name = "ceph"] = /^--cluster[=\n](.+)/m.exec(started?.out ?? "") ?? [];
   return name === "ceph" ? undefined : {
-    text: `the cluster has the name ${name}, but Quorate supports only the default name, ceph`,
-    cure: "manage these monitors without Quorate, or rename the cluster; Ceph has deprecated other names",
+    evidence: `the cluster has the name ${name}, but Quorate supports only the default name, ceph`,
+    unblock: "manage these monitors without Quorate, or rename the cluster; Ceph has deprecated other names",
   };
 }
 
-function otherSocket(asks: Asks, id: string): Obstacle | undefined {
+function otherSocket(asks: Asks, id: string): Problem | undefined {
   const [path] = linesOf(asks.socket?.out);
   return asks["other-status"]?.code !== 0 ? undefined : {
-    text: `the monitor's admin socket is ${path}, but Quorate expects /run/ceph/ceph-mon.${id}.asok`,
-    cure: `remove the setting admin_socket or run_dir of the monitors, and restart them, ${
+    evidence: `the monitor's admin socket is ${path}, but Quorate expects /run/ceph/ceph-mon.${id}.asok`,
+    unblock: `remove the setting admin_socket or run_dir of the monitors, and restart them, ${
       oneAtATime("ceph -s")
     }`,
   };

@@ -39,6 +39,6 @@ export const movedNote = (node: string, newAddress: string): SetupProblem => ({
   nodes: [node],
   certainty: "probable",
   evidence: `the host of ${node} has a new address, ${newAddress}, and the config uses that one`,
-  unblock:
-    `if the host gets its former address back, correct nodes.${node} in the config before any other command`,
+  unblock: "to keep it, run `quorate apply`. If no quorum forms there, that command shows how to recover. " +
+    `To return to the former address, first correct nodes.${node} in the config`,
 });

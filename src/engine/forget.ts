@@ -4,11 +4,12 @@
  *
  * @module
  */
-import { subjectOf } from "../model/change.ts";
+import { objectionsToRunning } from "../classify/objections.ts";
+import { type Change, subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import { stepContext } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { type Observation, stepContext } from "../model/observation.ts";
+import { distinct, plain, type Refusal } from "../model/refusal.ts";
 import { hostChange, stepsFor } from "../plan/requests.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { forgetting } from "../rules/s01_forget.ts";
@@ -16,7 +17,7 @@ import { viewOf } from "./facts/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { checkReadOnly } from "./read_only_check.ts";
+import { checkReadOnly, inputOf } from "./read_only_check.ts";
 import { runChange } from "./steps/change.ts";
 import type { Execution } from "./steps/step_context.ts";
 
@@ -63,6 +64,10 @@ export async function forgetCluster(
     const others = new Set(latches.flatMap((l) => typeof l === "string" ? [] : [l.clusterId]));
     return { kind: "nothing", others: [...others] };
   }
+  const input = { ...inputOf(run, first.seen, first.memory, false), path: "forget" } as const;
+  const objections = target.nodes.filter(({ name }) => remains.nodes.includes(name))
+    .flatMap((node) => objectionsToRunning(input, forgetChange(run, first.seen, node, clusterId)));
+  if (objections.length > 0) return { kind: "refused", refusals: distinct(objections).map(plain) };
   if (!await confirm(remains)) return { kind: "declined" };
 
   const locks = nodeLocks(run);
@@ -92,11 +97,15 @@ export async function forgetCluster(
   }
 }
 
+function forgetChange({ service }: ServiceRun, seen: Observation, node: HostNode, cluster: string): Change {
+  const { unit, process, dataDir } = placedOn(service, node);
+  return hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
+}
+
 /** Returns why the latch may still be there. */
 async function forgetOn(execution: Execution, node: HostNode, cluster: string): Promise<string | undefined> {
   const { service, target } = execution.run, seen = execution.view.newest;
-  const { unit, process, dataDir } = placedOn(service, node);
-  const change = hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
+  const change = forgetChange(execution.run, seen, node, cluster);
   const steps = stepsFor(service, target, change, {
     ...stepContext(target, seen),
     backup: false,

@@ -13,7 +13,7 @@ import type { Acceptances } from "../model/risk.ts";
 import type { Member, Observation, Target } from "../model/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Store } from "../model/store.ts";
-import type { ExistingBackups } from "../rules/s01_backups.ts";
+import type { ExistingBackups } from "../model/existing_backups.ts";
 import type { Leases } from "./lease.ts";
 import type { Checks } from "./facts/node_checks.ts";
 

@@ -31,7 +31,7 @@ import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from 
 import { type View, viewOf } from "./facts/view.ts";
 import { loadSteps } from "../plan/load_steps.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { nodesAhead } from "../rules/recovery/s19_lost_writes.ts";
+import { nodesAhead } from "../playbook/survey/lost_writes.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
 
 /** Lets a service begin again. Trouble on nodes is an outcome, never an exception. */

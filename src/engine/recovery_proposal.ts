@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { objectionsToRunning } from "../classify/objections.ts";
 import type { Change, KeptSnapshot } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
@@ -15,11 +16,12 @@ import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_memb
 import { cannotBeginOn } from "../rules/recovery/s19_new_cluster.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
+import { inputOf } from "./read_only_check.ts";
 import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
-import { behindOf } from "../rules/recovery/s19_lost_writes.ts";
+import { behindOf } from "../playbook/survey/lost_writes.ts";
 import { type Loads, withLoads } from "./recovery_loads.ts";
 
 export type Begins = Recovery | Restore;
@@ -106,15 +108,16 @@ export async function propose(
   }
   const change = withDisks(run, how.change(begins, token), begins, surveyed, loads);
   const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: how.snapshot });
-  const stop = run.service.forbids(change, seen);
+  // No rule for a recovery uses the stored memory, so an unreadable one must not hold it up.
+  const raised = objectionsToRunning(inputOf(run, seen, { attempts: {} }, false), change);
   const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
   const isCertificate = ({ reason }: Refusal) =>
     reason?.kind === "unsupported" && reason.what === "certificate";
-  const lacksCertificate = eachOf(stop).some(isCertificate);
+  const lacksCertificate = raised.some(isCertificate);
   const isIssued = lacksCertificate && isFirst && certificates.length > 0 && refusals.length === 0;
   const objections = distinct([
     ...lacksCertificate ? refusals : [],
-    ...eachOf(stop).filter((r) => !isIssued || !isCertificate(r)).map(plain),
+    ...raised.filter((r) => !isIssued || !isCertificate(r)).map(plain),
     ...eachOf(consequences.objection).map(plain),
     // The prepared data of a committed recovery may itself have filled the disk.
     ...begins.kind === "disk" && isFirst ? cannotBeginOn(begins.node, seen) : [],

@@ -8,7 +8,7 @@ import type { Protection } from "../model/protection.ts";
 import { protectionsOf } from "./protections.ts";
 import { localMachine } from "../features/schedule/protection.ts";
 import { readReadiness } from "../features/readiness/record.ts";
-import { awaitsApproval } from "../rules/s23_allowed_work.ts";
+import { awaitsApproval } from "../model/allowed_work.ts";
 import { here } from "./local_exec.ts";
 import type { Work } from "../features/job.ts";
 

@@ -26,7 +26,7 @@ import {
   type Written,
 } from "../../playbook/dsl/effect_traits.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { project } from "../../rules/project.ts";
+import { project } from "../../playbook/projection.ts";
 import type { Clock } from "../outside.ts";
 
 /** One look at one node. */

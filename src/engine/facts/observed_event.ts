@@ -7,7 +7,7 @@ import type { Verdict } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { expiryTimes } from "../../rules/reports/certificate_expiry.ts";
+import { expiryTimes } from "../../model/certificate_expiry.ts";
 import { manageable, standing } from "../../rules/reports/refused_writes_and_alarms.ts";
 
 type Observed = Extract<Happening, { readonly event: "observed" }>;

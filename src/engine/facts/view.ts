@@ -14,7 +14,7 @@ import { rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
-import { truthful } from "../../rules/s02_member_list.ts";
+import { truthful } from "../../model/member_lists.ts";
 import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { pollPause } from "./poll_pause.ts";

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { objectionsToRunning } from "../../classify/objections.ts";
 import { subjectOf } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Fleet, Reply, Session } from "../../model/fleet.ts";
@@ -12,11 +13,12 @@ import { stepContext } from "../../model/observation.ts";
 import type { HostWork } from "../../model/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
 import { badOrder } from "../../rules/order.ts";
-import { needsLocks, notInMaintenance } from "../../rules/quorum/s06_maintenance.ts";
+import { needsLocks } from "../../rules/quorum/s06_maintenance.ts";
 import { viewOf } from "../facts/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
 import { type Locks, nodeLocks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
+import { inputOf } from "../read_only_check.ts";
 import type { End } from "../run_lock.ts";
 import { runChange } from "./change.ts";
 import { failureText } from "./runner.ts";
@@ -38,7 +40,9 @@ export async function runHostWork(
   const at = all.findIndex(({ effect }) => effect.does === "maintains");
   const steps = isLast || at < 0 ? all : all.slice(0, at);
   // The work affects every service on the host, also one that sends no step.
-  const refusal = notInMaintenance(seen, node.name) ?? needsLocks(steps, node.name) ?? badOrder(steps, false);
+  const input = inputOf(run, seen, { attempts: {} }, false);
+  const [objection] = objectionsToRunning({ ...input, path: "hostWork" }, change);
+  const refusal = objection ?? needsLocks(steps, node.name) ?? badOrder(steps, false);
   if (steps.length === 0 && refusal === undefined) return { outcome: "steady", changed: 0 };
 
   let reply: Reply | undefined;

@@ -10,7 +10,7 @@ import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
-import { hasExpired } from "../../rules/reports/certificate_expiry.ts";
+import { hasExpired } from "../../model/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";

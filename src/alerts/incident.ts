@@ -9,7 +9,7 @@
  * @module
  */
 import type { Kind, Message } from "./message.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { TrackedProblem } from "./problems.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
 export type Channel = typeof CHANNELS[number];
@@ -65,16 +65,9 @@ export interface Audience {
   readonly on: readonly Kind[];
 }
 
-interface Problem {
-  /** Identifies the problem within its subject, for as long as it lasts. */
-  readonly key: string;
-  readonly kind: Kind;
-  readonly refusal?: Refusal;
-}
-
 /** Whether `alerts.on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
-export const isSubscribed = (on: readonly Kind[], { kind, refusal }: Problem): boolean =>
-  on.includes(kind) || (refusal?.reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
+export const isSubscribed = (on: readonly Kind[], { kind, reason }: TrackedProblem): boolean =>
+  on.includes(kind) || (reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
 
 /**
  * A problem that returns after this time is reported again, although the incident continues: a host that is down for weeks must
@@ -142,11 +135,11 @@ export function withoutGone(
 }
 
 /** Each channel gets one alert, for the first problem that is `due` and that it has not received. */
-export function raise<P extends Problem>(
+export function raise(
   incident: Incident,
   { channels, on }: Audience,
-  due: (channel: Channel) => readonly P[],
-  alertOf: (channel: Channel, problem: P) => Alert,
+  due: (channel: Channel) => readonly TrackedProblem[],
+  alertOf: (channel: Channel, problem: TrackedProblem) => Alert,
 ): Transition {
   const alerts = channels.flatMap((channel) => {
     const news = due(channel).find((problem) =>

@@ -5,10 +5,11 @@
  */
 import { changeTitle } from "../model/change.ts";
 import { type Diagnosis, summaryOf } from "../model/diagnosis.ts";
-import type { Failure, Outcome } from "../model/event.ts";
+import type { Assessed, Failure, Outcome } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { duration } from "../model/duration.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { sectionsOf } from "../report/first_screen.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../model/protection.ts";
 import type { Outage, RunSummary } from "./run_summary.ts";
 import {
@@ -187,6 +188,28 @@ const outageText = ({ outage }: RunSummary): string | undefined =>
 
 const titlesOf = (changes: RunSummary["changes"]): string => changes.map(changeTitle).join(", ");
 
+/**
+ * What the first screen of `status` says about this state. The next action comes first, because some receivers cut a long text off.
+ * That action concerns the first problem, so each further one among `refusals` gets its own fix.
+ */
+function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): readonly string[] {
+  const { assessment } = assessed;
+  const [first] = assessment.problems;
+  const sections = sectionsOf({
+    ...assessed,
+    assessment: { ...assessment, problems: assessment.problems.slice(0, 1) },
+  })
+    .toSorted((one, other) => Number(one.label === "Problem") - Number(other.label === "Problem"));
+  const firstKey = first !== undefined && isRefusal(first) ? keyOf(first) : undefined;
+  const further = refusals.filter((refusal) => keyOf(refusal) !== firstKey);
+  return [
+    ...sections.map(({ label, paragraphs, commands = [] }) =>
+      [`${label}:`, ...paragraphs.map(inOneLine), ...commands.map((command) => `\`${command}\`.`)].join(" ")
+    ),
+    ...further.map(({ evidence, unblock }) => `Also: ${evidence}. Fix: ${inOneLine(unblock)}.`),
+  ];
+}
+
 /** The situation, the margin, what helps, and then the evidence. */
 function sentencesOf(
   kind: Kind,
@@ -209,11 +232,14 @@ function sentencesOf(
     why === undefined ? "" : `: ${why}`
   }.`;
   const fix = failure && `Fix: ${inOneLine(failure.next)}.`;
-  const details = (causes: readonly Refusal[]): readonly (string | undefined)[] => [
-    ...new Set(refusals.map(adviceOf)),
-    ...causes.map((r) => `Cause: ${r.evidence}.`),
-    completed,
-  ];
+  const details = (causes: readonly Refusal[]): readonly (string | undefined)[] => {
+    if (summary.assessed !== undefined) return [...screenSentences(summary.assessed, refusals), completed];
+    return [
+      ...new Set(refusals.map(adviceOf)),
+      ...causes.map(({ evidence }) => `Cause: ${evidence}.`),
+      completed,
+    ];
+  };
   switch (kind) {
     case "change": {
       const pause = refusals.find(isUpgradePause);
@@ -255,9 +281,11 @@ function sentencesOf(
     case "refusal": {
       const headline = headlineOf(refusals);
       const [first, ...others] = refusals;
-      return headline !== undefined || first === undefined
-        ? [`${headline ?? "an operator is needed"}.`, margin, ...details(refusals)]
-        : [`a change is blocked: ${first.evidence}.`, margin, ...details(others)];
+      if (headline !== undefined || first === undefined) {
+        return [`${headline ?? "an operator is needed"}.`, margin, ...details(refusals)];
+      }
+      const cause = summary.assessed === undefined ? `: ${first.evidence}` : "";
+      return [`a change is blocked${cause}.`, margin, ...details(others)];
     }
   }
 }

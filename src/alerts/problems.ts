@@ -6,24 +6,20 @@
  */
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
-import { needsPerson, type Refusal } from "../model/refusal.ts";
+import type { Problem } from "../model/problem.ts";
+import { isRefusal, keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 
-/** The kinds of alert that report a problem. */
-type ProblemKind = "quorumLost" | "failure" | "refusal";
-
-export interface Problem {
-  readonly kind: ProblemKind;
-  /** The fingerprint, which stays the same while the problem lasts. */
+/** A problem, with what an incident needs to report it once. */
+export type TrackedProblem = Problem & {
+  /** The kind of its alert. */
+  readonly kind: "quorumLost" | "failure" | "refusal";
+  /** Identifies the problem within its incident, for as long as it lasts. */
   readonly key: string;
-  /** Left out: a step that failed. */
-  readonly refusal?: Refusal;
   /** It often ends without an operator, so its alert waits for `policy.alertAfter`. */
   readonly mayPass: boolean;
-  /** The keys of problems that this one includes: a host that is missing from a lost quorum gets no alert of its own. */
-  readonly covers: readonly string[];
-}
+};
 
 const QUORUM = "quorum";
 
@@ -31,32 +27,56 @@ const QUORUM = "quorum";
 export const quorumFingerprint = (service: string): string => hashOf([service, QUORUM]);
 
 /** The problems that need an operator, the worst first. */
-export function problemsOf(summary: RunSummary): readonly Problem[] {
-  const { service, end, refusals, seen } = summary;
-  const of = (kind: ProblemKind, about: unknown, refusal?: Refusal, mayPass = false): Problem => ({
-    kind,
-    key: hashOf([service, about]),
-    ...(refusal === undefined ? {} : { refusal }),
-    mayPass,
-    covers: refusal?.reason?.kind === "quorumLost"
-      ? refusal.reason.missing.map((node) => hashOf([service, ["host", node]]))
-      : [],
+export function problemsOf(summary: RunSummary): readonly TrackedProblem[] {
+  if (summary.end === undefined) return [];
+  const decisive = decisiveProblems(summary);
+  const standing = (summary.seen?.troubles ?? []).map((refusal) => {
+    const concernsData = refusal.reason?.kind === "refusesWrites" || refusal.reason?.kind === "diverged";
+    return tracked(summary.service, refusal, !concernsData);
   });
-  const refused = refusals.filter((r) => needsPerson(r) && !isUpgradePause(r)).map((r) =>
-    of("refusal", aboutOf(r), r, isTransient(r, summary))
-  );
-  const found = end?.outcome === "failed"
-    ? [of("failure", changeOf(summary) ?? "run")]
-    : end?.outcome === "quorumLost"
-    ? [of("quorumLost", QUORUM, refusals[0])]
-    : end?.outcome === "refused" || end?.outcome === "unfinished"
-    ? refused
-    : [];
-  const standing = (seen?.troubles ?? []).map((r) =>
-    of("refusal", aboutOf(r), r, r.reason?.kind !== "refusesWrites" && r.reason?.kind !== "diverged")
-  );
-  const known = new Set(found.map((t) => t.key));
-  return end === undefined ? [] : [...found, ...standing.filter((t) => !known.has(t.key))];
+  return [...decisive, ...standing.filter(({ key }) => decisive.every((other) => other.key !== key))];
+}
+
+/** The problems that have ended the run. A problem that Quorate is going to repair opens no incident. */
+function decisiveProblems(summary: RunSummary): readonly TrackedProblem[] {
+  const { service, end, refusals } = summary;
+  const evidence = end?.why ?? "";
+  switch (end?.outcome) {
+    case "failed":
+      return [{
+        evidence,
+        kind: "failure",
+        key: hashOf([service, changeOf(summary) ?? "run"]),
+        mayPass: false,
+      }];
+    case "quorumLost":
+      return [{
+        evidence,
+        ...refusals[0],
+        kind: "quorumLost",
+        key: quorumFingerprint(service),
+        mayPass: false,
+      }];
+    case "refused":
+    case "unfinished":
+      return refusals.filter((refusal) => needsPerson(refusal) && !isUpgradePause(refusal))
+        .map((refusal) => tracked(service, refusal, isTransient(refusal, summary)));
+    default:
+      return [];
+  }
+}
+
+const tracked = (service: string, refusal: Refusal, mayPass: boolean): TrackedProblem => ({
+  ...refusal,
+  kind: "refusal",
+  key: hashOf([service, aboutOf(refusal)]),
+  mayPass,
+});
+
+/** The keys that an alert about this problem reports. A host that is missing from a lost quorum gets no alert of its own. */
+export function coveredKeys(service: string, { key, reason }: TrackedProblem): readonly string[] {
+  const missing = reason?.kind === "quorumLost" ? reason.missing : [];
+  return [key, ...missing.map((node) => hashOf([service, ["host", node]]))];
 }
 
 /**
@@ -115,7 +135,8 @@ export const hashOf = (what: unknown): string =>
     .digest("hex").slice(0, 16);
 
 /** The refusals of these problems that did not decide how the run ended. */
-export const standingOf = (problems: readonly Problem[], summary: RunSummary): readonly Refusal[] =>
-  problems.flatMap(({ refusal }) =>
-    refusal === undefined || summary.refusals.includes(refusal) ? [] : [refusal]
-  );
+export function standingOf(problems: readonly TrackedProblem[], summary: RunSummary): readonly Refusal[] {
+  const decisive = new Set(summary.refusals.map(keyOf));
+  return problems.map(({ kind: _kind, key: _key, mayPass: _mayPass, ...problem }): Problem => problem)
+    .filter(isRefusal).filter((refusal) => !decisive.has(keyOf(refusal)));
+}

@@ -23,7 +23,7 @@ import {
   withoutGone,
 } from "./incident.ts";
 import { joinsOfSpares, protectionMessage } from "./message.ts";
-import { hashOf } from "./problems.ts";
+import { hashOf, type TrackedProblem } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 
 /** The protections whose incident this run decides. An alert about undelivered alerts would arrive only when it is no longer true. */
@@ -61,9 +61,12 @@ export function protectionAlerts(
       (_, about) => protectionMessage(protection, summary, { host, ...about }),
     );
   }
-  const problems = protection.problems.map((
-    { subject, mayPass },
-  ) => ({ key: subject, kind: "refusal", mayPass } as const));
+  const problems = protection.problems.map(({ subject, evidence, mayPass = false }): TrackedProblem => ({
+    evidence,
+    key: subject,
+    kind: "refusal",
+    mayPass,
+  }));
   const incident = withProblems(recorded ?? newIncident(time), problems.map(({ key }) => key), time);
   // The replacement that uses the last spare is one event, so it is one message, and that is sent at once.
   const usesSpare = (changes: readonly NamedChange[]): boolean =>

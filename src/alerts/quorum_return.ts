@@ -6,7 +6,7 @@
 import type { AlertOptions } from "./alert_options.ts";
 import { type Alert, type Incident, type Transition, wasSent } from "./incident.ts";
 import { messageOf } from "./message.ts";
-import { hashOf, type Problem, quorumFingerprint, standingOf } from "./problems.ts";
+import { hashOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
@@ -18,7 +18,7 @@ export function withQuorumReturn(
   transition: Transition,
   recorded: Incident | undefined,
   summary: RunSummary,
-  due: readonly Problem[],
+  due: readonly TrackedProblem[],
   { channels, on, host, missed }: AlertOptions,
 ): Transition {
   const { alerts, incident } = transition;

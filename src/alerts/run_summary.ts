@@ -5,7 +5,14 @@
  */
 import { type NamedChange, nameIn } from "../model/change.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
-import { type Event, type Failure, outageAfter, type Outcome } from "../model/event.ts";
+import {
+  ASSESSED,
+  type Assessed,
+  type Event,
+  type Failure,
+  outageAfter,
+  type Outcome,
+} from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection } from "../model/protection.ts";
@@ -30,6 +37,8 @@ export interface RunSummary {
   /** The refusals with which the run ended, including that of a lost quorum. */
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure & { readonly step: string };
+  /** The state in which the run has ended. Left out: it continues, or it ended before it classified the service. */
+  readonly assessed?: Assessed;
   /** About the members that the run has left unhealthy. */
   readonly diagnoses?: readonly Diagnosis[];
   /** The result of the newest check. */
@@ -97,10 +106,11 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
     case "quorumLost":
       return { ...withLoss(now), refusals: [event.refusal] };
     case "runEnded": {
-      const { outcome, changed, ms, why, diagnoses } = event;
+      const { outcome, changed, ms, why, diagnoses, [ASSESSED]: assessed } = event;
       return {
         ...now,
         ...diagnoses && { diagnoses },
+        ...assessed && { assessed },
         end: { outcome, changed, ms, ...(why === undefined ? {} : { why }) },
       };
     }

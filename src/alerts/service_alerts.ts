@@ -25,7 +25,7 @@ import {
   withoutGone,
 } from "./incident.ts";
 import { matchesConfig, messageOf, servesAgain } from "./message.ts";
-import { type Problem, problemsOf, quorumFingerprint, standingOf } from "./problems.ts";
+import { coveredKeys, problemsOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
@@ -103,8 +103,8 @@ function afterRecovery(before: Incident | undefined, summary: RunSummary, option
 
 interface Findings {
   /** The worst first. */
-  readonly problems: readonly Problem[];
-  readonly due: readonly Problem[];
+  readonly problems: readonly TrackedProblem[];
+  readonly due: readonly TrackedProblem[];
   readonly firstSeen: Times;
 }
 
@@ -167,7 +167,8 @@ function raiseProblems(
   options: AlertOptions,
 ): Transition {
   const { host, on, missed } = options, { time, seen, end } = summary;
-  const keysOf = (some: readonly Problem[]) => some.flatMap(({ key, covers }) => [key, ...covers]);
+  const keysOf = (some: readonly TrackedProblem[]) =>
+    some.flatMap((problem) => coveredKeys(summary.service, problem));
   const isComplete = seen !== undefined && seen.state !== "unknown" &&
     (matchesConfig(summary) || end?.outcome === "refused");
   const known = ifOpen(before);
@@ -205,7 +206,7 @@ const withoutFutureTimes = (incident: Incident, time: string): Incident => ({
  * Continues an incident of the first release. The current problems count as the one that was sent last, so that an upgrade
  * repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers know the incident by it.
  */
-function withDataKeys({ hasTextKeys, ...open }: Incident, due: readonly Problem[]): Incident {
+function withDataKeys({ hasTextKeys, ...open }: Incident, due: readonly TrackedProblem[]): Incident {
   const channels = Object.values(open.sent).at(-1), last = fingerprintOf(open);
   if (!hasTextKeys || channels === undefined || last === undefined) return open;
   const same = due.filter(({ kind }) => kind !== "quorumLost").map(({ key }) => [key, channels]);

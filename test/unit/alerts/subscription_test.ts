@@ -3,7 +3,7 @@ import { isSubscribed } from "../../../src/alerts/incident.ts";
 import type { Reason } from "../../../src/model/reason.ts";
 
 const refused = (reason: Reason) =>
-  ({ key: "k", kind: "refusal", refusal: { rule: "S24", evidence: "", unblock: "", reason } }) as const;
+  ({ key: "k", kind: "refusal", mayPass: false, evidence: "", reason }) as const;
 
 Deno.test("a subscriber of quorumLost also gets an unknown quorum, and no other refusal", () => {
   const unknown = refused({ kind: "quorumUnknown", nodes: ["n1"] });

@@ -5,7 +5,7 @@ import { provenEqual } from "../../../src/model/divergence.ts";
 import type { Fingerprint, NodeFacts, ServiceView } from "../../../src/model/node.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { node, nothing, run, sh, step } from "../../../mod.ts";
-import { toEqualLists } from "../../../src/rules/s02_member_list.ts";
+import { toEqualLists } from "../../../src/model/member_lists.ts";
 import { recorded, target, view } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World, world } from "./world.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { metricsText, updated } from "../../../../src/alerts/metrics.ts";
-import { problemsOf } from "../../../../src/alerts/problems.ts";
+import { problemsOf, standingOf } from "../../../../src/alerts/problems.ts";
 import type { RunSummary } from "../../../../src/alerts/run_summary.ts";
 import { headlineOf } from "../../../../src/report/headline.ts";
 import { pemOf } from "../../../../src/features/certs/certificate.ts";
@@ -11,7 +11,7 @@ import { withExpiry } from "../../../../src/playbook/checks/certificate_expiry.t
 import { sh } from "../../../../src/playbook/dsl/command.ts";
 import type { NodeReading } from "../../../../src/playbook/contract/plugin.ts";
 import { standing } from "../../../../src/rules/reports/refused_writes_and_alarms.ts";
-import { expiryTimes } from "../../../../src/rules/reports/certificate_expiry.ts";
+import { expiryTimes } from "../../../../src/model/certificate_expiry.ts";
 import { target } from "../../../unit/core_samples.ts";
 import { hostOf } from "../../../unit/members.ts";
 import { DAY, NOW, testCa } from "../../../files/features/certs/signers.ts";
@@ -103,9 +103,9 @@ Deno.test("the expiry of members' certificates is alerted once before and once a
   };
   const [early, soon, sooner, late] = [59, 61, 80, 91].map((days) => problemsOf(summaryAt(days)));
   assert.deepEqual(early, []);
-  assert.match(soon?.[0]?.refusal?.evidence ?? "", /own.pem on n1 expires on .*; n2 is affected too$/);
+  assert.match(soon?.[0]?.evidence ?? "", /own.pem on n1 expires on .*; n2 is affected too$/);
   assert.equal(
-    headlineOf(soon?.flatMap((one) => one.refusal ?? []) ?? []),
+    headlineOf(standingOf(soon ?? [], summaryAt(61))),
     "a certificate expires within 30 days",
   );
   assert.deepEqual(sooner?.map((one) => one.key), soon?.map((one) => one.key));

@@ -20,14 +20,14 @@ export const expiriesIn = (seen: Observation): readonly (Expiry & { readonly nod
     .toSorted((a, b) => a.untilMs - b.untilMs);
 
 /** A certificate on this node has expired. */
-export const hasExpired = (f: NodeFacts | undefined): boolean =>
-  f?.notices.some(({ expiry }) => expiry?.state === "expired") === true;
+export const hasExpired = (facts: NodeFacts | undefined): boolean =>
+  facts?.notices.some(({ expiry }) => expiry?.state === "expired") === true;
 
 /** The expired certificates on this node that its member needs, and that Quorate does not issue. */
 export const expiredOn = ({ notices }: NodeFacts): readonly string[] => [
   ...new Set(
-    notices.flatMap(({ expiry: e }) =>
-      e?.state === "expired" && !e.managed && e.use !== "client" ? e.path : []
+    notices.flatMap(({ expiry }) =>
+      expiry?.state === "expired" && !expiry.managed && expiry.use !== "client" ? expiry.path : []
     ),
   ),
 ];
@@ -63,7 +63,8 @@ export function expiryTimes(
   seen: Observation,
 ): Readonly<Record<string, Readonly<Record<string, number>>>> | undefined {
   const all = expiriesIn(seen).toReversed();
-  return all.length === 0 ? undefined : Object.fromEntries(
+  if (all.length === 0) return undefined;
+  return Object.fromEntries(
     [...Map.groupBy(all, ({ node }) => node)].map(([node, own]) => [
       node,
       Object.fromEntries(own.map(({ use, untilMs }) => [use, untilMs])),

@@ -11,19 +11,20 @@ import { movingDataAside, oneAtATime } from "./manual_work.ts";
 import type { ServiceView } from "./node.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** A majority has just taken part in what this member was asked; a package's pristine default asks nobody. */
-export const serves = (v: ServiceView | undefined): boolean =>
-  v?.linearizable === "yes" && v.pristine !== "yes";
+/** The member has just served a linearizable read. A package's unused default instance does not count. */
+export const serves = (view: ServiceView | undefined): boolean =>
+  view?.linearizable === "yes" && view.pristine !== "yes";
 
-/** This view's member list may be taken for the truth. */
-export const truthful = (v: ServiceView): boolean =>
-  v.linearizable === "yes" && v.identity !== undefined && v.members !== undefined &&
-  v.members.some((m) => m.id === v.identity?.memberId);
+/** The member list of this view can be trusted. */
+export const truthful = (view: ServiceView): boolean =>
+  view.linearizable === "yes" && view.identity !== undefined && view.members !== undefined &&
+  view.members.some((member) => member.id === view.identity?.memberId);
 
-type Truths = readonly (readonly [string, ServiceView])[];
+type TrustedViews = readonly (readonly [string, ServiceView])[];
 
-const key = (v: ServiceView): string =>
-  (v.members ?? []).map((m) => `${m.id} ${m.role} ${[...m.peerUrls].sort().join(",")}`).sort().join("\n");
+const listKey = (view: ServiceView): string =>
+  (view.members ?? []).map((member) => `${member.id} ${member.role} ${[...member.peerUrls].sort().join(",")}`)
+    .sort().join("\n");
 
 /** A leader's id alone is no proof, because each ZooKeeper ensemble has a server 1. */
 function leaderOf({ leaderId, term, members }: ServiceView): string | undefined {
@@ -36,13 +37,16 @@ function leaderOf({ leaderId, term, members }: ServiceView): string | undefined 
  * So the lists may only be made equal where all members are seen to follow one leader.
  */
 export function toEqualLists(
-  truths: Truths,
+  views: TrustedViews,
 ): { readonly advice: string; readonly strangers: readonly string[] } {
-  const [most = [], ...others] = [...Map.groupBy(truths, ([, v]) => key(v)).values()]
+  const [largestGroup = [], ...others] = [...Map.groupBy(views, ([, view]) => listKey(view)).values()]
     .sort((a, b) => b.length - a.length);
-  const leaders = most.flatMap(([, v]) => leaderOf(v) ?? []), own = most.map(([node]) => node).join(", ");
-  const odd = others.flat(),
-    strangers = odd.filter(([, v]) => !leaders.includes(leaderOf(v) ?? "")).map(([n]) => n);
+  const leaders = largestGroup.flatMap(([, view]) => leaderOf(view) ?? []);
+  const own = largestGroup.map(([node]) => node).join(", ");
+  const differing = others.flat();
+  const strangers = differing.filter(([, view]) => !leaders.includes(leaderOf(view) ?? "")).map(([node]) =>
+    node
+  );
   const restart =
     `give all members the same list, that of the leader, with the same spelling of each address. Restart ${oneAtATime()}`;
   const names = strangers.join(", ");
@@ -51,7 +55,7 @@ export function toEqualLists(
     advice: strangers.length === 0
       ? `all members follow the same leader, so ${restart}`
       : `${names} may belong to another cluster than ${own}. Before you change any list, write a new value through ${
-        most[0]?.[0]
+        largestGroup[0]?.[0]
       }, ` +
         `and read it through ${names}. If the value arrives, ${restart}. If it does not, and ${own} should have your data, ${
           movingDataAside(names)
@@ -59,17 +63,17 @@ export function toEqualLists(
   };
 }
 
-/** Views that all are linearizable and yet differ: look again before anything is done. */
-export function listsDiffer(truths: Truths): readonly Refusal[] {
-  const [first, ...rest] = truths;
-  const one = first === undefined || rest.length === 0 ? "" : key(first[1]);
-  const other = rest.find(([, v]) => key(v) !== one);
+/** Refuses if two trusted member lists differ. */
+export function listsDiffer(views: TrustedViews): readonly Refusal[] {
+  const [first, ...rest] = views;
+  const firstKey = first === undefined || rest.length === 0 ? "" : listKey(first[1]);
+  const other = rest.find(([, view]) => listKey(view) !== firstKey);
   if (first === undefined || other === undefined) return [];
   return [{
     rule: "S2",
     evidence: `${first[0]} and ${other[0]} report different member lists`,
     unblock: `if somebody is changing the members, wait for the next run. Otherwise ${
-      toEqualLists(truths).advice
+      toEqualLists(views).advice
     }`,
     reason: { kind: "listsDiffer", nodes: [first[0], other[0]] },
   }];

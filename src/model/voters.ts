@@ -7,14 +7,16 @@ import { formerClusters, type Observation } from "./observation.ts";
 
 /** The voters of the lost cluster: those in a member's own list, or else all that the latches name. */
 export function votersOf(seen: Observation): readonly string[] {
-  const listed = seen.members.filter((m) => m.role === "voter").map((m) => m.node ?? m.name);
+  const listed = seen.members.filter((member) => member.role === "voter").map((member) =>
+    member.node ?? member.name
+  );
   return listed.length > 0 ? listed : [...new Set(voterLists(seen).flat())];
 }
 
 /** The voters of the lost cluster according to each latch. */
 export function voterLists(seen: Observation): readonly (readonly string[])[] {
   const former = formerClusters(seen.nodes);
-  return Object.values(seen.nodes).flatMap((f) =>
-    typeof f.latch === "string" || former.has(f.latch.clusterId) ? [] : [f.latch.voters]
+  return Object.values(seen.nodes).flatMap((facts) =>
+    typeof facts.latch === "string" || former.has(facts.latch.clusterId) ? [] : [facts.latch.voters]
   );
 }

@@ -11,15 +11,15 @@ import { formerClusters, type Member, memberOn, type Observation } from "../mode
 import type { Effect, Join } from "./dsl/effect.ts";
 import { interrupts, votesByItself } from "./dsl/effect_traits.ts";
 
-/** The id that a member will be given: it stands in plans as this text. */
+/** The placeholder that a plan shows for the id of a new member. */
 const futureId = (node: string): string => `<id of ${node}>`;
 
 const FUTURE_CLUSTER = "<id of the cluster>";
 
 /** A member of a plan that does not exist yet. */
-export const isFuture = (m: { readonly id: string }): boolean => m.id.startsWith("<");
+export const isFuture = (member: { readonly id: string }): boolean => member.id.startsWith("<");
 
-/** Applies one effect. What it starts counts as down until it is seen to serve: a plan says so with `expect`. */
+/** Applies one effect. A member that it starts counts as down until it is seen to serve; see `expect`. */
 export function project(seen: Observation, effect: Effect): Observation {
   switch (effect.does) {
     case "nothing":
@@ -27,31 +27,31 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "pauses":
       return seen;
     case "configures":
-      return withNode(seen, effect.node, (f) => ({
-        ...configured(f, effect.join),
+      return withNode(seen, effect.node, (facts) => ({
+        ...configured(facts, effect.join),
         ...(effect.program === undefined ? {} : { installed: effect.program }),
       }));
     case "provisions":
-      return withNode(seen, effect.node, ({ provisioning: _, ...f }) => ({
-        ...configured(f, "unchanged"),
+      return withNode(seen, effect.node, ({ provisioning: _, ...facts }) => ({
+        ...configured(facts, "unchanged"),
         missing: [],
-        installed: seen.members.find((m) => m.leader)?.version ?? f.installed,
+        installed: seen.members.find((member) => member.leader)?.version ?? facts.installed,
       }));
     case "updatesPeerUrl":
-      return withMember(seen, effect.member, (m) => ({ ...m, peerUrls: [effect.peerUrl] }));
+      return withMember(seen, effect.member, (member) => ({ ...member, peerUrls: [effect.peerUrl] }));
     case "unfences":
-      return withNode(seen, effect.node, (f) => ({ ...f, fenced: "no" }));
+      return withNode(seen, effect.node, (facts) => ({ ...facts, fenced: "no" }));
     case "intends":
-      return withNode(seen, effect.node, (f) => ({ ...f, intent: effect.intent }));
+      return withNode(seen, effect.node, (facts) => ({ ...facts, intent: effect.intent }));
     case "formed":
-      return withNode(seen, effect.node, (f) => ({ ...f, intent: "none" }));
+      return withNode(seen, effect.node, (facts) => ({ ...facts, intent: "none" }));
     case "starts":
       return started(seen, effect);
     case "restarts":
     case "reboots":
-      return withMember(seen, memberOn(seen, effect.node)?.id, (m) => ({
-        ...m,
-        version: seen.nodes[effect.node]?.installed ?? m.version,
+      return withMember(seen, memberOn(seen, effect.node)?.id, (member) => ({
+        ...member,
+        version: seen.nodes[effect.node]?.installed ?? member.version,
       }));
     case "fences":
       return withMember(withNode(seen, effect.node, stopped), memberOn(seen, effect.node)?.id, down);
@@ -59,92 +59,95 @@ export function project(seen: Observation, effect: Effect): Observation {
       return withNode(
         effect.rebuilds ? withoutCopy(seen, effect.whose) : seen,
         effect.node,
-        ({ impostor: _, ...f }) => ({
-          ...f,
-          data: { state: "empty", identity: "none", place: f.data.place },
+        ({ impostor: _, ...facts }) => ({
+          ...facts,
+          data: { state: "empty", identity: "none", place: facts.data.place },
           ...(effect.rebuilds ? {} : { latch: "none", started: "none" }),
         }),
       );
     case "prunes":
-      return withNode(seen, effect.node, (f) => ({
-        ...f,
-        aside: f.aside.filter((a) => !effect.paths.includes(a.path)),
+      return withNode(seen, effect.node, (facts) => ({
+        ...facts,
+        aside: facts.aside.filter((a) => !effect.paths.includes(a.path)),
       }));
     case "succeeds":
       return succeeded(seen, effect.node, effect.former);
     case "latches":
-      return withNode(seen, effect.node, (f) => ({ ...f, latch: latchOf(seen, f) }));
+      return withNode(seen, effect.node, (facts) => ({ ...facts, latch: latchOf(seen, facts) }));
     case "unlatches":
     case "forgets":
-      return withNode(seen, effect.node, (f) => ({ ...f, latch: "none" }));
+      return withNode(seen, effect.node, (facts) => ({ ...facts, latch: "none" }));
     case "registersLearner":
       return recount({ ...seen, members: [...seen.members, newLearner(effect.node)] });
     case "promotes":
       return recount(
-        withMember(seen, memberOn(seen, effect.node)?.id, (m) => ({
-          ...m,
+        withMember(seen, memberOn(seen, effect.node)?.id, (member) => ({
+          ...member,
           role: "voter",
           // S6: a new voter counts as down, unless it was a learner in sync in this very observation.
-          health: m.caughtUp === "yes" && m.health === "healthy" ? "healthy" : "unhealthy",
+          health: member.caughtUp === "yes" && member.health === "healthy" ? "healthy" : "unhealthy",
         })),
       );
     case "removes":
       return recount({
         ...withoutCopy(seen, effect.member),
-        members: seen.members.filter((m) => m.id !== effect.member),
+        members: seen.members.filter((member) => member.id !== effect.member),
       });
     case "movesLeaderFrom": {
-      const next = seen.members.find((m) =>
-        m.role === "voter" && m.health === "healthy" && m.id !== effect.member
+      const next = seen.members.find((member) =>
+        member.role === "voter" && member.health === "healthy" && member.id !== effect.member
       );
       return {
         ...seen,
-        members: seen.members.map((m) => ({ ...m, leader: m.id === (next?.id ?? effect.member) })),
+        members: seen.members.map((member) => ({
+          ...member,
+          leader: member.id === (next?.id ?? effect.member),
+        })),
       };
     }
   }
 }
 
 /**
- * The moment in the middle of an effect: what restarts is down while it does, and a member whose peers dial a new
- * address is cut off until it listens there.
+ * The state in the middle of an effect. A member is down while it restarts. A member with a new peer URL is cut off until it
+ * listens there.
  */
-export const during = (seen: Observation, effect: Effect): Observation =>
-  interrupts(effect)
-    ? withMember(seen, memberOn(seen, effect.node)?.id, down)
-    : effect.does === "updatesPeerUrl"
-    ? withMember(project(seen, effect), effect.member, down)
-    : project(seen, effect);
+export function during(seen: Observation, effect: Effect): Observation {
+  if (interrupts(effect)) return withMember(seen, memberOn(seen, effect.node)?.id, down);
+  const after = project(seen, effect);
+  return effect.does === "updatesPeerUrl" ? withMember(after, effect.member, down) : after;
+}
 
-/** What a wait hopes for: the plan goes on as if it had come true. */
+/** Assumes that the members on these nodes have become healthy, so that a plan can continue after a wait. */
 export function expect(seen: Observation, nodes: readonly string[]): Observation {
   return recount({
     ...seen,
-    members: seen.members.map((m) => {
-      if (m.node === undefined || !nodes.includes(m.node)) return m;
+    members: seen.members.map((member) => {
+      if (member.node === undefined || !nodes.includes(member.node)) return member;
       // A restart does not correct the owner of a directory.
-      const { unproven, ...rest } = m, kept = unproven?.lacks === "newFile" ? m : rest;
+      const { unproven, ...rest } = member;
+      const kept = unproven?.lacks === "newFile" ? member : rest;
       return {
         ...kept,
         health: "healthy",
-        caughtUp: m.role === "learner" ? "yes" : "no",
-        name: m.name || m.node,
+        caughtUp: member.role === "learner" ? "yes" : "no",
+        name: member.name || member.node,
       };
     }),
   });
 }
 
-/** A bootstrap that came about: each of these nodes is a voter. */
+/** Assumes that a bootstrap has succeeded, with a voter on each of these nodes. */
 export function expectFormed(seen: Observation, nodes: readonly string[]): Observation {
   if (seen.state === "held") return seen;
-  const missing = nodes.filter((n) => memberOn(seen, n) === undefined);
+  const missing = nodes.filter((node) => memberOn(seen, node) === undefined);
   return {
     ...seen,
     state: "held",
     clusterId: seen.clusterId ?? FUTURE_CLUSTER,
     members: [
       ...seen.members,
-      ...missing.map((n): Member => ({ ...newLearner(n), id: idOf(seen, n), role: "voter" })),
+      ...missing.map((node): Member => ({ ...newLearner(node), id: idOf(seen, node), role: "voter" })),
     ],
   };
 }
@@ -158,19 +161,21 @@ const idOf = (seen: Observation, node: string): string => {
 function withoutCopy(seen: Observation, id: string): Observation {
   const { divergence: before, ...rest } = seen;
   if (before === undefined) return seen;
-  const divergence = amongMembers(before, seen.members.filter((m) => m.id !== id));
-  const members = seen.members.map(({ diverged, ...m }) => diverged && m.id !== id ? { ...m, diverged } : m);
+  const divergence = amongMembers(before, seen.members.filter((member) => member.id !== id));
+  const members = seen.members.map(({ diverged, ...member }) =>
+    diverged && member.id !== id ? { ...member, diverged } : member
+  );
   return { ...rest, members, ...(divergence === undefined ? {} : { divergence }) };
 }
 
-/** A cluster of one voter that does not run yet; of the record of those that were given up nothing is left. */
+/** The state after a recovery: a new cluster of one voter, which does not run yet. */
 function succeeded(seen: Observation, node: string, former: readonly string[]): Observation {
   const identity = { clusterId: FUTURE_CLUSTER, memberId: futureId(node) };
   const voter: Member = { ...newLearner(node), id: identity.memberId, name: node, role: "voter" };
-  const own = withNode(seen, node, (f) => ({
-    ...f,
-    data: { state: "present", identity, place: f.data.place },
-    latch: { ...identity, ...(f.data.place ?? { dataPath: "", fsId: "" }), voters: [node], former },
+  const own = withNode(seen, node, (facts) => ({
+    ...facts,
+    data: { state: "present", identity, place: facts.data.place },
+    latch: { ...identity, ...(facts.data.place ?? { dataPath: "", fsId: "" }), voters: [node], former },
     intent: "none",
     started: "none",
   }));
@@ -180,16 +185,18 @@ function succeeded(seen: Observation, node: string, former: readonly string[]): 
 function started(seen: Observation, effect: Extract<Effect, { readonly does: "starts" }>): Observation {
   const { node, as } = effect;
   const place = seen.nodes[node]?.data.place ?? { dataPath: "", fsId: "" };
-  const running = withNode(seen, node, (f) => ({
-    ...f,
+  const running = withNode(seen, node, (facts) => ({
+    ...facts,
     process: "yes",
     fenced: "no",
-    // Who starts as `new` must not do so again at a boot; who starts on its own data is enabled, or not, as before.
-    unit: { ...f.unit, active: "active", enabled: as === "existing" ? "enabled" : f.unit.enabled },
-    data: as === "itself" ? f.data : { state: "present", identity: "unknown", place },
-    started: as === "new" ? place : f.started,
+    // Only a join enables the unit.
+    unit: { ...facts.unit, active: "active", enabled: as === "existing" ? "enabled" : facts.unit.enabled },
+    data: as === "itself" ? facts.data : { state: "present", identity: "unknown", place },
+    started: as === "new" ? place : facts.started,
   }));
-  if (effect.inherits !== undefined) return withMember(running, effect.inherits, (m) => ({ ...m, node }));
+  if (effect.inherits !== undefined) {
+    return withMember(running, effect.inherits, (member) => ({ ...member, node }));
+  }
   if (as !== "new" && !votesByItself(effect) && !effect.learns) return running;
   const isNew = memberOn(running, node) === undefined;
   const role = effect.learns ? "learner" : "voter";
@@ -199,28 +206,33 @@ function started(seen: Observation, effect: Extract<Effect, { readonly does: "st
   });
 }
 
-/** A unit is there from then on, if only by this; who is to start as `new` does not do so at a boot, and who is to start otherwise does. */
-function configured(f: NodeFacts, join: Join): NodeFacts {
-  const unit = f.unit.load === "not-found"
-    ? { ...f.unit, load: "loaded", enabled: "disabled" } as const
-    : f.unit;
+/** Configuring creates the unit. The unit is disabled for a bootstrap, so that a reboot cannot form a cluster, and enabled for a join. */
+function configured(facts: NodeFacts, join: Join): NodeFacts {
+  const unit = facts.unit.load === "not-found"
+    ? { ...facts.unit, load: "loaded", enabled: "disabled" } as const
+    : facts.unit;
   const enabled = join === "new" ? "disabled" : join === "unchanged" ? unit.enabled : "enabled";
   return {
-    ...f,
+    ...facts,
     unit: { ...unit, enabled },
     ...(join === "existing" ? { intent: "none", started: "none" } : {}),
   };
 }
 
-const stopped = (f: NodeFacts): NodeFacts => ({
-  ...f,
+const stopped = (facts: NodeFacts): NodeFacts => ({
+  ...facts,
   process: "no",
   fenced: "yes",
   view: undefined,
-  unit: { ...f.unit, active: "inactive", enabled: "disabled", ...(f.unit.dependents && { dependents: [] }) },
+  unit: {
+    ...facts.unit,
+    active: "inactive",
+    enabled: "disabled",
+    ...(facts.unit.dependents && { dependents: [] }),
+  },
 });
 
-const down = (m: Member): Member => ({ ...m, health: "unhealthy" });
+const down = (member: Member): Member => ({ ...member, health: "unhealthy" });
 
 const newLearner = (node: string): Member => ({
   id: futureId(node),
@@ -235,19 +247,21 @@ const newLearner = (node: string): Member => ({
   version: undefined,
 });
 
-function latchOf(seen: Observation, f: NodeFacts): Latch {
+function latchOf(seen: Observation, facts: NodeFacts): Latch {
   const former = [...formerClusters(seen.nodes)];
   return {
     ...(former.length === 0 ? {} : { former }),
     clusterId: seen.clusterId ?? "",
-    memberId: memberOn(seen, f.node)?.id ?? "",
-    dataPath: f.data.place?.dataPath ?? "",
-    fsId: f.data.place?.fsId ?? "",
-    voters: seen.members.flatMap((m) => m.role === "voter" && m.node !== undefined ? [m.node] : []),
+    memberId: memberOn(seen, facts.node)?.id ?? "",
+    dataPath: facts.data.place?.dataPath ?? "",
+    fsId: facts.data.place?.fsId ?? "",
+    voters: seen.members.flatMap((member) =>
+      member.role === "voter" && member.node !== undefined ? [member.node] : []
+    ),
   };
 }
 
-function withNode(seen: Observation, node: string, change: (f: NodeFacts) => NodeFacts): Observation {
+function withNode(seen: Observation, node: string, change: (facts: NodeFacts) => NodeFacts): Observation {
   const facts = seen.nodes[node];
   return facts === undefined ? seen : { ...seen, nodes: { ...seen.nodes, [node]: change(facts) } };
 }
@@ -255,8 +269,9 @@ function withNode(seen: Observation, node: string, change: (f: NodeFacts) => Nod
 const withMember = (
   seen: Observation,
   id: string | undefined,
-  change: (m: Member) => Member,
-): Observation => recount({ ...seen, members: seen.members.map((m) => m.id === id ? change(m) : m) });
+  change: (member: Member) => Member,
+): Observation =>
+  recount({ ...seen, members: seen.members.map((member) => member.id === id ? change(member) : member) });
 
 /** Counts the voters again. */
 export const recount = (seen: Observation): Observation => ({

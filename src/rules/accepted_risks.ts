@@ -15,24 +15,29 @@ export function unlessAccepted<R extends Refusal>(
   about: Pick<Risk, "name" | "step" | "of">,
 ): R | undefined {
   if (objection === undefined || !ruleKinds[objection.rule].risks?.includes(about.name)) return objection;
-  const risk = { rule: objection.rule, ...about, ...situation(seen, objection, about.of) };
-  return seen.accepted?.some((one) => covers(one, risk)) ? undefined : { ...objection, risk };
+  const risk = { rule: objection.rule, ...about, ...circumstances(seen, objection, about.of) };
+  return seen.accepted?.some((accepted) => covers(accepted, risk)) ? undefined : { ...objection, risk };
 }
 
-/** Members are named by their nodes, because a planned member has no id yet. */
-function situation(seen: Observation, { reason }: Refusal, of: string): Pick<Risk, "voters" | "faults"> {
+/**
+ * The state in which an objection was raised. An acceptance does not cover other voters or further faults. Members are named by
+ * their nodes, because a planned member has no id yet.
+ */
+function circumstances(
+  seen: Observation,
+  { reason }: Refusal,
+  subject: string,
+): Pick<Risk, "voters" | "faults"> {
   // The units are stopped after the removal, when the voters have changed.
   if (reason?.kind === "stopsDependents") return { voters: [], faults: reason.units };
-  const all = voters(seen).map((m) => ({ name: m.node ?? m.id, health: m.health }));
-  const doubted = reason !== undefined && "node" in reason && reason.node !== of ? reason.node : undefined;
-  return {
-    voters: all.map(({ name }) => name).sort(),
-    faults: [
-      ...all.filter(({ name, health }) => health !== "healthy" && name !== of).map(({ name }) => name),
-      ...(seen.blocked ?? []).map(({ from, to, port }) => `${from} to ${to}:${port}`),
-      ...doubted === undefined ? [] : [`${doubted}: ${reason?.kind}`],
-    ],
-  };
+  const named = voters(seen).map(({ node, id, health }) => ({ name: node ?? id, health }));
+  const faults = [
+    ...named.filter(({ name, health }) => health !== "healthy" && name !== subject).map(({ name }) => name),
+    ...(seen.blocked ?? []).map(({ from, to, port }) => `${from} to ${to}:${port}`),
+  ];
+  const doubtfulNode = reason !== undefined && "node" in reason ? reason.node : undefined;
+  if (doubtfulNode !== undefined && doubtfulNode !== subject) faults.push(`${doubtfulNode}: ${reason?.kind}`);
+  return { voters: named.map(({ name }) => name).sort(), faults };
 }
 
 /** The operator has accepted that the stop of this node ends the writes. */

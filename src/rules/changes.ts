@@ -1,7 +1,8 @@
 /**
- * S6, S7, S8 for a change as a whole, before its first step: the effects that decide it, one after the other. The same
- * rules are asked again before each step; asked here, a change that cannot be finished costs no snapshot and no leader,
- * and does not hold back another one that would help.
+ * Judges a whole change before its first step, by predicting the effects that add or remove votes (S6, S7, S8, S27).
+ *
+ * The step runner judges the same effects again before each step. Judging them here first means that a change which cannot
+ * finish takes no snapshot, moves no leader, and does not hold up another change that would help.
  *
  * @module
  */
@@ -19,55 +20,60 @@ import { whileDiverged } from "./s27_diverged.ts";
 
 type JoinsAs = NonNullable<Service["joinsAs"]>;
 
-/**
- * The rules that a change would break on its way, if all that it waits for comes true. `joinsAs`: how the service takes
- * new members.
- */
+/** The rules that a change would break, even if every new member catches up. `joinsAs`: the first role of a new member. */
 export function forbidsChange(
   seen: Observation,
   change: Change,
   joinsAs: JoinsAs = "learner",
 ): Objection | undefined {
-  const spreads = whileDiverged(seen, change), others = eachOf(forbidsOnItsWay(seen, change, joinsAs));
+  const divergence = whileDiverged(seen, change);
+  const objections = eachOf(firstForbiddenEffect(seen, change, joinsAs));
   // A diverged member counts as unhealthy, so the rules of the quorum would only repeat that objection.
   const isRepeated = ({ reason }: Refusal): boolean =>
-    spreads !== undefined && (reason?.kind === "marginAtRisk" || reason?.kind === "quorumAtRisk");
-  return allObjections([spreads, ...others.filter((r) => !isRepeated(r))]);
+    divergence !== undefined && (reason?.kind === "marginAtRisk" || reason?.kind === "quorumAtRisk");
+  return allObjections([divergence, ...objections.filter((objection) => !isRepeated(objection))]);
 }
 
-/** The objections to the first effect that has any. What the later effects would find is unknown without it. */
-function forbidsOnItsWay(seen: Observation, change: Change, joinsAs: JoinsAs): Objection | undefined {
-  const effects = decisive(seen, change, joinsAs);
+/** The objections to the first effect that has any. The later effects depend on it, so they cannot be judged. */
+function firstForbiddenEffect(seen: Observation, change: Change, joinsAs: JoinsAs): Objection | undefined {
+  const effects = effectsOnVotes(seen, change, joinsAs);
   if ("rule" in effects) return effects;
-  const isUpgrade = change.case === "upgrade" || change.case === "downgrade";
   // A new version may convert the data, and the rollback of a failed upgrade needs a quorum. So no risk may be accepted.
-  let now = isUpgrade ? { ...seen, accepted: [] } : seen;
+  let predicted = changesVersion(change) ? { ...seen, accepted: [] } : seen;
   for (const effect of effects) {
-    const stop = forbidsEffect(now, effect);
-    if (stop !== undefined) {
-      const restarts = change.case === "repairConfig" || change.case === "task" || isUpgrade;
-      return allObjections(
-        eachOf(stop).map(({ risk, ...objection }) => {
-          const worded = objection.rule === "S6" && restarts ? nobodyToSpare(seen, change) : undefined;
-          return { ...worded ?? objection, ...risk && !isUpgrade && { risk } };
-        }),
-      );
+    const objections = eachOf(forbidsEffect(predicted, effect));
+    if (objections.length > 0) {
+      return allObjections(objections.map((objection) => forWholeChange(seen, change, objection)));
     }
-    now = project(now, effect);
-    if (effect.does === "registersLearner" || votesByItself(effect)) now = expect(now, [effect.node]);
+    predicted = project(predicted, effect);
+    if (effect.does === "registersLearner" || votesByItself(effect)) {
+      predicted = expect(predicted, [effect.node]);
+    }
   }
   return undefined;
 }
 
-function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly Effect[] | Refusal {
-  const joins = joinsAs === "voter" ? startsVoting : registers;
+const changesVersion = (change: Change): change is Change & { readonly case: "upgrade" | "downgrade" } =>
+  change.case === "upgrade" || change.case === "downgrade";
+
+/** A restart in a cluster of one or two voters gets its own advice. A change of the version never offers `--accept`. */
+function forWholeChange(seen: Observation, change: Change, { risk, ...objection }: Objection): Objection {
+  const isRestart = change.case === "repairConfig" || change.case === "task" || changesVersion(change);
+  const specific = objection.rule === "S6" && isRestart ? nobodyToSpare(seen, change) : undefined;
+  const reported = specific ?? objection;
+  return risk === undefined || changesVersion(change) ? reported : { ...reported, risk };
+}
+
+/** The effects of a change that matter for the quorum, in their order. */
+function effectsOnVotes(seen: Observation, change: Change, joinsAs: JoinsAs): readonly Effect[] | Refusal {
+  const joins = joinsAs === "voter" ? joinsAsVoter : joinsAsLearner;
   switch (change.case) {
     case "add":
       return memberOn(seen, change.node.name) === undefined ? joins(change.node.name) : [];
     case "remove":
       return leaves(change.member);
     case "repairWiped":
-      // It joins again, so a learner that waits already has to be through first (S8).
+      // The node joins again, so any other learner must finish its join first (S8).
       return [...leaves(change.member), ...joins(change.node.name)];
     case "rebuild": {
       const node = change.node.name;
@@ -80,7 +86,8 @@ function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly
     case "replace":
       return change.dead ? leaves(change.member) : [...joins(change.node.name), ...leaves(change.member)];
     case "repairConfig":
-      return change.latchOnly || change.mayStop ? [] : [
+      if (change.latchOnly || change.mayStop) return [];
+      return [
         ...(change.peerUrl === undefined
           ? []
           : [{ does: "updatesPeerUrl", member: change.member.id, peerUrl: change.peerUrl } as const]),
@@ -109,17 +116,22 @@ function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly
       return unknown(change);
   }
 }
-const startsVoting = (node: string): readonly Effect[] => [{
+
+const joinsAsVoter = (node: string): readonly Effect[] => [{
   does: "starts",
   node,
   as: "existing",
   votes: true,
 }];
-const registers = (node: string): readonly Effect[] => [{ does: "registersLearner", node }, {
+
+const joinsAsLearner = (node: string): readonly Effect[] => [{ does: "registersLearner", node }, {
   does: "promotes",
   node,
 }];
-const leaves = (m: { readonly id: string }): readonly Effect[] => [movesLeaderFrom(m), removes(m)];
+
+const leaves = (
+  member: { readonly id: string },
+): readonly Effect[] => [movesLeaderFrom(member), removes(member)];
 
 /** A joint restart may interrupt the service, so `s06_joint_restart.ts` judges it instead. */
 export const endangersQuorum = ({ seen, judge, jointly }: RuleInput, change: Change): Objection | undefined =>

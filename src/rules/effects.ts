@@ -1,10 +1,9 @@
 /**
- * The rules that are asked before each step, with the newest observation in hand: what would this effect do now?
+ * Judges the declared effect of a step against the newest observation, right before the step runs.
  *
  * @module
  */
 import {
-  type Member,
   memberById,
   memberOn,
   memberText,
@@ -13,18 +12,12 @@ import {
   voters,
 } from "../model/observation.ts";
 import { allObjections, type Objection, type Refusal } from "../model/refusal.ts";
-import type { RiskName } from "../model/risk.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts, isJoint, votesByItself } from "../playbook/dsl/effect_traits.ts";
-import { during, recount } from "../playbook/projection.ts";
-import { unlessAccepted } from "./accepted_risks.ts";
 import { provisionsFencedOnly } from "./provisioning.ts";
+import { quorumObjections } from "./quorum/quorum_objections.ts";
 import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
 import { notInMaintenance } from "./quorum/s06_maintenance.ts";
-import { otherToolRuns } from "./quorum/s06_other_tool.ts";
-import { rebootPending } from "./quorum/s06_pending_reboot.ts";
-import { neverSpendSafety } from "./quorum/s06_s07_quorum_margin.ts";
-import { reliesOnUntested } from "./quorum/s06_untested_voters.ts";
 import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { stillExists } from "./s01_forget.ts";
@@ -33,59 +26,43 @@ import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
-import { cannotFindLeader, cutInTheWay, reliesOnUnprovenPath, stopsVoter } from "./s28_network.ts";
 
 /** The objections to an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Objection | undefined {
-  const unseen = forbidsUnseen(seen, effect);
-  if (unseen !== undefined) return unseen;
-  const spreads = copiesData(effect) ? copiesDiverged(seen) : undefined;
-  if (spreads !== undefined) return spreads;
+  const noQuorum = forbidsUnseen(seen, effect);
+  if (noQuorum !== undefined) return noQuorum;
+  const divergence = copiesData(effect) ? copiesDiverged(seen) : undefined;
+  if (divergence !== undefined) return divergence;
   switch (effect.does) {
     case "registersLearner":
       return allObjections([
         oneLearner(seen, effect.node),
-        quorum(seen, effect, `registering ${effect.node}`, undefined),
+        quorumObjections(seen, effect, `registering ${effect.node}`, undefined),
       ]);
     case "promotes": {
       const member = memberOn(seen, effect.node);
-      return promoteInSync(member, effect.node) ?? quorum(seen, effect, `promoting ${effect.node}`, member);
+      return promoteInSync(member, effect.node) ??
+        quorumObjections(seen, effect, `promoting ${effect.node}`, member);
     }
     case "starts":
-      // A lone voter takes its second one all the same: there is no other way to more of them.
-      return (effect.as === "new" ? newBesideLatched(seen, effect.node) : undefined) ??
-        (votesByItself(effect) && voters(seen).length > 1
-          ? quorum(seen, effect, `starting a new voter on ${effect.node}`, undefined)
-          : undefined);
-    case "removes": {
-      const member = memberById(seen, effect.member);
-      // Who has no vote takes none away.
-      if (member === undefined || member.role === "learner") return undefined;
-      return (member.health === "healthy" ? diverged(seen) : undefined) ??
-        quorum(seen, effect, `removing ${memberText(member)}`, member) ??
-        (effect.elects ? undefined : leaderLast(seen, member));
-    }
+      return forbidsStart(seen, effect);
+    case "removes":
+      return forbidsRemoval(seen, effect);
     case "restarts":
+      if (effect.jointly) return forbidsJointRestart(seen, effect.jointly);
+      return forbidsInterruption(seen, effect, `restarting ${effect.node}`);
     case "pauses":
-    case "reboots": {
-      if (effect.does === "restarts" && effect.jointly) return forbidsJointRestart(seen, effect.jointly);
-      const member = memberOn(seen, effect.node);
-      return quorum(
-        seen,
-        effect,
-        `${effect.does === "pauses" ? "interrupting" : effect.does.replace(/s$/, "ing")} ${effect.node}`,
-        member,
-      ) ??
-        (member === undefined || effect.elects ? undefined : leaderLast(seen, member));
-    }
+      return forbidsInterruption(seen, effect, `interrupting ${effect.node}`);
+    case "reboots":
+      return forbidsInterruption(seen, effect, `rebooting ${effect.node}`);
     case "updatesPeerUrl":
-      return quorum(seen, effect, `recording ${effect.peerUrl}`, memberById(seen, effect.member));
+      return quorumObjections(seen, effect, `recording ${effect.peerUrl}`, memberById(seen, effect.member));
     case "fences": {
       // Fencing a node whose member still counts is stopping a voter.
       const member = memberOn(seen, effect.node);
       const votes = member?.role === "voter" &&
         (takesPart(member) || member.maintenance);
-      return votes ? quorum(seen, effect, `stopping ${effect.node}`, member) : undefined;
+      return votes ? quorumObjections(seen, effect, `stopping ${effect.node}`, member) : undefined;
     }
     case "setsAside":
       return effect.rebuilds
@@ -116,6 +93,39 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
   }
 }
 
+type EffectThat<Does extends Effect["does"]> = Effect & { readonly does: Does };
+
+function forbidsStart(seen: Observation, effect: EffectThat<"starts">): Objection | undefined {
+  const secondCluster = effect.as === "new" ? newBesideLatched(seen, effect.node) : undefined;
+  if (secondCluster !== undefined) return secondCluster;
+  // Without learners, the second voter always costs the quorum until it runs. There is no other way to grow, so that is allowed.
+  if (!votesByItself(effect) || voters(seen).length <= 1) return undefined;
+  return quorumObjections(seen, effect, `starting a new voter on ${effect.node}`, undefined);
+}
+
+function forbidsRemoval(seen: Observation, effect: EffectThat<"removes">): Objection | undefined {
+  const member = memberById(seen, effect.member);
+  // A learner has no vote, so its removal does not affect the quorum.
+  if (member === undefined || member.role === "learner") return undefined;
+  // While the members' data differs, each healthy member is needed for the majority that has the right data.
+  const divergence = member.health === "healthy" ? diverged(seen) : undefined;
+  const objection = divergence ?? quorumObjections(seen, effect, `removing ${memberText(member)}`, member);
+  if (objection !== undefined) return objection;
+  return effect.elects ? undefined : leaderLast(seen, member);
+}
+
+function forbidsInterruption(
+  seen: Observation,
+  effect: EffectThat<"restarts" | "pauses" | "reboots">,
+  action: string,
+): Objection | undefined {
+  const member = memberOn(seen, effect.node);
+  const objection = quorumObjections(seen, effect, action, member);
+  if (objection !== undefined) return objection;
+  // `elects`: the playbook accepts an election, because it cannot transfer the leadership first.
+  return member === undefined || effect.elects ? undefined : leaderLast(seen, member);
+}
+
 /** The compiler rejects a call for any known case or effect. A playbook that was not type-checked may still give another. */
 export const unknown = (what: never): Refusal => ({
   rule: "playbook",
@@ -126,12 +136,12 @@ export const unknown = (what: never): Refusal => ({
 });
 
 /**
- * Without a quorum in sight there is nothing that the arithmetic could be done with, and an election looks just like a
- * loss: what a change of members or a restart would leave is unknown then, and unknown never runs a step (S24).
+ * S24: while no member serves, Quorate cannot count the healthy voters, and cannot tell an election from an outage. So it
+ * neither interrupts a member nor changes the member list.
  */
 export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | undefined {
-  const counts = (interrupts(effect) && !isJoint(effect)) || changesMembership(effect);
-  if (seen.state === "held" || !counts) return undefined;
+  const affectsVotes = (interrupts(effect) && !isJoint(effect)) || changesMembership(effect);
+  if (seen.state === "held" || !affectsVotes) return undefined;
   return NO_VISIBLE_QUORUM;
 }
 
@@ -141,47 +151,3 @@ export const NO_VISIBLE_QUORUM: Refusal = {
   unblock: "nothing to do: the next run continues when the quorum is held",
   reason: { kind: "quorumUnknown", nodes: [] },
 };
-
-type Counted = Extract<Effect, { readonly node: string } | { readonly member: string }>;
-
-/** S6 and S7; they say nothing where there is no quorum to keep (bootstrap, restart). */
-function quorum(
-  seen: Observation,
-  effect: Counted,
-  what: string,
-  touched: Member | undefined,
-): Objection | undefined {
-  if (seen.state !== "held") return undefined;
-  const about = { text: what, step: effect.does, of: "node" in effect ? effect.node : effect.member };
-  const judge = (now: Observation): Refusal | undefined =>
-    neverSpendSafety(now, during(now, effect), about, touched === undefined ? [] : [touched.id]);
-  // The member keeps its data and its vote, so a start ends the outage. Any other step may lose the quorum for good.
-  const isStop = interrupts(effect);
-  const unless = <R extends Refusal>(name: RiskName | undefined, objection: R | undefined): R | undefined =>
-    name === undefined ? objection : unlessAccepted(seen, objection, {
-      name,
-      step: isStop ? "stop" : effect.does,
-      of: touched?.node ?? about.of,
-    });
-  const counted = judge(seen), { blocked, ...open } = seen;
-  // If only the network is in the way, the advice to repair members would lead nowhere.
-  const cut = counted !== undefined && blocked !== undefined && judge(recount(open)) === undefined
-    ? cutInTheWay(blocked, what)
-    : undefined;
-  const risk = counted?.rule === "S7" ? "lowerMargin" : isStop ? "outage" : undefined;
-  const isCounted = effect.does === "promotes" || unless(risk, cut ?? counted) !== undefined;
-  const lost = isCounted || effect.does === "removes" ? undefined : cannotFindLeader(seen, touched, what);
-  // Whether the quorum depends on a doubtful vote is only a question if there are enough votes.
-  const untested = isCounted ? undefined : reliesOnUntested(seen, during(seen, effect), what, touched);
-  const unproven = isCounted || !stopsVoter(seen, effect)
-    ? undefined
-    : reliesOnUnprovenPath(during(seen, effect), what);
-  return allObjections([
-    unless(risk, cut ?? counted),
-    unless(isStop ? "doubtfulVoter" : undefined, rebootPending(seen, what, touched?.id)),
-    otherToolRuns(seen, what),
-    unless(isStop ? "noRejoin" : undefined, lost),
-    unless(isStop ? "doubtfulVoter" : undefined, untested),
-    unless(isStop ? "outage" : undefined, unproven),
-  ]);
-}

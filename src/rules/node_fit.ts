@@ -1,5 +1,5 @@
 /**
- * What a node must offer before Quorate acts on it. A unit that a person masked or disabled is respected and named.
+ * What a node needs before Quorate acts on it: SSH, root, its programs, a usable disk, and no operator's hold on its unit.
  *
  * @module
  */
@@ -17,61 +17,60 @@ const readOnlyAdvice = (node: string): string =>
   "If the disk is broken, mount an empty one in its place; `quorate status` then prints the next step";
 
 /** Every reason why nothing can be done on this node, or undefined. Without root, the check proves nothing else. */
-export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refusal | undefined {
-  if (f === undefined || !f.reached) {
+export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts === undefined || !facts.reached) {
     return {
       rule: "S4",
-      evidence: `${n.name} cannot be reached: ${f?.trouble?.detail ?? "it was not checked"}`,
-      unblock: f?.trouble?.unblock ?? `make ${n.name} reachable over SSH`,
-      reason: { kind: "unreachable", node: n.name, trouble: f?.trouble?.code },
+      evidence: `${node.name} cannot be reached: ${facts?.trouble?.detail ?? "it was not checked"}`,
+      unblock: facts?.trouble?.unblock ?? `make ${node.name} reachable over SSH`,
+      reason: { kind: "unreachable", node: node.name, trouble: facts?.trouble?.code },
     };
   }
-  if (f.notRoot) {
+  if (facts.notRoot) {
     return {
       rule: "node",
-      evidence: `the SSH user on ${n.name} is not root`,
-      unblock: `log in as root on ${n.name}, or set \`ssh.become: sudo\``,
-      reason: { kind: "notRoot", node: n.name },
+      evidence: `the SSH user on ${node.name} is not root`,
+      unblock: `log in as root on ${node.name}, or set \`ssh.become: sudo\``,
+      reason: { kind: "notRoot", node: node.name },
       remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
     };
   }
   return allObjections([
-    f.missing.length === 0 ? undefined : {
+    facts.missing.length === 0 ? undefined : {
       rule: "node",
-      evidence: `${n.name} lacks ${f.missing.join(", ")}`,
-      unblock: `install ${f.missing.join(", ")} on ${n.name}`,
-      reason: { kind: "lacksPrograms", node: n.name, programs: f.missing },
+      evidence: `${node.name} lacks ${facts.missing.join(", ")}`,
+      unblock: `install ${facts.missing.join(", ")} on ${node.name}`,
+      reason: { kind: "lacksPrograms", node: node.name, programs: facts.missing },
     },
-    f.disk?.readOnly !== true ? undefined : {
+    facts.disk?.readOnly !== true ? undefined : {
       rule: "node",
-      evidence: `the disk with the ${f.disk.holds ?? "data"} directory of ${n.name} is read-only`,
-      unblock: readOnlyAdvice(n.name),
-      reason: { kind: "diskReadOnly", node: n.name },
+      evidence: `the disk with the ${facts.disk.holds ?? "data"} directory of ${node.name} is read-only`,
+      unblock: readOnlyAdvice(node.name),
+      reason: { kind: "diskReadOnly", node: node.name },
     },
   ]);
 }
 
 /** The check had all that it needs on this node, so what it reports about data and processes counts. */
-export const isFullyChecked = (f: NodeFacts): boolean => f.reached && !f.notRoot && f.missing.length === 0;
+export const isFullyChecked = (facts: NodeFacts): boolean =>
+  facts.reached && !facts.notRoot && facts.missing.length === 0;
 
-/** Why nothing can be started on this node although it can be acted on, or undefined. */
-export function full(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refusal | undefined {
-  if (f?.disk === undefined || f.disk.freeBytes >= FULL_BYTES) return undefined;
-  const [oldest] = f.aside, { path } = f.disk;
-  const kept = oldest && ` (data of former members is kept there, the oldest in ${oldest.path})`;
+/** Refuses to start a member on a full data disk, because the member would exit at its next write. */
+export function full({ name }: Pick<HostNode, "name">, facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts?.disk === undefined || facts.disk.freeBytes >= FULL_BYTES) return undefined;
+  const { path, holds = "data", noInodes } = facts.disk;
+  const directory = path ?? `the ${holds} directory`;
+  const [oldest] = facts.aside;
+  const oldData = oldest ? ` (data of former members is kept there, the oldest in ${oldest.path})` : "";
   return {
     rule: "node",
-    evidence: `the disk with ${f.disk.path ?? `the ${f.disk.holds ?? "data"} directory`} on ${n.name} ${
-      f.disk.noInodes ? "has no free inode" : "is full"
-    }`,
-    unblock: `free some ${f.disk.noInodes ? "inodes" : "space"} on ${n.name}${
-      kept ?? ""
-    }; the next run continues`,
-    reason: { kind: "diskFull", node: n.name },
+    evidence: `the disk with ${directory} on ${name} ${noInodes ? "has no free inode" : "is full"}`,
+    unblock: `free some ${noInodes ? "inodes" : "space"} on ${name}${oldData}; the next run continues`,
+    reason: { kind: "diskFull", node: name },
     preconditions: [
-      f.disk.noInodes
-        ? { kind: "freeInodes", node: n.name, path }
-        : { kind: "freeSpace", node: n.name, bytes: FULL_BYTES, path },
+      noInodes
+        ? { kind: "freeInodes", node: name, path }
+        : { kind: "freeSpace", node: name, bytes: FULL_BYTES, path },
     ],
   };
 }
@@ -80,104 +79,105 @@ export function full(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refus
  * Why a change cannot write what it has to on its own node. This is a refusal, not a failed try, so the change is made as soon as
  * there is room. A removal does not wait for the old host, and a start writes no mark.
  */
-export function noRoomFor(change: Change, f: NodeFacts | undefined): Refusal | undefined {
-  if (f === undefined || !("node" in change) || change.node === undefined || change.case === "remove") {
+export function noRoomFor(change: Change, facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts === undefined || !("node" in change) || change.node === undefined || change.case === "remove") {
     return undefined;
   }
-  if (change.case === "repairCrashed") return full(change.node, f);
-  // A fence needs no room beside the data.
-  const isFenced = change.case === "retire" && f.fenced === "yes";
-  if (f.noRoomIn === undefined || change.case === "prune" || change.case === "task") {
-    return isFenced ? full(change.node, f) : undefined;
-  }
-  return noRoomForMarks(f);
+  if (change.case === "repairCrashed") return full(change.node, facts);
+  const writesMarks = change.case !== "prune" && change.case !== "task";
+  if (writesMarks && facts.noRoomIn !== undefined) return noRoomForMarks(facts);
+  // A node can be fenced while its data disk is full. Only the steps after the fence need room there.
+  const isFenced = change.case === "retire" && facts.fenced === "yes";
+  return isFenced ? full(change.node, facts) : undefined;
 }
 
 /** Why Quorate cannot write a mark or a fence on this node, or undefined. */
-export function noRoomForMarks(f: NodeFacts): Refusal | undefined {
-  return f.noRoomIn === undefined ? undefined : {
+export function noRoomForMarks(facts: NodeFacts): Refusal | undefined {
+  if (facts.noRoomIn === undefined) return undefined;
+  return {
     rule: "node",
-    evidence: `the disk with ${f.noRoomIn} on ${f.node} is full, so Quorate cannot write its own files there`,
-    unblock: `free some space on ${f.node}; the next run continues`,
-    reason: { kind: "diskFull", node: f.node },
-    preconditions: [{ kind: "freeSpace", node: f.node, bytes: FULL_BYTES, path: f.noRoomIn }],
+    evidence:
+      `the disk with ${facts.noRoomIn} on ${facts.node} is full, so Quorate cannot write its own files there`,
+    unblock: `free some space on ${facts.node}; the next run continues`,
+    reason: { kind: "diskFull", node: facts.node },
+    preconditions: [{ kind: "freeSpace", node: facts.node, bytes: FULL_BYTES, path: facts.noRoomIn }],
   };
 }
 
 /** Why a running member cannot be relied on to store the next write. */
 export function diskFault({ node, disk }: NodeFacts): WriteFault | undefined {
   if (disk === undefined) return undefined;
-  const its = `the disk with its ${disk.holds ?? "data"} directory${disk.path ? ` (${disk.path})` : ""}`;
+  const diskText = `the disk with its ${disk.holds ?? "data"} directory${disk.path ? ` (${disk.path})` : ""}`;
   if (disk.readOnly) {
-    return { why: `${its} is read-only`, fix: readOnlyAdvice(node) };
+    return { why: `${diskText} is read-only`, fix: readOnlyAdvice(node) };
   }
-  if (disk.noInodes) return { why: `${its} has no free inode`, fix: `delete files on that disk of ${node}` };
+  if (disk.noInodes) {
+    return { why: `${diskText} has no free inode`, fix: `delete files on that disk of ${node}` };
+  }
   // A file system without a size, such as ramfs, reports no free space either.
   const isFull = disk.totalBytes > 0 && disk.freeBytes + (disk.reservedBytes ?? 0) < FULL_BYTES;
-  return isFull ? { why: `${its} is full`, fix: `free some space on ${node}` } : undefined;
+  return isFull ? { why: `${diskText} is full`, fix: `free some space on ${node}` } : undefined;
 }
 
 /**
- * A person's own word on the unit. `stopped`: also a disabled unit counts, since a person stopped this member, unless a
- * fence of ours did that. A fence masks nothing: a mask is a person's, fence or not.
+ * Refuses a node that an operator has taken out of service, by maintenance or by masking its unit. A fence never masks a unit,
+ * so a mask is always an operator's. With `stopped`, a disabled unit counts too, unless Quorate has disabled it.
  */
 export function heldByPerson(
-  n: Pick<HostNode, "name">,
-  f: NodeFacts,
-  what: "masked" | "stopped",
+  { name }: Pick<HostNode, "name">,
+  facts: NodeFacts,
+  level: "masked" | "stopped",
 ): Refusal | undefined {
-  if (f.hold !== undefined) return inMaintenance(n.name, f);
-  const masked = f.unit.load === "masked" || f.unit.enabled.startsWith("masked");
-  if (masked) {
+  const { unit } = facts;
+  if (facts.hold !== undefined) return inMaintenance(name, facts);
+  if (unit.load === "masked" || unit.enabled.startsWith("masked")) return maskedUnit(name, facts);
+  if (level === "masked" || unit.load !== "loaded" || unit.enabled !== "disabled") return undefined;
+  // Quorate keeps the unit disabled during a bootstrap or a join, and while the node is fenced.
+  const isInBootstrap = typeof facts.intent !== "string" && facts.latch === "none";
+  if (isInBootstrap || facts.joining === true || facts.fenced === "yes") return undefined;
+  return disabledUnit(name, facts);
+}
+
+const maskedUnit = (node: string, { unit }: NodeFacts): Refusal => ({
+  rule: "masked",
+  evidence: `the unit on ${node} is masked, so an operator has taken the node out of service`,
+  unblock: `if the member should run again, unmask the unit on ${node} with ${systemctl("unmask", unit)}`,
+  reason: { kind: "heldByPerson", node, unit: "masked" },
+  remedies: [{ do: "unit", node, verb: "unmask" }],
+});
+
+function disabledUnit(node: string, { unit, latch }: NodeFacts): Refusal {
+  const reason = { kind: "heldByPerson", node, unit: "disabled" } as const;
+  if (unit.disabled !== undefined) {
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} is masked, so an operator has taken the node out of service`,
-      unblock: `if the member should run again, unmask the unit on ${n.name} with ${
-        systemctl("unmask", f.unit)
-      }`,
-      reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
-      remedies: [{ do: "unit", node: n.name, verb: "unmask" }],
+      evidence: `${node} stays stopped: ${unit.disabled.what}`,
+      unblock: `on ${node}, ${unit.disabled.now}`,
+      preconditions: [{ kind: "serviceWorks", node }],
+      reason,
     };
   }
-  // Until a bootstrap of ours gets there the unit is not enabled, by ourselves; it is before a latch is written.
-  const ours = (typeof f.intent !== "string" && f.latch === "none") || f.joining === true;
-  if (
-    what === "stopped" && !ours && f.fenced !== "yes" && f.unit.load === "loaded" &&
-    f.unit.enabled === "disabled"
-  ) {
-    if (f.unit.disabled !== undefined) {
-      return {
-        rule: "masked",
-        evidence: `${n.name} stays stopped: ${f.unit.disabled.what}`,
-        unblock: `on ${n.name}, ${f.unit.disabled.now}`,
-        preconditions: [{ kind: "serviceWorks", node: n.name }],
-        reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },
-      };
-    }
-    return {
-      rule: "masked",
-      evidence: `the unit on ${n.name} is stopped and disabled: an operator disabled it${
-        f.latch === "none" ? ", or the host was reinstalled" : ""
-      }`,
-      unblock: `if the member should run again, enable the unit on ${n.name} with ${
-        systemctl("enable", f.unit)
-      }; the next \`quorate apply\` starts it`,
-      reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },
-      remedies: [{ do: "unit", node: n.name, verb: "enable" }],
-    };
-  }
-  return undefined;
+  const orReinstalled = latch === "none" ? ", or the host was reinstalled" : "";
+  const enable = systemctl("enable", unit);
+  return {
+    rule: "masked",
+    evidence: `the unit on ${node} is stopped and disabled: an operator disabled it${orReinstalled}`,
+    unblock:
+      `if the member should run again, enable the unit on ${node} with ${enable}; the next \`quorate apply\` starts it`,
+    reason,
+    remedies: [{ do: "unit", node, verb: "enable" }],
+  };
 }
 
 /** Every reason why the member on this node cannot be restarted. */
-export const cannotRestart = (n: HostNode, f: NodeFacts | undefined): Refusal | undefined =>
-  allObjections([unfit(n, f), full(n, f), f && heldByPerson(n, f, "masked")]);
+export const cannotRestart = (node: HostNode, facts: NodeFacts | undefined): Refusal | undefined =>
+  allObjections([unfit(node, facts), full(node, facts), facts && heldByPerson(node, facts, "masked")]);
 
 /** The operator works on this node. Its member counts as down, which is no proof that it is dead, or that its data may go. */
-export const inMaintenance = (node: string, f: NodeFacts | undefined): Refusal | undefined =>
-  f?.hold && {
+export const inMaintenance = (node: string, facts: NodeFacts | undefined): Refusal | undefined =>
+  facts?.hold && {
     rule: "masked",
-    evidence: holdText(node, f.hold),
+    evidence: holdText(node, facts.hold),
     unblock: `wait until the maintenance has ended, or end it with \`quorate maintain ${node} --done\``,
     reason: { kind: "inMaintenance", node },
     actionable: false,

@@ -1,21 +1,12 @@
 /**
- * Rules on the order of a playbook's steps, asked before the first of them runs: a customised playbook is held to them
- * as the built-in one is.
- *
- * - S8 join before the vote: a node is promoted only after the steps that register and start it.
- * - S12 stage before registering: what is registered and cannot start counts against the quorum, so the node is made
- *   ready first; and the initial-cluster list is written after the registration, from the live list. A node that tries whether
- *   it can start does so before any member gives its seat up for it.
- * - S15 remove before setting aside: the data of a member that leaves is set aside only after its removal.
- * - S16 fence before the irreversible: data is set aside only after its process is stopped and cannot come back.
- * - S18 one snapshot for a membership change, fetched before it. `s18_snapshot.ts` may then postpone or reuse it.
+ * Checks the order of a playbook's steps before the first one runs. Custom and built-in playbooks follow the same rules.
  *
  * @module
  */
+import type { Refusal } from "../model/refusal.ts";
 import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import { changesMembership, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import type { Refusal } from "../model/refusal.ts";
 
 /** A step that breaks one of these rules. */
 interface Misplaced {
@@ -25,100 +16,140 @@ interface Misplaced {
   readonly unblock: string;
 }
 
-/** The first of these rules that a list of steps breaks, as the refusal that it comes to. */
+/** A step, and its place among the others. */
+interface Position {
+  readonly step: Step;
+  /** The steps that are listed before it, including those that run in parallel with it. */
+  readonly listedBefore: readonly Step[];
+  /** The steps that are certain to have finished when it starts, and all others. */
+  readonly finished: readonly Step[];
+  readonly pending: readonly Step[];
+}
+
+/** Refuses the first misplaced step. `backup`: the policy requires a snapshot before a membership change. */
 export function badOrder(steps: readonly Step[], backup: boolean): Refusal | undefined {
-  const bad = misplaced(steps, backup);
-  return bad && {
-    rule: bad.rule,
-    evidence: `step ${bad.step.id} of the playbook: ${bad.what}`,
-    unblock: bad.unblock,
-    reason: { kind: "wrongStep", step: bad.step.id },
+  const violation = misplaced(steps, backup);
+  return violation && {
+    rule: violation.rule,
+    evidence: `step ${violation.step.id} of the playbook: ${violation.what}`,
+    unblock: violation.unblock,
+    reason: { kind: "wrongStep", step: violation.step.id },
   };
 }
 
-/** The first step that stands where it must not, or has the id of another one. */
+/** The first step that is in a wrong place, or has the id of an earlier one. */
 export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | undefined {
-  const seen: { readonly effect: Effect; readonly part: number; readonly lane: string | undefined }[] = [];
-  let part = 0;
-  let former: string | undefined;
-  const ids = new Set<string>();
-  let fetchedIn: { readonly part: number; readonly lane: string | undefined } | undefined;
-  for (const step of steps) {
-    const e = step.effect;
-    const { lane } = step;
-    // Steps in a row that have lanes run side by side: of them only those of the same lane come before.
-    if (lane === undefined || former === undefined) part++;
-    former = lane;
-    const isBefore = (x: { readonly part: number; readonly lane: string | undefined }): boolean =>
-      x.part < part || x.lane === lane;
-    const fetched = fetchedIn !== undefined && isBefore(fetchedIn);
-    const earlier = (does: Effect["does"], node: string) =>
-      seen.some((x) => isBefore(x) && x.effect.does === does && "node" in x.effect && x.effect.node === node);
-    const comesLater = (matches: (other: Effect) => boolean): boolean =>
-      steps.some((other, at) => matches(other.effect) && (seen[at] === undefined || !isBefore(seen[at])));
-    if (ids.has(step.id)) {
-      return broken("playbook", step, "an earlier step has the same id", "give each step its own id");
+  const checks = [duplicateId, unpreparedJoin, earlyPromotion, latePreflight, missingFence, earlySetAside];
+  if (backup) checks.push(missingSnapshot);
+  for (const [index, step] of steps.entries()) {
+    const position = positionOf(step, index, steps);
+    for (const check of checks) {
+      const violation = check(position);
+      if (violation !== undefined) return { ...violation, step };
     }
-    const joins = e.does === "registersLearner" || votesByItself(e);
-    if (joins && !earlier("unfences", e.node) && !earlier("configures", e.node)) {
-      return broken(
-        "S12",
-        step,
-        `no earlier step prepares ${e.node}`,
-        "first add a step that prepares the node, such as stageNode",
-      );
-    }
-    if (e.does === "promotes" && comesLater((other) => joinerOf(other) === e.node)) {
-      return broken(
-        "S8",
-        step,
-        `${e.node} would get its vote before it has joined and is in sync`,
-        "move this step after the steps that register and start the node",
-      );
-    }
-    if (preflightNodeOf(e) !== undefined && seen.some((x) => changesMembership(x.effect))) {
-      return broken(
-        "S12",
-        step,
-        `the preflight of ${preflightNodeOf(e)} runs only after the members have been changed`,
-        "move this step before the steps that register or remove a member",
-      );
-    }
-    if ((e.does === "setsAside" || e.does === "succeeds") && !earlier("fences", e.node)) {
-      return broken("S16", step, `no earlier step fences ${e.node}`, "first add a step that fences the node");
-    }
-    // A node that joins again in this change has lost its data, and only the remains are set aside.
-    const leaves = e.does === "setsAside" && !e.rebuilds &&
-      !comesLater((other) => joinerOf(other) === e.node);
-    if (leaves && comesLater((other) => other.does === "removes" && other.member === e.whose)) {
-      return broken(
-        "S15",
-        step,
-        `the data on ${e.node} would be set aside while its member is still in the member list`,
-        "move this step after the step that removes the member",
-      );
-    }
-    if (changesMembership(e) && backup && !fetched) {
-      return broken(
-        "S18",
-        step,
-        "no earlier step fetches a snapshot",
-        "move the snapshot steps before this step, or set policy.backup: false",
-      );
-    }
-    seen.push({ effect: e, part, lane });
-    ids.add(step.id);
-    if (step.action.do === "fetch") fetchedIn ??= { part, lane };
   }
   return undefined;
 }
 
-const joinerOf = (e: Effect): string | undefined =>
-  e.does === "registersLearner" || (e.does === "starts" && e.as === "existing") ? e.node : undefined;
+/** Consecutive steps that have lanes form a group. Its lanes run in parallel, and the steps of one lane run in order. */
+function positionOf(step: Step, index: number, steps: readonly Step[]): Position {
+  const listedBefore = steps.slice(0, index);
+  const groupStart = step.lane === undefined
+    ? index
+    : listedBefore.findLastIndex(({ lane }) => lane === undefined) + 1;
+  const hasFinished = (other: Step, at: number): boolean =>
+    at < groupStart || (at < index && other.lane === step.lane);
+  return {
+    step,
+    listedBefore,
+    finished: steps.filter(hasFinished),
+    pending: steps.filter((other, at) => !hasFinished(other, at)),
+  };
+}
 
-const broken = (rule: Refusal["rule"], step: Step, what: string, unblock: string): Misplaced => ({
-  rule,
-  step,
-  what,
-  unblock,
-});
+type Violation = Omit<Misplaced, "step"> | undefined;
+
+function duplicateId({ step, listedBefore }: Position): Violation {
+  if (!listedBefore.some(({ id }) => id === step.id)) return undefined;
+  return { rule: "playbook", what: "an earlier step has the same id", unblock: "give each step its own id" };
+}
+
+/** A member that is registered but cannot start counts against the quorum. So its node is prepared first. */
+function unpreparedJoin({ step: { effect }, finished }: Position): Violation {
+  if (effect.does !== "registersLearner" && !votesByItself(effect)) return undefined;
+  if (hasEffect(finished, "unfences", effect.node) || hasEffect(finished, "configures", effect.node)) {
+    return undefined;
+  }
+  return {
+    rule: "S12",
+    what: `no earlier step prepares ${effect.node}`,
+    unblock: "first add a step that prepares the node, such as stageNode",
+  };
+}
+
+/** A voter that does not run yet counts against the quorum. */
+function earlyPromotion({ step: { effect }, pending }: Position): Violation {
+  if (effect.does !== "promotes" || !hasJoin(pending, effect.node)) return undefined;
+  return {
+    rule: "S8",
+    what: `${effect.node} would get its vote before it has joined and is in sync`,
+    unblock: "move this step after the steps that register and start the node",
+  };
+}
+
+/** No member may be removed for a new node before that node has shown that it can start. */
+function latePreflight({ step, listedBefore }: Position): Violation {
+  const node = preflightNodeOf(step.effect);
+  if (node === undefined || !listedBefore.some(({ effect }) => changesMembership(effect))) return undefined;
+  return {
+    rule: "S12",
+    what: `the preflight of ${node} runs only after the members have been changed`,
+    unblock: "move this step before the steps that register or remove a member",
+  };
+}
+
+/** Data is moved only after its process has stopped, and cannot start again. */
+function missingFence({ step: { effect }, finished }: Position): Violation {
+  if (effect.does !== "setsAside" && effect.does !== "succeeds") return undefined;
+  if (hasEffect(finished, "fences", effect.node)) return undefined;
+  return {
+    rule: "S16",
+    what: `no earlier step fences ${effect.node}`,
+    unblock: "first add a step that fences the node",
+  };
+}
+
+/** A leaving member keeps its data until it has been removed, because the quorum may still need it. */
+function earlySetAside({ step: { effect }, pending }: Position): Violation {
+  if (effect.does !== "setsAside" || effect.rebuilds) return undefined;
+  // A node that joins again in this change has lost its data, and only the remains are set aside.
+  if (hasJoin(pending, effect.node)) return undefined;
+  const isStillMember = pending.some(({ effect: later }) =>
+    later.does === "removes" && later.member === effect.whose
+  );
+  if (!isStillMember) return undefined;
+  return {
+    rule: "S15",
+    what: `the data on ${effect.node} would be set aside while its member is still in the member list`,
+    unblock: "move this step after the step that removes the member",
+  };
+}
+
+/** The playbook must list the snapshot first. `s18_snapshot.ts` may then postpone or reuse it. */
+function missingSnapshot({ step, listedBefore, finished }: Position): Violation {
+  if (!changesMembership(step.effect)) return undefined;
+  const download = listedBefore.find(({ action }) => action.do === "fetch");
+  if (download !== undefined && finished.includes(download)) return undefined;
+  return {
+    rule: "S18",
+    what: "no earlier step fetches a snapshot",
+    unblock: "move the snapshot steps before this step, or set policy.backup: false",
+  };
+}
+
+const hasEffect = (steps: readonly Step[], does: Effect["does"], node: string): boolean =>
+  steps.some(({ effect }) => effect.does === does && "node" in effect && effect.node === node);
+
+const hasJoin = (steps: readonly Step[], node: string): boolean =>
+  hasEffect(steps, "registersLearner", node) ||
+  steps.some(({ effect }) => effect.does === "starts" && effect.as === "existing" && effect.node === node);

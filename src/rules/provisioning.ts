@@ -8,7 +8,8 @@ import type { Refusal } from "../model/refusal.ts";
 
 export function provisionsFencedOnly(seen: Observation, node: string): Refusal | undefined {
   const member = memberOn(seen, node);
-  if (seen.nodes[node]?.fenced === "yes" && !(member !== undefined && takesPart(member))) return undefined;
+  const isActiveMember = member !== undefined && takesPart(member);
+  if (seen.nodes[node]?.fenced === "yes" && !isActiveMember) return undefined;
   return {
     rule: "S16",
     evidence: `${node} is not fenced, so the provision command could start or restart the service there`,

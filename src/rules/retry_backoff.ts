@@ -16,11 +16,12 @@ import { PROVISION } from "../model/request.ts";
 /** Tries the failed changes again at once. */
 export const RETRY: Remedy = quorate("apply", "--retry");
 
-/** After `limit` tries: 10, 20, 40, then 60 minutes. A day for work that can wait and interrupts a healthy member with each try. */
-const slowMs = (kind: Case | undefined, beyond: number): number =>
-  kind === "upgrade" || kind === "downgrade" || kind === "task"
-    ? 86_400_000
-    : Math.min(600_000 * 2 ** beyond, 3_600_000);
+/** The delay after the quick tries are used up: 10, 20, 40, then 60 minutes. */
+function slowBackoffMs(kind: Case | undefined, triesOverLimit: number): number {
+  // This work can wait, and each try interrupts a healthy member. So it is tried once a day.
+  if (kind === "upgrade" || kind === "downgrade" || kind === "task") return 86_400_000;
+  return Math.min(600_000 * 2 ** triesOverLimit, 3_600_000);
+}
 
 /**
  * Refuses a change whose last failure is too recent. An operator is needed after an error, or after `limit` failures of any kind.
@@ -33,24 +34,28 @@ export function triedEnough(
   wallMs: number,
   lastError?: string,
 ): Refusal | undefined {
-  const tried = memory.attempts[key];
-  if (tried === undefined) return undefined;
-  const since = wallMs - tried.lastMs, { case: named, subject, task } = namedBy(key);
+  const failures = memory.attempts[key];
+  if (failures === undefined) return undefined;
+  const elapsedMs = wallMs - failures.lastMs;
+  const { case: keyCase, subject, task } = namedBy(key);
   // A join waits for its provisioning.
-  const kind = task === PROVISION ? "add" : named;
-  const left = (tried.count >= limit ? slowMs(kind, tried.count - limit) : backoffMs(tried.count)) - since;
-  if (since < 0 || left <= 0) return undefined;
-  const error = lastError ?? tried.error;
-  if (tried.count < limit) return failedJustNow(key, { ...tried, ...error && { error } }, left);
-  const node = tried.node ?? (kind === "repairCrashed" ? subject : undefined);
-  const next = new Date(wallMs + left).toISOString().slice(0, 16).replace("T", " ");
+  const kind = task === PROVISION ? "add" : keyCase;
+  const delayMs = failures.count >= limit
+    ? slowBackoffMs(kind, failures.count - limit)
+    : backoffMs(failures.count);
+  const remainingMs = delayMs - elapsedMs;
+  if (elapsedMs < 0 || remainingMs <= 0) return undefined;
+  const error = lastError ?? failures.error;
+  if (failures.count < limit) return failedJustNow(key, { ...failures, ...error && { error } }, remainingMs);
+  const node = failures.node ?? (kind === "repairCrashed" ? subject : undefined);
+  const nextTry = new Date(wallMs + remainingMs).toISOString().slice(0, 16).replace("T", " ");
   return {
     rule: "S8",
-    evidence: `${failedText(key, tried)}${error === undefined ? "" : `; its last error: ${error}`}`,
+    evidence: `${failedText(key, failures)}${error === undefined ? "" : `; its last error: ${error}`}`,
     unblock:
       `${findCause(node ?? "NODE")} and \`quorate journal\`, fix it, and run \`quorate apply --retry\`. ` +
-      `Otherwise the next try is at ${next} UTC`,
-    reason: { kind: "triedInVain", change: key, tries: tried.count },
+      `Otherwise the next try is at ${nextTry} UTC`,
+    reason: { kind: "triedInVain", change: key, tries: failures.count },
     preconditions: [{ kind: "serviceWorks", node }],
     remedies: [RETRY],
   };
@@ -58,15 +63,17 @@ export function triedEnough(
 
 /** The error with which a change has failed last. The next try is due, but is not likely to succeed. */
 export function failedBefore({ attempts }: Memory, key: string): Refusal | undefined {
-  const tried = attempts[key];
-  return tried?.error === undefined ? undefined : failedJustNow(key, tried, 0);
+  const failures = attempts[key];
+  return failures?.error === undefined ? undefined : failedJustNow(key, failures, 0);
 }
 
-function failedJustNow(key: string, tried: Attempts, waitMs: number): Refusal {
-  const next = waitMs === 0 ? "the next run tries again" : `the next try is in ${Math.ceil(waitMs / 1000)} s`;
-  const evidence = `${failedText(key, tried)}; ${next}`;
-  const reason = { kind: "triedJustNow", change: key, tries: tried.count, waitMs } as const;
-  if (tried.error === undefined) {
+function failedJustNow(key: string, failures: Attempts, waitMs: number): Refusal {
+  const nextTry = waitMs === 0
+    ? "the next run tries again"
+    : `the next try is in ${Math.ceil(waitMs / 1000)} s`;
+  const evidence = `${failedText(key, failures)}; ${nextTry}`;
+  const reason = { kind: "triedJustNow", change: key, tries: failures.count, waitMs } as const;
+  if (failures.error === undefined) {
     return {
       rule: "S8",
       evidence,
@@ -77,21 +84,20 @@ function failedJustNow(key: string, tried: Attempts, waitMs: number): Refusal {
   }
   return {
     rule: "S8",
-    evidence: `${evidence}; its last error: ${tried.error}`,
-    unblock: `correct that${
-      tried.node === undefined ? "" : ` on ${tried.node}`
-    }, then run \`quorate apply --retry\``,
+    evidence: `${evidence}; its last error: ${failures.error}`,
+    unblock: "correct that" +
+      (failures.node === undefined ? "" : ` on ${failures.node}`) +
+      ", then run `quorate apply --retry`",
     reason,
-    preconditions: [{ kind: "serviceWorks", node: tried.node }],
+    preconditions: [{ kind: "serviceWorks", node: failures.node }],
     remedies: [RETRY],
   };
 }
 
 function failedText(key: string, { count }: Attempts): string {
   const { case: kind, subject } = namedBy(key);
-  return `${kind}${kind === "task" ? "" : " of"} ${subject} failed ${
-    count === 1 ? "once" : `${count} times`
-  }`;
+  const change = kind === "task" ? `task ${subject}` : `${kind} of ${subject}`;
+  return count === 1 ? `${change} failed once` : `${change} failed ${count} times`;
 }
 
 export { backoffMs } from "../model/backoff.ts";

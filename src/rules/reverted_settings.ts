@@ -29,9 +29,9 @@ export function differencesOn(
   const facts = seen.nodes[node.name];
   if (facts?.settings === undefined) return undefined;
   const { settings, firstStart, found } = judge.drift(facts, node, member, seen);
-  const there: Settings = { ...facts.settings, ...found };
-  return Object.entries({ ...firstStart, ...settings }).filter(([key, wanted]) => there[key] !== wanted)
-    .map(([key, wanted]) => ({ key, wanted, found: there[key] }));
+  const current: Settings = { ...facts.settings, ...found };
+  return Object.entries({ ...firstStart, ...settings }).filter(([key, wanted]) => current[key] !== wanted)
+    .map(([key, wanted]) => ({ key, wanted, found: current[key] }));
 }
 
 export function revertedTwice(
@@ -40,31 +40,30 @@ export function revertedTwice(
 ): Refusal | undefined {
   if (request?.do === "retry") return undefined;
   if (change.case !== "repairConfig" && change.case !== "repairCrashed") return undefined;
-  const { name } = change.node, facts = seen.nodes[name];
+  const { name } = change.node;
+  const facts = seen.nodes[name];
   if (written[name] === undefined || facts === undefined) return undefined;
   const reverted = differencesOn(judge, change, seen)?.find(({ key, wanted }) => {
-    const last = written[name]?.[key];
+    const lastWrite = written[name]?.[key];
     // A member that has stopped starts with the other tool's value, unless it cannot start with that.
     const isWritten = change.case === "repairConfig"
       ? key in change.settings
       : key in (judge.writes?.(change, change.node, seen) ?? {});
-    return isWritten && last?.value === wanted && last.wasInPlace && last.reverts >= 1;
+    return isWritten && lastWrite?.value === wanted && lastWrite.wasInPlace && lastWrite.reverts >= 1;
   });
   if (reverted === undefined) return undefined;
-  const { key, wanted, found } = reverted, [owner] = generatedOn([facts]);
+  const { key, wanted, found } = reverted;
+  const [owner] = generatedOn([facts]);
   const values = isSecret(key, wanted) || isSecret(key, found)
     ? "Its value is a secret"
     : `Quorate set ${wanted || "an empty value"}, and the node has ${found || "none"}`;
   return {
     rule: "S8",
-    evidence: `${key} on ${name} was reverted twice, so Quorate does not set it again. ${values}${
-      owner ? `. ${generatedText(...owner)}` : ""
-    }`,
-    unblock:
-      `give ${
-        owner?.[0].by ?? "the tool that writes it"
-      } the same value as Quorate, or take the setting out of Quorate's config. ` +
-      "`quorate apply --retry` sets it once more",
+    evidence: `${key} on ${name} was reverted twice, so Quorate does not set it again. ` +
+      `${values}` +
+      (owner ? `. ${generatedText(...owner)}` : ""),
+    unblock: `give ${owner?.[0].by ?? "the tool that writes it"} the same value as Quorate, or take ` +
+      "the setting out of Quorate's config. `quorate apply --retry` sets it once more",
     reason: { kind: "reverted", node: name, setting: key },
     remedies: [RETRY],
   };

@@ -16,7 +16,9 @@ import { quorate } from "../model/remedy.ts";
 /** A bootstrap that has started a member has passed this rule, and is finished by any run. */
 export const startsEmptyCluster = (change: Change, { state, nodes }: Observation): boolean =>
   change.case === "bootstrap" && state !== "held" &&
-  Object.values(nodes).every((f) => typeof f.intent === "string" || typeof f.started === "string");
+  Object.values(nodes).every((facts) =>
+    typeof facts.intent === "string" || typeof facts.started === "string"
+  );
 
 /** Why no empty cluster may be formed. `confirmed`: what the operator has typed. */
 export function besideBackups(
@@ -24,24 +26,25 @@ export function besideBackups(
   existing: ExistingBackups,
   confirmed?: string,
 ): Refusal | undefined {
-  const word = confirmationOf(existing), { found, unlisted } = existing, [newest] = found;
-  if (word === "" || word === confirmed) return undefined;
-  const count = new Set(found.map(({ name }) => name)).size;
-  const evidence = [
-    ...newest === undefined ? [] : [
-      `it has ${count} ${
-        count === 1 ? "backup" : "backups"
-      }; the newest is ${newest.name} in ${newest.place}`,
-    ],
-    ...unlisted.map(({ place, why }) => `${place} may have backups, and cannot be listed: ${why}`),
-  ];
-  const empty = `To start an empty cluster instead, run \`quorate bootstrap ${service}\``;
+  const requiredConfirmation = confirmationOf(existing);
+  const { found, unlisted } = existing;
+  const [newest] = found;
+  if (requiredConfirmation === "" || requiredConfirmation === confirmed) return undefined;
+  const evidence = unlisted.map(({ place, why }) =>
+    `${place} may have backups, and cannot be listed: ${why}`
+  );
+  if (newest !== undefined) {
+    const count = new Set(found.map(({ name }) => name)).size;
+    const backups = count === 1 ? "1 backup" : `${count} backups`;
+    evidence.unshift(`it has ${backups}; the newest is ${newest.name} in ${newest.place}`);
+  }
+  const bootstrapAdvice = `To start an empty cluster instead, run \`quorate bootstrap ${service}\``;
   return {
     rule: "S1",
     evidence: `no host has data of ${service}, but ${evidence.join("; ")}`,
     unblock: newest === undefined
-      ? `correct that, and the next run checks again. ${empty}`
-      : `to bring the data back, run \`quorate restore ${service}\`. ${empty}`,
+      ? `correct that, and the next run checks again. ${bootstrapAdvice}`
+      : `to bring the data back, run \`quorate restore ${service}\`. ${bootstrapAdvice}`,
     reason: { kind: "backupsExist", newest: newest?.name, unlisted: unlisted.map(({ place }) => place) },
     ...newest
       ? { remedies: [quorate("restore", service, "--dry-run")] }

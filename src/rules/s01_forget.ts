@@ -1,41 +1,44 @@
 /**
- * S1, S3, S24: when the latches of a cluster may be taken away. A latch forbids to form a cluster anew; without it an
- * empty disk is a fresh one. So nothing of the cluster may answer, run or hold data, on any host that could: one that
- * cannot be asked may hold all of it, and so may a voter's node that is in no config.
+ * S1: decides whether `quorate forget` may delete the latches of a cluster.
+ *
+ * A latch forbids a new bootstrap. Without it, a wiped disk looks like a new one. So no host may run the cluster or have its data.
+ * A host that cannot be checked may have all of the data, and so may a voter that is not in the config.
  *
  * @module
  */
-import { readOnly } from "./s23_paused.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { PhysicalReason } from "../model/precondition.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { eachOf, type Refusal } from "../model/refusal.ts";
+import { readOnly } from "./s23_paused.ts";
 
 interface Forgetting {
   /** Nodes whose latch is of this cluster, in config order. */
   readonly nodes: readonly string[];
-  /** Why nothing is taken away; then `nodes` does not matter. */
+  /** If there is any refusal, no latch is deleted. */
   readonly refusals: readonly Refusal[];
 }
 
-/** Judges one look. Pure. */
+/** The latches to delete, and every sign that the cluster may still exist. */
 export function forgetting(target: Target, seen: Observation, clusterId: string): Forgetting {
-  const facts = target.nodes.flatMap((n) => seen.nodes[n.name] ?? []);
-  const unseen = target.nodes.filter((n) => seen.nodes[n.name] === undefined).map((n) =>
-    refusal("S24", { kind: "unreachable", node: n.name }, `${n.name} was not checked`)
+  const facts = target.nodes.flatMap((node) => seen.nodes[node.name] ?? []);
+  const unchecked = target.nodes.filter((node) => seen.nodes[node.name] === undefined).map((node) =>
+    refusal("S24", { kind: "unreachable", node: node.name }, `${node.name} was not checked`)
   );
-  const latched = facts.filter((f) => isOf(f, clusterId));
-  const known = new Set(target.nodes.map((n) => n.name));
-  const strangers = new Set(
-    latched.flatMap((f) => typeof f.latch === "string" ? [] : f.latch.voters).filter((v) => !known.has(v)),
+  const latched = facts.filter((facts) => hasLatchOf(facts, clusterId));
+  const configured = new Set(target.nodes.map((node) => node.name));
+  const unlistedVoters = new Set(
+    latched.flatMap((facts) => typeof facts.latch === "string" ? [] : facts.latch.voters).filter((voter) =>
+      !configured.has(voter)
+    ),
   );
   return {
-    nodes: latched.map((f) => f.node),
+    nodes: latched.map((facts) => facts.node),
     refusals: [
-      ...[readOnly(target) ?? []].flat(),
-      ...unseen,
-      ...facts.flatMap((f) => against(f, clusterId)),
-      ...[...strangers].map((name) =>
+      ...eachOf(readOnly(target)),
+      ...unchecked,
+      ...facts.flatMap((facts) => remainsOn(facts, clusterId)),
+      ...[...unlistedVoters].map((name) =>
         refusal(
           "S1",
           { kind: "notInConfig", node: name, cluster: clusterId },
@@ -47,11 +50,11 @@ export function forgetting(target: Target, seen: Observation, clusterId: string)
   };
 }
 
-/** The same for one step: the first sign that something of the cluster may be left. */
+/** The first sign that the cluster may still exist. The step runner asks this before each deletion. */
 export const stillExists = (seen: Observation, clusterId: string): Refusal | undefined =>
-  Object.values(seen.nodes).flatMap((f) => against(f, clusterId))[0];
+  Object.values(seen.nodes).flatMap((facts) => remainsOn(facts, clusterId))[0];
 
-const isOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
+const hasLatchOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
   typeof latch !== "string" && latch.clusterId === clusterId;
 
 const refusal = (
@@ -66,39 +69,41 @@ const refusal = (
   reason,
 });
 
-function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
-  if (!f.reached) {
+function remainsOn(facts: NodeFacts, clusterId: string): readonly Refusal[] {
+  if (!facts.reached) {
     return [refusal(
       "S24",
-      { kind: "unreachable", node: f.node, trouble: f.trouble?.code },
-      `${f.node} cannot be checked: ${f.trouble?.detail ?? "no answer"}`,
-      f.trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
+      { kind: "unreachable", node: facts.node, trouble: facts.trouble?.code },
+      `${facts.node} cannot be checked: ${facts.trouble?.detail ?? "no answer"}`,
+      facts.trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
     )];
   }
-  if (f.latch === "unknown") {
-    const reason = { kind: "unreadable", node: f.node, what: "latch" } as const;
-    return [refusal("S24", reason, `the latch on ${f.node} cannot be read`)];
+  if (facts.latch === "unknown") {
+    const reason = { kind: "unreadable", node: facts.node, what: "latch" } as const;
+    return [refusal("S24", reason, `the latch on ${facts.node} cannot be read`)];
   }
-  // What proves to be another cluster's is not in question, unless it runs where this one's latch lies.
-  const running = f.view?.identity?.clusterId;
-  const runs = f.process !== "no" || f.view !== undefined;
-  if (runs && (running === undefined || running === clusterId || isOf(f, clusterId))) {
+  // A process of another cluster does not matter, unless its node has a latch of this cluster.
+  const runningCluster = facts.view?.identity?.clusterId;
+  const runs = facts.process !== "no" || facts.view !== undefined;
+  if (
+    runs && (runningCluster === undefined || runningCluster === clusterId || hasLatchOf(facts, clusterId))
+  ) {
     return [refusal(
       "S1",
-      { kind: "runs", node: f.node, cluster: running },
-      `${
-        running === clusterId ? `cluster ${clusterId} runs` : "the service, or a similar process, is running"
-      } on ${f.node}`,
+      { kind: "runs", node: facts.node, cluster: runningCluster },
+      runningCluster === clusterId
+        ? `cluster ${clusterId} runs on ${facts.node}`
+        : `the service, or a similar process, is running on ${facts.node}`,
       `if cluster ${clusterId} is no longer needed, first stop the service on that host`,
     )];
   }
-  const { state, identity, why } = f.data;
+  const { state, identity, why } = facts.data;
   if (state === "unknown") {
     return [refusal(
       "S3",
-      { kind: "unreadable", node: f.node, what: "data" },
-      `the data on ${f.node} cannot be checked: ${why ?? "it could not be read"}`,
-      `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${f.node} by hand`,
+      { kind: "unreadable", node: facts.node, what: "data" },
+      `the data on ${facts.node} cannot be checked: ${why ?? "it could not be read"}`,
+      `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${facts.node} by hand`,
     )];
   }
   if (
@@ -107,8 +112,9 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
   ) {
     return [refusal(
       "S15",
-      { kind: "holdsData", node: f.node, cluster: typeof identity === "string" ? undefined : clusterId },
-      `${f.node} holds data of cluster ${typeof identity === "string" ? "that cannot be read" : clusterId}`,
+      { kind: "holdsData", node: facts.node, cluster: typeof identity === "string" ? undefined : clusterId },
+      `${facts.node} holds data of cluster ` +
+        (typeof identity === "string" ? "that cannot be read" : clusterId),
       "inspect that data; if nobody needs it, move it out of the data directory",
     )];
   }

@@ -14,7 +14,7 @@ import type { Refusal } from "../model/refusal.ts";
 /** A member may report its leader before it serves the read. So only the third check is certain to show an election. */
 export const LEADER_CHECKS = 3;
 
-type Truths = readonly (readonly [node: string, view: ServiceView])[];
+type TrustedViews = readonly (readonly [node: string, view: ServiceView])[];
 
 /** The nodes whose members follow one leader in one term. */
 interface Following {
@@ -23,32 +23,39 @@ interface Following {
   readonly nodes: readonly string[];
 }
 
-/** The largest group first. Empty unless the members name different leaders. With `keys`, only those groups count. */
-export function followings(truths: Truths, keys?: readonly string[]): readonly Following[] {
-  const led = truths.filter(([, v]) => v.leaderId !== undefined);
-  if (led.every(([, v]) => v.leaderId === led[0]?.[1].leaderId)) return [];
-  const groups = [...Map.groupBy(led, ([, v]) => `${v.leaderId} ${v.term}`)]
+/**
+ * Groups the members by leader and term, the largest group first. Empty unless they name different leaders. `keys`: the groups that
+ * the earlier checks have found; other groups are ignored.
+ */
+export function followings(views: TrustedViews, keys?: readonly string[]): readonly Following[] {
+  const withLeader = views.filter(([, view]) => view.leaderId !== undefined);
+  if (withLeader.every(([, view]) => view.leaderId === withLeader[0]?.[1].leaderId)) return [];
+  const groups = [...Map.groupBy(withLeader, ([, view]) => `${view.leaderId} ${view.term}`)]
     .filter(([key]) => keys?.includes(key) ?? true)
-    .map(([key, same]) => ({ key, leader: same[0]?.[1].leaderId ?? "", nodes: same.map(([node]) => node) }));
-  return groups.some(({ leader }) => leader !== groups[0]?.leader)
-    ? groups.sort((a, b) => b.nodes.length - a.nodes.length)
-    : [];
+    .map(([key, followers]) => ({
+      key,
+      leader: followers[0]?.[1].leaderId ?? "",
+      nodes: followers.map(([node]) => node),
+    }));
+  if (groups.some(({ leader }) => leader !== groups[0]?.leader)) {
+    return groups.sort((a, b) => b.nodes.length - a.nodes.length);
+  }
+  return [];
 }
 
-/** The conflict of groups that have lasted. */
+/** The refusal for groups that stayed the same through all checks. */
 export function twoLeaders(groups: readonly Following[]): readonly Refusal[] {
   const [largest, ...others] = groups;
   if (largest === undefined) return [];
   const described = groups.map(({ leader, nodes }) => `member ${leader} leads ${nodes.join(", ")}`);
-  const strangers = others.flatMap(({ nodes }) => nodes);
+  const otherNodes = others.flatMap(({ nodes }) => nodes);
   return [{
     rule: "S3",
     evidence: `two clusters serve at once, each with its own leader and data: ${described.join("; ")}`,
-    unblock:
-      "never give these members the same list while they have different data. Check with the service's own client which cluster has " +
-      `your data. If it is that of ${largest.nodes.join(", ")}, and no client needs the other one on ${
-        strangers.join(", ")
-      }, ${movingDataAside(strangers.join(", "))}`,
-    reason: { kind: "twoLeaders", nodes: strangers },
+    unblock: "never give these members the same list while they have different data. " +
+      "Check with the service's own client which cluster has your data. " +
+      `If it is that of ${largest.nodes.join(", ")}, and no client needs the other one on ` +
+      `${otherNodes.join(", ")}, ${movingDataAside(otherNodes.join(", "))}`,
+    reason: { kind: "twoLeaders", nodes: otherNodes },
   }];
 }

@@ -1,34 +1,36 @@
 /**
- * S3 a latch is of data at a place. What Quorate keeps on a node goes by the service's name, and two configs may give one
- * name to an etcd and to a ZooKeeper on the same hosts. To each of them the other's latches look like those of its own
- * members, whose data is gone: a lost quorum, to be recovered. The place that a latch names tells them apart.
+ * S3: detects another service with the same name on the same hosts.
+ *
+ * Quorate stores its marks on a node under the name of the service. If two configs give one name to different services, each finds
+ * the other's latches and no data, which looks like a lost quorum. The data directory in the latch shows the difference.
  *
  * @module
  */
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** Latches on desired nodes that are of data somewhere else, where this service has none; only while it does not serve. */
+/** Refuses if the service has no quorum and no data, and the latches name another data directory. */
 export function namesake(target: Target, seen: Observation): readonly Refusal[] {
   if (seen.state === "held") return [];
-  const found = target.desired.flatMap(({ name }) => {
-    const f = seen.nodes[name];
-    const place = f?.data.place;
-    if (f === undefined || place === undefined || typeof f.latch === "string") return [];
-    return f.data.identity === "none" && f.latch.dataPath !== place.dataPath
-      ? [{ name, latch: f.latch, dataPath: place.dataPath }]
-      : [];
+  const mismatches = target.desired.flatMap(({ name }) => {
+    const facts = seen.nodes[name];
+    const place = facts?.data.place;
+    if (facts === undefined || place === undefined || typeof facts.latch === "string") return [];
+    if (facts.data.identity === "none" && facts.latch.dataPath !== place.dataPath) {
+      return [{ name, latch: facts.latch, dataPath: place.dataPath }];
+    }
+    return [];
   });
-  const [first] = found;
-  // One such node may have had its disk moved; the service as a whole is another one where none has data of its own.
-  const own = target.desired.some(({ name }) => typeof seen.nodes[name]?.data.identity === "object");
-  if (first === undefined || own) return [];
+  const [first] = mismatches;
+  // If any node has data in the configured directory, the service is this one, and only a disk has moved.
+  const hasOwnData = target.desired.some(({ name }) => typeof seen.nodes[name]?.data.identity === "object");
+  if (first === undefined || hasOwnData) return [];
   return [{
     rule: "S3",
-    evidence: `another service called ${target.service} exists on ${
-      found.map((f) => f.name).join(", ")
-    }: its data is in ` +
-      `${first.latch.dataPath}, but the service in this config uses ${first.dataPath}`,
+    evidence: `another service called ${target.service} exists on ` +
+      `${mismatches.map(({ name }) => name).join(", ")}: ` +
+      `its data is in ${first.latch.dataPath}, but the service in this config uses ` +
+      `${first.dataPath}`,
     unblock:
       `if these are two services, rename the service in this config under \`services:\`; if they are the same service, correct its ` +
       "dataDir under `options:`",

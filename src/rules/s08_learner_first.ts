@@ -1,5 +1,5 @@
 /**
- * S8 learner first. A new member comes in as a learner, one at most, and is promoted only when it has started and is
+ * S8: one member joins at a time, as a learner. It is promoted only when it has started and is
  * in sync: a voter that never starts counts against the quorum for ever.
  *
  * Source: etcd's learner design; talos#13710; cluster-api#13221, #14199.
@@ -8,13 +8,14 @@
  */
 import { joinKey } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
-import type { Member, Memory, Observation } from "../model/observation.ts";
-import { memberText } from "../model/observation.ts";
+import { type Member, memberText, type Memory, type Observation } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
 
-/** No second learner, and no learner beside a voter that never started. */
+/** Refuses a join while another member is a learner, or has never started. */
 export function oneLearner(seen: Observation, node: string): Refusal | undefined {
-  const waiting = seen.members.find((m) => (m.role === "learner" || m.name === "") && m.node !== node);
+  const waiting = seen.members.find((member) =>
+    (member.role === "learner" || member.name === "") && member.node !== node
+  );
   if (waiting === undefined) return undefined;
   return {
     rule: "S8",
@@ -25,7 +26,7 @@ export function oneLearner(seen: Observation, node: string): Refusal | undefined
   };
 }
 
-/** A learner is promoted only when this very observation shows it in sync. It may have missed only this one check. */
+/** Refuses to promote a learner that the newest observation does not show in sync. The next check may show that. */
 export function promoteInSync(member: Member | undefined, node: string): Objection | undefined {
   if (member !== undefined && member.name !== "" && member.caughtUp === "yes") return undefined;
   return {
@@ -42,8 +43,8 @@ export function promoteInSync(member: Member | undefined, node: string): Objecti
 }
 
 /**
- * A join that cannot go on and was first seen longer than `graceMs` ago is given up: it holds up every other join. The
- * memory only delays this; without it the grace begins anew. Evicting takes away no vote that was ever cast.
+ * Whether a stuck join was first seen more than `graceMs` ago. Its member is then removed, because it blocks all other joins.
+ * That member has never voted, so the removal is safe. If the stored time is lost, the grace period starts again.
  */
 export function graceIsOver(member: Member, memory: Memory, graceMs: number, wallMs: number): boolean {
   const since = memory.attempts[joinKey(member.id)]?.lastMs;

@@ -14,28 +14,26 @@ export const removalCap = (votersAtStart: number): number => Math.max(1, Math.fl
 
 /** The removals of an earlier run, while their window lasts. A clock that was set back ends the window. */
 export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): Memory["removals"] {
-  const age = wallMs - (removals?.sinceMs ?? -Infinity);
-  return age >= 0 && age < (policy.removalWindowMs ?? 0) ? removals : undefined;
+  const ageMs = wallMs - (removals?.sinceMs ?? -Infinity);
+  return ageMs >= 0 && ageMs < (policy.removalWindowMs ?? 0) ? removals : undefined;
 }
 
 /** Refuses one more removal when this run, or an earlier one in the window, has made as many as it may. */
 export function capped(
   removals: Removals,
-  who: string,
+  subject: string,
 ): Refusal | undefined {
-  const cap = removalCap(removals.votersAtStart);
-  if (removals.done < cap) return undefined;
+  const limit = removalCap(removals.votersAtStart);
+  if (removals.done < limit) return undefined;
   return {
     rule: "S9",
-    evidence:
-      `${who} has to wait: ${removals.done} of ${removals.votersAtStart} voters ${
-        removals.done === 1 ? "is" : "are"
-      } already removed, ` +
-      "which is the limit for one run and for one policy.removalWindow",
+    evidence: `${subject} has to wait: ${removals.done} of ${removals.votersAtStart} voters ` +
+      `${removals.done === 1 ? "is" : "are"} already removed, which is the limit for one run ` +
+      "and for one policy.removalWindow",
     unblock: "nothing to do: the next run continues",
     reason: {
       kind: "enoughRemoved",
-      of: who,
+      of: subject,
       removed: removals.done,
       voters: removals.votersAtStart,
     },

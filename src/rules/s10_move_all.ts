@@ -1,22 +1,21 @@
 /**
- * S10 a config that keeps no recorded member is refused unless `policy.moveAll: true`: it is far more often the wrong
- * file, or a fleet of the same names elsewhere, than a move. With the policy it goes one by one.
+ * S10: refuses a config that keeps none of the current members. That is far more often the wrong file than a planned move. With
+ * `policy.moveAll: true`, the members are replaced one at a time.
  *
  * @module
  */
-import type { Observation, Target } from "../model/observation.ts";
-import { memberText, voters } from "../model/observation.ts";
+import { memberText, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 export function keepsNobody(target: Target, seen: Observation): Refusal | undefined {
   const recorded = voters(seen);
   if (target.policy.moveAll || recorded.length === 0) return undefined;
-  if (recorded.some((m) => target.desired.some((n) => n.name === m.node))) return undefined;
+  if (recorded.some((member) => target.desired.some((node) => node.name === member.node))) return undefined;
   return {
     rule: "S10",
     evidence: `the config keeps none of the current members (${recorded.map(memberText).join(", ")})`,
     unblock: "check that this is the right config; to replace every member, set policy.moveAll: true",
-    reason: { kind: "keepsNobody", members: recorded.map((m) => m.id) },
+    reason: { kind: "keepsNobody", members: recorded.map((member) => member.id) },
     remedies: [{ do: "set", key: "policy.moveAll", value: true }],
   };
 }

@@ -1,31 +1,34 @@
 /**
- * S11 the leader goes last and hands over first. Removing or restarting a leader costs an election (about a second in
- * which every write waits or fails); after a hand-over no write stalls (measured: 1.08 s against none).
+ * S11: the leader is removed or restarted last, and transfers its leadership first. Otherwise writes wait or fail during an
+ * election (measured: 1.08 s, and no delay with a transfer).
  *
  * @module
  */
-import type { Member, Observation } from "../model/observation.ts";
-import { memberText } from "../model/observation.ts";
+import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { unlessAccepted } from "./accepted_risks.ts";
 
-/** The leader may be touched only where nobody could take over. */
+/** Refuses to stop or remove the leader while another healthy voter could take over. */
 export function leaderLast(seen: Observation, member: Member): Refusal | undefined {
-  const heir = seen.members.find((m) => m.role === "voter" && m.health === "healthy" && m.id !== member.id);
-  if (!member.leader || heir === undefined) return undefined;
+  const successor = seen.members.find((other) =>
+    other.role === "voter" && other.health === "healthy" && other.id !== member.id
+  );
+  if (!member.leader || successor === undefined) return undefined;
   const refusal: Refusal = {
     rule: "S11",
     evidence: `${memberText(member)} is still the leader`,
-    unblock: `nothing to do: the next run transfers leadership first. To do it yourself, make ${
-      memberText(heir)
-    } the leader`,
+    unblock: "nothing to do: the next run transfers leadership first. " +
+      `To do it yourself, make ${memberText(successor)} the leader`,
     reason: { kind: "leaderStays", member: member.id },
     remedies: [{ do: "again", args: [] }],
   };
   return unlessAccepted(seen, refusal, { name: "election", step: "stop", of: member.node ?? member.id });
 }
 
-/** Orders members for removal or restart: the leader last, otherwise as they stand. */
+/** Moves the leader to the end, and keeps the order of the others. */
 export const leaderToTheEnd = <M extends { readonly member: { readonly leader: boolean } }>(
   list: readonly M[],
-): readonly M[] => [...list.filter((m) => !m.member.leader), ...list.filter((m) => m.member.leader)];
+): readonly M[] => [
+  ...list.filter(({ member }) => !member.leader),
+  ...list.filter(({ member }) => member.leader),
+];

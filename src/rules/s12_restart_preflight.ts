@@ -1,5 +1,5 @@
 /**
- * The rule of the restart preflight (S12): a member is not stopped if it could not come back. A running process hides most causes, because it keeps its
+ * S12: a member is not stopped if it could not come back. A running process hides most causes, because it keeps its
  * binary, its settings and its connections. This rule judges what the node check has found; the step `can-return`
  * (`src/plan/restart_preflight.ts`) tests the rest on the node.
  *
@@ -16,20 +16,19 @@ import { full } from "./node_fit.ts";
 import type { RuleInput } from "./rule.ts";
 
 /** The node whose running member this change stops, interrupts or restarts. */
-function stoppedBy(c: Change): HostNode | undefined {
-  switch (c.case) {
+function stoppedBy(change: Change): HostNode | undefined {
+  switch (change.case) {
     case "repairConfig":
-      return c.latchOnly || c.member.health !== "healthy" ? undefined : c.node;
+      return change.latchOnly || change.member.health !== "healthy" ? undefined : change.node;
     case "upgrade":
     case "downgrade":
-      return c.node;
+      return change.node;
     case "task":
       // An operator may take out a member that no longer counts, for example to replace its full disk.
-      return c.disturbs && !(c.requested?.do === "stop" && c.member.health === "unhealthy")
-        ? c.node
-        : undefined;
+      if (change.requested?.do === "stop" && change.member.health === "unhealthy") return undefined;
+      return change.disturbs ? change.node : undefined;
     case "repairCrashed":
-      return c.stalled && c.node;
+      return change.stalled && change.node;
     default:
       return undefined;
   }
@@ -48,11 +47,12 @@ export function restartPreflightRefusal(
   const isVersionChange = change.case === "upgrade" || change.case === "downgrade";
   const expired = nodes.flatMap((other): readonly Refusal[] => {
     const facts = seen.nodes[other.name];
-    if (facts?.process !== "yes" || seen.members.every((m) => m.node !== other.name)) return [];
+    if (facts?.process !== "yes" || seen.members.every((member) => member.node !== other.name)) return [];
     // Open connections outlast an expiry, but an expired certificate at either end prevents new ones.
     const certificates = service.placeOn?.(other).certificates ?? service.certificates;
     const file = certificates && expiredFileOn(facts, certificates, wallMs);
-    return file === undefined ? [] : [{
+    if (file === undefined) return [];
+    return [{
       rule: "S7",
       evidence:
         `${node.name} might not rejoin after a restart, because ${other.name} runs with an expired certificate (${file})`,
@@ -63,9 +63,12 @@ export function restartPreflightRefusal(
       preconditions: [{ kind: "certificateValid", node: other.name }],
     }];
   });
+  const fullDisk = full(node, seen.nodes[node.name]);
+  if (fullDisk !== undefined) return fullDisk;
+  // No risk may be accepted for a change of the version.
+  if (isVersionChange) return expired[0];
   const about = { name: "noRejoin", step: "stop", of: node.name } as const;
-  return full(node, seen.nodes[node.name]) ??
-    (isVersionChange ? expired : expired.flatMap((one) => unlessAccepted(seen, one, about) ?? []))[0];
+  return expired.flatMap((refusal) => unlessAccepted(seen, refusal, about) ?? [])[0];
 }
 
 export const mightNotReturn = (

@@ -1,5 +1,5 @@
 /**
- * S13 a step changes only what it declares. All other rules judge declared effects, so they protect nothing from a command that
+ * S13: a step changes only what it declares. All other rules judge declared effects, so they protect nothing from a command that
  * does something else. After such a step, Quorate only starts members on their own data, until an operator lets it continue.
  *
  * A member can crash at any time, so a crash is never attributed to a step. No crash changes the list of voters.
@@ -10,19 +10,13 @@ import type { Change } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { RecordedMember } from "../model/node.ts";
-import {
-  type Member,
-  memberById,
-  memberOn,
-  type Memory,
-  type Observation,
-  voters,
-} from "../model/observation.ts";
+import { type Member, memberById, memberOn, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { isExclusive, type Request } from "../model/request.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { hostOf, quiet } from "../playbook/dsl/effect_traits.ts";
+import type { RuleInput } from "./rule.ts";
 
 const nameOf = ({ id, node }: Member): string => `member ${id}${node === undefined ? "" : ` (${node})`}`;
 
@@ -32,11 +26,13 @@ export function undeclaredChanges(
   after: Observation,
   effect: Effect,
 ): readonly string[] {
-  const others = voters(before).filter(({ id }) =>
+  const untouchedVoters = voters(before).filter(({ id }) =>
     !("member" in effect) || effect.does === "movesLeaderFrom" || effect.member !== id
   );
   const lists = listsAfter(before, after);
-  const changed = others.flatMap((voter) => lists.flatMap((list) => changeOf(voter, list, effect) ?? []));
+  const changed = untouchedVoters.flatMap((voter) =>
+    lists.flatMap((list) => changeOf(voter, list, effect) ?? [])
+  );
   const added = newVoters(before, after, effect).map((voter) => `${nameOf(voter)} became a voter`);
   return [...new Set(changed), ...added];
 }
@@ -47,7 +43,7 @@ function listsAfter(before: Observation, after: Observation): readonly (readonly
   return voters(before).flatMap(({ node = "" }) => {
     const [former, now] = [before, after].map(({ nodes }) => nodes[node]?.view);
     const wasComplete = voters(before).every(({ id }) =>
-      former?.members?.some((m) => m.id === id && m.role === "voter")
+      former?.members?.some((member) => member.id === id && member.role === "voter")
     );
     const isSameCluster = now?.identity?.clusterId === before.clusterId;
     return wasComplete && isSameCluster && now?.members?.length ? [now.members] : [];
@@ -79,11 +75,12 @@ function newVoters(before: Observation, after: Observation, effect: Effect): rea
 export function undeclaredStop(
   before: Observation,
   after: Observation,
-  on: string,
+  node: string,
   planned: readonly Effect[],
 ): readonly string[] {
-  const member = memberOn(before, on), facts = after.nodes[on];
-  if (member?.health !== "healthy" || planned.some((effect) => !quiet(effect) && hostOf(effect) === on)) {
+  const member = memberOn(before, node);
+  const facts = after.nodes[node];
+  if (member?.health !== "healthy" || planned.some((effect) => !quiet(effect) && hostOf(effect) === node)) {
     return [];
   }
   return facts?.process === "no" && facts.unit.active === "inactive" ? [`${nameOf(member)} was stopped`] : [];
@@ -94,11 +91,7 @@ export const undeclaredAdvice = (service: string): string =>
   `change. Then run \`quorate apply ${service} --retry\`, which also sets aside the data of a removed member. Until then, Quorate ` +
   "starts stopped members, but makes no other repair";
 
-interface Situation {
-  readonly seen: Observation;
-  readonly memory: Memory;
-  readonly request?: Request | undefined;
-}
+type Situation = Pick<RuleInput, "seen" | "memory" | "request">;
 
 /** The refusal that lasts until `apply --retry`, or until an operator has recovered the service as a new cluster. */
 export function undeclaredEffect({ seen, memory: { undeclared }, request }: Situation): Refusal | undefined {
@@ -115,13 +108,15 @@ export function undeclaredEffect({ seen, memory: { undeclared }, request }: Situ
   };
 }
 
-/** Other changes may use the same command, and would treat a removed member as a former one. */
+/** Refuses most changes, because they may use the same faulty command, or set aside the data of a wrongly removed member. */
 export function afterUndeclaredEffect(situation: Situation, change: Change): Refusal | undefined {
-  const refusal = undeclaredEffect(situation), { memory, request } = situation;
+  const refusal = undeclaredEffect(situation);
+  const { memory, request } = situation;
   if (refusal === undefined || memory.undeclared?.change === tryKey(change)) return refusal;
   return mayContinue(change, request) ? undefined : refusal;
 }
 
+/** Starts, backups, the fence of a second cluster, and an operator's own requests stay possible. */
 function mayContinue(change: Change, request: Request | undefined): boolean {
   if (change.case === "restart" || change.case === "repairCrashed") return true;
   // A second cluster takes writes that are lost later.

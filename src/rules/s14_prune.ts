@@ -1,10 +1,8 @@
 /**
- * S14 data is set aside, never deleted: renamed beside itself with a timestamp; pruned only when steady, never the newest
- * of a cluster id.
+ * S14: old data is renamed with a timestamp, and is deleted only while all members are healthy.
  *
- * The newest of a cluster id on a node may be the last copy of a cluster that everything else has lost, so it stays
- * however old it is; older ones were superseded on the same node, and are kept as far as `policy.backup.keep` says. Where
- * nothing is asked to be kept (`backup: false`), nothing may be called too much either: nothing is pruned.
+ * A node's newest directory of each cluster is never deleted, because it may be the last copy of that cluster.
+ * `policy.backup.keep` says how many are kept. With `backup: false` there is no such limit, so nothing is deleted.
  *
  * @module
  */
@@ -14,15 +12,17 @@ import { newerThan } from "../model/old_data.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /**
- * It is data of a current member, and stays. Where ids are names, a node that has left and come back has the id of what it left: that
- * is a former member's. Another node that took the name over is current, and what is left of the one before it stays.
+ * Whether old data on `node` belongs to a current member. If ids are names (`named`), a node that has rejoined has its former id
+ * again, but its old data is still that of a former member. So such an id counts only if a member on another node has it.
  */
 export const isCurrent = (seen: Observation, { memberId, named }: Aside, node: string): boolean =>
-  seen.members.some((m) =>
-    named ? m.node !== node && m.id.replaceAll(/[^0-9A-Za-z]/g, "") === memberId : m.id === memberId
+  seen.members.some((member) =>
+    named
+      ? member.node !== node && member.id.replaceAll(/[^0-9A-Za-z]/g, "") === memberId
+      : member.id === memberId
   );
 
-/** Judges a deletion by what was just seen to lie aside on the node. */
+/** Refuses to delete `paths` if one of them may still be needed. */
 export function onlyOlder(seen: Observation, node: string, paths: readonly string[]): Refusal | undefined {
   const refuse = (evidence: string, path?: string): Refusal => ({
     rule: "S14",
@@ -31,19 +31,19 @@ export function onlyOlder(seen: Observation, node: string, paths: readonly strin
     reason: { kind: "asideNeeded", node, path },
     actionable: false,
   });
-  if (seen.state !== "held" || seen.members.some((m) => m.health !== "healthy")) {
+  if (seen.state !== "held" || seen.members.some((member) => member.health !== "healthy")) {
     return refuse(`not all members are healthy, so old data on ${node} may still be needed`);
   }
   const aside = seen.nodes[node]?.aside ?? [];
   for (const path of paths) {
-    const one = aside.find((a) => a.path === path);
-    if (one === undefined) continue; // gone already
-    if (newerThan(one, aside.filter((a) => !paths.includes(a.path))).length === 0) {
-      return refuse(`${path} on ${node} is that node's newest data of cluster ${one.clusterId}`, path);
+    const directory = aside.find((other) => other.path === path);
+    if (directory === undefined) continue; // It has already been deleted.
+    if (newerThan(directory, aside.filter((other) => !paths.includes(other.path))).length === 0) {
+      return refuse(`${path} on ${node} is that node's newest data of cluster ${directory.clusterId}`, path);
     }
-    if (isCurrent(seen, one, node)) {
+    if (isCurrent(seen, directory, node)) {
       return refuse(
-        `${path} on ${node} is the data of member ${one.memberId}, which is a current member`,
+        `${path} on ${node} is the data of member ${directory.memberId}, which is a current member`,
         path,
       );
     }

@@ -1,5 +1,5 @@
 /**
- * S15 never set aside the data of a current member, the last copy, or another cluster's data. The owner is read from the
+ * S15: never set aside the data of a current member, the last copy, or another cluster's data. The owner is read from the
  * disk; data whose owner cannot be read stays. A cluster that this one has replaced (S19) counts as this one, because its
  * members would start again automatically.
  *
@@ -12,11 +12,12 @@
  *
  * @module
  */
+import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** Judges the data directory of one node as it lies there now. */
+/** Refuses to set aside the data on a node, unless that data is proven to be of no use to the cluster. */
 export function notACurrentMember(seen: Observation, node: string): Refusal | undefined {
   const facts = seen.nodes[node];
   const data = facts?.data;
@@ -29,11 +30,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     return refuse(
       { kind: "unreadable", node, what: "data" },
       `the data directory of ${node} could not be read${data?.why ? `: ${data.why}` : ""}`,
-      data?.unreadable
-        ? `make the files readable; or, if nobody needs them, move them out of ${data.place?.dataPath} on ${node}`
-        : facts?.reached
-        ? `mount the data disk of ${node}, or correct the data directory in the service's options`
-        : `make ${node} reachable`,
+      toMakeReadable(node, facts),
     );
   }
   if (data.state === "empty" || data.state === "pristine") return undefined;
@@ -59,11 +56,11 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     );
   }
   const { clusterId, memberId } = data.identity;
-  const given = formerClusters(seen.nodes).has(clusterId);
-  if (data.state === "blank" && seen.state === "held" && (given || clusterId === seen.clusterId)) {
+  const wasReplaced = formerClusters(seen.nodes).has(clusterId);
+  if (data.state === "blank" && seen.state === "held" && (wasReplaced || clusterId === seen.clusterId)) {
     return undefined;
   }
-  if (seen.members.some((m) => m.id === memberId)) {
+  if (seen.members.some((member) => member.id === memberId)) {
     const stays = refuse(
       { kind: "currentData", node, member: memberId },
       `the data on ${node} belongs to member ${memberId}, which is a current member`,
@@ -71,7 +68,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     );
     return { ...stays, actionable: false };
   }
-  if (seen.clusterId !== undefined && clusterId !== seen.clusterId && !given) {
+  if (seen.clusterId !== undefined && clusterId !== seen.clusterId && !wasReplaced) {
     return refuse(
       { kind: "foreignData", node, cluster: clusterId, own: seen.clusterId },
       `the data on ${node} belongs to another cluster, ${clusterId}`,
@@ -106,7 +103,7 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
       reason: { kind: "wrongData", node, member, holds: identity.memberId },
     };
   }
-  return othersServe(seen, node, member);
+  return neededForQuorum(seen, node, member);
 }
 
 /**
@@ -116,23 +113,35 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
 export function maySpare(seen: Observation, node: string): Refusal | undefined {
   const member = memberOn(seen, node);
   const hasNoVote = seen.nodes[node]?.process === "no" || (seen.state === "held" && member?.role !== "voter");
-  return hasNoVote ? undefined : othersServe(seen, node, member?.id ?? "");
+  return hasNoVote ? undefined : neededForQuorum(seen, node, member?.id ?? "");
 }
 
-function othersServe(seen: Observation, node: string, member: string): Refusal | undefined {
-  const others = voters(seen).filter((m) => m.id !== member);
-  const healthy = seen.state === "held" ? others.filter((m) => m.health === "healthy") : [];
+/** Refuses unless a majority of all voters is healthy without this member. That majority has every acknowledged write. */
+function neededForQuorum(seen: Observation, node: string, member: string): Refusal | undefined {
+  const others = voters(seen).filter((other) => other.id !== member);
+  const healthy = seen.state === "held" ? others.filter((member) => member.health === "healthy") : [];
   if (healthy.length >= seen.quorum.needed) return undefined;
-  const missing = others.filter((m) => !healthy.includes(m)).map(memberText);
+  const missing = others.filter((member) => !healthy.includes(member)).map(memberText);
   return {
     rule: "S15",
     evidence:
       `the other members do not hold the quorum without ${node}, so that node may have writes that the other members lack`,
-    unblock: missing.length > 0
-      ? `first repair ${missing.join(", ")}`
-      : seen.state === "held"
-      ? "first add members: this needs at least three voters"
-      : "first bring the quorum back",
+    unblock: toGainQuorum(seen, missing),
     reason: { kind: "lastCopy", node, member },
   };
+}
+
+function toGainQuorum(seen: Observation, unhealthy: readonly string[]): string {
+  if (unhealthy.length > 0) return `first repair ${unhealthy.join(", ")}`;
+  return seen.state === "held"
+    ? "first add members: this needs at least three voters"
+    : "first bring the quorum back";
+}
+
+function toMakeReadable(node: string, facts: NodeFacts | undefined): string {
+  if (facts?.data.unreadable) {
+    return `make the files readable; or, if nobody needs them, move them out of ${facts.data.place?.dataPath} on ${node}`;
+  }
+  if (!facts?.reached) return `make ${node} reachable`;
+  return `mount the data disk of ${node}, or correct the data directory in the service's options`;
 }

@@ -11,9 +11,9 @@ import { RETRY } from "./retry_backoff.ts";
 /** `finding`: why the tests have not allowed the rebuild. */
 export const dataStays = (service: string, node: string, finding: string, error?: string): Refusal => ({
   rule: "S15",
-  evidence: `${node} fails with an error that suggests damaged data${
-    error === undefined ? "" : ` (${error})`
-  }, but Quorate leaves the data in place: ${finding}`,
+  evidence: `${node} fails with an error that suggests damaged ` +
+    `data${error === undefined ? "" : ` (${error})`}, but Quorate leaves the data in ` +
+    `place: ${finding}`,
   unblock: `${findCause(node)}, fix it, and run ` +
     `\`quorate apply --retry\`. If the data is unusable, run \`quorate rebuild ${service} ${node}\`, which renames the data ` +
     "directory and copies the data from the other members",

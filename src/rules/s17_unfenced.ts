@@ -1,5 +1,5 @@
 /**
- * S17 a removed member must not come back. Its node is fenced and its data set aside; a member whose node is in no
+ * S17: a removed member must not come back. Its node is fenced and its data set aside; a member whose node is in no
  * config cannot be fenced, so removing it is refused unless `policy.removeUnfenced: true`. A node that is in `nodes:`
  * but cannot be reached right now is fenced by `retire` as soon as it can.
  *
@@ -12,11 +12,9 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
   if (member.node !== undefined || removeUnfenced) return undefined;
   return {
     rule: "S17",
-    evidence:
-      `member ${member.id} (${member.name || "never started"}, ${
-        member.peerUrls.join(", ")
-      }) is not on any node ` +
-      "in the config, so Quorate cannot stop it from coming back",
+    evidence: `member ${member.id} (${member.name || "never started"}, ` +
+      `${member.peerUrls.join(", ")}) is not on any node in the config, so Quorate cannot ` +
+      "stop it from coming back",
     unblock: "add its host under `nodes:` (not to `members:`), or set policy.removeUnfenced: true",
     reason: { kind: "cannotFence", member: member.id },
     remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],

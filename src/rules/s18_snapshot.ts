@@ -20,22 +20,22 @@ const RECENT_MS = 3_600_000;
 
 /** The two steps that take and download the snapshot; none if the playbook does that in another way. */
 export function snapshotStepsIn(steps: readonly Step[]): readonly Step[] {
-  const at = steps.findIndex(({ id }) => id === "snapshot");
-  const pair = at < 0 ? [] : steps.slice(at, at + 2);
+  const index = steps.findIndex(({ id }) => id === "snapshot");
+  const pair = index < 0 ? [] : steps.slice(index, index + 2);
   const isStandard = pair[1]?.id === "fetch-snapshot" && pair[1].action.do === "fetch" &&
     pair.every(({ effect }) => effect.does === "nothing");
   // An operator's steps may rely on the snapshot, for example to copy it to another site before a member is removed.
-  return isStandard && !steps.slice(Math.max(0, at - 1)).some(({ custom }) => custom) ? pair : [];
+  return isStandard && !steps.slice(Math.max(0, index - 1)).some(({ custom }) => custom) ? pair : [];
 }
 
 /** The steps in the order in which they run. Pure. */
 export function inRunOrder(steps: readonly Step[], change: Change, seen: Observation): readonly Step[] {
   const snapshot = snapshotStepsIn(steps);
   const wiped = change.case === "repairWiped" ? change.member.id : undefined;
-  const restores = wiped !== undefined ||
+  const restoresRedundancy = wiped !== undefined ||
     (change.case === "add" && seen.quorum.margin === 0 && seen.quorum.voters > 1);
   const removesData = steps.some(({ effect }) => effect.does === "removes" && effect.member !== wiped);
-  if (!restores || removesData || separatesLanes(steps, snapshot)) return steps;
+  if (!restoresRedundancy || removesData || separatesLanes(steps, snapshot)) return steps;
   return postponed(steps, snapshot);
 }
 
@@ -55,20 +55,22 @@ export function inOrderAfterRecovery(
   }
   const willJoin = ({ name }: HostNode): boolean =>
     name !== change.node.name && seen.nodes[name]?.reached === true &&
-    !seen.members.some((m) => m.node === name);
-  return desired.some(willJoin) ? steps.filter((s) => !snapshot.includes(s)) : postponed(steps, snapshot);
+    !seen.members.some((member) => member.node === name);
+  return desired.some(willJoin)
+    ? steps.filter((step) => !snapshot.includes(step))
+    : postponed(steps, snapshot);
 }
 
 const postponed = (steps: readonly Step[], snapshot: readonly Step[]): readonly Step[] => [
-  ...steps.filter((s) => !snapshot.includes(s)),
+  ...steps.filter((step) => !snapshot.includes(step)),
   ...snapshot.map(({ lane: _, ...step }) => step),
 ];
 
 /** Without these steps, the lanes before and after them would run in parallel. */
 function separatesLanes(steps: readonly Step[], snapshot: readonly Step[]): boolean {
-  const at = steps.findIndex((s) => snapshot.includes(s));
-  return snapshot.some((s) => s.lane === undefined) && steps[at - 1]?.lane !== undefined &&
-    steps[at + 2]?.lane !== undefined;
+  const index = steps.findIndex((step) => snapshot.includes(step));
+  return snapshot.some((step) => step.lane === undefined) && steps[index - 1]?.lane !== undefined &&
+    steps[index + 2]?.lane !== undefined;
 }
 
 /** Whether a snapshot of `takenMs` can serve as the snapshot of this change. Times are of the wall clock. */

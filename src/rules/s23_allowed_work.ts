@@ -1,5 +1,5 @@
 /**
- * S23 `policy.allow` lists the kinds of work that Quorate may do without an operator. This rule comes after all others, so it only
+ * S23: `policy.allow` lists the kinds of work that Quorate may do without an operator. This rule comes after all others, so it only
  * holds back changes that Quorate would really have made. Its refusal is the record of that.
  *
  * @module
@@ -18,6 +18,8 @@ type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "path">;
 
 /** A change is permitted if all kinds of one of these lists are. The first list is the one to recommend. */
 type Alternatives = readonly (readonly WorkKind[])[];
+const ALWAYS_ALLOWED: Alternatives = [[]];
+
 const anyOf = (...kinds: readonly WorkKind[]): Alternatives => kinds.map((kind) => [kind]);
 
 /** Why `policy.allow` holds this change back, or undefined. */
@@ -30,9 +32,10 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
   if (situation.path === "certificates") return withheld(target, kinds, "issue certificates");
   const title = changeTitle(namedChange(change));
   if (change.case !== "task") return withheld(target, kinds, title);
-  return kinds.includes("reboot")
-    ? withheld(target, kinds, `reboot ${change.node.name}`, ["reboot", change.node.name])
-    : withheld(target, kinds, `run the task ${title}`);
+  if (kinds.includes("reboot")) {
+    return withheld(target, kinds, `reboot ${change.node.name}`, ["reboot", change.node.name]);
+  }
+  return withheld(target, kinds, `run the task ${title}`);
 }
 
 /** The refusal of work that needs these kinds. `args`: the command that approves it, if that is not `apply`. */
@@ -47,9 +50,8 @@ function withheld(
   return {
     rule: "S23",
     evidence: `Quorate would ${work}, but policy.allow does not list ${missing.join(" and ")}`,
-    unblock: `to approve it once, run \`quorate ${
-      approval.join(" ")
-    }\`. To permit such work from now on, add ${missing.join(" and ")} to policy.allow`,
+    unblock: `to approve it once, run \`quorate ${approval.join(" ")}\`. ` +
+      `To permit such work from now on, add ${missing.join(" and ")} to policy.allow`,
     reason: { kind: "notAllowed", work, kinds: missing },
     remedies: [
       quorate(...approval),
@@ -72,7 +74,8 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
       return anyOf("rejoin");
     case "add": {
       // A rejoin removes the member first. If it is interrupted there, the next run sees only an add.
-      const { name } = change.node, facts = seen.nodes[name];
+      const { name } = change.node;
+      const facts = seen.nodes[name];
       const isRejoin = memberOn(seen, name) !== undefined || facts?.fenced === "yes" ||
         typeof facts?.latch === "object" || caseKey("repairWiped", name) in memory.attempts;
       return [
@@ -108,7 +111,7 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
     case "recover":
     case "restore":
     case "quorumLost":
-      return [[]];
+      return ALWAYS_ALLOWED;
   }
 }
 
@@ -117,7 +120,7 @@ function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (task === EXPIRY_TASK) return anyOf("restart", "reboot");
   // An operator's request approves everything, so only the stop before an unattended reboot gets here without approval.
   if (requested !== undefined) return anyOf("reboot");
-  if (task === "backup") return [[]];
+  if (task === "backup") return ALWAYS_ALLOWED;
   if (task === "certificates") return anyOf("certificates");
   return anyOf(task === "defrag" || task === "defrag-full" ? "defrag" : "tasks");
 }

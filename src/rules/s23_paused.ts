@@ -1,26 +1,27 @@
 /**
- * S23 `paused: true` on a service stops all changes and still observes. `readOnly:` does the same for a set-up that Quorate cannot
+ * S23: with `paused: true`, Quorate checks a service but does not change it. `readOnly:` does the same for a set-up that Quorate cannot
  * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member. Until then the upgrade can be given up
- * by putting the former programs back.
+ * by putting the former binaries back.
  *
  * @module
  */
-import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { VersionChange } from "../model/change.ts";
+import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-export const paused = (target: Target): Refusal | undefined =>
-  readOnly(target) ??
-    (target.policy.paused
-      ? {
-        rule: "S23",
-        evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
-        unblock: "to allow changes again, set paused: false",
-        reason: { kind: "paused" },
-        remedies: [{ do: "set", key: "policy.paused", value: false }],
-      }
-      : undefined);
+/** A read-only service counts as paused. */
+export function paused(target: Target): Refusal | undefined {
+  if (target.policy.readOnly !== undefined) return readOnly(target);
+  if (!target.policy.paused) return undefined;
+  return {
+    rule: "S23",
+    evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
+    unblock: "to allow changes again, set paused: false",
+    reason: { kind: "paused" },
+    remedies: [{ do: "set", key: "policy.paused", value: false }],
+  };
+}
 
 /** Unlike a pause, it also refuses an operator's requests and a recovery. */
 export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
@@ -46,10 +47,8 @@ export function pausedBefore(
         ? `Once it is upgraded to ${to}, no new member can join with version ${from} (policy.upgrade.pause)`
         : `Its upgrade to ${to} is the point of no return: afterwards, Quorate cannot put version ${from} back ` +
           "(policy.upgrade.pause)"),
-    unblock:
-      `if ${to} works well on the other members, ${
-        further(to, version)
-      }remove \`pause:\` from policy.upgrade; the next run upgrades ${node.name}` +
+    unblock: `if ${to} works well on the other members, ${pinVersionAdvice(to, version)}remove ` +
+      `\`pause:\` from policy.upgrade; the next run upgrades ${node.name}` +
       (noWayBack
         ? ""
         : `. To abandon the upgrade, set \`version:\` to ${from} and allow \`downgrade: true\` there`),
@@ -58,7 +57,7 @@ export function pausedBefore(
 }
 
 /** Without `pause:` a run goes on to the version of the config, past further points of no return. */
-function further(to: string, version: string): string {
-  const next = to.split(".").slice(0, 2).join(".");
-  return `${version}.`.startsWith(`${next}.`) ? "" : `set \`version:\` to "${next}" and `;
+function pinVersionAdvice(to: string, version: string): string {
+  const minorVersion = to.split(".").slice(0, 2).join(".");
+  return `${version}.`.startsWith(`${minorVersion}.`) ? "" : `set \`version:\` to "${minorVersion}" and `;
 }

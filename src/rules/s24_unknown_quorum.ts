@@ -34,7 +34,7 @@ export function isUnqueried({ reached, process, view, data, unit }: NodeFacts): 
 export const isFrozen = ({ activity, view }: NodeFacts): boolean =>
   activity?.stopped === true && view?.local !== "yes";
 
-/** The member says that it has no leader, or it has not told its supervisor yet that it is ready. */
+/** The member says that it has no leader, or it has not yet reported to its supervisor that it is ready. */
 const awaitsLeader = (facts: NodeFacts): boolean =>
   reportsNoLeader(facts.view) ||
   (isStarting(facts) && facts.view?.local !== "yes" && facts.view?.leaderless !== "no");
@@ -48,9 +48,10 @@ const isSilent = (facts: NodeFacts | undefined): boolean =>
   facts?.heard !== true && (facts?.trouble?.code ?? "unreachable") === "unreachable";
 
 /**
- * Silent hosts may serve too, unless a running voter finds no leader among them. That voter may itself be cut off, so its word does
- * not count beside a voter that is up and may be serving. A partition can still hide all serving members from both that voter and
- * Quorate, so a new cluster also needs the operator to declare them gone (S19).
+ * The voters that may be serving. Unreachable voters count, unless all of them are silent and a running voter finds no leader.
+ *
+ * That witness may itself be cut off, so it is ignored if any voter is up and may be serving. A partition can still hide all serving
+ * members from both the witness and Quorate. So a new cluster also needs the operator to declare them gone (S19).
  */
 function possiblyServing(nodes: Observation["nodes"], voters: readonly string[]): readonly string[] {
   const possible = voters.filter((voter) => !nodes[voter]?.reached || mayServe(nodes[voter]));
@@ -80,7 +81,7 @@ export function possibleQuorum(
   nodes: Observation["nodes"],
   voterLists: readonly (readonly string[])[],
 ): readonly string[] {
-  const all = Object.values(nodes), running = all.filter(mayServe);
+  const running = Object.values(nodes).filter(mayServe);
   const runningNames = running.map(({ node }) => node);
   // A node that is still joining has no cluster of its own, but it may have got its vote already.
   const joiners = running.filter(({ joining, latch, data }) =>
@@ -103,10 +104,11 @@ export function possibleQuorum(
   const hasUnlisted = runningNames.some((node) =>
     !lists.flat().includes(node) && (lists.length === 0 || !nodes[node]?.sharesProcess)
   );
-  return [...new Set([...hasUntestedLeader || hasUnlisted ? runningNames : [], ...majorities])].sort();
+  const despiteLists = hasUntestedLeader || hasUnlisted ? runningNames : [];
+  return [...new Set([...despiteLists, ...majorities])].sort();
 }
 
-const namesOf = (all: readonly NodeFacts[]): string => all.map(({ node }) => node).join(", ");
+const namesOf = (nodes: readonly NodeFacts[]): string => nodes.map(({ node }) => node).join(", ");
 
 function answerOf(facts: NodeFacts): string {
   if (!facts.reached) return facts.trouble?.detail ?? "it was not checked";
@@ -116,8 +118,8 @@ function answerOf(facts: NodeFacts): string {
 }
 
 /** What came from these nodes instead of an answer: "n1, n2 (user name is empty)". */
-export const answersText = (all: readonly NodeFacts[]): string =>
-  [...Map.groupBy(all, answerOf)].map(([answer, same]) => `${namesOf(same)} (${answer})`).join(", ");
+export const answersText = (nodes: readonly NodeFacts[]): string =>
+  [...Map.groupBy(nodes, answerOf)].map(([answer, same]) => `${namesOf(same)} (${answer})`).join(", ");
 
 export const toListProcesses = (nodes: string): string => `let Quorate's login read /proc on ${nodes}`;
 
@@ -125,7 +127,8 @@ export const toListProcesses = (nodes: string): string => `let Quorate's login r
 export function toQueryText(seen: Observation, running: readonly NodeFacts[]): string {
   const restart = systemctl("restart", ...running.map(({ unit }) => unit));
   if (running.every(isFrozen)) return `restart the service on ${namesOf(running)} with ${restart}`;
-  const renewal = toRenew(seen, Math.floor((running.length - 1) / 2));
+  const toleratedFailures = Math.floor((running.length - 1) / 2);
+  const renewal = toRenew(seen, toleratedFailures);
   if (renewal !== undefined) return renewal.text;
   const known = [...new Set(running.flatMap(({ view }) => view?.toQuery ?? []))];
   const cure = causesIn(seen)?.cure;
@@ -139,9 +142,12 @@ export function toQueryText(seen: Observation, running: readonly NodeFacts[]): s
 /** Says which of `names` Quorate cannot see, and how to change that. */
 export function unknownQuorum(seen: Observation, names: readonly string[]): Refusal {
   const known = names.flatMap((name) => seen.nodes[name] ?? []);
-  const running = known.filter(({ reached }) => reached), unreached = known.filter(({ reached }) => !reached);
+  const running = known.filter(({ reached }) => reached);
+  const unreached = known.filter(({ reached }) => !reached);
   const unlisted = names.filter((name) => seen.nodes[name] === undefined);
-  const evidence: string[] = [], steps: string[] = [], preconditions: Precondition[] = [];
+  const evidence: string[] = [];
+  const steps: string[] = [];
+  const preconditions: Precondition[] = [];
   if (running.length > 0) {
     const cause = causesIn(seen)?.evidence;
     evidence.push(`Quorate cannot query ${answersText(running)}`, ...cause === undefined ? [] : [cause]);

@@ -28,37 +28,44 @@ export function startOrder(
   { startable, tried }: Readonly<Record<"startable" | "tried", readonly string[]>>,
 ): StartOrder | undefined {
   const usable = voters.filter(({ data }) => data.state === "present" || data.suspected);
-  const behind = usable.filter((f) => usable.some((other) => lacksLogOf(other, f)));
-  const running = behind.filter((f) => f.process !== "no"), room = needed - 1 - running.length;
-  const doubts = (f: NodeFacts): number => 2 * Number(tried.includes(f.node)) + Number(hasFailed(f));
-  const waiting = behind.filter((f) => f.process === "no" && startable.includes(f.node))
-    .sort((a, b) => doubts(a) - doubts(b)).slice(Math.max(room, 0));
-  const newest = usable.find((f) => !behind.includes(f) && waiting.some((one) => lacksLogOf(f, one)));
+  const behind = usable.filter((voter) => usable.some((other) => lacksLogOf(other, voter)));
+  // The voters that are behind must stay one short of a majority, or they could elect a leader among themselves.
+  const running = behind.filter((voter) => voter.process !== "no");
+  const allowedStarts = Math.max(needed - 1 - running.length, 0);
+  // Those starts go to the voters that are most likely to run. A failed start by Quorate counts more than a failed unit.
+  const failureScore = (voter: NodeFacts): number =>
+    2 * Number(tried.includes(voter.node)) + Number(hasFailed(voter));
+  const waiting = behind.filter((voter) => voter.process === "no" && startable.includes(voter.node))
+    .sort((a, b) => failureScore(a) - failureScore(b)).slice(allowedStarts);
+  const newest = usable.find((voter) =>
+    !behind.includes(voter) && waiting.some((other) => lacksLogOf(voter, other))
+  );
   if (newest === undefined) return undefined;
-  const { node } = newest, others = behind.map((f) => f.node), later = waiting.map((f) => f.node);
+  const { node } = newest;
+  const others = behind.map((voter) => voter.node);
+  const later = waiting.map((voter) => voter.node);
   return {
     later,
     refusal: {
       rule: "S27",
       evidence: `the cluster has no quorum, and ${node} has writes that ${others.join(", ")} lack. ` +
         "It may have accepted them alone, and an election without it would discard them",
-      unblock:
-        `${node} must take part in the election, so ${
-          later.join(", ")
-        } must wait. Unless ${node} is still loading its data, ` +
-        `${findCause(node)}, fix it, and run \`quorate apply\` again. ${ifPeerIsBroken(running)}` +
-        `If ${node} cannot be repaired, see \`quorate explain S27\``,
+      unblock: `${node} must take part in the election, so ${later.join(", ")} must wait. ` +
+        `Unless ${node} is still loading its data, ${findCause(node)}, fix it, and run ` +
+        `\`quorate apply\` again. ${ifPeerIsBroken(running)}If ${node} cannot be repaired, see ` +
+        "`quorate explain S27`",
       reason: { kind: "diverged", groups: [others, [node]], minority: [] },
       preconditions: [{ kind: "serviceWorks", node }],
     },
   };
 }
 
-const ifPeerIsBroken = (running: readonly NodeFacts[]): string =>
-  running.length === 0 ? "" : `The fault may also be on ${running.map((f) => f.node).join(" or ")}: ` +
-    `after ${
-      systemctl("disable --now", ...running.map((f) => f.unit))
-    } there, \`apply\` starts another member instead. `;
+function ifPeerIsBroken(running: readonly NodeFacts[]): string {
+  if (running.length === 0) return "";
+  const names = running.map(({ node }) => node).join(" or ");
+  const disable = systemctl("disable --now", ...running.map(({ unit }) => unit));
+  return `The fault may also be on ${names}: after ${disable} there, \`apply\` starts another member instead. `;
+}
 
 const clusterOf = ({ data: { identity } }: NodeFacts): string | undefined =>
   typeof identity === "string" ? undefined : identity.clusterId;

@@ -13,30 +13,30 @@ import { systemctl } from "../model/unit_command.ts";
 /** Refuses if two of these nodes have stored different writes at the same point of one cluster's history. */
 export function divergedOnDisk(seen: Observation, nodes: readonly string[]): Refusal | undefined {
   const former = formerClusters(seen.nodes);
-  const disks = nodes.flatMap((node) => seen.nodes[node] ?? []).filter((f) => f.storedFingerprints);
+  const disks = nodes.flatMap((node) => seen.nodes[node] ?? []).filter((disk) => disk.storedFingerprints);
   const clusters = Map.groupBy(
     disks,
     ({ data: { identity } }) => typeof identity === "string" ? undefined : identity.clusterId,
   );
-  for (const [cluster, same] of clusters) {
+  for (const [cluster, clusterDisks] of clusters) {
     if (cluster === undefined || former.has(cluster)) continue;
-    const found = divergenceOf(
-      same.map((f) => ({ id: f.node, role: "voter" as const })),
-      Object.fromEntries(same.map((f) => [f.node, f.storedFingerprints ?? []])),
+    const divergence = divergenceOf(
+      clusterDisks.map((disk) => ({ id: disk.node, role: "voter" as const })),
+      Object.fromEntries(clusterDisks.map((disk) => [disk.node, disk.storedFingerprints ?? []])),
     );
-    if (found === undefined) continue;
-    const facts = found.groups.map((g) => `${g.members.join(", ")}: ${g.is}`).join("; ");
-    const disable = systemctl("disable --now", ...same.map((f) => f.unit));
+    if (divergence === undefined) continue;
+    const values = divergence.groups.map((group) => `${group.members.join(", ")}: ${group.is}`).join("; ");
+    const disable = systemctl("disable --now", ...clusterDisks.map((disk) => disk.unit));
     return {
       rule: "S27",
       evidence:
-        `the cluster has no quorum, and its disks hold different histories (at ${found.at}, ${facts})`,
+        `the cluster has no quorum, and its disks hold different histories (at ${divergence.at}, ${values})`,
       unblock: "do not start the members: they would serve different data, or discard writes. " +
         `Run ${disable} on all members, and find out which has the right data. Then run ` +
         `\`quorate recover ${seen.service} --from NODE\`. That loses the writes that only the other members have`,
       reason: {
         kind: "diverged",
-        groups: found.groups.map((g) => g.members.toSorted()).sort(),
+        groups: divergence.groups.map((group) => group.members.toSorted()).sort(),
         minority: [],
       },
       preconditions: [{ kind: "changedByHand", what: "chooseData" }],

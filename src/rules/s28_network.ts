@@ -1,5 +1,5 @@
 /**
- * S28 the network works in both directions. Before a node gets a vote, every voter must reach its ports, and it must reach
+ * S28: the network must work in both directions. Before a node gets a vote, every voter must reach its ports, and it must reach
  * theirs. A node that only opens connections can follow a leader and look healthy, but two such nodes cannot elect one of
  * themselves. Blocked paths between voters lower the margin (`src/model/network.ts`). A voter is tested at the endpoint
  * in the member list, because that is where the others connect. A path that loses large packets counts as blocked.
@@ -18,13 +18,15 @@ import { changesMembership, interrupts } from "../playbook/dsl/effect_traits.ts"
 import { isActing, type Step } from "../playbook/dsl/step.ts";
 
 /** The network must have been checked before a step with this effect. */
-export const needsNetwork = (e: Effect): boolean => changesMembership(e) || e.does === "starts";
+export const needsNetwork = (effect: Effect): boolean =>
+  changesMembership(effect) || effect.does === "starts";
 
 /** A step of the operator's own runs before the network matters. It may open the ports, so the check has to follow it. */
 export function mayOpenPorts(steps: readonly Step[]): boolean {
-  const first = steps.find((s) => needsNetwork(s.effect) || (s.custom === true && isActing(s.action)));
-  // Without a later step to check before, as in a rebuild, the check cannot be deferred.
-  return first !== undefined && !needsNetwork(first.effect) && steps.some((s) => needsNetwork(s.effect));
+  const firstUse = steps.findIndex(({ effect }) => needsNetwork(effect));
+  // If no step needs the network, as in a rebuild, there is no later moment for the check.
+  if (firstUse < 0) return false;
+  return steps.slice(0, firstUse).some(({ custom, action }) => custom === true && isActing(action));
 }
 
 /** The nodes that get a vote through this change. */
@@ -38,7 +40,7 @@ export function joinersOf(change: Change): readonly HostNode[] {
 
 /**
  * Refuses a join over blocked paths. `staying` are the desired members. A voter that is about to leave does not count if other
- * voters have the same trouble with it: its replacement is the cure.
+ * voters have the same trouble with it: replacing it solves that problem.
  */
 export function joinBlocked(
   blocked: readonly BlockedPath[],
@@ -46,18 +48,18 @@ export function joinBlocked(
   staying: readonly string[],
 ): Refusal | undefined {
   const isJoiner = (node: string): boolean => joiners.includes(node);
-  const amongVoters = blocked.filter((p) => !isJoiner(p.from) && !isJoiner(p.to));
+  const amongVoters = blocked.filter((path) => !isJoiner(path.from) && !isJoiner(path.to));
   const isExcused = (path: BlockedPath, end: "from" | "to"): boolean =>
-    !staying.includes(path[end]) && amongVoters.some((p) => p[end] === path[end]);
-  const found = blocked.filter((p) =>
-    !amongVoters.includes(p) && !isExcused(p, "from") && !isExcused(p, "to")
+    !staying.includes(path[end]) && amongVoters.some((other) => other[end] === path[end]);
+  const paths = blocked.filter((path) =>
+    !amongVoters.includes(path) && !isExcused(path, "from") && !isExcused(path, "to")
   );
-  return refusalFor(found, `${joiners.join(", ")} cannot get a vote`);
+  return refusalFor(paths, `${joiners.join(", ")} cannot get a vote`);
 }
 
 /** Refuses a step that would be safe if all voters reached each other. `what`: the step, such as `stopping n1`. */
 export const cutInTheWay = (blocked: readonly BlockedPath[], what: string): Refusal | undefined =>
-  refusalFor(blocked.filter((p) => p.use === "peer"), `${what} would put the quorum at risk`);
+  refusalFor(blocked.filter((path) => path.use === "peer"), `${what} would put the quorum at risk`);
 
 /**
  * A follower may still use a connection from before the leader's recorded endpoint changed. After a stop it would need that
@@ -69,11 +71,12 @@ export function cannotFindLeader(
   what: string,
 ): Refusal | undefined {
   if (stopped?.health !== "healthy") return undefined;
-  const leader = members.find((m) => m.leader)?.node;
+  const leader = members.find((member) => member.leader)?.node;
   return refusalFor(
-    blocked.filter((p) =>
-      p.from === stopped.node && p.to === leader && p.use === "peer" && p.configured !== undefined &&
-      !p.onlyLarge
+    blocked.filter((path) =>
+      path.from === stopped.node && path.to === leader && path.use === "peer" &&
+      path.configured !== undefined &&
+      !path.onlyLarge
     ),
     `after ${what}, that member might not find the leader again`,
   );
@@ -93,8 +96,9 @@ export function stopsVoter(seen: Observation, effect: Effect): boolean {
 export function reliesOnUnprovenPath(during: Observation, what: string): Refusal | undefined {
   const { members, blocked = [], unprovenPaths = [] } = during;
   const remains = (node: string): boolean => memberOn(during, node)?.health === "healthy";
-  const needed = unprovenPaths.filter((p) => remains(p.from) && remains(p.to)).map((p) => ({
-    ...p,
+  // Count the quorum as if the untested paths between the remaining members were blocked.
+  const needed = unprovenPaths.filter((path) => remains(path.from) && remains(path.to)).map((path) => ({
+    ...path,
     why: "unknown",
     onlyLarge: true as const,
   }));
@@ -111,20 +115,20 @@ export function reliesOnUnprovenPath(during: Observation, what: string): Refusal
   };
 }
 
-const SHOWN = 4;
+const MAX_PATHS_SHOWN = 4;
 
-function refusalFor(found: readonly BlockedPath[], situation: string): Refusal | undefined {
-  const [first] = found;
+function refusalFor(paths: readonly BlockedPath[], situation: string): Refusal | undefined {
+  const [first] = paths;
   if (first === undefined) return undefined;
-  const more = found.length > SHOWN ? `; and ${found.length - SHOWN} more` : "";
+  const more = paths.length > MAX_PATHS_SHOWN ? `; and ${paths.length - MAX_PATHS_SHOWN} more` : "";
   return {
     rule: "S28",
-    evidence: `${situation}: ${found.slice(0, SHOWN).map(pathText).join("; ")}${more}`,
-    unblock: `${pathAdvice(found)}${
-      found.some((p) => p.configured === undefined && !p.onlyLarge)
+    evidence: `${situation}: ${paths.slice(0, MAX_PATHS_SHOWN).map(pathText).join("; ")}${more}`,
+    unblock: pathAdvice(paths) +
+      (paths.some((path) => path.configured === undefined && !path.onlyLarge)
         ? ", or correct `address` in the config"
-        : ""
-    }; the next run continues`,
+        : "") +
+      "; the next run continues",
     reason: {
       kind: "pathBlocked",
       from: first.from,
@@ -132,6 +136,6 @@ function refusalFor(found: readonly BlockedPath[], situation: string): Refusal |
       port: first.port,
       ...first.onlyLarge && { largePackets: "lost" },
     },
-    preconditions: found.map(({ from, to, port }) => ({ kind: "portOpen", node: to, from, port })),
+    preconditions: paths.map(({ from, to, port }) => ({ kind: "portOpen", node: to, from, port })),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * S29 other units are not stopped without notice. systemd stops every unit that has `Requires=`, `BindsTo=` or `PartOf=` on the
+ * S29: other units are not stopped without notice. systemd stops every unit that has `Requires=`, `BindsTo=` or `PartOf=` on the
  * service's unit. The plan names them, and a repair starts them again (`src/node/shell/dependents.sh`). After a removal the service is
  * fenced, so they can never start again: that needs `policy.stopDependents`.
  *
@@ -26,7 +26,9 @@ export function stopsForGood(
 ): Refusal | undefined {
   const allowed = policy.stopDependents ?? [];
   // A node that stays in the config joins again, and its units are started then.
-  if (node === undefined || allowed === true || desired.some((n) => n.name === node)) return undefined;
+  if (node === undefined || allowed === true || desired.some((other) => other.name === node)) {
+    return undefined;
+  }
   const isAllowed = (unit: string): boolean =>
     allowed.some((name) => unit === name || unit === `${name}.service`);
   const units = (seen.nodes[node]?.unit.dependents ?? []).filter((unit) => !isAllowed(unit));
@@ -34,14 +36,11 @@ export function stopsForGood(
   const value = [...allowed, ...units];
   const refusal: Refusal = {
     rule: "S29",
-    evidence: `removing ${node} would stop ${
-      units.join(", ")
-    } on that node permanently, because of a systemd dependency on the service`,
-    unblock:
-      `replace Requires=, BindsTo= or PartOf= in ${
-        units.join(", ")
-      } with Wants=; or, to accept the stop, set ` +
-      `policy.stopDependents: [${value.join(", ")}]`,
+    evidence: `removing ${node} would stop ${units.join(", ")} on that node permanently, because of ` +
+      "a systemd dependency on the service",
+    unblock: `replace Requires=, BindsTo= or PartOf= in ${units.join(", ")} with Wants=; ` +
+      "or, to accept the stop, set policy.stopDependents: " +
+      `[${value.join(", ")}]`,
     reason: { kind: "stopsDependents", node, units },
     remedies: [{ do: "set", key: "policy.stopDependents", value }],
   };

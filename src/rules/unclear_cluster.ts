@@ -13,8 +13,8 @@ import { namesake } from "./s03_namesake.ts";
 /** The refusals of the first rule that doubts it. Nothing may be changed on any node while there is one. */
 export function unclearCluster(target: Target, seen: Observation, memory: Memory): readonly Refusal[] {
   if (seen.conflicts.length > 0) return seen.conflicts;
-  const risen = givenUp(seen, memory);
-  if (risen !== undefined) return [risen];
+  const replaced = givenUp(seen, memory);
+  if (replaced !== undefined) return [replaced];
   const foreign = serviceOfAnother(target, seen);
   return foreign.length > 0 ? foreign : namesake(target, seen);
 }

@@ -48,8 +48,9 @@ for (const [name, service] of Object.entries(services)) {
       // n3 is gone for good, so the operator cannot meet the precondition of that way.
       const { commands = [] } = ways[fault === "all stopped" ? 0 : 1] ?? {};
       assert.equal(commands.length, 2);
+      const shown = fault === "all stopped" ? audit : await manager.run("audit", "--from", "n1", "-v");
       for (const command of commands) {
-        assert.ok(audit.out.includes(command));
+        assert.ok(shown.out.includes(command));
         const [, ...args] = command.split(" ");
         // On a terminal, `recover` asks for this confirmation.
         await manager.run(...args, ...args[0] === "recover" ? ["--yes-lose-writes"] : []);

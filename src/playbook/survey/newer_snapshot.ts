@@ -24,10 +24,10 @@ export interface NewestSnapshot extends DefaultSnapshot {
 /** The snapshot has a higher revision than the node's data, and is not known to be of another cluster. */
 export function mayBeBehind(
   { clusterId, revision }: NewestSnapshot,
-  f: NodeFacts | undefined,
+  facts: NodeFacts | undefined,
   disk: Surveyed | undefined,
 ): boolean {
-  const identity = f?.data.identity;
+  const identity = facts?.data.identity;
   const isOther = clusterId !== undefined && typeof identity === "object" && identity.clusterId !== clusterId;
   return !isOther && (disk?.revision ?? revision) < revision;
 }

@@ -13,8 +13,10 @@ export function fitsHere(
   { service, nodes }: Target,
   claims: (member: RecordedMember, node: HostNode) => boolean,
 ): string | undefined {
-  if (members === undefined || members.some((m) => nodes.some((n) => claims(m, n)))) return undefined;
-  const where = members.flatMap((m) => m.peerUrls).join(", ");
+  if (members === undefined || members.some((member) => nodes.some((node) => claims(member, node)))) {
+    return undefined;
+  }
+  const where = members.flatMap((member) => member.peerUrls).join(", ");
   return `it is from a cluster of ${
     where || "no members"
   }, and none of these members is a node of ${service}`;

@@ -39,21 +39,21 @@ export function survivorsOf(
   surveyed: Readonly<Record<string, Surveyed>>,
   { former = [] }: Known = {},
 ): Survivors {
-  const given = new Set([...formerClusters(seen.nodes), ...former]);
+  const replacedIds = new Set([...formerClusters(seen.nodes), ...former]);
   const all = target.nodes.flatMap((node): readonly Survivor[] => {
-    const f = seen.nodes[node.name];
+    const facts = seen.nodes[node.name];
     const { log, gap, caveat, replayable } = surveyed[node.name] ?? {};
     if (
-      f === undefined || !(holdsLog(f, surveyed[node.name]) || (replayable && f.data.state === "damaged"))
+      facts === undefined ||
+      !(holdsLog(facts, surveyed[node.name]) || (replayable && facts.data.state === "damaged"))
     ) return [];
-    const { identity } = f.data;
-    return typeof identity === "string" || typeof log !== "object"
-      ? []
-      : [{ node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) }];
+    const { identity } = facts.data;
+    if (typeof identity === "string" || typeof log !== "object") return [];
+    return [{ node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) }];
   }).sort((a, b) => byLog(a, b) || Number(isSuspect(seen, a)) - Number(isSuspect(seen, b)));
   return {
-    current: all.filter((s) => !given.has(s.clusterId)),
-    replaced: all.filter((s) => given.has(s.clusterId)).sort((a, b) =>
+    current: all.filter((survivor) => !replacedIds.has(survivor.clusterId)),
+    replaced: all.filter((survivor) => replacedIds.has(survivor.clusterId)).sort((a, b) =>
       replacements(seen, b.clusterId) - replacements(seen, a.clusterId)
     ),
   };
@@ -68,7 +68,7 @@ export function checkedSurvivors(target: Target, seen: Observation, known?: Know
   ]);
   const { current } = survivorsOf(target, seen, Object.fromEntries(logs), known);
   // Logs of different clusters cannot be compared.
-  return current.every((s) => s.clusterId === current[0]?.clusterId) ? current : [];
+  return current.every((survivor) => survivor.clusterId === current[0]?.clusterId) ? current : [];
 }
 
 /** How many clusters this one has replaced, according to its latches. */
@@ -97,9 +97,8 @@ const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
 /** This node was fenced so that another node could start a new cluster, and no latch there shows whether it did. */
 export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {
   const on = seen.nodes[node.name]?.decider;
-  return on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object"
-    ? undefined
-    : { is: "possible", on };
+  if (on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object") return undefined;
+  return { is: "possible", on };
 }
 
 /** The node has data that a new cluster can start from, and the end of its log is known. */

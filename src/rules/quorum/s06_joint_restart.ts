@@ -9,30 +9,46 @@ import { quorumOf } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { JointRestart } from "../../playbook/dsl/effect.ts";
 import { inMaintenance } from "../node_fit.ts";
-import { rebootPending } from "./s06_pending_reboot.ts";
 import { diverged } from "../s27_diverged.ts";
+import { rebootPending } from "./s06_pending_reboot.ts";
 
+/** `valid`: the nodes that have valid certificates after the restart. */
 export function forbidsJointRestart(
   seen: Observation,
   { valid, desired }: JointRestart,
 ): Refusal | undefined {
-  const held = seen.state !== "held" ? undefined : voters(seen).find((m) => m.maintenance)?.node;
+  const obstacle = voterInMaintenance(seen) ?? rebootPending(seen, "the restart", undefined) ??
+    diverged(seen);
+  if (obstacle !== undefined) return obstacle;
   const reached = valid.filter((name) => seen.nodes[name]?.reached);
-  return (held === undefined ? undefined : inMaintenance(held, seen.nodes[held])) ??
-    rebootPending(seen, "the restart", undefined) ?? diverged(seen) ??
-    (isMajority(seen, desired, reached) ? undefined : tooFewValid(reached));
+  return isMajority(seen, desired, reached) ? undefined : tooFewValid(reached);
 }
 
+/** A cluster that still serves is not interrupted during a maintenance. */
+function voterInMaintenance(seen: Observation): Refusal | undefined {
+  if (seen.state !== "held") return undefined;
+  const node = voters(seen).find((member) => member.maintenance)?.node;
+  return node === undefined ? undefined : inMaintenance(node, seen.nodes[node]);
+}
+
+/** Whether the nodes `names` are a majority of any list of voters that may be current. */
+export const isMajority = (
+  seen: Observation,
+  desired: readonly string[],
+  names: readonly string[],
+): boolean =>
+  possibleVoterLists(seen, desired).some((list) =>
+    list.filter((name) => names.includes(name)).length >= quorumOf(list.length, 0).needed
+  );
+
 /** Without a quorum, the best evidence of the voters is a member's own list, then the latches, then the config. */
-export function isMajority(seen: Observation, desired: readonly string[], names: readonly string[]): boolean {
-  const listed = voters(seen).map((m) => m.node);
+function possibleVoterLists(seen: Observation, desired: readonly string[]): readonly (readonly string[])[] {
+  const listed = voters(seen).map(({ node }) => node ?? "");
+  if (listed.length > 0) return [listed];
   const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
     typeof latch === "string" ? [] : [latch.voters]
   );
-  const lists = listed.length > 0 ? [listed] : latched.length > 0 ? latched : [desired];
-  return lists.some((list) =>
-    list.filter((name) => names.includes(name ?? "")).length >= quorumOf(list.length, 0).needed
-  );
+  return latched.length > 0 ? latched : [desired];
 }
 
 export const tooFewValid = (names: readonly string[]): Refusal => ({

@@ -14,7 +14,8 @@ export function notInMaintenance(seen: Observation, node: string): Refusal | und
   const facts = seen.nodes[node];
   const isUnused = memberOn(seen, node) === undefined &&
     (seen.state === "held" || facts === undefined || facts.process === "no");
-  return isUnused || facts?.hold !== undefined ? undefined : {
+  if (isUnused || facts?.hold !== undefined) return undefined;
+  return {
     rule: "S6",
     evidence: `${node} is not in maintenance, or its maintenance has expired, so its vote may be needed`,
     unblock: "run the same command again",

@@ -7,7 +7,7 @@
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
-/** The reboot deletes it. */
+/** This file exists while a reboot is pending. It is in /run, so the reboot deletes it. */
 export const REBOOT_MARK = "/run/quorate/rebooting";
 
 /** `what`: the step, such as `restarting n1`; `touched`: the id of its member. */
@@ -16,10 +16,14 @@ export function rebootPending(
   what: string,
   touched: string | undefined,
 ): Refusal | undefined {
-  const node = Object.values(seen.nodes).find(({ node, rebootPending }) =>
-    rebootPending && ![undefined, touched].includes(memberOn(seen, node)?.id)
-  )?.node;
-  return node === undefined ? undefined : {
+  const hasOtherMember = (node: string): boolean => {
+    const member = memberOn(seen, node);
+    return member !== undefined && member.id !== touched;
+  };
+  const node = Object.values(seen.nodes).find((facts) => facts.rebootPending && hasOtherMember(facts.node))
+    ?.node;
+  if (node === undefined) return undefined;
+  return {
     rule: "S6",
     evidence: `${what} has to wait, because ${node} is about to reboot`,
     unblock: `wait for the reboot; if it was cancelled, delete ${REBOOT_MARK} on ${node}`,

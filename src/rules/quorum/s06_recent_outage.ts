@@ -21,82 +21,89 @@ import { quorumOf } from "../../model/quorum.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { recount } from "../../playbook/projection.ts";
 import { unlessAccepted } from "../accepted_risks.ts";
+import type { RuleInput } from "../rule.ts";
 
 /** The longest wait after a single outage, and after several. */
 export const AFTER_ONE_MS = 60_000;
 const AFTER_SEVERAL_MS = 300_000;
+
 /** The default of `policy.stabilize`. A shorter one shortens both waits in proportion. */
 const STABILIZE_MS = 5_000;
+
 /** A process that is younger does not serve because it has just been started. */
 const STARTING_MS = 20_000;
 
 /** The past of a service, and the wall clock. */
-interface History {
-  readonly seen: Observation;
-  readonly memory: Memory;
+type History = Pick<RuleInput, "seen" | "memory" | "wallMs"> & {
   readonly target: { readonly policy: Pick<Policy, "stabilizeMs"> };
-  readonly wallMs: number;
-}
+};
 
-const holdMs = ({ target }: History, count: number): number =>
+/** How long a voter must stay healthy after `count` outages, before a planned stop relies on it. */
+const probationMs = ({ target }: History, count: number): number =>
   (count > 1 ? AFTER_SEVERAL_MS : AFTER_ONE_MS) * Math.min(1, target.policy.stabilizeMs / STABILIZE_MS);
 
 /** A process that is stopped or starting explains why its member is down. */
-const isUnexplained = (m: Member, f: NodeFacts | undefined): boolean =>
-  m.health === "unhealthy" && !takesPart(m) && f !== undefined &&
-  (!f.reached || f.activity?.crashLoop !== undefined || (f.activity?.ageMs ?? 0) >= STARTING_MS);
+const isUnexplained = (member: Member, facts: NodeFacts | undefined): boolean =>
+  member.health === "unhealthy" && !takesPart(member) && facts !== undefined &&
+  (!facts.reached || facts.activity?.crashLoop !== undefined || (facts.activity?.ageMs ?? 0) >= STARTING_MS);
 
 /**
- * Brings the outages in the memory up to what was seen: the same object if nothing changed. `isQuiet`: this run has changed nothing,
- * so it has caused no election.
+ * Records which voters have failed or recovered. Returns the same object if nothing has changed. `isQuiet`: this run has made no
+ * change, so it cannot have caused an outage itself.
  */
 export function countOutages(history: History, isQuiet = true): Memory {
-  const { seen, memory, wallMs } = history, { outages: before = {}, ...rest } = memory;
+  const { seen, memory, wallMs } = history;
+  const { outages: before = {}, ...rest } = memory;
   if (seen.state !== "held") return memory;
-  const keepMs = holdMs(history, 2),
-    mayBegin = isQuiet && keepMs > 0 && !voters(seen).some((m) => m.maintenance);
-  const outageOf = (m: Member, node: string): Outage | undefined => {
-    const stored = before[node], ageMs = stored === undefined ? NaN : wallMs - stored.atMs;
+  const keepMs = probationMs(history, 2);
+  const countsNewOutages = isQuiet && keepMs > 0 && !voters(seen).some((member) => member.maintenance);
+  const outageOf = (member: Member, node: string): Outage | undefined => {
+    const stored = before[node];
+    const ageMs = stored === undefined ? NaN : wallMs - stored.atMs;
     // A time in the future means that the clock was set back.
-    const known = ageMs >= 0 && ageMs < keepMs ? stored : undefined;
-    if (m.health === "healthy") return known?.isDown ? { count: known.count, atMs: wallMs } : known;
-    if (known?.isDown) return ageMs < keepMs / 5 ? known : { ...known, atMs: wallMs };
-    return mayBegin && isUnexplained(m, seen.nodes[node])
-      ? { count: (known?.count ?? 0) + 1, atMs: wallMs, isDown: true }
-      : known;
+    const recent = ageMs >= 0 && ageMs < keepMs ? stored : undefined;
+    if (member.health === "healthy") return recent?.isDown ? { count: recent.count, atMs: wallMs } : recent;
+    // The record of a lasting outage is renewed before it expires, but not at every check.
+    if (recent?.isDown) return ageMs < keepMs / 5 ? recent : { ...recent, atMs: wallMs };
+    if (countsNewOutages && isUnexplained(member, seen.nodes[node])) {
+      return { count: (recent?.count ?? 0) + 1, atMs: wallMs, isDown: true };
+    }
+    return recent;
   };
-  const outages = voters(seen).flatMap((m) => {
-    const outage = m.node === undefined ? undefined : outageOf(m, m.node);
-    return m.node === undefined || outage === undefined ? [] : [[m.node, outage] as const];
+  const outages = voters(seen).flatMap((member) => {
+    const outage = member.node === undefined ? undefined : outageOf(member, member.node);
+    return member.node === undefined || outage === undefined ? [] : [[member.node, outage] as const];
   });
   const isUnchanged = outages.length === Object.keys(before).length &&
-    outages.every(([node, one]) => before[node] === one);
-  return isUnchanged
-    ? memory
-    : { ...rest, ...outages.length > 0 && { outages: Object.fromEntries(outages) } };
+    outages.every(([node, outage]) => before[node] === outage);
+  if (isUnchanged) return memory;
+  return { ...rest, ...outages.length > 0 && { outages: Object.fromEntries(outages) } };
 }
 
 interface Recovered {
   readonly node: string;
   readonly count: number;
-  readonly forMs: number;
+  readonly healthyMs: number;
   readonly waitMs: number;
 }
 
-/** The healthy voters that cannot be relied on yet, the one that can be soonest first. */
+/** The healthy voters that cannot be relied on yet, with the shortest remaining wait first. */
 function recovered(history: History): readonly Recovered[] {
   return Object.entries(countOutages(history).outages ?? {}).flatMap(([node, { count, atMs, isDown }]) => {
-    const forMs = history.wallMs - atMs, waitMs = holdMs(history, count) - forMs;
-    const isHealthy = !isDown && voters(history.seen).some((m) => m.node === node && m.health === "healthy");
-    return isHealthy && waitMs > 0 ? [{ node, count, forMs, waitMs }] : [];
+    const healthyMs = history.wallMs - atMs;
+    const waitMs = probationMs(history, count) - healthyMs;
+    const isHealthy = !isDown &&
+      voters(history.seen).some((member) => member.node === node && member.health === "healthy");
+    return isHealthy && waitMs > 0 ? [{ node, count, healthyMs, waitMs }] : [];
   }).sort((a, b) => a.waitMs - b.waitMs);
 }
 
 const seconds = (ms: number): string => `${Math.ceil(ms / 1000)} s`;
-const pastOf = ({ count, forMs }: Recovered): string =>
-  `${
-    count > 1 ? `has failed ${count} times within minutes` : "has just failed"
-  }, and has been healthy for only ${seconds(forMs)}`;
+
+function historyText({ count, healthyMs }: Recovered): string {
+  const failures = count > 1 ? `has failed ${count} times within minutes` : "has just failed";
+  return `${failures}, and has been healthy for only ${seconds(healthyMs)}`;
+}
 
 /** The voter that may be working, and whose vote this change takes away without another in its place. */
 function stoppedBy(change: Change): Member | undefined {
@@ -117,23 +124,28 @@ function stoppedBy(change: Change): Member | undefined {
 
 /** Refuses a planned stop or removal after which the quorum would depend on a voter that has only just recovered. */
 export function needsRecovered(history: History, change: Change): Refusal | undefined {
-  const stopped = stoppedBy(change), all = voters(history.seen);
+  const stopped = stoppedBy(change);
+  const allVoters = voters(history.seen);
   if (stopped === undefined) return undefined;
-  const proven = all.filter((m) => m.health === "healthy" && !m.unproven && m.id !== stopped.id);
-  const doubtful = recovered(history).filter(({ node }) => proven.some((m) => m.node === node));
+  const proven = allVoters.filter((member) =>
+    member.health === "healthy" && !member.unproven && member.id !== stopped.id
+  );
+  const doubtful = recovered(history).filter(({ node }) => proven.some((member) => member.node === node));
   const reliable = proven.length - doubtful.length;
-  const missing = quorumOf(all.length - (change.case === "remove" ? 1 : 0), 0).needed - reliable;
-  const one = doubtful[missing - 1];
-  const refusal: Refusal | undefined = one && {
+  const votersAfter = change.case === "remove" ? allVoters.length - 1 : allVoters.length;
+  const missing = quorumOf(votersAfter, 0).needed - reliable;
+  // The quorum needs `missing` of the doubtful voters, so the change waits for the last of those. If there are too few
+  // voters even with them, the count of the votes refuses the change.
+  const voter = doubtful[missing - 1];
+  if (voter === undefined) return undefined;
+  const refusal: Refusal = {
     rule: "S6",
-    evidence: `without ${stopped.node ?? stopped.id}, the quorum would depend on ${one.node}, which ${
-      pastOf(one)
-    }`,
-    unblock: `check the network and the host of ${one.node}; if it stays healthy, the change is allowed in ${
-      seconds(one.waitMs)
-    }`,
-    reason: { kind: "justRecovered", node: one.node, outages: one.count, waitMs: one.waitMs },
-    ...one.count === 1 && { actionable: false },
+    evidence: `without ${stopped.node ?? stopped.id}, the quorum would depend on ${voter.node}, ` +
+      `which ${historyText(voter)}`,
+    unblock: `check the network and the host of ${voter.node}; ` +
+      `if it stays healthy, the change is allowed in ${seconds(voter.waitMs)}`,
+    reason: { kind: "justRecovered", node: voter.node, outages: voter.count, waitMs: voter.waitMs },
+    ...voter.count === 1 && { actionable: false },
   };
   const isStop = change.case === "repairConfig" || change.case === "task";
   const about = { name: "doubtfulVoter", step: "stop", of: stopped.node ?? stopped.id } as const;
@@ -142,17 +154,20 @@ export function needsRecovered(history: History, change: Change): Refusal | unde
 
 /** The observation for reports. A voter that keeps failing has not proven itself by one good check. */
 export function withFlapping(history: History): Observation {
-  const { seen } = history, flapping = recovered(history).filter(({ count }) => count > 1);
+  const { seen } = history;
+  const flapping = recovered(history).filter(({ count }) => count > 1);
   if (flapping.length === 0) return seen;
-  const members = seen.members.map((m): Member => {
-    const one = flapping.find(({ node }) => node === m.node);
-    return one === undefined ? m : { unproven: { lacks: "stability", why: `it ${pastOf(one)}` }, ...m };
+  const members = seen.members.map((member): Member => {
+    const voter = flapping.find(({ node }) => node === member.node);
+    return voter === undefined
+      ? member
+      : { unproven: { lacks: "stability", why: `it ${historyText(voter)}` }, ...member };
   });
   return recount({ ...seen, members });
 }
 
 export const flappingNotices = (history: History): readonly Notice[] =>
-  recovered(history).filter(({ count }) => count > 1).map((one) => ({
+  recovered(history).filter(({ count }) => count > 1).map((voter) => ({
     code: "network",
-    text: `${one.node} ${pastOf(one)}: check its network and its host`,
+    text: `${voter.node} ${historyText(voter)}: check its network and its host`,
   }));

@@ -1,7 +1,6 @@
 /**
- * S6 project the quorum, S7 never spend safety. Before each effect, the quorum is computed for the moment after it (for a
- * restart: during it). A new voter counts as down until it is seen in sync. An effect that would lose the quorum is
- * refused.
+ * S6: a step must not lose the quorum. Quorate counts the healthy voters for the moment after the step, or during it if
+ * the step is a restart. A new voter counts as down until it is seen in sync.
  *
  * S7: while another member is unhealthy, a change must not lower the number of failures that the cluster tolerates.
  * etcd's strict-reconfig-check does not ensure this: it accepts a fourth voter while the third is silently partitioned
@@ -14,6 +13,7 @@
 import type { Change } from "../../model/change.ts";
 import { quorumOver } from "../../model/network.ts";
 import { type Member, memberText, type Observation, takesPart, voters } from "../../model/observation.ts";
+import type { Precondition } from "../../model/precondition.ts";
 import { quorumText } from "../../model/quorum.ts";
 import { adviceOf, type Refusal } from "../../model/refusal.ts";
 
@@ -32,6 +32,11 @@ export function neverSpendSafety(
   touched: readonly string[],
 ): Refusal | undefined {
   if (after.quorum.margin < 0) {
+    const repairs = otherUnhealthyVoters(before, touched).map(({ id, node }): Precondition => ({
+      kind: "serviceWorks",
+      node,
+      member: id,
+    }));
     return {
       rule: "S6",
       evidence: `${what} would leave ${quorumText(after.quorum)} (now: ${quorumText(before.quorum)})`,
@@ -42,31 +47,30 @@ export function neverSpendSafety(
         voters: before.quorum.voters,
         healthy: before.quorum.healthy,
       },
-      ...adviceOf(
-        [],
-        voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id)).map((
-          { id, node },
-        ) => ({ kind: "serviceWorks", node, member: id })),
-      ) ?? { preconditions: [{ kind: "freeNode" }] },
+      // If all other voters are healthy, only a further member helps.
+      ...adviceOf([], repairs) ?? { preconditions: [{ kind: "freeNode" }] },
     };
   }
   const loss = marginLoss(before, after, touched);
   if (loss === undefined) return undefined;
-  const { hurt, from, to, isCertain } = loss;
+  const { unhealthy, from, to, isCertain } = loss;
   return {
     rule: "S7",
     evidence: `${what} ${isCertain ? "would" : "could"} lower the margin from ${from} to ${to} while ` +
-      `${namesOf(hurt)} ${hurt.length === 1 ? "is" : "are"} unhealthy`,
-    unblock: `first repair ${namesOf(hurt)}`,
-    reason: { kind: "marginAtRisk", ...about, members: hurt.map((m) => m.id) },
+      `${namesOf(unhealthy)} ${unhealthy.length === 1 ? "is" : "are"} unhealthy`,
+    unblock: `first repair ${namesOf(unhealthy)}`,
+    reason: { kind: "marginAtRisk", ...about, members: unhealthy.map((member) => member.id) },
   };
 }
+
+const otherUnhealthyVoters = (seen: Observation, touched: readonly string[]): readonly Member[] =>
+  voters(seen).filter(({ id, health }) => health !== "healthy" && !touched.includes(id));
 
 const namesOf = (members: readonly Member[]): string => members.map(memberText).join(", ");
 
 interface MarginLoss {
   /** The unhealthy voters that the step is not about. */
-  readonly hurt: readonly Member[];
+  readonly unhealthy: readonly Member[];
   readonly from: number;
   readonly to: number;
   /** False if the loss depends on a vote that may already be gone. */
@@ -79,55 +83,56 @@ function marginLoss(
   after: Observation,
   touched: readonly string[],
 ): MarginLoss | undefined {
-  const hurt = voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id));
-  // A member of unknown health may still vote, and so may one that runs with a fault such as a full disk. Beside a silent
-  // voter, that vote is safety. Two voters with such faults must not block each other.
-  const isOneSilent = hurt.some((m) => !takesPart(m));
-  const mayVote = (m: Member): boolean =>
-    m.health === "unknown" || (isOneSilent && m.writeFault?.fix !== undefined);
-  const spared = voters(before).filter((m) => mayVote(m) && touched.includes(m.id)).length;
+  const unhealthy = otherUnhealthyVoters(before, touched);
+  if (unhealthy.length === 0) return undefined;
+
+  // The margin counts only healthy voters, but the step may take away a vote that still works. A member of unknown health may
+  // vote, and so may one that runs with a fault such as a full disk. The second kind counts only while another voter is
+  // silent, because two voters with such faults must not block each other's repair.
+  const isOneSilent = unhealthy.some((member) => !takesPart(member));
+  const mayVote = (member: Member): boolean =>
+    member.health === "unknown" || (isOneSilent && member.writeFault?.fix !== undefined);
+  const uncountedVotes =
+    voters(before).filter((member) => mayVote(member) && touched.includes(member.id)).length;
+  const proven = { from: before.quorum.margin + uncountedVotes, to: after.quorum.margin };
+  if (proven.to < proven.from) return { unhealthy, ...proven, isCertain: uncountedVotes === 0 };
+
   // A voter behind a blocked path may still vote over the connections that it opens, and an unproven voter may be sound.
   // So the step must not lower the best possible margin either.
-  const atBest = ({ members }: Observation) => quorumOver(members.map(({ unproven: _, ...m }) => m));
-  const counts = [[before.quorum, after.quorum], [atBest(before), atBest(after)]] as const;
-  const [had, has] = counts.find(([a, b]) => b.margin < a.margin + spared) ?? [];
-  if (hurt.length === 0 || had === undefined || has === undefined) return undefined;
-  return {
-    hurt,
-    from: had.margin + spared,
-    to: has.margin,
-    isCertain: spared === 0 && had === before.quorum,
-  };
+  const possible = { from: bestMargin(before) + uncountedVotes, to: bestMargin(after) };
+  return possible.to < possible.from ? { unhealthy, ...possible, isCertain: false } : undefined;
 }
 
+const bestMargin = ({ members }: Observation): number =>
+  quorumOver(members.map(({ unproven: _, ...member }) => member)).margin;
+
 /**
- * A restart where nobody can be spared, as in a cluster of one or two voters: it endangers no data, but if the member
- * does not come back with its new settings, nothing serves any more and nobody is left to undo it. When clients can wait
- * is for a person to say.
+ * Refuses a restart in a cluster of one or two voters. The restart endangers no data, but clients get no service until the member
+ * is back, and it may not start with its new settings. Only an operator can decide when that is acceptable.
  */
 export function nobodyToSpare(
   seen: Observation,
   change: Extract<Change, { readonly case: "repairConfig" | "upgrade" | "downgrade" | "task" }>,
 ): Refusal | undefined {
   const { member, node } = change;
-  const n = seen.quorum.voters;
-  if (n > 2 || member.role !== "voter") return undefined;
+  const voterCount = seen.quorum.voters;
+  if (voterCount > 2 || member.role !== "voter") return undefined;
   if (change.case === "task") {
     return {
       rule: "S6",
       evidence:
         `the task ${change.task} interrupts the member on ${node.name}, but a cluster of fewer than 3 voters is unavailable during that interruption`,
       unblock: "do the task by hand when clients can wait, or add members",
-      reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: n },
+      reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: voterCount },
     };
   }
-  const by = change.case === "repairConfig"
+  const manualSteps = change.case === "repairConfig"
     ? `write these values into the settings of the service on ${node.name}, and restart it by hand`
     : `install version ${change.to} on ${node.name} and restart it by hand`;
   const { settings, peerUrl } = change.case !== "repairConfig"
     ? { settings: { version: change.to }, peerUrl: undefined }
     : change;
-  const differs = [
+  const differences = [
     ...Object.entries(settings).map(([key, value]) =>
       key === "version" ? `${key} ${value}` : `${key}=${value}`
     ),
@@ -135,11 +140,11 @@ export function nobodyToSpare(
   ].join(", ");
   return {
     rule: "S6",
-    evidence: `${node.name} needs a restart to apply ${differs}, but a cluster of ${n} ` +
-      `${n === 1 ? "voter" : "voters"} does not serve during a restart (no data is at risk)`,
+    evidence: `${node.name} needs a restart to apply ${differences}, but a cluster of ${voterCount} ` +
+      `${voterCount === 1 ? "voter" : "voters"} does not serve during a restart (no data is at risk)`,
     unblock:
-      `${by} when clients can wait (\`quorate explain ${change.case} --node ${node.name}\` shows the steps), ` +
+      `${manualSteps} when clients can wait (\`quorate explain ${change.case} --node ${node.name}\` shows the steps), ` +
       "or add members: with three or more, apply does the restart",
-    reason: { kind: "restartStopsAll", node: node.name, settings, peerUrl, voters: n },
+    reason: { kind: "restartStopsAll", node: node.name, settings, peerUrl, voters: voterCount },
   };
 }

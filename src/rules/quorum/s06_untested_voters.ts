@@ -28,17 +28,20 @@ export function reliesOnUntested(
   });
   const [first] = unproven;
   if (first === undefined) return undefined;
-  const members = during.members.map((m): Member =>
-    unproven.some(({ id }) => id === m.id) ? { ...m, health: "unknown" } : m
+  // Count again as if the unproven voters were down. If the quorum still holds, the stop does not rely on them.
+  const members = during.members.map((member): Member =>
+    unproven.some(({ id }) => id === member.id) ? { ...member, health: "unknown" } : member
   );
   if (quorumOver(members, during.blocked).margin >= 0) return undefined;
   // On a busy host, the next check usually succeeds.
   return { ...first.refusal, evidence: `${what} ${first.refusal.evidence}`, passes: true };
 }
 
-const mayCarryWrites = (m: Member, seen: Observation): boolean =>
-  m.role === "voter" &&
-  (m.health !== "unhealthy" || (m.maintenance === true && seen.nodes[m.node ?? ""]?.process === "yes"));
+/** Stopping a member that acknowledges no writes takes nothing from the quorum. */
+const mayCarryWrites = (member: Member, seen: Observation): boolean =>
+  member.role === "voter" &&
+  (member.health !== "unhealthy" ||
+    (member.maintenance === true && seen.nodes[member.node ?? ""]?.process === "yes"));
 
 function refusalFor({ node, trouble }: NodeFacts, { lacks, why }: Unproven): Refusal {
   const evidence = `needs the vote of ${node}, but it is unknown whether ${node} can store a write: ${why}`;

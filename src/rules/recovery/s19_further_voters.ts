@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import { nodeOfMember } from "./s19_stored_member_list.ts";
 
@@ -14,8 +13,8 @@ interface FurtherVoter {
 }
 
 /**
- * The voters beyond the `size` voters on `nodes`. A list may be old, so a voter counts only if the list of each running member has
- * it. None if the lists do not add up.
+ * The voters that the latches do not name. The latches name `size` voters, which are on `nodes`. A member's list may be old, so a
+ * voter counts only if every running member lists it.
  */
 export function furtherVoters(
   target: Target,
@@ -23,23 +22,22 @@ export function furtherVoters(
   nodes: readonly string[],
   size: number,
 ): readonly FurtherVoter[] {
-  const running = nodes.flatMap((node) => seen.nodes[node] ?? []).filter((f) => f.process === "yes");
-  const lists = running.map((f) =>
-    (f.view?.members ?? f.storedMembers ?? []).filter((m) => m.role === "voter")
+  const running = nodes.flatMap((node) => seen.nodes[node] ?? []).filter(({ process }) => process === "yes");
+  const lists = running.map(({ view, storedMembers }) =>
+    (view?.members ?? storedMembers ?? []).filter(({ role }) => role === "voter")
   );
-  const all = (lists[0] ?? []).filter((m) => lists.every((list) => list.some(({ id }) => id === m.id)));
-  const further = all.map((m) => ({ m, node: nodeOfMember(target, seen, m) }))
+  const agreed = (lists[0] ?? []).filter((member) =>
+    lists.every((list) => list.some(({ id }) => id === member.id))
+  );
+  const further = agreed.map((member) => ({ member, node: nodeOfMember(target, seen, member) }))
     .filter(({ node }) => node === undefined || !nodes.includes(node));
-  if (size + further.length !== all.length) return [];
+  // The lists differ from the latches by more than additions, so nothing can be concluded.
+  if (size + further.length !== agreed.length) return [];
   // A node with data may have joined just now, and votes.
-  return further.some(({ node = "" }) => seen.nodes[node]?.data.state === "present") ? [] : further.map((
-    { m, node },
-  ) => ({
-    name: node ?? m.id,
-    why: `the member list on ${running.map((f) => f.node).join(", ")} has a further voter, ${
-      node ?? `${withAddress(m)}, whose host is not in the config`
-    }`,
-  }));
+  if (further.some(({ node = "" }) => seen.nodes[node]?.data.state === "present")) return [];
+  const witnesses = running.map(({ node }) => node).join(", ");
+  return further.map(({ member, node }) => {
+    const voter = node ?? `${member.id} at ${member.peerUrls.join(", ")}, whose host is not in the config`;
+    return { name: node ?? member.id, why: `the member list on ${witnesses} has a further voter, ${voter}` };
+  });
 }
-
-const withAddress = ({ id, peerUrls }: RecordedMember): string => `${id} at ${peerUrls.join(", ")}`;

@@ -7,13 +7,13 @@ import { formerClusters, type Observation, type Target } from "../../model/obser
 import type { Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Begun } from "../../playbook/survey/source.ts";
-import { s19 } from "./s19_split_brain.ts";
 
 /** Resumes a committed recovery. The data that is prepared on the node only has to be moved into place. */
 export interface Decided extends Begun {
   readonly kind: "decided";
   readonly memberId: string;
 }
+
 /**
  * Finds a recovery that was interrupted after it had committed: a latch says that the node's cluster replaces others, and the
  * prepared data is still beside the data directory. Prepared data disappears only by being moved into place. So if there is none,
@@ -26,8 +26,11 @@ export function decided(
 ): Omit<Decided, "others" | "gone"> | undefined {
   for (const { node, latch, identity } of successors(target, seen)) {
     const ready = surveyed[node.name]?.ready;
-    // If the plugin does not report prepared data: had a member joined that cluster, the latch would name more voters.
-    if (ready === undefined ? latch.voters.some((v) => v !== node.name) : ready !== latch.clusterId) continue;
+    // Some plugins do not report prepared data. For them, a recovery is unfinished while its latch names no second voter.
+    const isUnfinished = ready === undefined
+      ? latch.voters.every((voter) => voter === node.name)
+      : ready === latch.clusterId;
+    if (!isUnfinished) continue;
     const memberId = typeof identity === "string" ? "none" : identity.memberId;
     return { kind: "decided", node, memberId, former: latch.former };
   }
@@ -37,18 +40,17 @@ export function decided(
 /** The nodes that were chosen to start a cluster whose data is on no disk. Prepared data must never replace data in place. */
 function successors(target: Target, seen: Observation) {
   const former = formerClusters(seen.nodes);
-  const present = new Set(
+  const clustersOnDisk = new Set(
     Object.values(seen.nodes).flatMap(({ data: { identity } }) =>
       typeof identity === "string" ? [] : [identity.clusterId]
     ),
   );
   return target.nodes.flatMap((node) => {
-    const f = seen.nodes[node.name];
-    if (f === undefined || typeof f.latch === "string" || f.latch.former === undefined) return [];
-    const { clusterId } = f.latch;
-    return former.has(clusterId) || present.has(clusterId) || f.data.state === "unknown"
-      ? []
-      : [{ node, latch: { ...f.latch, former: f.latch.former }, identity: f.data.identity }];
+    const facts = seen.nodes[node.name];
+    if (facts === undefined || typeof facts.latch === "string" || facts.latch.former === undefined) return [];
+    const { clusterId } = facts.latch;
+    if (former.has(clusterId) || clustersOnDisk.has(clusterId) || facts.data.state === "unknown") return [];
+    return [{ node, latch: { ...facts.latch, former: facts.latch.former }, identity: facts.data.identity }];
   });
 }
 
@@ -65,12 +67,11 @@ export function readyUnknown(
   if (found === undefined) return undefined;
   const { node: { name }, latch } = found;
   return {
-    ...s19(
-      { kind: "unreadable", node: name, what: "data" },
+    rule: "S24",
+    evidence:
       `${name} was chosen to start cluster ${latch.clusterId}, but it is unknown whether the data for that cluster is ready`,
-      `run the command again; or, if that data is lost for good, add --gone ${name}`,
-      "S24",
-    ),
+    unblock: `run the command again; or, if that data is lost for good, add --gone ${name}`,
+    reason: { kind: "unreadable", node: name, what: "data" },
     remedies: [{ do: "again", args: [] }, { do: "again", args: ["--gone", name] }],
   };
 }

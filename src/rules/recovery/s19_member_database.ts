@@ -11,7 +11,6 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
 import { isAhead, type Survivor } from "../../playbook/survey/survivors.ts";
 import { recoverFrom } from "./s19_recover_not_needed.ts";
-import { s19 } from "./s19_split_brain.ts";
 
 export interface MemberDatabase {
   readonly node: string;
@@ -31,15 +30,11 @@ export function memberDatabases(
   const former = formerClusters(seen.nodes);
   return Object.values(seen.nodes).flatMap(({ node, data: { state, identity, place } }) => {
     const { database, revision = 0n, replayable } = surveyed[node] ?? {};
-    const isOwn = state === "damaged" && (typeof identity === "string" || !former.has(identity.clusterId));
-    return isOwn && database !== undefined && place !== undefined && !gone.includes(node)
-      ? [{
-        node,
-        revision,
-        file: `${node}:${place.dataPath}/${database}`,
-        ...replayable && { recovery: recoverFrom(seen.service, node, gone) },
-      }]
-      : [];
+    const isDamagedMember = state === "damaged" &&
+      (typeof identity === "string" || !former.has(identity.clusterId));
+    if (!isDamagedMember || database === undefined || place === undefined || gone.includes(node)) return [];
+    const file = `${node}:${place.dataPath}/${database}`;
+    return [{ node, revision, file, ...replayable && { recovery: recoverFrom(seen.service, node, gone) } }];
   }).toSorted((a, b) => Number(b.revision - a.revision));
 }
 
@@ -59,29 +54,27 @@ export function behindDatabase(
   gone: readonly string[],
   best: Survivor,
 ): Refusal | undefined {
-  const own = surveyed[best.node.name]?.revision;
+  const bestRevision = surveyed[best.node.name]?.revision;
   // A database lags behind its log, so a higher revision proves nothing if the log of `best` goes as far.
   const newer = memberDatabases(seen, surveyed, gone).filter(({ node, revision }) => {
     const { log, gap } = surveyed[node] ?? {};
-    return revision > (own ?? 0n) && (typeof log !== "object" || gap !== undefined || isAhead(log, best.log));
+    return revision > (bestRevision ?? 0n) &&
+      (typeof log !== "object" || gap !== undefined || isAhead(log, best.log));
   });
   const [newest] = newer;
   if (newest === undefined) return undefined;
-  const restore = restoreArgs(seen.service, gone, newest.file),
-    giveUp = newer.flatMap(({ node }) => ["--gone", node]);
+  const restore = restoreArgs(seen.service, gone, newest.file);
+  const goneFlags = newer.flatMap(({ node }) => ["--gone", node]);
   return {
-    ...s19(
-      { kind: "newerDatabase", node: newest.node },
-      `${newest.node} cannot start, but its database is readable and ends at revision ${newest.revision}; ` +
-        `the newest usable disk, that of ${best.node.name}, is behind it${
-          own === undefined ? "" : ` (its database ends at revision ${own})`
-        }`,
-      `to keep the newer writes, start from that database: \`quorate ${
-        restore.join(" ")
-      }\`. If it is unusable, ` +
-        `or to give up those writes, add ${giveUp.join(" ")}`,
-    ),
-    remedies: [quorate(...restore), { do: "again", args: giveUp }],
+    rule: "S19",
+    evidence: `${newest.node} cannot start, but its database is readable and ends at revision ` +
+      `${newest.revision}; the newest usable disk, that of ${best.node.name}, is behind it` +
+      (bestRevision === undefined ? "" : ` (its database ends at revision ${bestRevision})`),
+    unblock: "to keep the newer writes, start from that database: " +
+      `\`quorate ${restore.join(" ")}\`. If it is unusable, or to give up those writes, add ` +
+      `${goneFlags.join(" ")}`,
+    reason: { kind: "newerDatabase", node: newest.node },
+    remedies: [quorate(...restore), { do: "again", args: goneFlags }],
   };
 }
 
@@ -89,13 +82,15 @@ export function behindDatabase(
 export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): Refusal | undefined {
   const { node, revision, file } = database;
   if (database.recovery !== undefined) return logIsUsable(node, database.recovery, snapshot.name);
-  return revision <= snapshot.revision ? undefined : {
-    ...s19(
-      { kind: "newerDatabase", node },
+  if (revision <= snapshot.revision) return undefined;
+  return {
+    rule: "S19",
+    evidence:
       `the newest snapshot ends at revision ${snapshot.revision}, but the database on ${node} ends at revision ${revision}`,
+    unblock:
       `to keep the newer writes, add --snapshot ${file}. If that database is unusable, or you want the ` +
-        `older data, add --snapshot ${snapshot.name}`,
-    ),
+      `older data, add --snapshot ${snapshot.name}`,
+    reason: { kind: "newerDatabase", node },
     remedies: [{ do: "again", args: ["--snapshot", file] }, {
       do: "again",
       args: ["--snapshot", snapshot.name],
@@ -107,9 +102,8 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
 export const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
   evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,
-  unblock: `to keep the writes in that log, see \`quorate ${
-    recovery.join(" ")
-  }\`. If that fails, or to give them up, add --snapshot ${snapshot}`,
+  unblock: `to keep the writes in that log, see \`quorate ${recovery.join(" ")}\`. ` +
+    `If that fails, or to give them up, add --snapshot ${snapshot}`,
   reason: { kind: "newerDatabase", node },
   remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],
 });

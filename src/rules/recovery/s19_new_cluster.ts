@@ -8,6 +8,7 @@ import { formerClusters, type Observation, type Target } from "../../model/obser
 import { distinct, type Refusal } from "../../model/refusal.ts";
 import type { Known } from "../../playbook/survey/survivors.ts";
 import { full, heldByPerson, noRoomForMarks, unfit } from "../node_fit.ts";
+import { clusterIdsOn } from "../s03_identity.ts";
 import { namesake } from "../s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
 
@@ -20,17 +21,13 @@ export interface Wishes {
   readonly known?: Known;
 }
 
-/** Every cluster that the data or latches on these hosts name, except `but`. Clusters that were replaced earlier come last. */
-export function clustersSeen(seen: Observation, but?: string): readonly string[] {
+/** Every cluster that the data or latches on these hosts name, apart from `excluded`. Clusters that were replaced earlier come last. */
+export function clustersSeen(seen: Observation, excluded?: string): readonly string[] {
   const replaced = formerClusters(seen.nodes);
-  const found = Object.values(seen.nodes).flatMap((f) =>
-    f.data.state === "pristine"
-      ? []
-      : [f.view?.identity, f.data.identity, f.latch].flatMap((i) =>
-        i === undefined || typeof i === "string" ? [] : [i.clusterId]
-      )
+  const found = Object.values(seen.nodes).filter(({ data }) => data.state !== "pristine").flatMap(
+    clusterIdsOn,
   );
-  return [...new Set([...replaced, ...found])].filter((id) => id !== but).sort()
+  return [...new Set([...replaced, ...found])].filter((id) => id !== excluded).sort()
     .sort((a, b) => Number(replaced.has(a)) - Number(replaced.has(b)));
 }
 
@@ -40,24 +37,27 @@ export function misplaced(target: Target, seen: Observation): readonly Refusal[]
   return found.length > 0 ? found : undefined;
 }
 
+/** The other reachable hosts that may have data or a process of the service. They are fenced first. */
 export const othersOf = (target: Target, seen: Observation, node: HostNode): readonly HostNode[] =>
-  target.nodes.filter((n) => {
-    const f = seen.nodes[n.name];
-    return n.name !== node.name && f !== undefined && f.reached && holdsSomething(f);
+  target.nodes.filter((other) => {
+    const facts = seen.nodes[other.name];
+    return other.name !== node.name && facts !== undefined && facts.reached && holdsSomething(facts);
   });
 
 /** Why this node cannot start a new cluster, whatever data it has. That includes another host that cannot be fenced. */
 export function cannotBeginOn(node: HostNode, seen: Observation): readonly Refusal[] {
-  const f = seen.nodes[node.name];
-  if (f?.reached !== true) return distinct([unfit(node, f)]);
+  const facts = seen.nodes[node.name];
+  if (facts?.reached !== true) return distinct([unfit(node, facts)]);
   // A maintenance ends with its cluster. Without a majority of the hosts, nothing else can end it.
-  const { hold: _, ...facts } = f;
-  const fenced = Object.values(seen.nodes).filter((one) => one === f || (one.reached && holdsSomething(one)));
+  const { hold: _, ...withoutMaintenance } = facts;
+  const toFence = Object.values(seen.nodes).filter((other) =>
+    other === facts || (other.reached && holdsSomething(other))
+  );
   return distinct([
-    unfit(node, f),
-    heldByPerson(node, facts, "masked"),
-    full(node, f),
-    ...fenced.map(noRoomForMarks),
+    unfit(node, facts),
+    heldByPerson(node, withoutMaintenance, "masked"),
+    full(node, facts),
+    ...toFence.map(noRoomForMarks),
   ]);
 }
 

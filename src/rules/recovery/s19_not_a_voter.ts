@@ -9,8 +9,10 @@ import type { Observation } from "../../model/observation.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";
 
 /**
- * Why the data on this node gives no vote in a cluster of `size` voters that has no quorum. Undefined unless every list that may be
- * the newest was read, and none has that vote. A shorter list is about another electorate, whose quorum may not need this node.
+ * Why the data on this node has no vote in a cluster of `size` voters that has lost its quorum.
+ *
+ * The disks with the most advanced logs have the newest member lists. The node has no vote only if none of those lists has its
+ * member id. A list with fewer than `size` voters proves nothing: it was not read, or its quorum may not need this node.
  */
 export function notAVoter({ nodes }: Observation, node: string, size: number): string | undefined {
   const { identity, state } = nodes[node]?.data ?? {};
@@ -27,9 +29,8 @@ export function notAVoter({ nodes }: Observation, node: string, size: number): s
     return undefined;
   }
   const voters = [...new Set(lists.flat().map(({ id }) => id))].join(", ");
-  return `${node} cannot vote: its data is that of ${identity.memberId}, but the voters in the member list on ${
-    newest.map((f) => f.node).join(", ")
-  } are ${voters}`;
+  return `${node} cannot vote: its data is that of ${identity.memberId}, but the voters in the ` +
+    `member list on ${newest.map((facts) => facts.node).join(", ")} are ${voters}`;
 }
 
 /** A learner counts, because a stored list may lack its promotion. */

@@ -27,13 +27,22 @@ import { type Decided, decided, readyUnknown } from "./s19_interrupted_recovery.
 import { behindDatabase, type MemberDatabase, memberDatabases, restoreArgs } from "./s19_member_database.ts";
 import { clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
 import { enoughLeft, recoverFrom } from "./s19_recover_not_needed.ts";
-import { s19, servesNow, toDeclareGone, unaccounted } from "./s19_split_brain.ts";
+import { servesNow, toDeclareGone, unaccounted } from "./s19_split_brain.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";
 import { startsOf, testByStartText, toTestByStart } from "./s19_suspected_damage.ts";
 
 export type Recovery = FromDisk | Decided;
 
-/** Decides from one observation how to recover, or why not to. `withoutData`: the plugin's advice. */
+/** What a recovery is decided from. */
+interface RecoveryFacts {
+  readonly target: Target;
+  readonly seen: Observation;
+  readonly surveyed: Readonly<Record<string, Surveyed>>;
+  readonly wishes: Wishes;
+  readonly withoutData: string | undefined;
+}
+
+/** Decides from one observation how to recover, or why not to. `withoutData`: the plugin's advice if no disk is usable. */
 export function judgeRecovery(
   target: Target,
   observed: Observation,
@@ -42,100 +51,134 @@ export function judgeRecovery(
   withoutData?: string,
 ): Recovery | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
+  const facts = { target, seen, surveyed, wishes, withoutData };
   const serving = servesNow(seen, wishes.known?.former);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
-  const open = unaccounted(target, seen, surveyed, wishes.gone);
-  if (open.length > 0) {
-    const wrong = misplaced(target, seen);
-    if (wrong !== undefined) return [...wrong, ...open.filter((r) => r.reason?.kind !== "unreadable")];
-    // These hosts may be serving, so nothing may be concluded or advised as if their data were lost.
-    if (seen.state === "unknown") return open;
-    // Nobody should declare a host gone only to be refused for another reason.
-    const gone = [...wishes.gone, ...toDeclareGone(open)];
-    const then = gone.length > wishes.gone.length
-      ? judgeRecovery(target, observed, surveyed, { ...wishes, gone }, withoutData)
-      : [];
-    const further = "kind" in then ? [] : then;
-    const isNeedless = ({ reason }: Refusal): boolean => reason?.kind === "enoughData";
-    return distinct([...further.filter(isNeedless), ...open, ...further]);
+
+  const unknownHosts = unaccounted(target, seen, surveyed, wishes.gone);
+  if (unknownHosts.length > 0) return withLaterObjections(facts, observed, unknownHosts);
+
+  const mayBeInterrupted = readyUnknown(target, seen, surveyed, wishes.gone);
+  if (mayBeInterrupted !== undefined) return [mayBeInterrupted];
+  const interrupted = decided(target, seen, surveyed);
+  if (interrupted !== undefined) {
+    return { ...interrupted, others: othersOf(target, seen, interrupted.node), gone: wishes.gone };
   }
-  const unsure = readyUnknown(target, seen, surveyed, wishes.gone);
-  if (unsure !== undefined) return [unsure];
-  const begun = decided(target, seen, surveyed);
-  if (begun !== undefined) return { ...begun, others: othersOf(target, seen, begun.node), gone: wishes.gone };
+  return chooseDisk(facts, seen !== observed);
+}
+
+/** Adds what would be refused after `--gone`, so that no operator gives up a host only to be refused for another reason. */
+function withLaterObjections(
+  { target, seen, surveyed, wishes, withoutData }: RecoveryFacts,
+  observed: Observation,
+  unknownHosts: readonly Refusal[],
+): readonly Refusal[] {
+  const wrongDirectory = misplaced(target, seen);
+  if (wrongDirectory !== undefined) {
+    return [
+      ...wrongDirectory,
+      ...unknownHosts.filter(({ reason }) => reason?.kind !== "unreadable"),
+    ];
+  }
+  // These hosts may be serving, so nothing may be concluded or advised as if their data were lost.
+  if (seen.state === "unknown") return unknownHosts;
+  const gone = [...wishes.gone, ...toDeclareGone(unknownHosts)];
+  if (gone.length === wishes.gone.length) return distinct(unknownHosts);
+  const afterwards = judgeRecovery(target, observed, surveyed, { ...wishes, gone }, withoutData);
+  if ("kind" in afterwards) return distinct(unknownHosts);
+  const needless = afterwards.filter(({ reason }) => reason?.kind === "enoughData");
+  return distinct([...needless, ...unknownHosts, ...afterwards]);
+}
+
+/** `hasStoredMembers`: the member list comes from the newest disk. */
+function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk | readonly Refusal[] {
+  const { target, seen, surveyed, wishes, withoutData } = facts;
+  // With `--gone`, the operator gives up a damaged disk although its log could be replayed.
   const usable = Object.entries(surveyed).filter(([node, disk]) =>
     !disk.replayable || !wishes.gone.includes(node)
   );
   const { current, replaced } = survivorsOf(target, seen, Object.fromEntries(usable), wishes.known);
-  const enough = enoughLeft(seen, current, wishes, seen !== observed);
-  if (enough !== undefined) return [enough];
+  const needless = enoughLeft(seen, current, wishes, hasStoredMembers);
+  if (needless !== undefined) return [needless];
+
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
     const [database] = memberDatabases(seen, surveyed, wishes.gone);
     const refusal = noData(target, replaced, wishes.gone, database, withoutData);
-    return [afterTest(refusal, toTestByStart(seen, wishes.known?.former))];
+    return [withTestFirst(refusal, toTestByStart(seen, wishes.known?.former))];
   }
-  const behind = best && behindDatabase(seen, surveyed, wishes.gone, best);
-  if (behind !== undefined) return [behind];
+  const newerDatabase = best && behindDatabase(seen, surveyed, wishes.gone, best);
+  if (newerDatabase !== undefined) return [newerDatabase];
+
   const survivors = best === undefined ? replaced : current;
-  const from = wishes.from === undefined ? best : survivors.find((s) => s.node.name === wishes.from);
-  if (from === undefined) {
-    const names = survivors.map((s) => s.node.name).join(", ");
-    return [{
-      ...s19(
-        { kind: "noData", node: wishes.from },
-        `${wishes.from} holds no usable data of the service`,
-        `use one of ${names}`,
-      ),
-      ...adviceOf(survivors.map((s) => quorate(...recoverFrom(target.service, s.node.name, wishes.gone)))) ??
-        { preconditions: [{ kind: "snapshot" }] },
-    }];
-  }
-  const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node)
-    .filter((node) => !survivors.some((s) => s.node.name === node));
-  const damagedAhead = damaged.filter((node) => {
-    const log = surveyed[node]?.log, identity = seen.nodes[node]?.data.identity;
-    return typeof log === "object" && typeof identity === "object" && identity.clusterId === from.clusterId &&
-      isAhead(log, from.log);
+  const chosen = wishes.from === undefined ? best : survivors.find(({ node }) => node.name === wishes.from);
+  if (chosen === undefined) return [notASurvivor(facts, survivors)];
+  return recoveryFrom(facts, chosen, survivors, best === undefined);
+}
+
+function notASurvivor({ target, wishes }: RecoveryFacts, survivors: readonly Survivor[]): Refusal {
+  const names = survivors.map(({ node }) => node.name);
+  const remedies = names.map((name) => quorate(...recoverFrom(target.service, name, wishes.gone)));
+  return {
+    rule: "S19",
+    evidence: `${wishes.from} holds no usable data of the service`,
+    unblock: `use one of ${names.join(", ")}`,
+    reason: { kind: "noData", node: wishes.from },
+    ...adviceOf(remedies) ?? { preconditions: [{ kind: "snapshot" }] },
+  };
+}
+
+/** Describes the recovery and what it may lose. `wasReplaced`: an earlier recovery has replaced the cluster on the chosen disk. */
+function recoveryFrom(
+  { target, seen, surveyed, wishes }: RecoveryFacts,
+  chosen: Survivor,
+  survivors: readonly Survivor[],
+  wasReplaced: boolean,
+): FromDisk {
+  const survivorNames = survivors.map(({ node }) => node.name);
+  const damaged = Object.values(seen.nodes).filter(({ node, data }) =>
+    data.state === "damaged" && !survivorNames.includes(node)
+  );
+  const damagedAhead = damaged.filter(({ node, data: { identity } }) => {
+    const log = surveyed[node]?.log;
+    const isSameCluster = typeof identity === "object" && identity.clusterId === chosen.clusterId;
+    return isSameCluster && typeof log === "object" && isAhead(log, chosen.log);
   });
-  const isOlder = best === undefined;
-  const later = isOlder ? { is: "certain" } as const : mayBeReplaced(seen, from);
-  // The host of the successor may still return.
-  const known = wishes.known?.clusterId;
-  const successor = isOlder && known !== undefined && !formerClusters(seen.nodes).has(known) ? known : [];
+  const later = wasReplaced ? { is: "certain" } as const : mayBeReplaced(seen, chosen);
+  // The hosts of the later cluster may still return, so the new cluster must replace that one too.
+  const remembered = wishes.known?.clusterId;
+  const hasSuccessor = wasReplaced && remembered !== undefined && !formerClusters(seen.nodes).has(remembered);
   return {
     kind: "disk",
-    node: from.node,
-    memberId: from.memberId,
-    survivors: isOlder ? survivors.filter((s) => s.clusterId === from.clusterId) : survivors,
-    others: othersOf(target, seen, from.node),
+    node: chosen.node,
+    memberId: chosen.memberId,
+    survivors: wasReplaced ? survivors.filter(({ clusterId }) => clusterId === chosen.clusterId) : survivors,
+    others: othersOf(target, seen, chosen.node),
     gone: wishes.gone,
-    voters: [...votersOf(seen)].sort(),
-    former: [...new Set([successor, clustersSeen(seen)].flat())],
-    ...(damaged.length === 0 ? {} : { damaged }),
-    ...(damagedAhead.length === 0 ? {} : { damagedAhead }),
-    ...(divergedOnDisk(seen, survivors.map((s) => s.node.name)) === undefined ? {} : { diverged: true }),
-    ...(later === undefined ? {} : { later }),
+    voters: votersOf(seen).toSorted(),
+    former: hasSuccessor ? [...new Set([remembered, ...clustersSeen(seen)])] : clustersSeen(seen),
+    ...damaged.length > 0 && { damaged: damaged.map(({ node }) => node) },
+    ...damagedAhead.length > 0 && { damagedAhead: damagedAhead.map(({ node }) => node) },
+    ...divergedOnDisk(seen, survivorNames) && { diverged: true },
+    ...later && { later },
   };
 }
 
 /** Older data is the last resort while these nodes may have a usable disk. */
-function afterTest(refusal: Refusal, suspects: readonly NodeFacts[]): Refusal {
+function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusal {
   if (suspects.length === 0) return refusal;
   return {
     ...refusal,
-    evidence: `${refusal.evidence}, unless the data on ${
-      suspects.map(({ node }) => node).join(" or ")
-    } is intact`,
-    unblock: `first ${
-      testByStartText(suspects)
-    }. If its process keeps running, run this command again. Otherwise ${refusal.unblock}`,
+    evidence: `${refusal.evidence}, unless the data on ` +
+      `${suspects.map(({ node }) => node).join(" or ")} is intact`,
+    unblock: `first ${testByStartText(suspects)}. If its process keeps running, run this command ` +
+      `again. Otherwise ${refusal.unblock}`,
     ...adviceOf([...startsOf(suspects), ...refusal.remedies ?? []]),
   };
 }
 
-/** Only an operator may choose older data. */
+/** No disk has the current data. Offers the older sources, among which only an operator may choose. */
 function noData(
   { service }: Target,
   replaced: readonly Survivor[],
@@ -146,31 +189,37 @@ function noData(
   const fromDatabase = database && restoreArgs(service, gone, database.file);
   const orDatabase = database === undefined
     ? ""
-    : `. The database on ${database.node} may still be usable: it ends at revision ` +
-      `${database.revision}, and lacks the writes that are only in the log. See \`quorate ${
-        fromDatabase?.join(" ")
-      }\``;
-  const [best] = replaced;
+    : `. The database on ${database.node} may still be usable: ` +
+      `it ends at revision ${database.revision}, and lacks the writes that are only in the ` +
+      `log. See \`quorate ${fromDatabase?.join(" ")}\``;
   const snapshot = "start from a snapshot: `quorate restore`";
-  const refusal = best === undefined
-    ? s19(
-      { kind: "noData" },
-      "no disk holds usable data of the service",
-      `bring a host back with its data${
-        withoutData === undefined ? ", or" : `. ${withoutData}. Otherwise`
-      } ${snapshot}${orDatabase}`,
-    )
-    : s19(
-      { kind: "noData" },
-      `no readable disk holds the newest data of the service; ${best.node.name} holds data of cluster ` +
-        `${best.clusterId}, which was replaced in an earlier recovery`,
-      `bring back a host that has the newest data, or ${snapshot}. To go back to the data from before that ` +
-        `recovery instead, add --from ${best.node.name}${orDatabase}`,
-    );
-  const older = best === undefined ? [] : [{ do: "again", args: ["--from", best.node.name] } as const];
   // Only `restore` knows the snapshots. It refuses its default if the database is newer.
-  const further = [...fromDatabase ? [quorate(...fromDatabase)] : [], ...older];
-  return { ...refusal, remedies: [quorate(...restoreArgs(service, gone)), ...further] };
+  const restores = [
+    quorate(...restoreArgs(service, gone)),
+    ...fromDatabase ? [quorate(...fromDatabase)] : [],
+  ] as const;
+  const [older] = replaced;
+  if (older === undefined) {
+    const otherwise = withoutData === undefined ? ", or" : `. ${withoutData}. Otherwise`;
+    return {
+      rule: "S19",
+      evidence: "no disk holds usable data of the service",
+      unblock: `bring a host back with its data${otherwise} ${snapshot}${orDatabase}`,
+      reason: { kind: "noData" },
+      remedies: restores,
+    };
+  }
+  return {
+    rule: "S19",
+    evidence:
+      `no readable disk holds the newest data of the service; ${older.node.name} holds data of cluster ` +
+      `${older.clusterId}, which was replaced in an earlier recovery`,
+    unblock:
+      `bring back a host that has the newest data, or ${snapshot}. To go back to the data from before that ` +
+      `recovery instead, add --from ${older.node.name}${orDatabase}`,
+    reason: { kind: "noData" },
+    remedies: [...restores, { do: "again", args: ["--from", older.node.name] }],
+  };
 }
 
 export { type FromDisk } from "../../playbook/survey/source.ts";

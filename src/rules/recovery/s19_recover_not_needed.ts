@@ -16,11 +16,11 @@ import { quorumOf } from "../../model/quorum.ts";
 import { adviceOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { voterLists, votersOf } from "../../model/voters.ts";
-import { isSuspect, type Known, type Survivor } from "../../playbook/survey/survivors.ts";
+import { isSuspect, type Survivor } from "../../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../s27_stored_histories.ts";
 import { cannotRun } from "./s19_member_can_start.ts";
+import type { Wishes } from "./s19_new_cluster.ts";
 import { notAVoter } from "./s19_not_a_voter.ts";
-import { s19 } from "./s19_split_brain.ts";
 
 /** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */
 export const recoverFrom = (
@@ -42,79 +42,147 @@ export const recoverFrom = (
 export function enoughLeft(
   seen: Observation,
   survivors: readonly Survivor[],
-  { from, gone, known }: { readonly from?: string; readonly gone: readonly string[]; readonly known?: Known },
+  { from, gone, known }: Wishes,
   isStored: boolean,
 ): Refusal | undefined {
   // Different histories have no newest disk, so the operator has to name one.
-  const split = divergedOnDisk(seen, survivors.map((s) => s.node.name));
-  if (split !== undefined && from === undefined) return split;
-  const widest = votersOf(seen);
-  const restarted = failedChanges(known ?? {}).flatMap((one) => one.case === "restart" ? one.nodes : []);
-  // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
-  const isRemoved = (f: NodeFacts): boolean =>
-    !widest.includes(f.node) && f.process === "no" && restarted.includes(f.node);
-  // Blank data is not started, and a member whose address is lost has already failed to return.
-  const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
-    .filter((f) => f.data.state === "present" && !(hasMoved(f) && (f.process !== "no" || hasFailed(f))))
-    .filter((f) => !isRemoved(f));
-  const among = (voters: readonly string[]) =>
-    usable.filter((f) =>
-      voters.includes(f.node) && (f.process !== "yes" || notAVoter(seen, f.node, voters.length) === undefined)
-    );
-  // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
-  const voters = [widest, ...(isStored ? [] : voterLists(seen))].find((list) =>
-    list.length > 0 && among(list).length >= quorumOf(list.length, 0).needed &&
-    (list.length === widest.length || among(list).some((f) => f.process !== "yes"))
+  const divergence = divergedOnDisk(seen, survivors.map(({ node }) => node.name));
+  if (divergence !== undefined && from === undefined) return divergence;
+
+  const failedStarts = failedChanges(known ?? {}).flatMap((change) =>
+    change.case === "restart" ? change.nodes : []
   );
-  const best = survivors[0]?.node.name;
-  if (voters === undefined || best === undefined) return undefined;
-  const holders = among(voters);
-  const { needed } = quorumOf(voters.length, 0);
-  const able = holders.filter((f) => cannotRun(seen, { name: f.node }) === undefined);
-  const sound = able.filter((f) => !hasFailed(f));
-  const canStart = (all: typeof able): boolean => all.length >= needed && all.some((f) => f.process === "no");
+  const majority = majorityWithData(seen, usableDisks(seen, survivors, failedStarts), isStored);
+  const newest = survivors[0]?.node.name;
+  if (majority === undefined || newest === undefined) return undefined;
+
+  const able = majority.holders.filter(({ node }) => cannotRun(seen, { name: node }) === undefined);
+  const sound = able.filter((facts) => !hasFailed(facts));
+  // A start can help if these members are a quorum, and one of them is not running yet.
+  const canStart = (members: readonly NodeFacts[]): boolean =>
+    members.length >= majority.needed && members.some(({ process }) => process === "no");
   // `apply` starts the disabled units of an unfinished bootstrap. With `--from`, the operator may have stopped them on purpose (S27).
-  const enabled = sound.filter((f) => f.unit.enabled !== "disabled" || f.fenced === "yes");
+  const enabled = sound.filter(({ unit, fenced }) => unit.enabled !== "disabled" || fenced === "yes");
   if (from !== undefined && !canStart(enabled)) return undefined;
-  // `apply` would refuse to start them.
-  if (divergedOnDisk(seen, able.map((f) => f.node)) !== undefined) return split;
-  const wasTried = restarted.length > 0;
-  const startsThem = canStart(sound) || (canStart(able) && !wasTried);
-  const names = holders.map((f) => f.node);
-  const obstacles = holders.flatMap((f) =>
-    cannotRun(seen, { name: f.node }) ??
-      (hasFailed(f) ? `${f.node} has failed${f.lastError === undefined ? "" : `: ${f.lastError}`}` : [])
-  );
-  const forced = (node: string): readonly string[] => recoverFrom(seen.service, node, gone);
-  // The newest disk may be the one on which the service cannot start.
-  const fallback = (survivors.find((s) => !isSuspect(seen, s)) ?? survivors[1])?.node.name ?? best;
-  const otherwise = fallback === best ? "" : `; if its data is unusable, use \`--from ${fallback}\``;
-  const disks = new Set([best, fallback, ...survivors.map((s) => s.node.name)]);
-  const reason = { kind: "enoughData", nodes: names, voters: voters.length } as const;
-  const evidence = `${names.length} of ${voters.length} voters have their own data (${names.join(", ")}), ` +
-    `and ${needed} are enough for a quorum${obstacles.map((text) => `; ${text}`).join("")}`;
-  const renewal = startsThem
-    ? undefined
-    : toRenew(seen, names.length - needed, voters.filter((node) => !names.includes(node)));
-  if (renewal !== undefined) {
+  // `apply` would refuse to start members with different histories.
+  if (divergedOnDisk(seen, able.map(({ node }) => node)) !== undefined) return divergence;
+
+  const wasTried = failedStarts.length > 0;
+  if (canStart(sound) || (canStart(able) && !wasTried)) {
     return {
-      ...s19(reason, evidence, renewal.text),
-      ...adviceOf([], renewal.preconditions) ?? { preconditions: [{ kind: "certificateValid" }] },
+      ...enoughData(seen, majority),
+      unblock: `\`quorate apply ${seen.service}\` starts them`,
+      remedies: [quorate("apply", seen.service)],
     };
   }
+  return renewFirst(seen, majority) ?? repairFirst(seen, majority, survivors, newest, gone);
+}
+
+/** A list of voters of which enough for a quorum have usable data. */
+interface Majority {
+  readonly voters: readonly string[];
+  readonly needed: number;
+  /** The voters with usable data. */
+  readonly holders: readonly NodeFacts[];
+}
+
+/** The survivors whose members could return with their data. */
+function usableDisks(
+  seen: Observation,
+  survivors: readonly Survivor[],
+  failedStarts: readonly string[],
+): readonly NodeFacts[] {
+  return survivors.flatMap(({ node }) => seen.nodes[node.name] ?? []).filter((facts) => {
+    if (facts.data.state !== "present") return false;
+    // The host has lost the member's address, and the member has already failed to return without it.
+    if (hasMoved(facts) && (facts.process !== "no" || hasFailed(facts))) return false;
+    // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
+    const isRemoved = !votersOf(seen).includes(facts.node) && facts.process === "no" &&
+      failedStarts.includes(facts.node);
+    return !isRemoved;
+  });
+}
+
+function majorityWithData(
+  seen: Observation,
+  usable: readonly NodeFacts[],
+  isStored: boolean,
+): Majority | undefined {
+  const allVoters = votersOf(seen);
+  const lists = isStored ? [allVoters] : [allVoters, ...voterLists(seen)];
+  for (const voters of lists) {
+    const { needed } = quorumOf(voters.length, 0);
+    const holders = usable.filter(({ node, process }) =>
+      voters.includes(node) && (process !== "yes" || notAVoter(seen, node, voters.length) === undefined)
+    );
+    if (voters.length === 0 || holders.length < needed) continue;
+    // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
+    const mayBeCurrent = voters.length === allVoters.length ||
+      holders.some(({ process }) => process !== "yes");
+    if (mayBeCurrent) return { voters, needed, holders };
+  }
+  return undefined;
+}
+
+/** The refusal, without its advice. */
+function enoughData(
+  seen: Observation,
+  { voters, needed, holders }: Majority,
+): Pick<Refusal, "rule" | "evidence" | "reason"> {
+  const names = holders.map(({ node }) => node);
+  const count = `${names.length} of ${voters.length} voters have their own data (${names.join(", ")}), ` +
+    `and ${needed} are enough for a quorum`;
   return {
-    ...s19(
-      reason,
-      evidence,
-      startsThem ? `\`quorate apply ${seen.service}\` starts them` : `${
-        causesIn(seen)?.cure ??
-          (obstacles.length > 0 ? "correct that" : `they run and find no leader, so ${findCause(best)}`)
-      }; if that is impossible, start again from the newest disk: \`quorate ${
-        forced(best).join(" ")
-      }\`${otherwise}`,
-    ),
-    remedies: startsThem
-      ? [quorate("apply", seen.service)]
-      : [quorate(...forced(best)), ...[...disks].slice(1).map((node) => quorate(...forced(node)))],
+    rule: "S19",
+    evidence: [count, ...holders.flatMap((facts) => obstacleOn(seen, facts) ?? [])].join("; "),
+    reason: { kind: "enoughData", nodes: names, voters: voters.length },
+  };
+}
+
+function obstacleOn(seen: Observation, facts: NodeFacts): string | undefined {
+  const { node, lastError } = facts;
+  const obstacle = cannotRun(seen, { name: node });
+  if (obstacle !== undefined || !hasFailed(facts)) return obstacle;
+  return lastError === undefined ? `${node} has failed` : `${node} has failed: ${lastError}`;
+}
+
+/** The refusal if expired certificates explain the outage. */
+function renewFirst(seen: Observation, majority: Majority): Refusal | undefined {
+  const { voters, needed, holders } = majority;
+  const withoutData = voters.filter((voter) => !holders.some(({ node }) => node === voter));
+  const renewal = toRenew(seen, holders.length - needed, withoutData);
+  return renewal &&
+    {
+      ...enoughData(seen, majority),
+      unblock: renewal.text,
+      ...adviceOf([], renewal.preconditions) ?? { preconditions: [{ kind: "certificateValid" }] },
+    };
+}
+
+/** Advises to remove the cause, and offers `--from` as the last resort. */
+function repairFirst(
+  seen: Observation,
+  majority: Majority,
+  survivors: readonly Survivor[],
+  newest: string,
+  gone: readonly string[],
+): Refusal {
+  const hasObstacle = majority.holders.some((facts) => obstacleOn(seen, facts) !== undefined);
+  const repair = causesIn(seen)?.cure ??
+    (hasObstacle ? "correct that" : `they run and find no leader, so ${findCause(newest)}`);
+  // The newest disk may be the one on which the service cannot start.
+  const fallback = (survivors.find((survivor) => !isSuspect(seen, survivor)) ?? survivors[1])?.node.name ??
+    newest;
+  const orFallback = fallback === newest ? "" : `; if its data is unusable, use \`--from ${fallback}\``;
+  const otherDisks = [...new Set([fallback, ...survivors.map(({ node }) => node.name)])].filter((node) =>
+    node !== newest
+  );
+  const argsFor = (node: string): readonly string[] => recoverFrom(seen.service, node, gone);
+  const command = `quorate ${argsFor(newest).join(" ")}`;
+  return {
+    ...enoughData(seen, majority),
+    unblock:
+      `${repair}; if that is impossible, start again from the newest disk: \`${command}\`${orFallback}`,
+    remedies: [quorate(...argsFor(newest)), ...otherDisks.map((node) => quorate(...argsFor(node)))],
   };
 }

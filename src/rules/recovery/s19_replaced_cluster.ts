@@ -8,44 +8,33 @@
 import { formerClusters, type Memory, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { clusterIdsOn } from "../s03_identity.ts";
+import { stoppedOn } from "./s19_split_brain.ts";
 
 /** This manager knows that the visible cluster was replaced, and no host of its successor can be reached. */
 export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): Refusal | undefined {
   if (former.length === 0) return undefined;
-  const told = formerClusters(seen.nodes);
-  const found = [
-    ...(seen.clusterId === undefined ? [] : [{ id: seen.clusterId, node: undefined }]),
-    // For a cluster that serves, the latches of its members are sufficient.
-    ...(seen.state === "held"
-      ? []
-      : Object.values(seen.nodes).flatMap((f) =>
-        [f.view?.identity, f.data.identity, f.latch].flatMap((i) =>
-          i === undefined || typeof i === "string" ? [] : [{ id: i.clusterId, node: f.node }]
-        )
-      )),
-  ].filter(({ id }) => former.includes(id) && !told.has(id));
-  const [first] = found;
-  if (first === undefined) return undefined;
-  const nodes = [...new Set(found.flatMap(({ node }) => node ?? []))];
-  const on = nodes.join(", ");
-  return {
+  // If a latch names a cluster as replaced, its successor is visible, and `retire` fences the old members.
+  const inLatches = formerClusters(seen.nodes);
+  const isBack = (id: string | undefined): boolean =>
+    id !== undefined && former.includes(id) && !inLatches.has(id);
+  // While a cluster serves, only its own id matters.
+  const hosts = seen.state === "held" ? [] : Object.values(seen.nodes);
+  const cluster = [seen.clusterId, ...hosts.flatMap(clusterIdsOn)].find(isBack);
+  if (cluster === undefined) return undefined;
+
+  const nodes = hosts.filter((facts) => clusterIdsOn(facts).some(isBack)).map(({ node }) => node);
+  const where = nodes.length === 0 ? "" : ` on ${nodes.join(", ")}`;
+  const refusal = {
     rule: "S19",
-    evidence:
-      `cluster ${first.id} is back${on === "" ? "" : ` on ${on}`}; cluster ${clusterId} has replaced it, ` +
+    evidence: `cluster ${cluster} is back${where}; cluster ${clusterId} has replaced it, ` +
       "and no host of the new cluster can be seen",
     unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
-      `The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
-    reason: { kind: "givenUpIsBack", cluster: first.id, own: clusterId, nodes },
-    // `recover` refuses while the old cluster serves.
-    ...(seen.state === "held"
-      ? {
-        preconditions: [
-          { kind: "serviceStopped", node: seen.members[0]?.node ?? "" },
-          ...seen.members.slice(1).flatMap(({ node }) =>
-            node === undefined ? [] : [{ kind: "serviceStopped", node } as const]
-          ),
-        ],
-      }
-      : { remedies: [quorate("recover", seen.service, "--dry-run")] }),
-  };
+      "The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, " +
+      `stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
+    reason: { kind: "givenUpIsBack", cluster, own: clusterId, nodes },
+  } as const;
+  if (seen.state !== "held") return { ...refusal, remedies: [quorate("recover", seen.service, "--dry-run")] };
+  // `recover` refuses while the old cluster serves.
+  return { ...refusal, preconditions: stoppedOn(seen.members.flatMap(({ node }) => node ?? [])) };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { hasExpired } from "../../model/certificate_expiry.ts";
-import type { HostNode } from "../../model/node.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { votersOf } from "../../model/voters.ts";
@@ -15,7 +15,7 @@ import { type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { decided } from "./s19_interrupted_recovery.ts";
 import { memberDatabases, olderThan } from "./s19_member_database.ts";
 import { cannotBeginOn, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
-import { s19, servesNow, unaccounted } from "./s19_split_brain.ts";
+import { servesNow, unaccounted } from "./s19_split_brain.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";
 
 export interface Restore extends Begun {
@@ -29,6 +29,7 @@ export interface Restore extends Begun {
   /** Only the config says which members the old cluster had. */
   readonly votersUnknown?: true;
 }
+
 /** Chooses the node for the restore, or returns why there is none. `byDefault`: the operator has named no snapshot. */
 export function judgeRestore(
   target: Target,
@@ -41,48 +42,31 @@ export function judgeRestore(
   const serving = servesNow(seen, wishes.known?.former);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
-  const open = unaccounted(target, seen, surveyed, wishes.gone, false);
-  if (open.length > 0) return open;
-  const wrong = wishes.from === undefined ? misplaced(target, seen) : undefined;
-  if (wrong !== undefined) return wrong;
-  const can = target.desired.map((node) => ({ node, not: cannotBegin(node, seen) }));
-  const isExpired = ({ name }: HostNode): number => Number(hasExpired(seen.nodes[name]));
-  const found = can.toSorted((a, b) => isExpired(a.node) - isExpired(b.node)).find(({ node, not }) =>
-    wishes.from === undefined ? not.length === 0 : node.name === wishes.from
-  );
-  if (found === undefined) {
-    return wishes.from === undefined ? can.flatMap(({ not }) => not) : [s19(
-      { kind: "notDesired", node: wishes.from },
-      `${wishes.from} is not under \`members:\``,
-      "use one of the members in the config",
-    )];
-  }
-  if (found.not.length > 0) return misplaced(target, seen) ?? found.not;
+  const unknownHosts = unaccounted(target, seen, surveyed, wishes.gone, false);
+  if (unknownHosts.length > 0) return unknownHosts;
+  const node = wishes.from === undefined
+    ? firstUsableNode(target, seen)
+    : namedNode(target, seen, wishes.from);
+  if (!("name" in node)) return node;
   const survivors = survivorsOf(target, seen, surveyed).current;
   // With usable data, a restore is a rollback, and its prompt names `recover`.
   const isRollback = survivors.some(({ node }) => seen.nodes[node.name]?.data.state !== "damaged");
   const database = isRollback ? undefined : memberDatabases(seen, surveyed, wishes.gone)[0];
-  const older = byDefault && database && olderThan(byDefault, database);
-  if (older !== undefined) return [older];
-  const data = seen.nodes[found.node.name]?.data;
-  const memberId = data?.state === "pristine"
-    ? "pristine"
-    : typeof data?.identity === "object"
-    ? data.identity.memberId
-    : data?.state === "damaged"
-    ? "unknown"
-    : undefined;
+  const newerDatabase = byDefault && database && olderThan(byDefault, database);
+  if (newerDatabase !== undefined) return [newerDatabase];
+
+  const memberId = ownerOfData(seen.nodes[node.name]);
   const revisions = Object.values(surveyed).flatMap(({ revision }) => revision ?? []);
   const remembered = [wishes.known?.clusterId ?? [], wishes.known?.former ?? []].flat();
-  const begun = decided(target, seen, surveyed);
+  const interrupted = decided(target, seen, surveyed);
   return {
     kind: "snapshot",
-    node: found.node,
+    node,
     ...(memberId === undefined ? {} : { memberId }),
-    ...(begun === undefined ? {} : { ready: begun.node }),
+    ...(interrupted === undefined ? {} : { ready: interrupted.node }),
     ...(revisions.length === 0 ? {} : { revisions }),
     survivors,
-    others: othersOf(target, seen, found.node),
+    others: othersOf(target, seen, node),
     gone: wishes.gone,
     // The hosts that are gone may return with a cluster that only this manager remembers.
     former: [...new Set([...clustersSeen(seen), ...remembered])],
@@ -90,21 +74,53 @@ export function judgeRestore(
   };
 }
 
+/** Prefers a node whose certificates have not expired. */
+function firstUsableNode(target: Target, seen: Observation): HostNode | readonly Refusal[] {
+  const wrongDirectory = misplaced(target, seen);
+  if (wrongDirectory !== undefined) return wrongDirectory;
+  const usable = target.desired.filter((node) => obstaclesOn(node, seen).length === 0);
+  const chosen = usable.find(({ name }) => !hasExpired(seen.nodes[name])) ?? usable[0];
+  return chosen ?? target.desired.flatMap((node) => obstaclesOn(node, seen));
+}
+
+/** The node that the operator has named with `--from`. */
+function namedNode(target: Target, seen: Observation, from: string): HostNode | readonly Refusal[] {
+  const node = target.desired.find(({ name }) => name === from);
+  if (node === undefined) {
+    return [{
+      rule: "S19",
+      evidence: `${from} is not under \`members:\``,
+      unblock: "use one of the members in the config",
+      reason: { kind: "notDesired", node: from },
+    }];
+  }
+  const obstacles = obstaclesOn(node, seen);
+  if (obstacles.length === 0) return node;
+  return misplaced(target, seen) ?? obstacles;
+}
+
 /** Why a node cannot start the new cluster. Its data is set aside first, so the owner of that data must be known. */
-function cannotBegin(n: HostNode, seen: Observation): readonly Refusal[] {
-  const f = seen.nodes[n.name], not = cannotBeginOn(n, seen);
-  return !f?.reached ||
-      f.data.state !== "unknown" && (f.data.state !== "present" || typeof f.data.identity !== "string")
-    ? not
-    : [
-      ...not,
-      s19(
-        { kind: "unreadable", node: n.name, what: "data" },
-        `the data on ${n.name} cannot be read: ${f.data.why ?? "its owner is unknown"}`,
-        "inspect that data by hand",
-        "S3",
-      ),
-    ];
+function obstaclesOn(node: HostNode, seen: Observation): readonly Refusal[] {
+  const obstacles = cannotBeginOn(node, seen);
+  const facts = seen.nodes[node.name];
+  if (!facts?.reached) return obstacles;
+  const { state, identity, why = "its owner is unknown" } = facts.data;
+  const isOwnerUnknown = state === "unknown" || (state === "present" && typeof identity === "string");
+  if (!isOwnerUnknown) return obstacles;
+  return [...obstacles, {
+    rule: "S3",
+    evidence: `the data on ${node.name} cannot be read: ${why}`,
+    unblock: "inspect that data by hand",
+    reason: { kind: "unreadable", node: node.name, what: "data" },
+  }];
+}
+
+/** The name under which the node's data is set aside. Undefined if the node has no data. */
+function ownerOfData(facts: NodeFacts | undefined): string | undefined {
+  const { state, identity } = facts?.data ?? {};
+  if (state === "pristine") return "pristine";
+  if (typeof identity === "object") return identity.memberId;
+  return state === "damaged" ? "unknown" : undefined;
 }
 
 export { fitsHere } from "../../playbook/survey/snapshot_origin.ts";

@@ -22,31 +22,36 @@ export function withStoredMembers(
   const [best] = survivorsOf(target, seen, surveyed, known).current;
   const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;
   if (seen.members.length > 0 || stored === undefined) return seen;
-  const members = stored.map((m): Member => ({
-    ...m,
-    name: m.name === "" ? m.id : m.name,
-    node: nodeOfMember(target, seen, m),
+  const members = stored.map((member): Member => ({
+    ...member,
+    name: member.name === "" ? member.id : member.name,
+    node: nodeOfMember(target, seen, member),
     leader: false,
     health: "unknown",
     caughtUp: "no",
     version: undefined,
   }));
-  // An unreachable node does not report its member. The latches name such nodes, so they count unless the list is longer.
-  const isUnclear = members.some((m) => m.node === undefined) && members.length <= votersOf(seen).length &&
-    Object.values(seen.nodes).some((f) => !f.reached);
+  // A member that matches no node may be on an unreachable one. The latches name such nodes, so they are preferred unless the
+  // stored list is longer.
+  const isUnclear = members.some((member) => member.node === undefined) &&
+    members.length <= votersOf(seen).length &&
+    Object.values(seen.nodes).some((facts) => !facts.reached);
   return isUnclear ? seen : { ...seen, members };
 }
 
 /** The node that has this member's id, its name or its address. */
-export const nodeOfMember = (
+export function nodeOfMember(
   target: Target,
   seen: Observation,
   { id, name, peerUrls }: RecordedMember,
-): string | undefined =>
-  Object.values(seen.nodes).find((f) =>
-    [f.data.identity, f.latch].some((i) => typeof i !== "string" && i.memberId === id)
-  )?.node ?? target.nodes.find((n) => n.name === name)?.name ??
-    target.nodes.find((n) => peerUrls.some((url) => isAt(url, n.address)))?.name;
+): string | undefined {
+  const byId = Object.values(seen.nodes).find(({ data, latch }) =>
+    [data.identity, latch].some((identity) => typeof identity !== "string" && identity.memberId === id)
+  );
+  const byName = target.nodes.find((node) => node.name === name);
+  const byAddress = target.nodes.find(({ address }) => peerUrls.some((url) => isAt(url, address)));
+  return byId?.node ?? byName?.name ?? byAddress?.name;
+}
 
 /** Whether a peer URL, in the form of any service, has this host. */
 const isAt = (url: string, address: string): boolean =>

@@ -12,35 +12,39 @@ import { cannotRun } from "./s19_member_can_start.ts";
 
 /** The observation as if the data on this node were intact, unless its damage is proven. */
 export function withoutSuspicion(seen: Observation, node: string): Observation {
-  const f = seen.nodes[node];
-  if (!f?.data.suspected) return seen;
-  return { ...seen, nodes: { ...seen.nodes, [node]: { ...f, data: { ...f.data, state: "present" } } } };
+  const facts = seen.nodes[node];
+  if (!facts?.data.suspected) return seen;
+  return {
+    ...seen,
+    nodes: { ...seen.nodes, [node]: { ...facts, data: { ...facts.data, state: "present" } } },
+  };
 }
 
 /** The nodes whose data an operator may test with a start. `former`: the clusters that this manager knows to be replaced. */
 export function toTestByStart(seen: Observation, former: readonly string[] = []): readonly NodeFacts[] {
-  const all = Object.values(seen.nodes);
+  const hosts = Object.values(seen.nodes);
   const hasOwnData = ({ node }: NodeFacts): boolean =>
     cannotRun(withoutSuspicion(seen, node), { name: node }) === undefined;
   // A running server with unknown data could win the election, and overwrite the last copy.
-  if (all.some((f) => f.reached && f.process !== "no" && !hasOwnData(f))) return [];
-  const suspects = all.filter((f) =>
-    f.data.suspected && f.fenced === "no" && hasOwnData(f) &&
-    typeof f.data.identity === "object" && !former.includes(f.data.identity.clusterId)
+  if (hosts.some((facts) => facts.reached && facts.process !== "no" && !hasOwnData(facts))) return [];
+  const suspects = hosts.filter((facts) =>
+    facts.data.suspected && facts.fenced === "no" && hasOwnData(facts) &&
+    typeof facts.data.identity === "object" && !former.includes(facts.data.identity.clusterId)
   );
   // Members with different histories must not run together (S27).
-  const running = all.filter((f) => f.process !== "no");
-  const agree = (some: readonly NodeFacts[]): boolean =>
-    divergedOnDisk(seen, [...new Set([...running, ...some])].map(({ node }) => node)) === undefined;
-  return agree(suspects) ? suspects : suspects.filter((f) => agree([f])).slice(0, 1);
+  const running = hosts.filter((facts) => facts.process !== "no");
+  const haveOneHistory = (started: readonly NodeFacts[]): boolean =>
+    divergedOnDisk(seen, [...new Set([...running, ...started])].map(({ node }) => node)) === undefined;
+  return haveOneHistory(suspects)
+    ? suspects
+    : suspects.filter((facts) => haveOneHistory([facts])).slice(0, 1);
 }
 
-export function testByStartText(facts: readonly NodeFacts[]): string {
-  const nodes = facts.map(({ node }) => node), starts = [...new Set(facts.map(startText))].join(" or ");
-  return `test the data on ${
-    nodes.join(", ")
-  }, because a fault of the host can cause the same error as damage: ` +
-    `fix what \`quorate explain ${nodes[0]}\` shows, and ${starts}`;
+export function testByStartText(suspects: readonly NodeFacts[]): string {
+  const nodes = suspects.map(({ node }) => node);
+  const starts = [...new Set(suspects.map(startText))].join(" or ");
+  return `test the data on ${nodes.join(", ")}, because a fault of the host can cause the same ` +
+    `error as damage: fix what \`quorate explain ${nodes[0]}\` shows, and ${starts}`;
 }
 
 /**
@@ -52,5 +56,5 @@ const startText = ({ unit: { name } }: NodeFacts): string =>
     ? "start the member, or wait until its supervisor does, which can take 5 minutes"
     : `run \`systemctl daemon-reload; systemctl reset-failed ${name}; systemctl restart --no-block ${name}\` there`;
 
-export const startsOf = (facts: readonly NodeFacts[]): readonly Remedy[] =>
-  facts.map(({ node }) => ({ do: "unit", node, verb: "restart" }));
+export const startsOf = (suspects: readonly NodeFacts[]): readonly Remedy[] =>
+  suspects.map(({ node }) => ({ do: "unit", node, verb: "restart" }));

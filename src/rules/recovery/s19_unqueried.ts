@@ -12,33 +12,32 @@ import { answersText, isUnqueried, toListProcesses, toQueryText } from "../s24_u
 
 /** The nodes that lack this proof. A process that only does other work, such as a broker, needs none. */
 export function unqueriedIn({ nodes, members }: Observation): readonly NodeFacts[] {
-  const all = Object.values(nodes);
+  const hosts = Object.values(nodes);
   const listed = [
     ...members.map(({ node }) => node),
-    ...all.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters),
+    ...hosts.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters),
   ];
   const isBystander = ({ node, sharesProcess, view }: NodeFacts): boolean =>
     sharesProcess === true && view?.local !== "yes" && listed.length > 0 && !listed.includes(node);
-  return all.filter((facts) => isUnqueried(facts) && !isBystander(facts));
+  return hosts.filter((facts) => isUnqueried(facts) && !isBystander(facts));
 }
 
 /** The unit is disabled too, so that no run of the timer starts it again. */
 export const stopText = (running: readonly NodeFacts[]): string =>
-  `stop the service on ${running.map(({ node }) => node).join(", ")} with ${
-    systemctl("disable --now", ...running.map(({ unit }) => unit))
-  }`;
+  `stop the service on ${running.map(({ node }) => node).join(", ")} with ` +
+  `${systemctl("disable --now", ...running.map(({ unit }) => unit))}`;
 
 export function unqueriedMembers(seen: Observation): Refusal | undefined {
   const running = unqueriedIn(seen);
   if (running.length === 0) return undefined;
-  const blind = running.find(({ process }) => process === "unknown")?.node;
+  const withoutProcessList = running.find(({ process }) => process === "unknown")?.node;
   // Nothing would prove that a stop has worked.
-  if (blind !== undefined) {
+  if (withoutProcessList !== undefined) {
     return {
       rule: "S24",
-      evidence: `the processes on ${blind} cannot be listed, so its member may be serving`,
-      unblock: toListProcesses(blind),
-      reason: { kind: "unreadable", node: blind, what: "processes" },
+      evidence: `the processes on ${withoutProcessList} cannot be listed, so its member may be serving`,
+      unblock: toListProcesses(withoutProcessList),
+      reason: { kind: "unreadable", node: withoutProcessList, what: "processes" },
     };
   }
   const mayNoticeSoon = running.some(({ view }) => view?.local === "yes" && view.toQuery === undefined);
@@ -46,9 +45,8 @@ export function unqueriedMembers(seen: Observation): Refusal | undefined {
   return {
     rule: "S19",
     evidence: `the service runs on ${answersText(running)}, and has not reported that it has no leader`,
-    unblock: `${wait}${toQueryText(seen, running)}. Only if you have checked that clients get no service, ${
-      stopText(running)
-    }, and run this command again`,
+    unblock: `${wait}${toQueryText(seen, running)}. Only if you have checked that clients get no ` +
+      `service, ${stopText(running)}, and run this command again`,
     reason: { kind: "unqueried", nodes: running.map(({ node }) => node) },
   };
 }

@@ -12,60 +12,81 @@ import {
   settingChangeText,
 } from "../../model/settings.ts";
 
-/** One text for each difference. */
+/** One text for each difference. `shown`: the changes that the plan showed. */
 export function unplannedDifferences(
   before: EffectiveSettings,
   after: EffectiveSettings,
   shown: readonly SettingChange[],
 ): readonly string[] {
-  const { values: old } = before, { values: now } = after;
-  const changed = old && now ? settingChanges(old, now, new Set(Object.keys({ ...old, ...now }))) : [];
-  // A plan that restores a lost file cannot show the value that the file had.
-  const isShown = (one: SettingChange, by: SettingChange): boolean =>
-    by.key === one.key && (by.from !== undefined || one.from === undefined || by.secret === true);
-  const unplanned = changed.filter((one) => !shown.some((by) => isShown(one, by)));
-  const explaining = shown.filter((by) => by.from !== undefined || (old !== undefined && !(by.key in old)));
-  const numbers = new Set(explaining.flatMap((by) => `${by.from} ${by.to}`.match(/\d+/g) ?? []));
-  // The plan has shown a change of an address if one of its values has that port.
-  const isNamed = (address: string): boolean => numbers.has(/(\d+)\D*$/.exec(address)?.[1] ?? "");
-  const addresses = (what: string, from: readonly string[], to: readonly string[]): readonly string[] => {
-    const differing = [...new Set(from).symmetricDifference(new Set(to))];
-    return differing.every(isNamed)
-      ? []
-      : [`${what} ${to.join(" ") || "nothing"} instead of ${from.join(" ")}`];
-  };
+  const plannedPorts = numbersIn(shown, before);
+  const unplanned = changedValues(before, after).filter((actual) =>
+    !shown.some((planned) => explains(planned, actual))
+  );
   return [
-    ...addresses("it listens on", before.sockets, after.sockets),
-    ...addresses("it advertises", before.advertised, after.advertised),
+    ...changedAddresses("it listens on", before.sockets, after.sockets, plannedPorts),
+    ...changedAddresses("it advertises", before.advertised, after.advertised, plannedPorts),
     ...unplanned.map(settingChangeText),
   ];
 }
 
-/** The same for a new member: ports that it opens on all addresses, although no other member does. */
+function changedValues(
+  { values: before }: EffectiveSettings,
+  { values: after }: EffectiveSettings,
+): readonly SettingChange[] {
+  if (before === undefined || after === undefined) return [];
+  return settingChanges(before, after, new Set(Object.keys({ ...before, ...after })));
+}
+
+/** A plan that restores a lost file shows its settings as new. That does not explain a change from a former value. */
+const explains = (planned: SettingChange, actual: SettingChange): boolean =>
+  planned.key === actual.key &&
+  (planned.from !== undefined || actual.from === undefined || planned.secret === true);
+
+/** The numbers in the planned changes, apart from those of a lost file. Any of them may be a port. */
+function numbersIn(shown: readonly SettingChange[], { values }: EffectiveSettings): ReadonlySet<string> {
+  const complete = shown.filter(({ key, from }) =>
+    from !== undefined || (values !== undefined && !(key in values))
+  );
+  return new Set(complete.flatMap(({ from, to }) => `${from} ${to}`.match(/\d+/g) ?? []));
+}
+
+/** The change of an address counts as planned if the plan showed its port. */
+function changedAddresses(
+  label: string,
+  before: readonly string[],
+  after: readonly string[],
+  plannedPorts: ReadonlySet<string>,
+): readonly string[] {
+  const portOf = (address: string): string => /(\d+)\D*$/.exec(address)?.[1] ?? "";
+  const differing = [...new Set(before).symmetricDifference(new Set(after))];
+  if (differing.every((address) => plannedPorts.has(portOf(address)))) return [];
+  return [`${label} ${after.join(" ") || "nothing"} instead of ${before.join(" ")}`];
+}
+
+/** Reports the ports that a new member opens on all addresses, although no other member does. */
 export function widerThanPeers(
   own: EffectiveSettings,
   peers: readonly EffectiveSettings[],
 ): readonly string[] {
   const wider = own.sockets.filter((socket) =>
-    isWide(socket) && peers.every(({ sockets }) =>
+    isWildcard(socket) && peers.every(({ sockets }) =>
       !sockets.includes(socket) &&
       // Members may have different ports.
-      sockets.filter(isWide).length < own.sockets.filter(isWide).length
+      sockets.filter(isWildcard).length < own.sockets.filter(isWildcard).length
     )
   );
-  return peers.length === 0 || wider.length === 0
-    ? []
-    : [`it listens on ${wider.join(" ")}, and no other member does`];
+  if (peers.length === 0 || wider.length === 0) return [];
+  return [`it listens on ${wider.join(" ")}, and no other member does`];
 }
-const isWide = (socket: string): boolean => socket.startsWith("*:");
+
+const isWildcard = (socket: string): boolean => socket.startsWith("*:");
 
 export const reportText = (node: string, change: string, differences: readonly string[]): string =>
-  `after "${change}", the member on ${node} differs in ways that the plan did not show: ${
-    differences.join("; ")
-  }. ` +
-  `If that is wrong, correct its settings on ${node}, and restart it with \`quorate restart\``;
+  `after "${change}", the member on ${node} differs in ways that the plan did not show: ` +
+  `${differences.join("; ")}. If that is wrong, correct its settings on ${node}, and ` +
+  "restart it with `quorate restart`";
 
-/** For so long `status` repeats a report, unless the member is restarted. */
+/** How long `status` repeats a report, unless the member is restarted. */
 const REPEAT_MS = 86_400_000;
 
 export const changedSettingsNotices = (

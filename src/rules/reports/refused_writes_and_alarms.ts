@@ -10,7 +10,7 @@ import { eachOf, type Refusal } from "../../model/refusal.ts";
 import { unfit } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
 
-/** What a person should know of first. */
+/** The problems that last until an operator acts, the most urgent first. */
 export const standing = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
   ...unmanageable(seen),
@@ -20,39 +20,40 @@ export const standing = (seen: Observation): readonly Refusal[] => [
 /** Problems of the data that last until an operator acts. */
 export const alarms = (seen: Observation): readonly Refusal[] => [
   ...refusesWrites(seen),
-  ...[diverged(seen)].filter((r) => r !== undefined),
+  ...eachOf(diverged(seen)),
 ];
 
 /**
- * Each alarm by which the service refuses writes, once. All members say the same, but one that is cut off says what was so
- * before: it is only believed where no member serves a linearizable read.
+ * One refusal for each alarm that makes the service refuse writes. A member that is cut off may report an old alarm, so its
+ * report counts only if no member serves a linearizable read.
  */
 export function refusesWrites(seen: Observation): readonly Refusal[] {
   const nodes = Object.values(seen.nodes);
-  const current = nodes.filter((f) => f.view?.linearizable === "yes");
+  const current = nodes.filter((facts) => facts.view?.linearizable === "yes");
   const raised = (current.length > 0 ? current : nodes).flatMap(({ node, notices }) =>
     notices.flatMap(({ text, alarm }) => alarm === undefined ? [] : [{ node, text, ...alarm }])
   );
-  return [...new Map(raised.toReversed().map((a) => [a.name, a])).values()].map((a) => ({
+  const firstByName = new Map(raised.toReversed().map((alarm) => [alarm.name, alarm]));
+  return [...firstByName.values()].map((alarm) => ({
     rule: "alarm",
-    evidence: a.text,
-    unblock: a.unblock,
-    reason: { kind: "refusesWrites", alarm: a.name },
-    ...a.script === undefined
-      ? { preconditions: [{ kind: "changedByHand", what: a.name }] }
-      : { remedies: [{ do: "run", node: a.node, command: a.script }] },
+    evidence: alarm.text,
+    unblock: alarm.unblock,
+    reason: { kind: "refusesWrites", alarm: alarm.name },
+    ...alarm.script === undefined
+      ? { preconditions: [{ kind: "changedByHand", what: alarm.name }] }
+      : { remedies: [{ do: "run", node: alarm.node, command: alarm.script }] },
   }));
 }
 
-/** Hosts whose members are healthy, and on which nothing can be done: the next fault there finds no help. */
+/** The hosts that have a healthy member, but on which Quorate could not make a repair. */
 function unmanageable(seen: Observation): readonly Refusal[] {
-  return Object.values(seen.nodes).flatMap((f): readonly Refusal[] => {
-    if (memberOn(seen, f.node)?.health !== "healthy") return [];
-    return eachOf(unfit({ name: f.node }, f)).map((not) => {
-      const why = f.reached ? not.evidence : f.trouble?.detail ?? "it was not checked";
+  return Object.values(seen.nodes).flatMap((facts): readonly Refusal[] => {
+    if (memberOn(seen, facts.node)?.health !== "healthy") return [];
+    return eachOf(unfit({ name: facts.node }, facts)).map((refusal) => {
+      const why = facts.reached ? refusal.evidence : facts.trouble?.detail ?? "it was not checked";
       return {
-        ...not,
-        evidence: `the member on ${f.node} is serving, but Quorate cannot manage its host: ${why}`,
+        ...refusal,
+        evidence: `the member on ${facts.node} is serving, but Quorate cannot manage its host: ${why}`,
       };
     });
   });
@@ -61,23 +62,20 @@ function unmanageable(seen: Observation): readonly Refusal[] {
 /** By the name of each node: whether a change could be made there now. */
 export const manageable = (seen: Observation): Readonly<Record<string, boolean>> =>
   Object.fromEntries(
-    Object.values(seen.nodes).map((f) => [f.node, unfit({ name: f.node }, f) === undefined]),
+    Object.values(seen.nodes).map((facts) => [facts.node, unfit({ name: facts.node }, facts) === undefined]),
   );
 
-/**
- * Hosts that do not answer say nothing about the service. When that is all of them, the cause they share is the network of
- * this machine. A host that answered in any way, a refused login for one, speaks for the network.
- */
+/** If no host answers, the likely cause is the network of the management node. Any answer, even a rejected login, rules that out. */
 export function reachesNobody(target: Target, seen: Observation): Refusal | undefined {
-  const facts = target.nodes.map((n) => seen.nodes[n.name]);
-  const silent = facts.every((f) =>
-    f !== undefined && !f.reached && f.heard !== true && f.trouble?.code === "unreachable"
+  const hosts = target.nodes.map((node) => seen.nodes[node.name]);
+  const areAllSilent = hosts.every((facts) =>
+    facts !== undefined && !facts.reached && facts.heard !== true && facts.trouble?.code === "unreachable"
   );
-  if (!silent || facts.length === 0) return undefined;
-  const nodes = target.nodes.map((n) => n.name);
+  if (!areAllSilent || hosts.length === 0) return undefined;
+  const nodes = target.nodes.map((node) => node.name);
   return {
     rule: "reach",
-    evidence: `${nodes.join(", ")} cannot be reached (${facts[0]?.trouble?.detail})`,
+    evidence: `${nodes.join(", ")} cannot be reached (${hosts[0]?.trouble?.detail})`,
     unblock: `first check the network of this machine, then ${nodes.length === 1 ? "the host" : "the hosts"}`,
     reason: { kind: "reachesNobody", nodes },
   };

@@ -9,31 +9,40 @@ import { quorumOf } from "../../model/quorum.ts";
 
 /** The zones without which these voters are no majority. */
 function fatalZones(nodes: readonly (HostNode | undefined)[]): readonly string[] {
-  const zones = nodes.flatMap((n) => n?.labels["zone"] ?? []);
+  const zones = nodes.flatMap((node) => node?.labels["zone"] ?? []);
   return [...new Set(zones)].sort().filter((zone) =>
-    quorumOf(nodes.length, nodes.length - zones.filter((one) => one === zone).length).margin < 0
+    quorumOf(nodes.length, nodes.length - zones.filter((other) => other === zone).length).margin < 0
   );
 }
 
 export function zoneNotices({ nodes, desired }: Target, seen: Observation): readonly Notice[] {
-  const current = voters(seen).map((m) => nodes.find((n) => n.name === m.node));
-  const now = current.length > 0 ? current : desired;
-  if ([...now, ...desired].every((n) => n?.labels["zone"] === undefined)) return [];
-  const [fatal, later] = [fatalZones(now), fatalZones(desired)];
-  const unlabelled = now.flatMap((n) => n?.labels["zone"] === undefined ? n?.name ?? "a member" : []);
-  const worse = later.filter((zone) => !fatal.includes(zone));
-  const texts = [
-    fatal.length > 0
-      ? `the quorum does not survive the loss of zone ${fatal.join(" or ")}`
-      : unlabelled.length > 0
-      ? `it is unknown whether the quorum survives the loss of a zone: no \`zone\` label on ${
-        unlabelled.join(", ")
-      }`
-      : `the quorum survives the loss of any one zone`,
-    ...(worse.length === 0 ? [] : [
-      `after the pending change, the quorum no longer survives the loss of zone ${worse.join(" or ")}`,
-    ]),
-  ];
-  const isSafe = fatal.length + unlabelled.length === 0;
-  return texts.map((text, at) => ({ code: isSafe && at === 0 ? "zonesSurvived" : "zone", text }));
+  const current = voters(seen).map((member) => nodes.find((node) => node.name === member.node));
+  const voterNodes = current.length > 0 ? current : desired;
+  if ([...voterNodes, ...desired].every((node) => node?.labels["zone"] === undefined)) return [];
+  const fatal = fatalZones(voterNodes);
+  const notices = [currentState(voterNodes, fatal)];
+  const newlyFatal = fatalZones(desired).filter((zone) => !fatal.includes(zone));
+  if (newlyFatal.length > 0) {
+    const zones = newlyFatal.join(" or ");
+    notices.push({
+      code: "zone",
+      text: `after the pending change, the quorum no longer survives the loss of zone ${zones}`,
+    });
+  }
+  return notices;
+}
+
+function currentState(nodes: readonly (HostNode | undefined)[], fatal: readonly string[]): Notice {
+  if (fatal.length > 0) {
+    return { code: "zone", text: `the quorum does not survive the loss of zone ${fatal.join(" or ")}` };
+  }
+  const unlabelled = nodes.filter((node) => node?.labels["zone"] === undefined);
+  if (unlabelled.length === 0) {
+    return { code: "zonesSurvived", text: "the quorum survives the loss of any one zone" };
+  }
+  const names = unlabelled.map((node) => node?.name ?? "a member").join(", ");
+  return {
+    code: "zone",
+    text: `it is unknown whether the quorum survives the loss of a zone: no \`zone\` label on ${names}`,
+  };
 }

@@ -1,0 +1,89 @@
+/**
+ * Combines the rules that protect the quorum during one step. The argument has three parts:
+ *
+ * 1. Enough healthy voters must remain during the step (S6), and a degraded cluster must not get weaker (S7).
+ * 2. Nothing else may be about to take a voter away, such as a reboot or another tool.
+ * 3. The remaining voters must be proven: each stores writes, and they reach each other (S5, S28).
+ *
+ * @module
+ */
+import type { Member, Observation } from "../../model/observation.ts";
+import { allObjections, type Objection, type Refusal } from "../../model/refusal.ts";
+import type { RiskName } from "../../model/risk.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
+import { interrupts } from "../../playbook/dsl/effect_traits.ts";
+import { during, recount } from "../../playbook/projection.ts";
+import { unlessAccepted } from "../accepted_risks.ts";
+import { cannotFindLeader, cutInTheWay, reliesOnUnprovenPath, stopsVoter } from "../s28_network.ts";
+import { otherToolRuns } from "./s06_other_tool.ts";
+import { rebootPending } from "./s06_pending_reboot.ts";
+import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
+import { reliesOnUntested } from "./s06_untested_voters.ts";
+
+type TargetedEffect = Extract<Effect, { readonly node: string } | { readonly member: string }>;
+
+/**
+ * `action`: the step in words, such as `restarting n1`. `touched`: the member that it acts on. There are no objections while
+ * there is no quorum to keep, as in a bootstrap.
+ */
+export function quorumObjections(
+  seen: Observation,
+  effect: TargetedEffect,
+  action: string,
+  touched: Member | undefined,
+): Objection | undefined {
+  if (seen.state !== "held") return undefined;
+  const isStop = interrupts(effect);
+  const subject = { step: isStop ? "stop" : effect.does, of: touched?.node ?? targetOf(effect) };
+  // A stopped member keeps its data and its vote, so a start ends the outage. Any other step may lose the quorum for good.
+  // So an operator may accept a lower margin for any step, but the other risks only for a stop.
+  const withRisk = (name: RiskName, objection: Objection | undefined): Objection | undefined =>
+    isStop || name === "lowerMargin" ? unlessAccepted(seen, objection, { name, ...subject }) : objection;
+
+  const shortage = countVotes(seen, effect, action, touched);
+  const tooFewVotes = shortage && withRisk(
+    shortage.rule === "S7" ? "lowerMargin" : "outage",
+    blamedOnNetwork(seen, effect, action, touched) ?? shortage,
+  );
+  const objections = [
+    tooFewVotes,
+    withRisk("doubtfulVoter", rebootPending(seen, action, touched?.id)),
+    otherToolRuns(seen, action),
+  ];
+  // Doubts about single votes matter only if there are enough votes, and if the step takes one away.
+  if (tooFewVotes !== undefined || effect.does === "promotes") return allObjections(objections);
+
+  const meanwhile = during(seen, effect);
+  if (effect.does !== "removes") {
+    objections.push(withRisk("noRejoin", cannotFindLeader(seen, touched, action)));
+  }
+  objections.push(withRisk("doubtfulVoter", reliesOnUntested(seen, meanwhile, action, touched)));
+  if (stopsVoter(seen, effect)) objections.push(withRisk("outage", reliesOnUnprovenPath(meanwhile, action)));
+  return allObjections(objections);
+}
+
+const targetOf = (effect: TargetedEffect): string => "node" in effect ? effect.node : effect.member;
+
+function countVotes(
+  seen: Observation,
+  effect: TargetedEffect,
+  action: string,
+  touched: Member | undefined,
+): Refusal | undefined {
+  const about = { text: action, step: effect.does, of: targetOf(effect) };
+  return neverSpendSafety(seen, during(seen, effect), about, touched === undefined ? [] : [touched.id]);
+}
+
+/** If the step would be safe without the blocked paths, the refusal names those. Advice to repair members would not help. */
+function blamedOnNetwork(
+  seen: Observation,
+  effect: TargetedEffect,
+  action: string,
+  touched: Member | undefined,
+): Refusal | undefined {
+  const { blocked, ...unblocked } = seen;
+  if (blocked === undefined || countVotes(recount(unblocked), effect, action, touched) !== undefined) {
+    return undefined;
+  }
+  return cutInTheWay(blocked, action);
+}

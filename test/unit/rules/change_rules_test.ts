@@ -45,7 +45,7 @@ const asideIn = (month: number, cluster = clusterId, memberId = `m${month}`): As
   return { path: `/data.quorate-${at}-${cluster}-${memberId}`, at, clusterId: cluster, memberId };
 };
 
-Deno.test("S14: what lies aside beyond the newest few of each cluster is too much, one always stays", () => {
+Deno.test("S14: old directories beyond the newest few of each cluster are surplus, and one always stays", () => {
   const all = [asideIn(1), asideIn(2), asideIn(3), asideIn(1, "c2")];
   const months = (keep: number) => surplus(all, keep).map((a) => a.memberId);
   assert.deepEqual([months(0), months(1), months(2), months(3)], [["m1", "m2"], ["m1", "m2"], ["m1"], []]);
@@ -125,7 +125,7 @@ Deno.test("S10: a config that keeps no voter is refused unless it says so", () =
   assert.deepEqual(rulesOf([keepsNobody(target("n4"), kept)]), ["S10"], "a learner does not count");
 });
 
-Deno.test("S11: a leader hands over before it is touched, unless nobody could take over", () => {
+Deno.test("S11: a leader transfers its leadership first, unless no voter could take over", () => {
   const [leader, follower] = three.members;
   assert.ok(leader && follower);
   const stop = leaderLast(three, leader);
@@ -192,7 +192,7 @@ Deno.test("S17: a member on no node of the config stays, unless the policy says 
   assert.equal(cannotFence({ ...m, node: undefined }, true), undefined);
 });
 
-Deno.test("S23: a paused service is named", () => {
+Deno.test("S23: a change to a paused service is refused", () => {
   assert.equal(paused(t), undefined);
   assert.deepEqual(rulesOf([paused(target("n1", "n1", { paused: true }))]), ["S23"]);
 });
@@ -241,7 +241,7 @@ Deno.test("nothing is started on a full disk; what runs there is left alone", ()
   assert.equal(unfit(host("n4"), facts(0)), undefined);
 });
 
-Deno.test("a unit that a person masked or stopped is respected; a fence of ours is not a person's", () => {
+Deno.test("a unit that an operator has masked or disabled is left alone, unlike a fenced one", () => {
   const held = (over: Partial<NodeFacts>, what: "masked" | "stopped") => {
     const f = cluster(t, "n1 n2 n3", { nodes: { n2: over } }).nodes.n2;
     assert.ok(f);

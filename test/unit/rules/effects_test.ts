@@ -131,7 +131,7 @@ Deno.test("without a quorum in sight no membership changes and nobody restarts (
   }
 });
 
-Deno.test("a refusal of the arithmetic says what it was, what it would be, and who is out of order", () => {
+Deno.test("a quorum refusal names the counts before and after the step, and the unhealthy members", () => {
   const seen = seenWith(five, { n5: sick });
   const stop = forbidsEffect(seen, removes("n4")(seen));
   const removing = { step: "removes", of: idOf(seen, "n4") };
@@ -143,7 +143,7 @@ Deno.test("a refusal of the arithmetic says what it was, what it would be, and w
 
 // ---- whole changes ------------------------------------------------------------------------------------------------
 
-Deno.test("a change is refused before its first step for what its last would break", () => {
+Deno.test("a change is refused before its first step if its last step would break a rule", () => {
   type Case = "remove" | "replace" | "repairConfig" | "repairWiped";
   const change = (recorded: string, members: Members, of: Case) => {
     const seen = seenWith(recorded, members);
@@ -197,7 +197,7 @@ Deno.test("a registered learner is no voter; it is one that never started and wh
   assert.equal(memberOn(expect(after, ["n4"]), "n4")?.caughtUp, "yes");
 });
 
-Deno.test("what is removed is gone, what is fenced is down, what is set aside is empty and without a latch", () => {
+Deno.test("the projection drops a removed member, stops a fenced one, and empties a node that is set aside", () => {
   const seen = seenWith(three);
   const removed = project(seen, removes("n3")(seen));
   assert.deepEqual(removed.quorum, { voters: 2, healthy: 2, needed: 2, margin: 0 });
@@ -223,7 +223,7 @@ Deno.test("a first start as new makes a voter; the second start of one does not 
   assert.equal(project(one, { does: "starts", node: "n1", as: "new" }).members.length, 1);
 });
 
-Deno.test("a start on a member's own data changes whose it is as little as what the record says", () => {
+Deno.test("a start on a member's own data changes neither its identity nor the member list", () => {
   const id = { clusterId, memberId: "a1" };
   const seen = cluster(t, three, { nodes: { n3: holds(id) } });
   const after = project(seen, { does: "starts", node: "n3", as: "itself" });
@@ -231,7 +231,7 @@ Deno.test("a start on a member's own data changes whose it is as little as what 
   assert.deepEqual(after.members, seen.members);
 });
 
-Deno.test("S11: a leader that cannot hand over, or does so by itself, is touched all the same; S6 and S7 hold", () => {
+Deno.test("S11: a step that accepts an election may stop the leader, but S6 and S7 still apply", () => {
   const seen = seenWith(three);
   const leader = idOf(seen, "n1");
   assert.equal(forbidsEffect(seen, { does: "removes", member: leader })?.rule, "S11");

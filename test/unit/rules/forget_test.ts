@@ -25,18 +25,18 @@ const judged = (nodes: Over["nodes"]) =>
   forgetting(t, cluster(t, "", { nodes: { ...all, ...nodes } }), clusterId);
 const rules = (nodes: Over["nodes"]) => judged(nodes).refusals.map((r) => r.rule);
 
-Deno.test("nothing of it is left: its latches may go, and only its own", () => {
+Deno.test("if nothing is left of a cluster, only its own latches are deleted", () => {
   assert.deepEqual(judged({}), { nodes: ["n1", "n2", "n3"], refusals: [] });
   assert.deepEqual(judged({ n3: blank }), { nodes: ["n1", "n2"], refusals: [] });
   assert.deepEqual(judged({ n3: { ...destroyed, ...latch(other) } }), { nodes: ["n1", "n2"], refusals: [] });
 });
 
-Deno.test("a host that cannot be asked may hold all of it", () => {
+Deno.test("forget is refused while a host is unreachable", () => {
   assert.deepEqual(rules({ n4: unreachable }), ["S24"]);
   assert.deepEqual(rules({ n2: { ...destroyed, latch: "unknown" } }), ["S24"]);
 });
 
-Deno.test("whatever runs or answers and is not proven to be another cluster's stops it", () => {
+Deno.test("forget is refused while a process runs that may belong to the cluster", () => {
   assert.deepEqual(rules({ n4: { ...blank, process: "yes" } }), ["S1"]);
   assert.deepEqual(rules({ n4: { ...blank, process: "unknown" } }), ["S1"]);
   assert.deepEqual(rules({ n4: { ...blank, process: "yes", view: view("a9") } }), ["S1"]);
@@ -47,7 +47,7 @@ Deno.test("whatever runs or answers and is not proven to be another cluster's st
   assert.deepEqual(rules({ n1: { ...destroyed, ...holds(other), ...runs } }), ["S1"]);
 });
 
-Deno.test("data of it stops it, and so does what may be", () => {
+Deno.test("forget is refused while a host may have data of the cluster", () => {
   assert.deepEqual(rules({ n1: { ...destroyed, ...holds(gone) } }), ["S15"]);
   assert.deepEqual(rules({ n4: { ...blank, ...holds("unknown") } }), ["S15"]);
   const data = { state: "unknown", identity: "unknown", place } as const;
@@ -55,7 +55,7 @@ Deno.test("data of it stops it, and so does what may be", () => {
   assert.deepEqual(rules({ n4: { ...blank, ...holds(other) } }), []);
 });
 
-Deno.test("a voter's node that is in no config may hold it", () => {
+Deno.test("forget is refused if a voter's node is not in the config", () => {
   assert.deepEqual(rules({ n1: { ...destroyed, ...latch(gone, "n1 n2 n9") } }), ["S1"]);
 });
 

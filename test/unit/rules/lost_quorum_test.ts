@@ -71,7 +71,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
   assert.deepEqual(lost(says("n3", "no")).remedies?.[0], { do: "unit", node: "n2", verb: "restart" });
 });
 
-Deno.test("where too many disks are gone, nobody is told to bring them back", () =>
+Deno.test("if too many disks are lost, the advice is not to bring their hosts back", () =>
   assert.equal(
     told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: wiped("n2", v), n3: wiped("n3", v) })),
     "too many disks are gone or damaged, so start a new cluster from the newest disk: `quorate recover kv --dry-run`. " +

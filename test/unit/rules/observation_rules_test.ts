@@ -107,18 +107,18 @@ const ran = { ...holds(id), intent, started: place };
 const wiped = { ...empty, intent, started: place };
 const names = (r: ReturnType<typeof began>) => r.startable.map((n) => n.name).join(" ");
 
-Deno.test("an unfinished bootstrap that started nobody begins anew, with the token that lies there", () => {
+Deno.test("a bootstrap that has started no node begins again with its stored token", () => {
   const r = began({ n2: { intent } });
   assert.deepEqual([names(r), r.token, r.refusals], ["n1 n2 n3", "t1", []]);
   assert.equal(began({}).token, undefined);
 });
 
-Deno.test("an unfinished bootstrap that started nobody goes on with other members, too", () => {
+Deno.test("a bootstrap that has started no node may continue with other members", () => {
   const r = began({ n1: { intent }, n2: { intent } }, "n1 n2 n4", "n1 n2 n3 n4");
   assert.deepEqual([names(r), r.refusals], ["n1 n2 n4", []]);
 });
 
-Deno.test("a bootstrap is resumed: who ran starts on its own data, who never did starts as new", () => {
+Deno.test("in a resumed bootstrap, started nodes use their data, and the others start as new", () => {
   const r = began({ n1: ran, n2: { intent }, n3: { intent } });
   assert.deepEqual([names(r), r.token, r.refusals], ["n1 n2 n3", "t1", []]);
 });
@@ -145,7 +145,7 @@ Deno.test("a bootstrap that has begun ends with the members that it began with",
   assert.deepEqual(r.refusals[0]?.reason, { kind: "otherBootstrap", begun, wanted });
 });
 
-Deno.test("a bootstrap that has begun is told by who started, not by an earlier attempt that lent its token", () => {
+Deno.test("the started nodes define a bootstrap, even if an abandoned attempt has the same token", () => {
   const ran2 = { ...ran, intent: { token: "t1", members: ["n2", "n3"] } };
   const r = began({ n1: { intent }, n2: ran2, n3: { intent: ran2.intent } });
   assert.deepEqual(rulesOf(r.refusals), ["S1"]);
@@ -153,7 +153,7 @@ Deno.test("a bootstrap that has begun is told by who started, not by an earlier 
   assert.deepEqual(r.refusals[0]?.reason, { kind: "otherBootstrap", begun, wanted });
 });
 
-Deno.test("two bootstraps that started nodes are refused; an intent of one that came to nothing is not", () => {
+Deno.test("two bootstraps that have started nodes are refused, but an abandoned intent is ignored", () => {
   const other = { token: "t2", members: ["n1", "n2", "n3"] };
   assert.deepEqual(rulesOf(began({ n1: ran, n2: { ...ran, intent: other } }).refusals), ["S1"]);
   const r = began({ n1: ran, n2: ran, n4: { intent: other } }, "n1 n2 n3", "n1 n2 n3 n4");
@@ -175,7 +175,7 @@ Deno.test("S2: a list is the truth only after a linearizable read through a memb
   assert.equal(truthful(view("a9", { members: list })), false, "it names everybody but itself");
 });
 
-Deno.test("S2: lists that differ in a member, a role or a peer URL are told with both nodes", () => {
+Deno.test("S2: lists that differ in a member, a role or a peer URL are reported with both nodes", () => {
   const one = ["n1", view("a1", { members: list })] as const;
   const same = ["n2", view("a2", { members: [...list].reverse() })] as const;
   assert.deepEqual(listsDiffer([one, same]), []);
@@ -194,7 +194,7 @@ Deno.test("S2: lists that differ in a member, a role or a peer URL are told with
 
 // ---- S3 -----------------------------------------------------------------------------------------------------------
 
-Deno.test("S3: two clusters that both serve are told with a node of each", () => {
+Deno.test("S3: two clusters that both serve are reported with a node of each", () => {
   const stray = view("b1", { identity: { clusterId: "ffff", memberId: "b1" } });
   assert.deepEqual(twoClusters([["n1", view("a1")], ["n2", view("a2")]]), []);
   const found = twoClusters([["n1", view("a1")], ["n4", stray]]);
@@ -203,7 +203,7 @@ Deno.test("S3: two clusters that both serve are told with a node of each", () =>
   assert.deepEqual(found[0]?.reason, reason);
 });
 
-Deno.test("S3: a node that contradicts itself is told: service and disk, disk and latch", () => {
+Deno.test("S3: a node is refused if its service, disk and latch have different identities", () => {
   const other = { clusterId: "ffff", memberId: "b1" };
   const rules = (over: Partial<NodeFacts>) => rulesOf(selfContradiction(facts(over)));
   assert.deepEqual(rules({ view: view("a1"), ...holds(id), process: "yes" }), []);
@@ -215,7 +215,7 @@ Deno.test("S3: a node that contradicts itself is told: service and disk, disk an
   assert.deepEqual(rules({ ...empty, ...latch(other) }), []);
 });
 
-Deno.test("S3: data, a latch or a service of another cluster is told, on whatever host it is", () => {
+Deno.test("S3: the data, latch or process of another cluster is reported on any host", () => {
   const other = { clusterId: "ffff", memberId: "b1" };
   const ours = facts(holds(id));
   const foreign = [holds(other), { ...empty, ...latch(other) }, { view: view("b1", { identity: other }) }];
@@ -294,7 +294,7 @@ Deno.test("S5: healthy needs both signals; S4: what no one can tell is unknown, 
   for (const [what, health, f, peers, m] of table) assert.equal(healthOf(m ?? voter, f, peers), health, what);
 });
 
-Deno.test("S4: only a member of whom something bad is known is dead", () => {
+Deno.test("S4: only a member that is known to be unhealthy counts as dead", () => {
   const [m] = cluster(target("n1"), "n1").members;
   assert.ok(m);
   assert.deepEqual(

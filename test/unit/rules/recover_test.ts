@@ -77,14 +77,14 @@ const shown = (found: Found): string => "kind" in found ? statement(found).map(p
 const noData = [{ kind: "noData" }];
 const notGone = (node: string) => [{ kind: "notGone", node }];
 
-Deno.test("one disk is left of three, and a person says that the others are gone: it begins with that one", () => {
+Deno.test("if two of three hosts are declared gone, the recovery uses the remaining disk", () => {
   assert.equal(text({}), "disk n1 fences ");
   const found = judged({});
   assert.ok("kind" in found && found.kind === "disk");
   assert.deepEqual([found.memberId, found.former, found.voters], ["a1", [clusterId], ["n1", "n2", "n3"]]);
 });
 
-Deno.test("who cannot be asked has to be accounted for, be it a voter or any other host", () => {
+Deno.test("every unreachable host must be declared gone, even if it is no voter", () => {
   assert.equal(text({ gone: "n2" }), "S19");
   assert.equal(text({ gone: "" }), "S19 S19");
   assert.equal(text({ nodes: { n4: unreachable } }), "S19");
@@ -97,7 +97,7 @@ Deno.test("a voter that is in no config has to be accounted for, too", () => {
   assert.equal(text({ nodes, gone: "n2 n3 n8 n9" }), "disk n1 fences ");
 });
 
-Deno.test("who is said to be gone and is not: reachable with its data, running, or no host at all", () => {
+Deno.test("--gone is refused for a host with readable data, a running member, or an unknown name", () => {
   const logs = { n2: at(2n, 8n) };
   assert.deepEqual(reasons({ nodes: { n2: stopped("n2") }, logs }), notGone("n2"));
   const running = { n4: { ...blank, process: "yes", view: runs("n4").view } } as const;
@@ -107,12 +107,12 @@ Deno.test("who is said to be gone and is not: reachable with its data, running, 
   assert.equal(text({ nodes: empties }), "disk n1 fences ");
 });
 
-Deno.test("who is said to be gone and answers another node may serve with others", () => {
+Deno.test("--gone is refused for a host that another node can reach", () => {
   const logs = { n1: { ...at(2n, 9n), answering: ["n3"] } };
   assert.deepEqual(reasons({ logs }), [{ kind: "reachedByOthers", node: "n3", by: ["n1"] }]);
 });
 
-Deno.test("who lets us in and gives no whole answer is not gone", () => {
+Deno.test("--gone is refused for a host that accepts the login, although its check fails", () => {
   const nodes = { n2: { ...unreachable, heard: true } } as const;
   assert.deepEqual(reasons({ nodes }), notGone("n2"));
   const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
@@ -127,7 +127,7 @@ Deno.test("a disk that cannot be read may hold more than any other", () => {
   assert.equal(text({ nodes: { n2: unmounted } }), "disk n1 fences n2");
 });
 
-Deno.test("a store that another hand has made counts as blank, and may be the newest of all", () => {
+Deno.test("a store that an operator has rebuilt counts as blank, and may be the newest", () => {
   const other = { ...stopped("n2"), data: { state: "blank", identity: id("n2"), place } } as const;
   const newest = { ...at(2n, 5000n), complete: true } as const;
   const found = (log: Surveyed) => text({ nodes: { n2: other }, gone: "n3", logs: { n2: log } });
@@ -145,7 +145,7 @@ Deno.test("a store that another hand has made counts as blank, and may be the ne
   assert.deepEqual(reasons({ nodes: { n2: other }, logs: { n2: newest } }), notGone("n2"));
 });
 
-Deno.test("while anybody serves, and while enough have their data, nothing has to be given up", () => {
+Deno.test("a recovery is refused while a member serves, or a majority has its data", () => {
   const serving = { ...stopped("n1"), process: "yes", view: view("a1") } as const;
   const held = { kind: "quorumHeld", cluster: clusterId, nodes: ["n1"] };
   assert.deepEqual(reasons({ nodes: { n1: serving } }), [held]);
@@ -239,7 +239,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
 });
 
 const successor: Latch = { clusterId: "c2", memberId: "b1", ...place, voters: ["n1"], former: [clusterId] };
-Deno.test("what was decided on goes on: also when the old data lies there still, and when none does", () => {
+Deno.test("a committed recovery continues, whether or not the old data is still in place", () => {
   assert.equal(text({ nodes: { n1: { ...stopped("n1"), latch: successor } } }), "decided n1 fences ");
   const nodes = { n1: { ...stopped("n1"), ...empty, latch: successor }, n2: stopped("n2") };
   const logs = { n1: { log: "none", answering: [] }, n2: at(2n, 9n) } as const;
@@ -281,7 +281,7 @@ Deno.test("restore accounts for the voters on a disk, and replaces the cluster t
   assert.match(shown(restored({})), /unconfirmed +no disk or latch lists the members/);
 });
 
-Deno.test("after a recovery a cluster can be lost again: its latches still name the former one, and nothing was broken off", () => {
+Deno.test("a second loss after a finished recovery is not taken for an interrupted recovery", () => {
   const second = (node: string, voters: readonly string[]): Partial<NodeFacts> => ({
     latch: { ...successor, memberId: `b${node.slice(1)}`, voters },
   });
@@ -304,7 +304,7 @@ Deno.test("after a recovery a cluster can be lost again: its latches still name 
 const alone = { ...stopped("n1"), ...empty, latch: successor } as const;
 const again = { ...alone, ...holds({ clusterId: "c2", memberId: "b1" }) } as const;
 
-Deno.test("what lies ready tells a recovery that was broken off from one voter that has lost its disk since", () => {
+Deno.test("prepared data distinguishes an interrupted recovery from a single voter that has lost its disk", () => {
   const on = (n1: Partial<NodeFacts>, log: Surveyed): Case => ({ nodes: { n1 }, logs: { n1: log } });
   assert.equal(text(on(alone, { ...bare, ready: "c2" })), "decided n1 fences ");
   // Before the old data was set aside.
@@ -320,7 +320,7 @@ Deno.test("what lies ready tells a recovery that was broken off from one voter t
   assert.deepEqual(reasons(on(again, { ...at(3n, 9n), ready: "c2" })), [enough]);
 });
 
-Deno.test("that nothing lies ready has to be proven: a restore would delete it", () => {
+Deno.test("the absence of prepared data must be proven, because a restore would delete it", () => {
   const unsaid: Surveyed = { log: "unknown", why: "it could not be asked", answering: [], ready: "unknown" };
   const logs = { n1: unsaid, n2: at(2n, 9n) };
   const left = { nodes: { n1: alone, n2: stopped("n2") }, gone: "n3", logs };
@@ -391,7 +391,7 @@ Deno.test("data from before the last recovery is taken only from the node that a
   );
 });
 
-Deno.test("right before it is decided, whoever holds something is fenced, and nobody serves", () => {
+Deno.test("a recovery commits only if every host with data is fenced, and no member serves", () => {
   const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
   const rule = (nodes: Over["nodes"]) => forbidsEffect(look(nodes), effect)?.rule;
   assert.equal(rule({}), undefined);
@@ -401,7 +401,7 @@ Deno.test("right before it is decided, whoever holds something is fenced, and no
   assert.equal(rule({ n2: { ...stopped("n2"), fenced: "yes", process: "yes", view: view("a2") } }), "S19");
 });
 
-Deno.test("a snapshot begins on the first member that can; what lies there is known, and nobody serves", () => {
+Deno.test("a restore uses the first usable node, if its data is identified and no member serves", () => {
   const on = (nodes: Over["nodes"], gone = "n2 n3", from?: string) => {
     const wishes = { gone: gone.split(" "), ...(from === undefined ? {} : { from }) };
     const found = judgeRestore(t, look(nodes), surveyed, wishes);
@@ -424,7 +424,7 @@ const judgedName = (nodes: Over["nodes"]): string => {
   return "kind" in found ? `${found.node.name} ${found.memberId} ${found.former}` : "refused";
 };
 
-Deno.test("who restores is told of the data that an earlier recovery has ready", () => {
+Deno.test("a restore reports the prepared data of an interrupted recovery", () => {
   const nodes = { n1: { ...stopped("n1"), latch: successor } };
   const found = judgeRestore(t, look(nodes), surveyed, { gone: ["n2", "n3"] });
   assert.match(
@@ -433,7 +433,7 @@ Deno.test("who restores is told of the data that an earlier recovery has ready",
   );
 });
 
-Deno.test("a snapshot of other hosts is told; one that does not tell is taken", () => {
+Deno.test("a snapshot of other hosts is refused, and one without a member list is accepted", () => {
   const sight = { revision: 1n, hash: "", damage: undefined };
   const claims = (m: { readonly peerUrls: readonly string[] }, n: { readonly address: string }) =>
     m.peerUrls.some((u) => u.includes(`//${n.address}:`));

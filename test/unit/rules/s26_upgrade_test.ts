@@ -4,7 +4,7 @@ import { othersWell } from "../../../src/rules/s26_upgrade.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { voterOn } from "../members.ts";
 
-Deno.test("S26: who is joining is waited for, and an observer that nobody manages is not", () => {
+Deno.test("S26: an upgrade waits for a joining member, but not for an unmanaged observer", () => {
   const seen = cluster(target("n1 n2 n3"), "n1 n2 n3");
   const refused = (role: "learner" | "observer") => {
     const members = [...seen.members, voterOn("n9", { role, node: undefined })];

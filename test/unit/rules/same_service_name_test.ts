@@ -24,7 +24,7 @@ Deno.test("latches of data at another place are those of another service, not of
   assert.deepEqual(found?.reason, { kind: "foreignData", node: "n1", cluster: clusterId });
 });
 
-Deno.test("a wiped or moved disk of this service is none of another's", () => {
+Deno.test("a wiped or moved disk is not taken for that of another service", () => {
   const wiped: Partial<NodeFacts> = { ...theirs, data: { state: "empty", identity: "none", place } };
   assert.deepEqual(lost({ n1: wiped, n2: wiped, n3: wiped }), []);
   const own = { ...latch({ clusterId, memberId: "a2" }), ...holds({ clusterId, memberId: "a2" }) };

@@ -166,6 +166,9 @@ function twoIdentities(
   };
 }
 
+const FIND_OWN_DATA = "find out which cluster has your data: query each one that serves, " +
+  "and compare the size and age of the data directories of the others";
+
 /** The nodes of the voters that have been started before. */
 interface VoterNodes {
   readonly service: string;
@@ -209,8 +212,7 @@ export function foreignData(
       rule: "S3",
       evidence: `the nodes hold the data of two clusters: ${own} on ${nodesWith(own)}; ` +
         `${cluster} on ${nodesWith(cluster)}`,
-      unblock:
-        "check with the service's own client which cluster has your data: it may be one that has no quorum now. " +
+      unblock: `${FIND_OWN_DATA}. Yours may be one that has no quorum now. ` +
         `Then, unless another service needs that data, ${discard}, and also its latch in /var/lib/quorate`,
       reason,
     }];
@@ -315,7 +317,7 @@ function dataOrLatch(
   if (own === undefined) return undefined;
   const alike = splits.filter((other) => other.held === own.held && other.latched === own.latched)
     .map((other) => other.node).join(", ");
-  return `check with the service's own client which cluster has your data. If it is ${own.held}, for example after a rebuild ` +
+  return `${FIND_OWN_DATA}. If it is ${own.held}, for example after a rebuild ` +
     `by hand, keep the data, and move only this service's latch in /var/lib/quorate away on ${alike}. If it is ${own.latched}, ` +
     `keep the latch: ${movingDataAside(alike)}`;
 }

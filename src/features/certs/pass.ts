@@ -5,14 +5,8 @@
  *
  * @module
  */
-import { certificateChange } from "../../classify/expired_restart.ts";
 import type { Input } from "../../classify/input.ts";
-import {
-  clusterObjections,
-  objectionsTo,
-  pauseObjections,
-  policyObjections,
-} from "../../classify/objections.ts";
+import { clusterObjections } from "../../classify/objections.ts";
 import { lackingNodes } from "../../engine/facts/join_needs.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
@@ -26,7 +20,7 @@ import { type Execution, whyInterrupted } from "../../engine/steps/step_context.
 import type { Happening } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberText, type Observation } from "../../model/observation.ts";
-import { plain, type Refusal } from "../../model/refusal.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import { Baseline } from "../../observe/baseline.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import { isJoint, quiet } from "../../playbook/dsl/effect_traits.ts";
@@ -37,6 +31,7 @@ import { isUrgent } from "./due_files.ts";
 import { expiredRestarts, restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
+import { objectionToInstallation } from "./objection.ts";
 import { amended, type ManagedRun, viewWithFiles } from "./situation.ts";
 
 /** How long a restarted member is waited for, before the next one is judged. */
@@ -89,7 +84,9 @@ export class CertificatePass implements Preparation {
   async carryOut(seen: Observation): Promise<Ending | undefined> {
     const { run } = this, { locks } = this.#execution;
     const trouble = this.held.unwritten ?? await run.outside.store.trouble();
-    const forbidden = trouble === undefined ? await this.#objection(seen) : cannotRecord(trouble);
+    const forbidden = trouble === undefined
+      ? objectionToInstallation(await this.#input(seen), inventoriesIn(run, seen))
+      : cannotRecord(trouble);
     this.#hasBegun = true;
     this.refusals = forbidden === undefined ? [] : [forbidden];
     if (forbidden !== undefined) return undefined;
@@ -109,17 +106,6 @@ export class CertificatePass implements Preparation {
 
   async #input(seen: Observation): Promise<Input> {
     return inputOf(this.run, seen, await this.run.outside.store.readMemory(), false);
-  }
-
-  /** The rules about the cluster are asked later, under the locks. */
-  async #objection(seen: Observation): Promise<Refusal | undefined> {
-    const input = { ...await this.#input(seen), path: "certificates" } as const;
-    const changes = inventoriesIn(this.run, seen).map(({ node }) => certificateChange(seen, node, false));
-    const [objection] = [
-      ...pauseObjections(input),
-      ...changes.flatMap((change) => [...objectionsTo(input, change), ...policyObjections(input, change)]),
-    ];
-    return objection && plain(objection);
   }
 
   #yielded(holder: string): Ending {

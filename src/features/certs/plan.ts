@@ -5,8 +5,9 @@
  */
 import { classify } from "../../classify/classify.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
-import type { Observation } from "../../model/observation.ts";
+import { type Observation, showsNoQuorum } from "../../model/observation.ts";
 import type { CheckResult, PlannedStep, ServicePlan } from "../../model/plan.ts";
+import { eachOf, keyOf } from "../../model/refusal.ts";
 import { planStep } from "../../plan/steps.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import type { ShownPlan } from "../../report/impact.ts";
@@ -15,8 +16,8 @@ import { needsRestart } from "./due_files.ts";
 import { restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { loadedUntil } from "./inventory.ts";
+import { objectionToInstallation } from "./objection.ts";
 import { amended, type ManagedRun } from "./situation.ts";
-import { showsNoQuorum } from "../../model/observation.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
@@ -24,11 +25,17 @@ export async function planWithCertificates(
   planOf: (checked: CheckResult) => ShownPlan,
 ): Promise<ShownPlan> {
   const due = dueOn(run, checked.seen), lines = dueText(due);
+  const input = inputOf(run, checked.seen, checked.memory, false);
+  const objection = lines.length === 0 ? undefined : objectionToInstallation(input, due.s?.inventories ?? []);
+  const refusals = [...eachOf(objection), ...due.refusals];
   const plan = planOf(afterInstallation(run, due, checked));
   return {
     ...plan,
-    ...plan.case === "steady" && due.refusals.length > 0 && { case: "refused" },
-    refusals: [...due.refusals, ...plan.refusals],
+    ...plan.case === "steady" && refusals.length > 0 && { case: "refused" },
+    refusals: [
+      ...refusals,
+      ...plan.refusals.filter((other) => objection === undefined || keyOf(other) !== keyOf(objection)),
+    ],
     ...lines.length > 0 && {
       certificates: [...lines, ...laterRestarts(plan)],
       certificateSteps: await plannedSteps(run, due, checked.seen),

@@ -61,7 +61,3 @@ export const readinessProblems = (readiness: Readiness | undefined): readonly Gr
       };
     })
   );
-
-/** @deprecated Use `readinessProblems`. */
-export const problemTexts = (readiness: Readiness | undefined) =>
-  readinessProblems(readiness).map((one) => ({ ...one, what: one.evidence, fix: one.unblock }));

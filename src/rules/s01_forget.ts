@@ -8,7 +8,6 @@
  */
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
-import type { PhysicalReason } from "../model/precondition.ts";
 import { eachOf, type Refusal } from "../model/refusal.ts";
 import { readOnly } from "./s23_paused.ts";
 
@@ -21,102 +20,102 @@ interface Forgetting {
 
 /** The latches to delete, and every sign that the cluster may still exist. */
 export function forgetting(target: Target, seen: Observation, clusterId: string): Forgetting {
-  const facts = target.nodes.flatMap((node) => seen.nodes[node.name] ?? []);
-  const unchecked = target.nodes.filter((node) => seen.nodes[node.name] === undefined).map((node) =>
-    refusal("S24", { kind: "unreachable", node: node.name }, `${node.name} was not checked`)
-  );
-  const latched = facts.filter((facts) => hasLatchOf(facts, clusterId));
-  const configured = new Set(target.nodes.map((node) => node.name));
-  const unlistedVoters = new Set(
-    latched.flatMap((facts) => typeof facts.latch === "string" ? [] : facts.latch.voters).filter((voter) =>
-      !configured.has(voter)
-    ),
-  );
+  const configured = target.nodes.map(({ name }) => name);
+  const checked = configured.flatMap((name) => seen.nodes[name] ?? []);
+  const latched = checked.filter((facts) => hasLatchOf(facts, clusterId));
+  const voters = new Set(latched.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters));
   return {
-    nodes: latched.map((facts) => facts.node),
+    nodes: latched.map(({ node }) => node),
     refusals: [
       ...eachOf(readOnly(target)),
-      ...unchecked,
-      ...facts.flatMap((facts) => remainsOn(facts, clusterId)),
-      ...[...unlistedVoters].map((name) =>
-        refusal(
-          "S1",
-          { kind: "notInConfig", node: name, cluster: clusterId },
-          `${name} was a voter of cluster ${clusterId} and is not under \`nodes:\`, so Quorate cannot check it`,
-          `add ${name} under nodes: again, to prove that nothing of the cluster is left there`,
-        )
-      ),
+      ...configured.filter((name) => seen.nodes[name] === undefined).map(notChecked),
+      ...checked.flatMap((facts) => remainsOn(facts, clusterId) ?? []),
+      ...[...voters].filter((name) => !configured.includes(name)).map((name) => notInConfig(name, clusterId)),
     ],
   };
 }
 
 /** The first sign that the cluster may still exist. The step runner asks this before each deletion. */
 export const stillExists = (seen: Observation, clusterId: string): Refusal | undefined =>
-  Object.values(seen.nodes).flatMap((facts) => remainsOn(facts, clusterId))[0];
+  Object.values(seen.nodes).flatMap((facts) => remainsOn(facts, clusterId) ?? [])[0];
 
 const hasLatchOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
   typeof latch !== "string" && latch.clusterId === clusterId;
 
-const refusal = (
-  rule: Refusal["rule"],
-  reason: PhysicalReason,
-  evidence: string,
-  unblock = "inspect the host, and try again",
-): Refusal => ({
-  rule,
-  evidence,
-  unblock,
-  reason,
+const INSPECT_HOST = "inspect the host, and try again";
+
+const notChecked = (node: string): Refusal => ({
+  rule: "S24",
+  evidence: `${node} was not checked`,
+  unblock: INSPECT_HOST,
+  reason: { kind: "unreachable", node },
 });
 
-function remainsOn(facts: NodeFacts, clusterId: string): readonly Refusal[] {
+const notInConfig = (node: string, cluster: string): Refusal => ({
+  rule: "S1",
+  evidence:
+    `${node} was a voter of cluster ${cluster} and is not under \`nodes:\`, so Quorate cannot check it`,
+  unblock: `add ${node} under nodes: again, to prove that nothing of the cluster is left there`,
+  reason: { kind: "notInConfig", node, cluster },
+});
+
+function remainsOn(facts: NodeFacts, clusterId: string): Refusal | undefined {
+  const { node, trouble } = facts;
   if (!facts.reached) {
-    return [refusal(
-      "S24",
-      { kind: "unreachable", node: facts.node, trouble: facts.trouble?.code },
-      `${facts.node} cannot be checked: ${facts.trouble?.detail ?? "no answer"}`,
-      facts.trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
-    )];
+    return {
+      rule: "S24",
+      evidence: `${node} cannot be checked: ${trouble?.detail ?? "no answer"}`,
+      unblock: trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
+      reason: { kind: "unreachable", node, trouble: trouble?.code },
+    };
   }
   if (facts.latch === "unknown") {
-    const reason = { kind: "unreadable", node: facts.node, what: "latch" } as const;
-    return [refusal("S24", reason, `the latch on ${facts.node} cannot be read`)];
+    return {
+      rule: "S24",
+      evidence: `the latch on ${node} cannot be read`,
+      unblock: INSPECT_HOST,
+      reason: { kind: "unreadable", node, what: "latch" },
+    };
   }
+  return remainingProcess(facts, clusterId) ?? remainingData(facts, clusterId);
+}
+
+function remainingProcess(facts: NodeFacts, clusterId: string): Refusal | undefined {
+  const { node, process, view } = facts;
+  if (process === "no" && view === undefined) return undefined;
   // A process of another cluster does not matter, unless its node has a latch of this cluster.
-  const runningCluster = facts.view?.identity?.clusterId;
-  const runs = facts.process !== "no" || facts.view !== undefined;
-  if (
-    runs && (runningCluster === undefined || runningCluster === clusterId || hasLatchOf(facts, clusterId))
-  ) {
-    return [refusal(
-      "S1",
-      { kind: "runs", node: facts.node, cluster: runningCluster },
-      runningCluster === clusterId
-        ? `cluster ${clusterId} runs on ${facts.node}`
-        : `the service, or a similar process, is running on ${facts.node}`,
-      `if cluster ${clusterId} is no longer needed, first stop the service on that host`,
-    )];
-  }
-  const { state, identity, why } = facts.data;
+  const running = view?.identity?.clusterId;
+  if (running !== undefined && running !== clusterId && !hasLatchOf(facts, clusterId)) return undefined;
+  return {
+    rule: "S1",
+    evidence: running === clusterId
+      ? `cluster ${clusterId} runs on ${node}`
+      : `the service, or a similar process, is running on ${node}`,
+    unblock: `if cluster ${clusterId} is no longer needed, first stop the service on that host`,
+    reason: { kind: "runs", node, cluster: running },
+  };
+}
+
+function remainingData(
+  { node, data: { state, identity, why } }: NodeFacts,
+  clusterId: string,
+): Refusal | undefined {
+  if (state === "empty" || state === "pristine") return undefined;
   if (state === "unknown") {
-    return [refusal(
-      "S3",
-      { kind: "unreadable", node: facts.node, what: "data" },
-      `the data on ${facts.node} cannot be checked: ${why ?? "it could not be read"}`,
-      `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${facts.node} by hand`,
-    )];
+    return {
+      rule: "S3",
+      evidence: `the data on ${node} cannot be checked: ${why ?? "it could not be read"}`,
+      unblock: `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${node} by hand`,
+      reason: { kind: "unreadable", node, what: "data" },
+    };
   }
-  if (
-    (state === "present" || state === "blank" || state === "damaged") &&
-    (typeof identity === "string" || identity.clusterId === clusterId)
-  ) {
-    return [refusal(
-      "S15",
-      { kind: "holdsData", node: facts.node, cluster: typeof identity === "string" ? undefined : clusterId },
-      `${facts.node} holds data of cluster ` +
-        (typeof identity === "string" ? "that cannot be read" : clusterId),
-      "inspect that data; if nobody needs it, move it out of the data directory",
-    )];
-  }
-  return [];
+  // Data whose cluster id cannot be read may belong to this cluster.
+  const cluster = typeof identity === "string" ? undefined : identity.clusterId;
+  if (cluster !== undefined && cluster !== clusterId) return undefined;
+  return {
+    rule: "S15",
+    evidence: `${node} holds data of cluster ${cluster ?? "that cannot be read"}`,
+    unblock: "inspect that data; if nobody needs it, move it out of the data directory",
+    reason: { kind: "holdsData", node, cluster },
+  };
 }

@@ -15,7 +15,7 @@ import { subjectOf } from "../model/change.ts";
 import type { SetupProblem } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { configSummary } from "../report/config_summary.ts";
-import { firstScreen } from "../report/first_screen.ts";
+import { firstScreen, sectionLines } from "../report/first_screen.ts";
 import { count } from "../report/format.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { sshFleet } from "../ssh/fleet.ts";
@@ -64,10 +64,11 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const isOutage = availability !== "serving" && !flags.unattended;
   // Without a problem, the next action is to review the config.
   const ways = problems.length === 0 ? [] : assessed.assessment.ways;
-  // In an outage, only the notes that bear on the next action are shown.
+  // During an incident, only the notes that bear on the next action are shown.
+  const isIncident = isOutage || (!flags.unattended && plan.seen.quorum.healthy < plan.seen.quorum.voters);
   const isShown = (note: SetupProblem): boolean => {
     if (isVerbose(flags) || note.kind !== "note") return true;
-    return isOutage ? doubts.includes(note) : note.actionable !== false;
+    return isIncident ? doubts.includes(note) : note.actionable !== false;
   };
   const hidden = adopted.remarks.filter((note) => !isShown(note)).length;
   say(cli, flags, [
@@ -116,7 +117,14 @@ async function plain(cli: Cli, file: string, adopted: Adopted): Promise<Written>
     : ` once ${adopted.unseen.join(", ")} can be reached`;
   return {
     adopted,
-    closing: [[`review the config, then run \`quorate plan${configFlag(cli, file)}\`${once}`]],
+    closing: [
+      blank,
+      ...sectionLines({
+        label: "Next",
+        paragraphs: [`Review the config, and then the plan${once}:`],
+        commands: [`quorate plan${configFlag(cli, file)}`],
+      }),
+    ],
   };
 }
 
@@ -168,7 +176,7 @@ async function unattended(
 function writtenText({ plan: { seen }, unconfirmed }: Adopted, file: string): string {
   const written = file === "-" ? "the config" : `${file} is written: it`;
   if (unconfirmed === undefined) {
-    return `${written} keeps ${count(seen.members.length, "member")} of cluster ${seen.clusterId ?? ""}`;
+    return `${written} lists the ${count(seen.members.length, "member")} of cluster ${seen.clusterId ?? ""}`;
   }
   return `${written} lists ${
     Object.keys(seen.nodes).join(", ")

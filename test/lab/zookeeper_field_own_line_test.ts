@@ -79,7 +79,7 @@ for (const wildcard of ["0.0.0.0", "[::]"]) {
           60_000,
         );
         await zkServe(site.lab, "n2", "n3");
-        const out = await site.quorate("init", "--from", "n1", "-");
+        const out = await site.quorate("init", "-v", "--from", "n1", "-");
         assert.match(out.err, /the other members hold the quorum[^]*n1: ZooKeeper finds no majority/);
         assert.match(out.out, /members: \[n1, n2, n3\]/);
         await site.lab.must("n3", "systemctl stop zookeeper");

@@ -15,7 +15,7 @@ export function firstApplyText(plan: ServicePlan): string {
   const { changes, refusals } = plan;
   const titles = beyondLatches(plan).map(({ change }) => changeTitle(namedChange(change)));
   if (titles.length > 0) {
-    return `the first \`quorate apply\` would do more than write the latch files: ${titles.join(", ")}`;
+    return `the first \`quorate apply\` would change the cluster: ${titles.join(", ")}`;
   }
   if (refusals.length > 0) return "the first `quorate apply` would be refused";
   const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));

@@ -121,11 +121,18 @@ export async function readRecord(
   return isLockedOut ? unreadList(seen, adopt) : { kind: "memberOut", seen };
 }
 
-export const unreadList = (seen: Observation, adopt: Discovery): Refused =>
-  stop(
-    `the service runs and may be serving, but Quorate cannot read its member list. ${whyUnread(seen)}`,
+/** Members that need the same fix answer alike, so one answer stands for all. */
+export function unreadList(seen: Observation, adopt: Discovery): Refused {
+  const refusing = Object.values(seen.nodes).filter(({ view }) => view?.toQuery !== undefined);
+  const examples = [...Map.groupBy(refusing, ({ view }) => view?.toQuery).values()].flatMap((same) =>
+    same.slice(0, 1)
+  );
+  const answers = examples.map((facts) => `${facts.node}: ${answerOf(facts)}`).join("; ") || whyUnread(seen);
+  return stop(
+    `the service runs and may be serving, but Quorate cannot read its member list. ${answers}`,
     toRead(seen, adopt),
   );
+}
 
 /** What an operator has to do so that Quorate can read the member list. */
 export const toRead = ({ nodes }: Observation, { unread }: Discovery): string =>

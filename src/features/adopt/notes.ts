@@ -30,14 +30,14 @@ const identityNotes = ({ seen }: ServicePlan): readonly SetupProblem[] =>
       "before the first apply, check with the service's own client that each member has this cluster's data",
   }));
 
-/** The advisories for the members' versions, and what would prevent a quorum after a stop of all members. */
+/** Version advisories, and what would prevent a quorum after a stop of all members. Their text includes the fix. */
 function advice({ seen }: ServicePlan): readonly SetupProblem[] {
   const notices = Object.values(seen.nodes).flatMap((n) => n.notices);
   const texts = (code: Notice["code"]) => notices.filter((n) => n.code === code).map(({ text }) => text);
   return [...texts("version"), ...new Set(texts("coldStart"))].map((evidence) => ({
     kind: "note",
     evidence,
-    unblock: "this config needs no change; `quorate status` reports the problem until it is fixed",
+    unblock: "",
   }));
 }
 

@@ -35,7 +35,8 @@ export function obstacleScreen(
 const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;
 
 /** One problem below the first screen. */
-export const remarkLines = ({ kind, evidence, unblock, actionable }: SetupProblem): readonly Line[] => [
-  ...hang(LABELS[kind], evidence, "yellow"),
-  ...actionable === false ? hang("  hint    ", unblock) : hang("  fix     ", unblock, "bold"),
-];
+export function remarkLines({ kind, evidence, unblock, actionable }: SetupProblem): readonly Line[] {
+  const lines = hang(LABELS[kind], evidence, "yellow");
+  if (unblock === "") return lines;
+  return [...lines, ...hang(actionable === false ? "  hint    " : "  fix     ", unblock, "bold")];
+}

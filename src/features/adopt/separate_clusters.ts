@@ -12,7 +12,7 @@ export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
   nodes,
   evidence: `${
     nodes.join(", ")
-  } are not one cluster. Each is set up to run alone, with separate data that cannot be merged`,
+  } are not one cluster. Each is set up to serve clients alone, with separate data that cannot be merged`,
   unblock:
     "to make them one cluster, stop the clients, and choose one host whose data you keep. On the others, stop the service, and " +
     "move its data aside. Run `quorate init --from HOST` with only the chosen host. After the first apply, add the others to the config",

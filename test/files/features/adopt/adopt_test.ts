@@ -588,7 +588,7 @@ Deno.test("members that all reject the login get one short screen, which says th
       ...absent,
       node,
       reached: true,
-      view: view({ local: "yes", trouble: "user name is empty" }),
+      view: view({ local: "yes", trouble: `no login at ${node}`, toQuery: "set ctlEnv" }),
     }]),
   );
   const { end } = await adopting({
@@ -598,6 +598,6 @@ Deno.test("members that all reject the login get one short screen, which says th
   assert.ok(end.kind === "unkeepable");
   assert.match(
     ink(obstacleScreen(end), false),
-    /^etcd: state unknown.*\n\nProblem .*may be serving.* n1, n2, n3: user name is empty\.\nNext .*ctlEnv.*\n$/,
+    /^etcd: state unknown.*\n\nProblem .*may be serving[^:]* n1: no login at n1\.\nNext .*ctlEnv.*\n$/,
   );
 });

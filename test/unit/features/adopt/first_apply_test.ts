@@ -52,3 +52,8 @@ Deno.test("a name under which this machine has managed another cluster is report
   assert.deepEqual([namesakes(plan, undefined), namesakes(plan, clusterId)], [[], []]);
   assert.match(namesakes(plan, "c9")[0]?.evidence ?? "", /another cluster, c9, under the name /);
 });
+
+Deno.test("further changes are named without their steps and shell commands", () => {
+  const text = firstApplyText(planOf({ ETCD_QUOTA_BACKEND_BYTES: "4294967296" }, true));
+  assert.match(text, /^the first `quorate apply` would change the cluster: ([a-z ]+ n\d(, |$))+$/);
+});

@@ -9,8 +9,8 @@ import type { HostNode, Latch, NodeFacts } from "../model/node.ts";
 import type { Member, Observation, Policy, Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { recount } from "../rules/project.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
+import { recount } from "../playbook/projection.ts";
 
 const clusterId = "c1a5700000000000";
 const place = { dataPath: "/var/lib/data", fsId: "1" };

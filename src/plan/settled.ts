@@ -8,7 +8,7 @@ import type { Change } from "../model/change.ts";
 import type { Member } from "../model/observation.ts";
 import type { Drift } from "../playbook/contract/plugin.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { isFuture } from "../rules/project.ts";
+import { isFuture } from "../playbook/projection.ts";
 
 type Settings = Readonly<Record<string, string>>;
 

@@ -6,11 +6,11 @@
 import type { HostNode, Latch } from "../model/node.ts";
 import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
 import { type Quorum, quorumOf } from "../model/quorum.ts";
-import type { Effect } from "../playbook/dsl/effect.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import type { Probe } from "../playbook/dsl/probe.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { expect, expectFormed, isFuture, project, recount } from "../rules/project.ts";
+import { expect, expectFormed, isFuture, project, recount } from "../playbook/projection.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 
 /** The observation that is expected after a step. */

@@ -8,27 +8,26 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Observation, stepContext, type Target } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
-import { lateValue, resolveWhere } from "../playbook/dsl/late_values.ts";
-import { type Acting, titleOf, transferText, withInputText } from "../playbook/dsl/step.ts";
 import { preambleFor } from "../node/shell.ts";
+import { placedAt } from "../playbook/contract/placement.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import type { Command, Late } from "../playbook/dsl/command.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { evaluate } from "../playbook/dsl/evaluate.ts";
-import { placedAt } from "../playbook/contract/placement.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
+import { lateValue, resolveWhere } from "../playbook/dsl/late_values.ts";
 import { type Probe, probeText } from "../playbook/dsl/probe.ts";
 import { quote, renderCommand } from "../playbook/dsl/render.ts";
-import type { Step } from "../playbook/dsl/step.ts";
+import { type Acting, type Step, titleOf, transferText, withInputText } from "../playbook/dsl/step.ts";
 import { whereText } from "../playbook/dsl/where.ts";
-import { isFuture } from "../rules/project.ts";
+import { isFuture } from "../playbook/projection.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
 import { afterMarks } from "./forecast.ts";
+import { loadSteps } from "./load_steps.ts";
 import { ownerWarnings } from "./other_owner.ts";
+import { stepsFor } from "./requests.ts";
 import { plannedSettings } from "./setting_changes.ts";
 import { outcome, quorumAfterRestart } from "./step_expectations.ts";
-import { stepsFor } from "./requests.ts";
-import { loadSteps } from "./load_steps.ts";
 
 /** A change with its steps, the observation that is expected after it, and the nodes on which it starts the process. */
 export function planChange(

@@ -3,14 +3,13 @@
  *
  * @module
  */
+import { chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
+import { applyService } from "../engine/apply.ts";
+import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
 import { recoverBy, type RecoveryMethod } from "../engine/recovery_proposal.ts";
-import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
-import type { ServiceRun } from "../engine/outside.ts";
 import type { Happening } from "../model/event.ts";
-import { judgeRecovery } from "../rules/recovery/s19_recover_newest_disk.ts";
-import { readOnly } from "../rules/s23_paused.ts";
 
 /** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];
@@ -38,16 +37,16 @@ export async function runCommand(
     return await applyService({ ...run, request: { do: "rebuild", node } }, emit, signal);
   }
   if (command !== "recover") throw new TypeError(`Cannot simulate quorate ${args.join(" ")}`);
-  const never = readOnly(run.target);
-  if (never !== undefined) {
-    emit({ event: "refused", refusals: [never] });
+  const refusal = recoveryRuledOut(run);
+  if (refusal !== undefined) {
+    emit({ event: "refused", refusals: [refusal] });
     return { outcome: "refused", changed: 0 };
   }
   const from = valuesOf(args, "--from").at(-1);
   const known = await run.outside.store.readMemory();
   const wishes = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
   const how: RecoveryMethod = {
-    judge: (seen, surveyed) => judgeRecovery(run.target, seen, surveyed, wishes),
+    judge: (seen, surveyed) => chooseRecovery(run, seen, surveyed, wishes),
     change: (begins, token) => {
       if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
       return recoverBy(begins, token);

@@ -13,7 +13,7 @@ import type { Happening, Outcome } from "../../src/model/event.ts";
 import type { Observation } from "../../src/model/observation.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import type { Effect } from "../../src/playbook/dsl/effect.ts";
-import { project } from "../../src/rules/project.ts";
+import { project } from "../../src/playbook/projection.ts";
 import { type Difference, differences } from "./differences.ts";
 
 /** What a step can declare: a test of all cases sees each of them. */

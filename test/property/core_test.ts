@@ -18,7 +18,7 @@ import { observe, type Reader } from "../../src/observe/observe.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleNode } from "../../src/plan/sample.ts";
 import { forbidsChange } from "../../src/rules/changes.ts";
-import { during, project, recount } from "../../src/rules/project.ts";
+import { during, project, recount } from "../../src/playbook/projection.ts";
 import { host, place, policy, unreachable } from "../unit/core_samples.ts";
 import { fakeService } from "../unit/fake_service.ts";
 import { node, pauses, run, sh, step } from "../../mod.ts";

@@ -9,7 +9,7 @@ import type { Refusal } from "../../src/model/refusal.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { judgeRecovery, type Recovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
 import type { Wishes } from "../../src/rules/recovery/s19_new_cluster.ts";
-import { survivorsOf } from "../../src/rules/recovery/s19_survivors.ts";
+import { survivorsOf } from "../../src/playbook/survey/survivors.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import type { World } from "../../src/sim/world.ts";
 

@@ -10,7 +10,7 @@ import {
 } from "../../src/model/observation.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { sampleCluster, sampleNever, samplePolicy } from "../../src/plan/sample.ts";
-import { recount } from "../../src/rules/project.ts";
+import { recount } from "../../src/playbook/projection.ts";
 import { unprovenOf } from "../../src/rules/s05_health.ts";
 
 export const host = (name: string): HostNode => ({

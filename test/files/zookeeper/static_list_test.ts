@@ -17,7 +17,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { view } from "../../unit/core_samples.ts";
 import { nodes, recorded } from "../../unit/zookeeper/options.ts";

@@ -6,7 +6,7 @@ import { afterCheck, beforeWrite } from "../../../src/engine/reverts.ts";
 import type { Memory, Observation } from "../../../src/model/observation.ts";
 import ownerShell from "../../../src/playbook/checks/other_owner.sh" with { type: "text" };
 import { planService } from "../../../src/plan/plan.ts";
-import { ownerNotes } from "../../../src/rules/reports/other_owner.ts";
+import { ownerProblems } from "../../../src/observe/other_owner.ts";
 import { etcdOptions } from "../../sim/subject.ts";
 import { cluster, input, target } from "../../unit/core_samples.ts";
 import { Host } from "../../unit/node/host.ts";
@@ -90,8 +90,10 @@ Deno.test("a setting that was reverted twice is not written again, unless an ope
 
 Deno.test("only a certificate that several members have counts as shared", () => {
   const notes = (id: (node: string) => string) =>
-    ownerNotes(seenWith("9", (node) => ({ certificateIds: { "/a.crt": id(node), "/peer.crt": id(node) } })))
-      .map(({ what }) => what);
+    ownerProblems(
+      seenWith("9", (node) => ({ certificateIds: { "/a.crt": id(node), "/peer.crt": id(node) } })),
+    )
+      .map(({ evidence }) => evidence);
   assert.deepEqual(notes((node) => node), []);
   assert.match(notes(() => "one").join(), /^n1, n2, n3 share one certificate \(.a.crt\)/);
 });

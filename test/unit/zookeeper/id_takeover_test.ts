@@ -6,7 +6,7 @@ import { vacated } from "../../../plugins/zookeeper/static/server_list.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { badOrder } from "../../../src/rules/order.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { view } from "../core_samples.ts";
 import { nodes } from "./options.ts";
 import {

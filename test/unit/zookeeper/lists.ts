@@ -8,7 +8,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation, Target } from "../../../src/model/observation.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { nodes, options as dynamic } from "./options.ts";
 import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";

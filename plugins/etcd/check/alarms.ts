@@ -40,9 +40,10 @@ export function alarmNotices(
   return alarmsOf(status).map((name) => {
     const members = raised.flatMap((one) => one.name === name ? one.member ?? [] : []);
     const by = members.length === 0 ? "" : ` by member ${members.join(", ")}`;
+    const meaning = name === "NOSPACE" ? "its database is full, so " : "";
     return {
       code: "alarm",
-      text: `etcd refuses every write: the alarm ${name} is raised${by}`,
+      text: `etcd refuses every write: ${meaning}the alarm ${name} is raised${by}`,
       alarm: { name, ...cureOf(name, node, options, service) },
     };
   });
@@ -75,11 +76,10 @@ function cureOf(
         "ctl alarm disarm",
       ].join("\n");
       const unblock = [
-        `compact, defragment and disarm the alarm, as root on ${node.name} (this discards the history of all keys, and keeps their current values). ` +
-        'With policy.defrag: { compact: true }, Quorate does all this. The error "required revision has been compacted" is harmless. ' +
-        "A member does not serve while it is defragmented, so the loop below handles one member at a time. Start the loop only while all members are running:",
+        `compact, defragment and disarm the alarm. This discards the history of all keys, and keeps their values. ` +
+        `While all members are up, run as root on ${node.name}:`,
         script,
-        "if it fills again: raise ETCD_QUOTA_BACKEND_BYTES under options.env",
+        '# "required revision has been compacted" is harmless. If it fills again, raise ETCD_QUOTA_BACKEND_BYTES.',
       ].join("\n");
       return { unblock, script };
     }

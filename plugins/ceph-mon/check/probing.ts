@@ -3,18 +3,11 @@
  *
  * @module
  */
-import { type Asks, movingDataAside, type Notice, outputOf, type Problem } from "quorate";
+import { type Asks, movingDataAside, outputOf, type Problem } from "quorate";
 import { placeOf } from "../options.ts";
 import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
 import type { MonitorStatus } from "./mon_status.ts";
-
-export type Obstacle = Required<Pick<Notice, "text" | "cure">>;
-
-export function onLoopback(asks: Asks, status: MonitorStatus | undefined): Obstacle | undefined {
-  const problem = loopbackProblem(asks, status);
-  return problem && { text: problem.evidence, cure: problem.unblock };
-}
 
 type CurableProblem = Problem & { readonly unblock: string };
 

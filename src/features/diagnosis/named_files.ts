@@ -42,8 +42,16 @@ export function withNamedFiles(
   const all = [...differs];
   for (const { stat, score } of findings) {
     const same = all.find(({ about }) => about?.topic === "file" && about.name === stat.path);
-    if (same !== undefined) all[all.indexOf(same)] = { ...same, score: Math.max(same.score, score) };
-    else if (all.length < differs.length + MOST_FILES) all.push(findingOf(stat, account, score));
+    const finding = findingOf(stat, account, score);
+    if (same === undefined && all.length < differs.length + MOST_FILES) all.push(finding);
+    if (same !== undefined && score === SCORES.barred) {
+      all[all.indexOf(same)] = {
+        ...finding,
+        text: same.text,
+        brief: finding.text,
+        score: Math.max(same.score, score),
+      };
+    }
   }
   return all;
 }

@@ -23,6 +23,8 @@ const LIKELY = 45;
 const SUSPECT = 55;
 /** A warning may name a harmless setting, such as an unknown variable. */
 const ABOVE_WARNINGS = 60;
+/** That a member is stopped is the problem, and not its cause. */
+const ABOVE_STOP = 70;
 
 const byScore = (findings: readonly Ranked[]): readonly Ranked[] =>
   findings.toSorted((a, b) => b.score - a.score);
@@ -58,16 +60,19 @@ export function leadOf(
   says: readonly Ranked[],
   process: ProcessState,
 ): Lead | undefined {
-  const [statement] = byScore(says).filter(({ score }) => score >= LIKELY);
+  const leastScore = process === "stopped" ? ABOVE_STOP : LIKELY;
+  const [statement] = byScore(says).filter(({ score }) => score >= leastScore);
   const said = statement && statementOf(statement, process);
   // Only its unit can explain why a process was stopped, or was never started.
   const difference = byScore(differs).find(({ score, topic }) =>
     score >= SUSPECT && (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
-  if (statement?.showsDamage && !difference?.about?.isAbnormal && difference?.topic !== "version") {
-    return { ...said, suspect: "damaged data" };
-  }
   if (difference === undefined) return said;
+  const isAbnormal = difference.about?.isAbnormal === true;
+  // Damaged data differs in many ways, and the error says more than any of them.
+  if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return said;
+  // The error would only repeat the path.
+  if (isAbnormal && difference.topic === "file") return { suspect: difference.brief ?? difference.text };
   return {
     ...said,
     suspect: difference.brief ?? difference.text,

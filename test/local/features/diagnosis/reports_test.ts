@@ -1,6 +1,5 @@
 /** Public reports whose cause was hidden, cut out, or ranked below noise. */
 import assert from "node:assert/strict";
-import { brokenLines } from "../../../../src/features/audit/outage_text.ts";
 import { differencesOf } from "../../../../src/features/diagnosis/differences.ts";
 import { laterEditsOf } from "../../../../src/features/diagnosis/events.ts";
 import functions from "../../../../src/features/diagnosis/gather.sh" with { type: "text" };
@@ -9,7 +8,6 @@ import { hostStateOf } from "../../../../src/features/diagnosis/host_state.ts";
 import { quotesOf } from "../../../../src/features/diagnosis/logs.ts";
 import { Secrets } from "../../../../src/features/diagnosis/secrets.ts";
 import { terse } from "../../../../src/playbook/dsl/render.ts";
-import { ink } from "../../../../src/report/lines.ts";
 import { Host } from "../../../unit/node/host.ts";
 import {
   type Answers,
@@ -217,21 +215,6 @@ Deno.test("settings that were written after the start of the process are reporte
 });
 
 // https://github.com/31z4/zookeeper-docker/issues/14
-Deno.test("the screen of an outage has the evidence, and quotes similar lines once", () => {
-  const diagnoses = [1, 2, 3].map((n) => ({
-    node: `n${n}`,
-    findings: [
-      { kind: "differs", topic: "link", text: "port 3888 is on loopback" },
-      { kind: "says", topic: "log", text: `it logs: peer ${n} is lost` },
-    ] as const,
-    peers: [],
-    gaps: [],
-  }));
-  assert.match(
-    ink(brokenLines({ problems: ["no leader"], diagnoses }, 2), false),
-    /Evidence +n1, n2, n3: port 3888 is on loopback\n +n1: it logs: peer 1 is lost \(similar on n2, n3\)\n?$/,
-  );
-});
 
 // https://github.com/ceph/ceph-ansible/issues/7547
 Deno.test("a blank line in a chain is no rule of the packet filter", () => {

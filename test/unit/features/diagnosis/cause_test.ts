@@ -98,7 +98,7 @@ Deno.test("a setting does not explain why a member was stopped", async () => {
   const answers = { ...settings("size=2"), state: "ActiveState=inactive\nResult=success" };
   assert.equal(
     causeOf(await diagnosed(peer, peer, { answers }))?.evidence,
-    "On n3, the service is stopped, and has not failed.",
+    undefined,
   );
 });
 

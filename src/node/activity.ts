@@ -68,8 +68,10 @@ export function repeatedError(log: string): string | undefined {
       (line) => line.replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0"),
     );
     // Of equally frequent lines, the one that appeared last.
-    const most = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0]?.at(-1);
-    if (most !== undefined) return shortened(most);
+    const most = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0] ?? [];
+    // A single warning is usually one of the start, such as that about a deprecated flag.
+    const least = level === LEVELS[0] ? 1 : 2;
+    if (most.length >= least) return shortened(most.at(-1) ?? "");
   }
   return undefined;
 }

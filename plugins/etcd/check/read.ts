@@ -242,11 +242,13 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
     return `etcd does not accept the user and the password in ${ctlEnv}`;
   }
-  return LOGIN_ERROR.test(failed.err)
-    ? `${why}: authentication is on, so ${
-      ctlEnv === undefined ? "options.ctlEnv must name" : `${ctlEnv} must be`
-    } a file with ETCDCTL_USER`
-    : why;
+  const rejection = LOGIN_ERROR.exec(failed.err)?.[0];
+  // A file that etcdctl may not read has the same words as a missing right.
+  if (rejection === undefined || /open \S+: permission denied/.test(why)) return why;
+  const lack = ctlEnv === undefined
+    ? "options.ctlEnv is not set"
+    : `${ctlEnv} must be a file with ETCDCTL_USER`;
+  return `authentication is on ("${rejection}"), and ${lack}`;
 }
 
 /** Why no TLS connection comes about: etcdctl says it in its log only, and ends with a time-out. */

@@ -68,6 +68,8 @@ export function leadOf(
     score >= SUSPECT && (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
   if (difference === undefined) return said;
+  // The assessment reports a masked unit itself.
+  if (difference.about?.name === "LoadState" && difference.about.value === "masked") return undefined;
   const isAbnormal = difference.about?.isAbnormal === true;
   // Damaged data differs in many ways, and the error says more than any of them.
   if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return said;

@@ -200,7 +200,7 @@ export function processFacts({ asks }: Gathered, secrets: Secrets): readonly Fac
       return set.length === 0 ? [] : [fact(`cgroup ${file}`, set.join(", "))];
     }),
     fact("binary", of("exe")[0] ?? ""),
-    fact("state", isStopped ? `${status.State}` : "running", isStopped),
+    fact("state", isStopped ? "frozen: stopped by SIGSTOP or a debugger" : "running", isStopped),
     fact("tracer", status.TracerPid === "0" ? "none" : `process ${status.TracerPid}`),
     fact("use of file descriptors", isFull ? `at the limit of ${most}` : "below the limit", isFull),
   ];

@@ -83,7 +83,7 @@ for (const version of ["3.4.23", "3.5.30"]) {
     assert.equal(view.linearizable, "unknown");
     assert.match(
       view.trouble ?? "",
-      /user name is empty.*options\.ctlEnv must name a file with ETCDCTL_USER/,
+      /user name is empty.*options\.ctlEnv is not set/,
     );
     const named = viewIn(`${version}-auth`, {}, { ...options, ctlEnv: "/etc/ctl.env" });
     assert.match(named.trouble ?? "", /\/etc\/ctl\.env must be a file with ETCDCTL_USER/);
@@ -325,7 +325,7 @@ Deno.test("a wrong password is told as that, not as one that is missing", () => 
     trouble({ ...options, ctlEnv: "/root/ctl" }),
     "etcd does not accept the user and the password in /root/ctl",
   );
-  assert.match(trouble() ?? "", /options.ctlEnv must name a file with ETCDCTL_USER$/);
+  assert.match(trouble() ?? "", /options.ctlEnv is not set$/);
 });
 
 Deno.test("only the member's own word shows that it has no leader", () => {

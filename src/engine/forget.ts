@@ -31,12 +31,12 @@ export interface Remains {
 
 export type Forgotten =
   | { readonly kind: "forgotten"; readonly remains: Remains }
-  /** No latch and no memory is of this cluster; `others` are those that latches name. */
+  /** Neither a latch nor the memory names this cluster. `others` are the clusters that latches do name. */
   | { readonly kind: "nothing"; readonly others: readonly string[] }
   | { readonly kind: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly kind: "busy"; readonly holder: string }
   | { readonly kind: "declined" }
-  /** Some are gone, and here it failed: the same command continues. */
+  /** The latches on the nodes in `gone` are deleted, but not the one on `node`. The same command continues. */
   | {
     readonly kind: "failed";
     readonly gone: readonly string[];
@@ -49,7 +49,7 @@ export async function forgetCluster(
   run: ServiceRun,
   clusterId: string,
   confirm: (remains: Remains) => Promise<boolean>,
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
 ): Promise<Forgotten> {
   const { target, outside } = run;
@@ -60,8 +60,8 @@ export async function forgetCluster(
   if (judged.refusals.length > 0) return { kind: "refused", refusals: judged.refusals };
   const remains: Remains = { nodes: judged.nodes, memory: first.memory.clusterId === clusterId };
   if (remains.nodes.length === 0 && !remains.memory) {
-    const latches = Object.values(first.seen.nodes).map((f) => f.latch);
-    const others = new Set(latches.flatMap((l) => typeof l === "string" ? [] : [l.clusterId]));
+    const latches = Object.values(first.seen.nodes).map((facts) => facts.latch);
+    const others = new Set(latches.flatMap((latch) => typeof latch === "string" ? [] : [latch.clusterId]));
     return { kind: "nothing", others: [...others] };
   }
   const input = { ...inputOf(run, first.seen, first.memory, false), path: "forget" } as const;
@@ -72,11 +72,11 @@ export async function forgetCluster(
 
   const locks = nodeLocks(run);
   try {
-    const short = await locks.majority(target, first.seen);
-    if (short !== undefined) {
-      return short.kind === "busy" ? short : { kind: "refused", refusals: [short.refusal] };
+    const obstacle = await locks.majority(target, first.seen);
+    if (obstacle !== undefined) {
+      return obstacle.kind === "busy" ? obstacle : { kind: "refused", refusals: [obstacle.refusal] };
     }
-    // A person may have taken long to answer, and another manager may have been at work.
+    // The operator may have taken long to answer, and another manager may have been active meanwhile.
     const view = viewOf(run);
     const again = forgetting(target, await view.observe(), clusterId);
     if (again.refusals.length > 0) return { kind: "refused", refusals: again.refusals };
@@ -88,7 +88,7 @@ export async function forgetCluster(
       if (why !== undefined) return { kind: "failed", gone, node: node.name, why };
       gone.push(node.name);
     }
-    // Last: as long as it remembers, no new cluster is formed (S1).
+    // The memory is deleted last, because it forbids a new cluster while any latch may be left (S1).
     const memory = await outside.store.readMemory();
     if (memory.clusterId === clusterId) await outside.store.writeMemory({ attempts: memory.attempts });
     return { kind: "forgotten", remains: { ...remains, nodes: gone } };
@@ -104,7 +104,8 @@ function forgetChange({ service }: ServiceRun, seen: Observation, node: HostNode
 
 /** Returns why the latch may still be there. */
 async function forgetOn(execution: Execution, node: HostNode, cluster: string): Promise<string | undefined> {
-  const { service, target } = execution.run, seen = execution.view.newest;
+  const { service, target } = execution.run;
+  const seen = execution.view.newest;
   const change = forgetChange(execution.run, seen, node, cluster);
   const steps = stepsFor(service, target, change, {
     ...stepContext(target, seen),

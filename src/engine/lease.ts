@@ -1,18 +1,18 @@
 /**
- * The lease of a service, for two or more management nodes: who has it works on the service, the others leave it alone.
+ * With several management nodes, only the one that holds the lease of a service works on it.
  *
- * It spreads work and avoids needless attempts. Safety does not depend on it. A process can be frozen between asking
- * for its lease and acting, so no lease, however fresh, keeps two managers from acting at once. The locks on the nodes do
- * (S20): they are held there by the very shell that runs the commands. So losing the lease stops a run before its next
- * effect, and having it permits nothing that the node locks would not.
+ * A lease spreads the work, but safety does not depend on it. A process can freeze between checking its lease and
+ * acting, so no lease can keep two managers from acting at once. The node locks do that (S20), because the shell that
+ * holds a lock also runs the commands. Losing the lease stops a run before its next effect, but holding it permits
+ * nothing.
  *
  * @module
  */
 import type { Refusal } from "../model/refusal.ts";
 
-/** The lease of one service, in some keeper of leases that all managers share. */
+/** The lease of one service, in a store that all managers share. */
 export interface Leases {
-  /** Takes it without waiting. */
+  /** Takes the lease if it is free. It does not wait. */
   take(): Promise<LeaseReply>;
 }
 
@@ -20,27 +20,27 @@ export type LeaseReply =
   | { readonly kind: "held"; readonly lease: Lease }
   /** Another manager has it; `holder` is "host:pid since …". */
   | { readonly kind: "busy"; readonly holder: string }
-  /** It cannot be asked for. */
+  /** The store does not answer. */
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
-/** Whether it is still ours. */
+/** Whether this manager still holds the lease. */
 export type Hold =
   | { readonly kind: "held" }
-  /** Somebody else has it now, or nobody. */
+  /** The lease has expired, or another manager has taken it. */
   | { readonly kind: "lost"; readonly holder: string }
-  /** It is not known, which is no permission (S24). */
+  /** The holder is unknown, so the run must not act (S24). */
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 export interface Lease extends AsyncDisposable {
-  /** Grows with each time that the lease is taken by anybody; undefined where the node locks are all there is. */
+  /** Grows each time that any manager takes the lease. Undefined if the run has only the node locks. */
   readonly token?: string | undefined;
   /** Why there is no token. */
   readonly without?: string | undefined;
-  /** Asks now: before each step that changes something. */
+  /** Asks the store. Call it before each step that changes something. */
   holds(): Promise<Hold>;
 }
 
-/** No lease: the node locks are enough, as they always are. */
+/** Stands in for the lease of a run that has none. The node locks alone keep it safe. */
 export const nodeLocksOnly = (without?: string): Lease => ({
   without,
   holds: () => Promise.resolve({ kind: "held" }),

@@ -6,6 +6,7 @@
  * @module
  */
 import type { Happening } from "../model/event.ts";
+import type { Store } from "../model/store.ts";
 import { type Applied, LOCAL_HOLDER } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 
@@ -36,43 +37,62 @@ const POLL_MS = { local: 100, remote: 2_000 } as const;
 export const otherRunText = ({ holder, changing }: OtherRun): string =>
   changing === undefined ? holder : `${changing}, by ${holder}`;
 
+type Attempt = (emit: (event: Happening) => void) => Promise<Applied>;
+
 /** Repeats `attempt` while it yields. Only the last attempt reports that it yielded, and how it ended. */
 export async function inTurn(
   { outside: { clock, store } }: ServiceRun,
   patience: Patience,
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
-  attempt: (emit: (h: Happening) => void) => Promise<Applied>,
+  attempt: Attempt,
 ): Promise<Applied> {
-  const began = clock.now();
-  for (;;) {
-    const seen: { checked: boolean; holder?: string } = { checked: false };
-    const end = await attempt((h) => {
-      if (h.event === "observed") seen.checked = true;
-      if (h.event === "changeStarted") store.announce?.(`${h.case} ${h.subject}`);
-      if (h.event === "yielded") seen.holder = h.holder;
-      else if (h.event !== "runEnded") emit(h);
-      else if (h.outcome !== "yielded") {
-        if (seen.holder !== undefined) emit({ event: "yielded", holder: seen.holder });
-        emit(h);
-      }
-    });
+  const startedAt = clock.now();
+  while (true) {
+    const { end, holder, hasChecked } = await attemptQuietly(store, attempt, emit);
     if (end.outcome !== "yielded") return end;
-    const { holder = LOCAL_HOLDER } = seen;
-    const note = holder === LOCAL_HOLDER ? store.holder?.() : undefined;
-    // The lease is taken before the check, and the node locks only for a change.
-    const other: OtherRun = holder === LOCAL_HOLDER
-      ? { local: true, holder: note?.holder ?? holder, changing: note?.changing }
-      : { local: false, holder, changing: seen.checked ? "members" : undefined };
-    const waits = (): boolean => !stop.aborted && patience.waits(other, clock.now() - began);
+    const other = otherRunOf(store, holder, hasChecked);
+    const waits = (): boolean => !stop.aborted && patience.waits(other, clock.now() - startedAt);
     if (waits()) {
       await clock.sleep(other.local ? POLL_MS.local : POLL_MS.remote, stop);
       if (waits()) continue;
     }
-    const ms = clock.now() - began;
+    const ms = clock.now() - startedAt;
     const why = patience.why(other, ms);
     emit({ event: "yielded", holder: other.holder });
     emit({ event: "runEnded", ...end, ms, ...(why === undefined ? {} : { why }) });
     return end;
   }
+}
+
+/** Makes one attempt. If it yields, the events of its end are not reported. */
+async function attemptQuietly(
+  store: Store,
+  attempt: Attempt,
+  emit: (event: Happening) => void,
+): Promise<{ readonly end: Applied; readonly holder: string; readonly hasChecked: boolean }> {
+  let holder: string | undefined;
+  let hasChecked = false;
+  const end = await attempt((event) => {
+    if (event.event === "observed") hasChecked = true;
+    if (event.event === "changeStarted") store.announce?.(`${event.case} ${event.subject}`);
+    if (event.event === "yielded") {
+      holder = event.holder;
+      return;
+    }
+    if (event.event === "runEnded") {
+      if (event.outcome === "yielded") return;
+      // The run had already changed something when it yielded, so it is not repeated.
+      if (holder !== undefined) emit({ event: "yielded", holder });
+    }
+    emit(event);
+  });
+  return { end, holder: holder ?? LOCAL_HOLDER, hasChecked };
+}
+
+function otherRunOf(store: Store, holder: string, hasChecked: boolean): OtherRun {
+  // The lease is taken before the check. So a run that yields after its check has met node locks, which only a change takes.
+  if (holder !== LOCAL_HOLDER) return { local: false, holder, changing: hasChecked ? "members" : undefined };
+  const note = store.holder?.();
+  return { local: true, holder: note?.holder ?? holder, changing: note?.changing };
 }

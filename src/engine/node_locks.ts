@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { Session } from "../model/fleet.ts";
+import type { Reply, Session } from "../model/fleet.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -23,89 +23,83 @@ type LockReply =
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 export interface Locks {
-  /** Takes what is missing of a majority; undefined when it is held. */
+  /** Locks a majority of the nodes. Returns the obstacle, or undefined on success. */
   majority(target: Target, seen: Observation): Promise<Exclude<LockReply, { kind: "held" }> | undefined>;
   /** From now on the locks of these nodes are enough; without any, a majority is needed again. Returns whether that is a change. */
   narrowTo(nodes: readonly string[] | undefined): boolean;
-  /** The session on one node, opened if it is not there. */
+  /** The session that holds the lock on one node. It is opened if necessary. */
   on(node: string): Promise<LockReply>;
-  /** Nobody else has held the lock of any of these nodes since before this look began. */
+  /** Whether no other manager has held any of these locks since this observation began. */
   quietSince(seen: Observation): boolean;
-  /** The nodes whose agents are there, as they said just now: before what cannot be taken back. */
+  /** The nodes that confirm now that their lock is still held. Call it before an irreversible step. */
   alive(): Promise<ReadonlySet<string>>;
-  /** Why these nodes are not a majority any more. */
+  /** A refusal if the `alive` nodes are no longer a majority. */
   lost(target: Target, seen: Observation, alive: ReadonlySet<string>): Refusal | undefined;
   /** Releases all locks. They can be taken again. */
   close(): Promise<void>;
 }
 
-/** An agent lets the lock go 45 s after it has heard the last of us: whoever answered just now holds it still. */
+/** A node releases its lock after 45 s without a message. So a node that has answered this recently still holds it. */
 const HEARD_MS = 2_000;
 
 /**
- * `every`: where the quorum is lost its majority cannot be locked; then the lock is held on each of these nodes, all that
- * can be reached, and whoever holds it anywhere is at work (S19).
+ * `every`: the nodes that must all be locked, in place of a majority. After a lost quorum no majority may be
+ * reachable, so a recovery locks each node that is (S19).
  *
- * Locks are named after the unit: what two configs call the same service may differ, what runs on the node does not.
+ * Locks are named after the unit, because two configs may give the same service different names.
  */
 export function nodeLocks(
   { service, outside, target: { nodes } }: ServiceRun,
   every?: readonly string[],
 ): Locks {
-  let only: readonly string[] | undefined;
-  const votesOf = (target: Target, seen: Observation): readonly Electorate[] =>
-    (only ?? every)?.map((name) => ({ name, nodes: [name], size: 1 })) ?? electorates(target, seen);
+  let narrowedTo: readonly string[] | undefined;
+  // A node that must be locked in any case is a group of one.
+  const groupsOf = (target: Target, seen: Observation): readonly LockGroup[] =>
+    (narrowedTo ?? every)?.map((name) => ({ name, nodes: [name], size: 1 })) ?? lockGroups(target, seen);
   const sessions = new Map<string, Session>();
   /** Nodes whose lock was lost once: another manager may have held a majority since, so they count no more. */
-  const broken = new Set<string>();
+  const onceLost = new Set<string>();
   const on = async (node: string): Promise<LockReply> => {
     const known = sessions.get(node);
     if (known?.held) return { kind: "held", session: known };
-    if (known !== undefined) broken.add(node);
+    if (known !== undefined) onceLost.add(node);
     const reply = await outside.fleet.lock(node, `/run/quorate/${placedAt(service, nodes, node).unit}.lock`);
     if (reply.kind === "busy") return reply;
     if (reply.kind === "held") {
       sessions.set(node, reply.session);
       return reply;
     }
-    const why = reply.reply.kind === "unreachable"
-      ? reply.reply.trouble.detail
-      : reply.reply.kind === "exited"
-      ? new TextDecoder().decode(reply.reply.stderr).trim()
-      : "no answer";
-    return { kind: "refused", refusal: cannotLock(node, why) };
+    return { kind: "refused", refusal: cannotLock(node, errorIn(reply.reply)) };
   };
   const isAlive = async (node: string): Promise<boolean> => {
     const session = sessions.get(node);
-    if (session === undefined || !session.held || broken.has(node)) return false;
+    if (session === undefined || !session.held || onceLost.has(node)) return false;
     return await session.alive(HEARD_MS);
   };
   return {
     on,
     narrowTo(nodes) {
-      const before = only;
-      only = nodes;
+      const before = narrowedTo;
+      narrowedTo = nodes;
       return before?.join() !== nodes?.join();
     },
     async majority(target, seen) {
-      const votes = votesOf(target, seen);
-      const nodes = [...new Set(votes.flatMap((v) => v.nodes))].sort();
+      const groups = groupsOf(target, seen);
+      const nodes = [...new Set(groups.flatMap((group) => group.nodes))].sort();
       // A node that was not just reached would only time out. It counts as not locked below.
-      const seenNow = nodes.filter((n) => seen.nodes[n]?.reached === true);
-      const [first, ...rest] = seenNow;
+      const reached = nodes.filter((node) => seen.nodes[node]?.reached === true);
+      const [first, ...rest] = reached;
       const replies = first === undefined ? [] : [await on(first)];
       if (replies[0]?.kind !== "busy") replies.push(...await Promise.all(rest.map(on)));
-      const busy = replies.find((r) => r.kind === "busy");
+      const busy = replies.find((reply) => reply.kind === "busy");
       if (busy !== undefined) return busy;
-      const held = new Set([...sessions].filter(([, s]) => s.held).map(([n]) => n));
-      const short = votes.find((v) => !enough(v, held));
-      if (short === undefined) return undefined;
-      const silent = short.nodes.filter((n) => !seenNow.includes(n));
-      return replies.find((r) => r.kind === "refused") ??
-        {
-          kind: "refused",
-          refusal: unreached(silent, seen, (only ?? every) === undefined) ?? tooFew(short, held),
-        };
+      const held = new Set([...sessions].filter(([, session]) => session.held).map(([node]) => node));
+      const unmet = groups.find((group) => !hasMajority(group, held));
+      if (unmet === undefined) return undefined;
+      const silent = unmet.nodes.filter((node) => !reached.includes(node));
+      const needsMajority = (narrowedTo ?? every) === undefined;
+      const refusal = unreached(silent, seen, needsMajority) ?? tooFew(unmet, held);
+      return replies.find((reply) => reply.kind === "refused") ?? { kind: "refused", refusal };
     },
     quietSince(seen) {
       const tookMs = outside.clock.now() - seen.at;
@@ -117,53 +111,64 @@ export function nodeLocks(
     async alive() {
       const nodes = [...sessions.keys()];
       const answers = await Promise.all(nodes.map(isAlive));
-      return new Set(nodes.filter((_, i) => answers[i]));
+      return new Set(nodes.filter((_, index) => answers[index]));
     },
     lost(target, seen, alive) {
-      const short = votesOf(target, seen).find((v) => !enough(v, alive));
-      if (short === undefined) return undefined;
-      return only === undefined ? tooFew(short, alive) : cannotLock(short.name, "the connection was lost");
+      const unmet = groupsOf(target, seen).find((group) => !hasMajority(group, alive));
+      if (unmet === undefined) return undefined;
+      return narrowedTo === undefined
+        ? tooFew(unmet, alive)
+        : cannotLock(unmet.name, "the connection was lost");
     },
     async close() {
-      await Promise.all([...sessions.values()].map((s) => s.close()));
+      await Promise.all([...sessions.values()].map((session) => session.close()));
       sessions.clear();
-      broken.clear();
+      onceLost.clear();
     },
   };
 }
 
-interface Electorate {
+function errorIn(reply: Reply): string {
+  if (reply.kind === "unreachable") return reply.trouble.detail;
+  return reply.kind === "exited" ? new TextDecoder().decode(reply.stderr).trim() : "no answer";
+}
+
+/** Nodes of which a majority must be locked. */
+interface LockGroup {
   readonly name: string;
   readonly nodes: readonly string[];
-  /** Members on no node of the config count against us: their nodes cannot be locked. */
+  /** Includes members that are on no node of the config, although they cannot be locked. */
   readonly size: number;
 }
 
 /**
- * Who votes on who is the manager: recorded, desired, and both together. Two managers see the same record, whatever
- * their configs say, so their majorities of it meet.
+ * The groups of which a manager must lock a majority each. Two managers may have different configs, but they read the
+ * same member list. So their majorities of that list share a node, and only one of them gets its lock.
  */
-function electorates(target: Target, seen: Observation): readonly Electorate[] {
-  const recorded = seen.members.flatMap((m) => m.node === undefined ? [] : [m.node]);
-  const desired = target.desired.map((n) => n.name);
+function lockGroups(target: Target, seen: Observation): readonly LockGroup[] {
+  const recorded = seen.members.flatMap((member) => member.node === undefined ? [] : [member.node]);
+  const desired = target.desired.map((node) => node.name);
   const both = [...new Set([...recorded, ...desired])];
   const unknown = target.policy.removeUnfenced ? 0 : seen.members.length - recorded.length;
   return [
     { name: "nodes in the member list", nodes: recorded, size: recorded.length + unknown },
     { name: "nodes under `members:`", nodes: desired, size: desired.length },
     { name: "nodes in the member list or under `members:`", nodes: both, size: both.length + unknown },
-  ].filter((e) => e.size > 0);
+  ].filter((group) => group.size > 0);
 }
-const enough = (e: Electorate, held: ReadonlySet<string>): boolean =>
-  e.nodes.filter((n) => held.has(n)).length >= quorumOf(e.size, 0).needed;
 
-const tooFew = (short: Electorate, held: ReadonlySet<string>): Refusal => ({
+const hasMajority = (group: LockGroup, held: ReadonlySet<string>): boolean =>
+  group.nodes.filter((node) => held.has(node)).length >= quorumOf(group.size, 0).needed;
+
+const tooFew = (unmet: LockGroup, held: ReadonlySet<string>): Refusal => ({
   rule: "S20",
-  evidence: `the lock is held on ${short.nodes.filter((n) => held.has(n)).length} of the ${short.size} ` +
-    `${short.name}, but ${quorumOf(short.size, 0).needed} are needed`,
+  evidence:
+    `the lock is held on ${unmet.nodes.filter((node) => held.has(node)).length} of the ${unmet.size} ` +
+    `${unmet.name}, but ${quorumOf(unmet.size, 0).needed} are needed`,
   unblock: "check the network between this machine and the nodes; the next run continues",
   reason: { kind: "notLocked" },
 });
+
 const cannotLock = (node: string, why: string): Refusal => ({
   rule: "S20",
   evidence: `the lock on ${node} could not be taken: ${why}`,
@@ -177,7 +182,7 @@ function unreached(silent: readonly string[], seen: Observation, isMajority: boo
   const [first] = silent;
   if (first === undefined) return undefined;
   const refusal = cannotLock(first, seen.nodes[first]?.trouble?.detail ?? "it was not seen");
-  if (!isMajority || seen.state !== "held" || silent.some((n) => memberOn(seen, n) !== undefined)) {
+  if (!isMajority || seen.state !== "held" || silent.some((node) => memberOn(seen, node) !== undefined)) {
     return refusal;
   }
   return {

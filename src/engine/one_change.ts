@@ -53,7 +53,9 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
 
 /** Gets the steps from the playbook. If a join after a recovery postpones its snapshot, the run notes that (S18). */
 function lookUpSteps(state: RunState, change: Change, seen: Observation): Candidate {
-  const { run } = state, { service, target, outside } = run, { desired, policy } = target;
+  const { run } = state;
+  const { service, target, outside } = run;
+  const { desired, policy } = target;
   const joinTimeoutMs = "node" in change && change.node !== undefined
     ? joinTimeLeft(state.stored.now, seen, change.node.name, policy.joinTimeoutMs, outside.clock.wall())
     : policy.joinTimeoutMs;
@@ -81,7 +83,8 @@ async function inspect(state: RunState, candidate: Candidate): Promise<Inspectio
 async function carryOut(state: RunState, { change, seen, steps }: Candidate): Promise<ChangeResult> {
   await awaitSettings(state, change, steps, seen);
   if (change.case === "rebuild" && !change.requested) {
-    const { name } = change.node, error = damageError(seen.nodes[name]);
+    const { name } = change.node;
+    const error = damageError(seen.nodes[name]);
     if (error) state.emit({ event: "warned", text: `the data on ${name} seems to be damaged: ${error}` });
   }
   const cures = change.case === "task" && change.cures;
@@ -89,10 +92,11 @@ async function carryOut(state: RunState, { change, seen, steps }: Candidate): Pr
   const end = await execute(state, change, seen, steps);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;
+  // An accepted risk covers one stop of its node.
   const touched = "node" in change && end.acted ? change.node : undefined;
   if (touched && state.run.accepted?.spendStopOf(touched.name)) state.view.invalidate();
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));
-  const finding = unprovenBy(change, end);
+  const finding = whyDamageIsUnproven(change, end);
   if (finding !== undefined) return await recordUnproven(state, change, finding);
   switch (end.kind) {
     case "outdated":
@@ -102,7 +106,8 @@ async function carryOut(state: RunState, { change, seen, steps }: Candidate): Pr
     case "yielded":
       return state.end.yielded(end.holder);
     case "interrupted":
-      // Otherwise runs with a near deadline would kill the member again and again. The try is forgotten once it is healthy.
+      // This counts as a try, or runs with a short deadline would kill the member again and again. The try is
+      // forgotten once the member is healthy.
       if (change.case === "repairCrashed" && change.stalled && end.acted) {
         await state.stored.write(failedOnce(state.stored.now, change, state.run.outside.clock.wall()));
       }
@@ -144,8 +149,9 @@ async function execute(
   seen: Observation,
   steps: readonly Step[],
 ): Promise<ChangeEnd> {
-  const { run, view, stored } = state, { clock } = run.outside;
-  let late: Promise<Refusal | undefined> | undefined;
+  const { run, view, stored } = state;
+  const { clock } = run.outside;
+  let lateNetworkResult: Promise<Refusal | undefined> | undefined;
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
   return await runSteps({
     ...state.execution,
@@ -155,7 +161,7 @@ async function execute(
       keepsNobody(run.target, seen) === undefined,
     knownStalls: Object.fromEntries(
       Object.entries(stored.now.stalled ?? {})
-        .map(([node, one]) => [node, { ...one, sinceMs: one.sinceMs - clock.wall() + clock.now() }]),
+        .map(([node, stall]) => [node, { ...stall, sinceMs: stall.sinceMs - clock.wall() + clock.now() }]),
     ),
     reboot: {
       before: bootBefore(stored.now, change, clock.wall()),
@@ -174,13 +180,14 @@ async function execute(
       check: async () => lackingFor(run, change, await view.see("all")),
     },
     lateNetworkCheck: checksNetworkLate(change, steps)
-      ? () => late ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
+      ? () =>
+        lateNetworkResult ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
       : undefined,
   }, steps);
 }
 
 /** What the tests of an unattended rebuild have found, if they have not allowed it. They come before all steps with an effect. */
-function unprovenBy(change: Change, end: ChangeEnd): string | undefined {
+function whyDamageIsUnproven(change: Change, end: ChangeEnd): string | undefined {
   if (!isUnattendedRebuild(change) || end.acted) return undefined;
   if (end.kind === "failed") return `a test did not finish: ${failureText(end.failure)}`;
   return end.kind === "refused" && end.refusal.rule === "S12" ? end.refusal.evidence : undefined;
@@ -188,7 +195,8 @@ function unprovenBy(change: Change, end: ChangeEnd): string | undefined {
 
 /** The run continues, because the member may start on its data by now. */
 async function recordUnproven(state: RunState, change: Change, finding: string): Promise<Next> {
-  const { run, stored, unable, view } = state, name = subjectOf(change);
+  const { run, stored, unable, view } = state;
+  const name = subjectOf(change);
   const advice = `If the data is unusable, run \`quorate rebuild ${run.target.service} ${name}\``;
   state.emit({ event: "warned", text: `the data on ${name} stays in place: ${finding}. ${advice}` });
   await stored.write(unprovenOnce(stored.now, change, run.outside.clock.wall(), finding));
@@ -232,11 +240,16 @@ async function recordSuccess(
     // The reboot has ended the lock on that node.
     await state.unlock();
   }
-  // Once its data is gone, the member is repaired like any other. Where no latch could be written, the request stays as the
-  // operator's word that the data is gone (S3). A confirmation also covers the repair.
-  const isRebuilt = request?.do === "rebuild" && caseTraits(change.case).renewsData && "node" in change &&
-    change.node?.name === request.node &&
-    !(change.case === "rebuild" && (request.confirmed || runsWithoutData(seen.nodes[request.node])));
-  if (isRebuilt) state.request = undefined;
+  if (fulfilsRebuild(request, change, seen)) state.request = undefined;
   state.findings.clear();
+}
+
+/** Whether a request to rebuild ends with this change. Once its data is gone, the member is repaired like any other. */
+function fulfilsRebuild(request: RunState["request"], change: Change, seen: Observation): boolean {
+  if (request?.do !== "rebuild" || !caseTraits(change.case).renewsData) return false;
+  if (!("node" in change) || change.node?.name !== request.node) return false;
+  if (change.case !== "rebuild") return true;
+  // The repair that follows still needs the request in two cases: it carries a confirmation, or no latch could be written, so
+  // that only the operator's word shows that the data is gone (S3).
+  return !request.confirmed && !runsWithoutData(seen.nodes[request.node]);
 }

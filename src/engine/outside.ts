@@ -1,6 +1,5 @@
 /**
- * Everything that the engine does not decide by itself comes in through here: nodes, time, randomness, files. A
- * simulator implements the same interfaces.
+ * The interfaces through which the engine uses nodes, time, randomness and files. The simulator implements them too.
  *
  * @module
  */
@@ -67,7 +66,7 @@ export interface Outside {
   readonly holder: string;
 }
 
-/** One service of a config, and the world that it is kept in. */
+/** One service of a config, with all that a run needs to manage it. */
 export interface ServiceRun {
   readonly service: Service;
   readonly target: Target;

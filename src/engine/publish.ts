@@ -17,7 +17,7 @@ export async function publish(
   leaving?: string,
 ): Promise<Refusal | undefined> {
   if (target.policy.paused || seen.state !== "held" || seen.conflicts.length > 0) return undefined;
-  const error = await outside.publish?.(seen.members.filter((m) => m.id !== leaving));
+  const error = await outside.publish?.(seen.members.filter((member) => member.id !== leaving));
   return error === undefined ? undefined : {
     rule: "config",
     evidence: `the client addresses could not be published: ${error}`,

@@ -158,8 +158,8 @@ export async function lookAtHosts(
   run: ServiceRun,
 ): Promise<{ readonly seen: Observation; readonly blocked: readonly BlockedPath[] }> {
   const seen = await viewOf(run).observe();
-  const joiners = run.target.desired.filter((n) =>
-    seen.nodes[n.name]?.reached === true && memberOn(seen, n.name) === undefined
+  const joiners = run.target.desired.filter((node) =>
+    seen.nodes[node.name]?.reached === true && memberOn(seen, node.name) === undefined
   );
   return { seen, blocked: (await checkNetwork(run, seen, joiners, false)).all ?? [] };
 }

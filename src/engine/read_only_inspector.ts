@@ -14,8 +14,8 @@ import {
   checkNetwork,
   compareData,
   isInDoubt,
+  mergeFindings,
   type NetworkFindings,
-  together,
   withIdentity,
 } from "./facts/data_and_network_checks.ts";
 import { lackingFor, lackingNodes } from "./facts/join_needs.ts";
@@ -74,7 +74,7 @@ export class ReadOnlyInspector implements Inspector {
       this.#checkNetwork(run, change === undefined ? [] : joinersOf(change)),
     ]);
     if (!tested.includes(true)) return;
-    const findings = together(this.#data ?? {}, this.network ?? {});
+    const findings = mergeFindings(this.#data ?? {}, this.network ?? {});
     if (Object.keys(findings).length > 0) this.seen = this.view.include(findings);
   }
 

@@ -21,7 +21,7 @@ import { cannotRecord } from "./run_memory.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
-import { nodeLocks } from "./node_locks.ts";
+import { type Locks, nodeLocks } from "./node_locks.ts";
 import { remember } from "./stored_memory.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./steps/step_context.ts";
@@ -34,23 +34,24 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { nodesAhead } from "../playbook/survey/lost_writes.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
 
-/** Lets a service begin again. Trouble on nodes is an outcome, never an exception. */
+/** Starts a new cluster, and adds the other members. A problem on a node is an outcome, never an exception. */
 export async function runRecovery(
   run: ServiceRun,
-  how: RecoveryMethod,
-  emit: (h: Happening) => void,
+  method: RecoveryMethod,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> {
-  const patience = patienceOf(run, how);
-  // A timer may leave the work to another run in silence. A person has asked for this one, and has to run it again.
-  const told = (h: Happening): void => {
-    if (h.event === "yielded") return;
-    emit(h.event === "runEnded" && h.outcome === "yielded" ? { ...h, outcome: "failed" } : h);
+  const patience = patienceOf(run, method);
+  // A timer's run may yield silently. But an operator has asked for this one and must repeat it, so yielding is a
+  // failure.
+  const report = (event: Happening): void => {
+    if (event.event === "yielded") return;
+    emit(event.event === "runEnded" && event.outcome === "yielded" ? { ...event, outcome: "failed" } : event);
   };
-  const end = await inTurn(run, patience, told, stop, (emit) =>
+  const end = await inTurn(run, patience, report, stop, (emit) =>
     begin(run, emit, (held) => {
       run.outside.store.announce?.("recover or restore");
-      return new Beginning(run, how, held, emit, stop).run();
+      return new RecoveryRun(run, method, held, emit, stop).start();
     }));
   return end.outcome === "yielded" ? { ...end, outcome: "failed" } : end;
 }
@@ -77,114 +78,141 @@ const busy = (holder: string): string =>
 /** The end of the run, or a revised proposal that needs another confirmation. Undefined: the new cluster serves. */
 type Attempt = End | Proposal | undefined;
 
-class Beginning {
+const isProposal = (attempt: End | Proposal): attempt is Proposal => "begins" in attempt;
+
+class RecoveryRun {
   #isWatching = false;
   #loads: Loads = new Map();
 
   constructor(
-    readonly service: ServiceRun,
-    readonly how: RecoveryMethod,
+    readonly run: ServiceRun,
+    readonly method: RecoveryMethod,
     readonly held: Held,
-    readonly emit: (h: Happening) => void,
+    readonly emit: (event: Happening) => void,
     readonly stop: AbortSignal,
   ) {}
 
-  async run(): Promise<End> {
-    const { outside } = this.service;
+  async start(): Promise<End> {
+    const { outside } = this.run;
     const unwritten = this.held.unwritten ?? await outside.store.trouble();
     if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
     const view = this.#view();
     const token = outside.token();
-    const first = await propose(this.service, this.how, view, token);
+    const first = await propose(this.run, this.method, view, token);
     if (isRefused(first)) return this.#refused(first);
-    // What was decided on before is not watched again.
-    const back = first.begins.kind === "decided" ? undefined : await this.#watch(view, first.seen);
-    if (back !== undefined) return back;
+    // An interrupted recovery has already given up the old cluster, so it does not wait for that quorum again.
+    const notLost = first.begins.kind === "decided" ? undefined : await this.#confirmLoss(view, first.seen);
+    if (notLost !== undefined) return notLost;
     let next: Attempt = first;
-    while (next !== undefined && "begins" in next) next = await this.#attempt(next, view, token);
-    if (next !== undefined) return next;
+    while (next !== undefined && isProposal(next)) next = await this.#attempt(next, view, token);
+    return next ?? await this.#addOtherMembers();
+  }
+
+  async #addOtherMembers(): Promise<End> {
     // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
-    const target = { ...this.service.target, policy: approving(this.service.target.policy, kinds) };
+    const target = { ...this.run.target, policy: approving(this.run.target.policy, kinds) };
     const rest = await loopOver(
-      { ...this.service, target, afterRecovery: true },
+      { ...this.run, target, afterRecovery: true },
       this.held,
       this.emit,
       this.stop,
     );
-    const outcome = rest.outcome === "steady"
-      ? "converged"
-      : rest.outcome === "refused" || rest.outcome === "yielded"
-      ? "unfinished"
-      : rest.outcome;
-    return { ...rest, outcome, changed: rest.changed + 1 };
+    // The recovery itself counts as a change.
+    const changed = rest.changed + 1;
+    if (rest.outcome === "steady") return { ...rest, changed, outcome: "converged" };
+    if (rest.outcome === "refused" || rest.outcome === "yielded") {
+      return { ...rest, changed, outcome: "unfinished" };
+    }
+    return { ...rest, changed };
   }
 
   /** Asks for confirmation, and only then takes the locks. */
   async #attempt(shown: Proposal, view: View, token: string): Promise<Attempt> {
-    if (!await this.how.confirm(shown)) {
+    if (!await this.method.confirm(shown)) {
       const why = `not confirmed, nothing was ${shown.isRevised ? "stopped" : "changed"}`;
       return { outcome: "failed", changed: 0, why };
     }
-    const nodes = this.#locked(shown);
-    const unissued = shown.certificates.length === 0
+    const nodes = this.#nodesToLock(shown);
+    const certificateFailure = shown.certificates.length === 0
       ? undefined
-      : await this.how.certificates?.install(shown.seen, this.held, this.emit, this.stop);
-    if (unissued !== undefined) return { ...unissued, changed: 0 };
-    const { locks, short } = await this.#lock(nodes, shown.seen);
+      : await this.method.certificates?.install(shown.seen, this.held, this.emit, this.stop);
+    if (certificateFailure !== undefined) return { ...certificateFailure, changed: 0 };
+    const { locks, obstacle } = await this.#lock(nodes, shown.seen);
     try {
-      if (short?.kind === "refused") return this.#refused([short.refusal]);
-      if (short?.kind === "busy") return { outcome: "failed", changed: 0, why: busy(short.holder) };
+      if (obstacle?.kind === "refused") return this.#refused([obstacle.refusal]);
+      if (obstacle?.kind === "busy") return { outcome: "failed", changed: 0, why: busy(obstacle.holder) };
       // The operator may have taken long to answer, and other managers may have been at work.
-      const judgedNow = async (mayRankAgain = false): Promise<Proposal | readonly Refusal[]> => {
-        view.forget();
-        const now = await propose(this.service, this.how, view, token, false, this.#loads);
-        if (isRefused(now)) return now;
-        if (mayRankAgain && now.logs.join() === shown.logs.join() && contradicts(now, shown)) {
-          // Another node has to pass the tests of a first proposal.
-          const revised = await propose(this.service, this.how, view, token, true, this.#loads);
-          if (isRefused(revised)) return revised;
-          return revised.logs.join() === shown.logs.join() ? { ...revised, isRevised: true } : [CHANGED];
-        }
-        const same = nameOf(now) === nameOf(shown) && this.#locked(now).every((n) => nodes.includes(n));
-        return same ? now : [CHANGED];
-      };
-      const now = await judgedNow();
-      return isRefused(now) ? this.#refused(now) : await this.#carryOut(now, view, locks, judgedNow);
+      const recheck = (mayRankAgain = false) => this.#proposeAgain(shown, view, token, mayRankAgain);
+      const now = await recheck();
+      return isRefused(now) ? this.#refused(now) : await this.#carryOut(now, view, locks, recheck);
     } finally {
       await locks.close();
     }
   }
 
-  /** `#watch` rules out an election, so no other check has to wait for one. */
+  /**
+   * Makes the proposal again from new facts, and refuses if it is not the confirmed one. `mayRankAgain`: the service has just loaded
+   * the disks. If its results contradict the estimates, the proposal is revised for another confirmation.
+   */
+  async #proposeAgain(
+    shown: Proposal,
+    view: View,
+    token: string,
+    mayRankAgain: boolean,
+  ): Promise<Proposal | readonly Refusal[]> {
+    const hasSameLogs = ({ logs }: Proposal): boolean => logs.join() === shown.logs.join();
+    view.forget();
+    const now = await propose(this.run, this.method, view, token, false, this.#loads);
+    if (isRefused(now)) return now;
+    if (mayRankAgain && hasSameLogs(now) && contradicts(now, shown)) {
+      // Another node has to pass the tests of a first proposal.
+      const revised = await propose(this.run, this.method, view, token, true, this.#loads);
+      if (isRefused(revised)) return revised;
+      return hasSameLogs(revised) ? { ...revised, isRevised: true } : [STATE_CHANGED];
+    }
+    const hasAllLocks = this.#nodesToLock(now).every((node) => this.#nodesToLock(shown).includes(node));
+    return identityOf(now) === identityOf(shown) && hasAllLocks ? now : [STATE_CHANGED];
+  }
+
+  /** `#confirmLoss` rules out an election, so no other check has to wait for one. */
   #view(): View {
-    const { service } = this.service, quick = withoutElectionWait(service);
+    const { service } = this.run;
+    const quick = withoutElectionWait(service);
     const check: typeof service.check = (node, reads) =>
       (this.#isWatching ? service : quick).check(node, reads);
-    return viewOf({ ...this.service, service: { ...service, check } });
+    return viewOf({ ...this.run, service: { ...service, check } });
   }
 
   /** Takes the node locks. While another manager holds one of them this run holds none, so the two cannot block each other. */
   async #lock(nodes: readonly string[], seen: Observation) {
-    const { target, outside: { clock } } = this.service;
-    const patience = patienceOf(this.service, this.how);
-    for (const began = clock.now();;) {
-      const locks = nodeLocks(this.service, nodes);
-      const short = await locks.majority(target, seen);
-      const waits = short?.kind === "busy" && !this.stop.aborted &&
-        patience.waits({ holder: short.holder, local: false, changing: undefined }, clock.now() - began);
-      if (!waits) return { locks, short };
+    const { target, outside: { clock } } = this.run;
+    const patience = patienceOf(this.run, this.method);
+    const startedAt = clock.now();
+    while (true) {
+      const locks = nodeLocks(this.run, nodes);
+      const obstacle = await locks.majority(target, seen);
+      const waits = obstacle?.kind === "busy" && !this.stop.aborted &&
+        patience.waits(
+          { holder: obstacle.holder, local: false, changing: undefined },
+          clock.now() - startedAt,
+        );
+      if (!waits) return { locks, obstacle };
       await locks.close();
       await clock.sleep(POLL_MS, this.stop);
     }
   }
 
-  /** S19: the loss has to last. An election, or a switch that starts again, looks just like one. */
-  async #watch(view: View, seen: Observation): Promise<End | undefined> {
-    const { target, outside: { clock } } = this.service;
+  /**
+   * S19: an election or a rebooting switch looks just like a lost quorum. So the loss must last for
+   * `policy.deadAfter`. Returns the end of the run if it does not.
+   */
+  async #confirmLoss(view: View, seen: Observation): Promise<End | undefined> {
+    const { target, outside: { clock } } = this.run;
     const until = clock.now() + target.policy.deadAfterMs;
-    this.how.watching(target.policy.deadAfterMs);
-    for (let now = seen;;) {
+    this.method.watching(target.policy.deadAfterMs);
+    let now = seen;
+    while (true) {
       const serving = servesNow(now);
       if (serving !== undefined) return this.#refused([serving]);
       if (this.stop.aborted) return { outcome: "failed", changed: 0, why: whyStopped(this.stop) };
@@ -198,34 +226,38 @@ class Beginning {
   }
 
   #reached(seen: Observation): readonly string[] {
-    return this.service.target.nodes.map((n) => n.name).filter((n) => seen.nodes[n]?.reached === true);
+    return this.run.target.nodes.map((node) => node.name).filter((node) =>
+      seen.nodes[node]?.reached === true
+    );
   }
 
-  /** Every node that can be reached and has a part in it: whoever else is at work holds one of these locks. */
-  #locked({ begins, seen }: Proposal): readonly string[] {
-    const part = [begins.node, ...begins.others, ...this.service.target.desired].map((n) => n.name);
-    return this.#reached(seen).filter((n) => part.includes(n));
+  /** The reachable nodes that the recovery involves. Any other active manager holds the lock of one of them. */
+  #nodesToLock({ begins, seen }: Proposal): readonly string[] {
+    const involved = [begins.node, ...begins.others, ...this.run.target.desired].map((node) => node.name);
+    return this.#reached(seen).filter((node) => involved.includes(node));
   }
 
   async #carryOut(
     { begins, change, seen }: Proposal,
     view: View,
-    locks: ReturnType<typeof nodeLocks>,
-    judgedNow: (mayRankAgain?: boolean) => Promise<Proposal | readonly Refusal[]>,
+    locks: Locks,
+    recheck: (mayRankAgain?: boolean) => Promise<Proposal | readonly Refusal[]>,
   ): Promise<Attempt> {
-    const { service, target } = this.service;
+    const { service, target } = this.run;
     let steps = service.steps(change, stepContext(target, seen));
-    const loading = loadSteps(service, change, seen), all = [...loading.map(({ step }) => step), ...steps];
-    const bad = badOrder(steps, false);
-    if (bad !== undefined) return this.#refused([bad]);
-    const reportDone = reportStart({ run: this.service, emit: this.emit }, {
+    const loading = loadSteps(service, change, seen);
+    const all = [...loading.map(({ step }) => step), ...steps];
+    const wrongOrder = badOrder(steps, false);
+    if (wrongOrder !== undefined) return this.#refused([wrongOrder]);
+    const reportDone = reportStart({ run: this.run, emit: this.emit }, {
       case: change.case,
       subject: subjectOf(change),
     }, all);
-    // A host that comes back meanwhile may hold what is given up, whatever the config wants of it (S19).
-    view.concern(target.nodes.map((n) => n.name));
+    // S19: a host that returns meanwhile may hold the old cluster's data, so all hosts are checked, also undesired
+    // ones.
+    view.concern(target.nodes.map((node) => node.name));
     const execution = {
-      run: this.service,
+      run: this.run,
       view,
       locks,
       lease: this.held.lease,
@@ -237,21 +269,22 @@ class Beginning {
       const { loads, end } = await loadDisks(execution, loading, begins.node.name);
       this.#loads = new Map([...this.#loads, ...loads]);
       if (end !== undefined) return this.#endOf(end, afterFailedLoad(this.#loads));
-      const now = await judgedNow(true);
+      const now = await recheck(true);
       if (isRefused(now)) return this.#refused(now);
       if (now.isRevised) return now;
       steps = service.steps(now.change, stepContext(target, seen));
       const disordered = badOrder(steps, false);
       if (disordered !== undefined) return this.#refused([disordered]);
     }
-    // What must be known to work comes before the first fence. It may take as long as the replay of a log, and a majority may
-    // have come back meanwhile, served and gone again: so all is judged once more.
-    const fence = Math.max(0, steps.findIndex((s) => s.effect.does === "fences"));
-    let end = await runSteps(execution, steps.slice(0, fence));
+    // The steps before the first fence are tests, and can take as long as the replay of a log. A majority may have
+    // returned meanwhile, accepted writes, and failed again. So the proposal is checked once more before anything is
+    // stopped.
+    const firstFence = Math.max(0, steps.findIndex((step) => step.effect.does === "fences"));
+    let end = await runSteps(execution, steps.slice(0, firstFence));
     if (end.kind === "done") {
-      const now = fence === 0 ? undefined : await judgedNow();
+      const now = firstFence === 0 ? undefined : await recheck();
       if (now !== undefined && isRefused(now)) return this.#refused(now);
-      end = await runSteps(execution, steps.slice(fence));
+      end = await runSteps(execution, steps.slice(firstFence));
     }
     await this.#remember(view.newest);
     if (end.kind === "done") reportDone();
@@ -283,9 +316,9 @@ class Beginning {
     }
   }
 
-  /** It only forbids what latches forbid, too: where it cannot be written any more, what was begun is told all the same. */
+  /** Stores the id of the new cluster. The latches forbid all that the memory does, so a failed write is no error. */
   async #remember(seen: Observation): Promise<void> {
-    const { store, clock } = this.service.outside;
+    const { store, clock } = this.run.outside;
     try {
       await store.writeMemory(remember(await store.readMemory(), seen, clock.wall()));
     } catch (error) {
@@ -302,7 +335,8 @@ class Beginning {
 /** The steps run in several parts, but are reported as one list. */
 function numbered(event: Happening, steps: readonly Step[]): Happening {
   if (!isOfStep(event)) return event;
-  const { step } = event, index = steps.findIndex(({ id }) => id === step.id) + 1;
+  const { step } = event;
+  const index = steps.findIndex(({ id }) => id === step.id) + 1;
   return index === 0 ? event : { ...event, step: { ...step, index, total: steps.length } };
 }
 
@@ -323,9 +357,10 @@ function contradicts(now: Proposal, shown: Proposal): boolean {
     risksOf(now).some((risk) => !confirmed.includes(risk));
 }
 
-const lastIndexOf = ({ begins }: Proposal): bigint =>
-  begins.kind === "disk" && begins.survivors.find(({ node }) => node.name === begins.node.name)?.log.index ||
-  0n;
+function lastIndexOf({ begins }: Proposal): bigint {
+  if (begins.kind !== "disk") return 0n;
+  return begins.survivors.find(({ node }) => node.name === begins.node.name)?.log.index ?? 0n;
+}
 
 const risksOf = ({ begins, change, consequences: { drops = [] } }: Proposal): readonly string[] => [
   ...begins.kind === "disk" ? nodesAhead(begins).map((node) => `ahead ${node}`) : [],
@@ -333,7 +368,7 @@ const risksOf = ({ begins, change, consequences: { drops = [] } }: Proposal): re
   ...drops.filter(({ present }) => present !== "no").map(({ what }) => `drops ${what}`),
 ];
 
-const CHANGED: Refusal = {
+const STATE_CHANGED: Refusal = {
   rule: "S19",
   evidence: "the state of the hosts has changed since the confirmation prompt was shown",
   unblock: "run the command again, and check what it would do now",
@@ -341,6 +376,16 @@ const CHANGED: Refusal = {
   remedies: [{ do: "again", args: [] }],
 };
 
-/** What a person said yes to. A member without a quorum adds nothing to its log. */
-const nameOf = ({ begins: b, logs }: Proposal): string =>
-  [b.kind, b.node.name, b.memberId, ...b.others.map((n) => n.name), ...b.former, ...logs].join(" ");
+/**
+ * Identifies what the operator has confirmed. A log cannot grow without a quorum, so a longer one shows that the old
+ * cluster has served since.
+ */
+const identityOf = ({ begins, logs }: Proposal): string =>
+  [
+    begins.kind,
+    begins.node.name,
+    begins.memberId,
+    ...begins.others.map((node) => node.name),
+    ...begins.former,
+    ...logs,
+  ].join(" ");

@@ -24,6 +24,7 @@ import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { behindOf } from "../playbook/survey/lost_writes.ts";
 import { type Loads, withLoads } from "./recovery_loads.ts";
 
+/** The node and the data from which the new cluster starts. */
 export type Begins = Recovery | Restore;
 
 /** What the operator is asked to confirm. */
@@ -66,7 +67,7 @@ export interface RecoveryMethod {
     install(
       seen: Observation,
       held: Held,
-      emit: (h: Happening) => void,
+      emit: (event: Happening) => void,
       stop: AbortSignal,
     ): Promise<Omit<End, "changed"> | undefined>;
   } | undefined;
@@ -80,48 +81,51 @@ export interface RecoveryMethod {
 
 export const POLL_MS = 1_000;
 
-/** What it would do, without locks or changes. */
+/** The proposal for a dry run. */
 export async function proposeRecovery(
   run: ServiceRun,
-  how: RecoveryMethod,
+  method: RecoveryMethod,
 ): Promise<Proposal | readonly Refusal[]> {
   const view = viewOf(run);
-  return await propose(run, how, view, "<token>");
+  return await propose(run, method, view, "<token>");
 }
 
-/** `isFirst`: no certificate has been issued and no data has been prepared yet. */
+/**
+ * Surveys the disks, chooses the source of the new cluster, and asks the rules. `isFirst`: no certificate has been
+ * issued and no data has been prepared yet.
+ */
 export async function propose(
   run: ServiceRun,
-  how: RecoveryMethod,
+  method: RecoveryMethod,
   view: View,
   token: string,
   isFirst = true,
   loads: Loads = new Map(),
 ): Promise<Proposal | readonly Refusal[]> {
   const seen = await betweenRestarts(run, view);
-  const estimates = await survey(run, seen, !isFirst), surveyed = withLoads(run.service, estimates, loads);
-  const begins = how.judge(seen, surveyed);
+  const estimates = await survey(run, seen, !isFirst);
+  const surveyed = withLoads(run.service, estimates, loads);
+  const begins = method.judge(seen, surveyed);
   if (isRefused(begins)) {
     // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
-    const [node] = run.target.desired, isHeld = begins[0]?.reason?.kind === "quorumHeld";
-    return [...isHeld && node && await how.obstacles?.(seen, { node, others: [] }) || [], ...begins];
+    const [node] = run.target.desired;
+    const isHeld = begins[0]?.reason?.kind === "quorumHeld";
+    if (!isHeld || node === undefined) return begins;
+    return [...await method.obstacles?.(seen, { node, others: [] }) ?? [], ...begins];
   }
-  const change = withDisks(run, how.change(begins, token), begins, surveyed, loads);
-  const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: how.snapshot });
+  const change = withDisks(run, method.change(begins, token), begins, surveyed, loads);
+  const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: method.snapshot });
   // No rule for a recovery uses the stored memory, so an unreadable one must not hold it up.
   const raised = objectionsToRunning(inputOf(run, seen, { attempts: {} }, false), change);
-  const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
-  const isCertificate = ({ reason }: Refusal) =>
-    reason?.kind === "unsupported" && reason.what === "certificate";
-  const lacksCertificate = raised.some(isCertificate);
-  const isIssued = lacksCertificate && isFirst && certificates.length > 0 && refusals.length === 0;
+  const { certificates = [], certificateSteps = [], refusals = [] } = await method.certificates?.due(seen) ??
+    {};
+  const issuesCertificates = isFirst && certificates.length > 0;
   const objections = distinct([
-    ...lacksCertificate ? refusals : [],
-    ...raised.filter((r) => !isIssued || !isCertificate(r)).map(plain),
+    ...afterIssuing(raised, issuesCertificates, refusals),
     ...eachOf(consequences.objection).map(plain),
     // The prepared data of a committed recovery may itself have filled the disk.
     ...begins.kind === "disk" && isFirst ? cannotBeginOn(begins.node, seen) : [],
-    ...isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [],
+    ...isFirst && begins.kind !== "decided" ? await method.obstacles?.(seen, begins) ?? [] : [],
   ]);
   if (objections.length > 0) return objections;
   const { planned } = planChange(run.service, run.target, seen, change, true);
@@ -137,6 +141,18 @@ export async function propose(
   };
 }
 
+/** A missing certificate is no objection if Quorate issues it first. If it cannot, `cannotIssue` says why, and is reported too. */
+function afterIssuing(
+  objections: readonly Refusal[],
+  issuesCertificates: boolean,
+  cannotIssue: readonly Refusal[],
+): readonly Refusal[] {
+  const all = objections.map(plain);
+  const others = all.filter(({ reason }) => reason?.kind !== "unsupported" || reason.what !== "certificate");
+  if (others.length === all.length) return all;
+  return issuesCertificates && cannotIssue.length === 0 ? others : [...cannotIssue, ...all];
+}
+
 /** Adds what is known about the disks to the change of a recovery. */
 function withDisks(
   { service }: ServiceRun,
@@ -146,7 +162,8 @@ function withDisks(
   loads: Loads,
 ): Change {
   if (change.case !== "recover" || begins.kind !== "disk") return change;
-  const chosen = begins.node.name, log = surveyed[chosen]?.log;
+  const chosen = begins.node.name;
+  const log = surveyed[chosen]?.log;
   const failed = [...loads.keys()].filter((node) => loads.get(node) === undefined);
   const isDue = (node: string): boolean => !loads.has(node) || (node === chosen && failed.includes(node));
   const unconfirmed = [...loads].flatMap(([node, line]) => {
@@ -183,38 +200,39 @@ export async function findDatabases(
 
 /** A process that rejects its data exits within this time. */
 const YOUNG_MS = 5_000;
-const MOST_LOOKS = 10;
+const MOST_CHECKS = 10;
 
 /** Only a process that has exited proves damage. So while systemd tries a member again, its disk looks usable for a moment. */
 async function betweenRestarts({ outside: { clock } }: ServiceRun, view: View): Promise<Observation> {
-  for (let looks = 1;; looks++) {
+  for (let checks = 1;; checks++) {
     const seen = await view.observe();
-    if (looks === MOST_LOOKS || !Object.values(seen.nodes).some(isTriedAgain)) return seen;
+    if (checks === MOST_CHECKS || !Object.values(seen.nodes).some(isRestarting)) return seen;
     await clock.sleep(POLL_MS);
     view.forget();
   }
 }
 
-const isTriedAgain = ({ unit, activity, process, lastError }: NodeFacts): boolean =>
-  (unit.restarts ?? 0) > 0 &&
-  (process === "yes"
-    ? (activity?.ageMs ?? Infinity) < YOUNG_MS
-    : unit.active === "activating" && unit.mainPid !== undefined && lastError === undefined);
+function isRestarting({ unit, activity, process, lastError }: NodeFacts): boolean {
+  if ((unit.restarts ?? 0) === 0) return false;
+  if (process === "yes") return (activity?.ageMs ?? Infinity) < YOUNG_MS;
+  return unit.active === "activating" && unit.mainPid !== undefined && lastError === undefined;
+}
 
-/** Damaged data counts too: while its service is being restarted, a check finds no proof of the damage, although nothing has changed. */
+/**
+ * Where the log of each usable disk ends. Damaged disks are included, because the proof of their damage disappears
+ * during each restart, and that must not look like a change.
+ */
 function logsOf(
   begins: Begins,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
 ): readonly string[] {
-  return begins.kind === "decided"
-    ? []
-    : Object.entries(surveyed).flatMap(([node, { log }]) =>
-      typeof log === "object" &&
-        (seen.nodes[node]?.data.state === "damaged" || begins.survivors.some((s) => s.node.name === node))
-        ? `${node}=${log.index}`
-        : []
-    );
+  if (begins.kind === "decided") return [];
+  const isCandidate = (name: string): boolean =>
+    seen.nodes[name]?.data.state === "damaged" || begins.survivors.some(({ node }) => node.name === name);
+  return Object.entries(surveyed).flatMap(([node, { log }]) =>
+    typeof log === "object" && isCandidate(node) ? `${node}=${log.index}` : []
+  );
 }
 
 /** Each reachable node reports on its disk, and on the unreachable hosts. */
@@ -223,27 +241,27 @@ export async function survey(
   seen: Observation,
   isConfirmed = false,
 ): Promise<Readonly<Record<string, Surveyed>>> {
-  const reached = target.nodes.filter((n) => seen.nodes[n.name]?.reached === true);
-  const silent = target.nodes.filter((n) => !reached.includes(n));
+  const reached = target.nodes.filter((node) => seen.nodes[node.name]?.reached === true);
+  const silent = target.nodes.filter((node) => !reached.includes(node));
   const unasked = { log: "unknown", why: "it could not be asked", answering: [], ready: "unknown" } as const;
-  const said = reached.map(async (n) =>
-    [n.name, await outside.checks.survey(service, n, silent, isConfirmed) ?? unasked] as const
+  const answers = reached.map(async (node) =>
+    [node.name, await outside.checks.survey(service, node, silent, isConfirmed) ?? unasked] as const
   );
-  return Object.fromEntries(await Promise.all(said));
+  return Object.fromEntries(await Promise.all(answers));
 }
 
 export const isRefused = (found: Begins | Proposal | readonly Refusal[]): found is readonly Refusal[] =>
   Array.isArray(found);
 
 /** The change of a recovery. */
-export const recoverBy = (b: Recovery, token: string): Change => ({
+export const recoverBy = (recovery: Recovery, token: string): Change => ({
   case: "recover",
-  node: b.node,
-  others: b.others,
-  former: b.former,
-  memberId: b.memberId,
+  node: recovery.node,
+  others: recovery.others,
+  former: recovery.former,
+  memberId: recovery.memberId,
   token,
-  decided: b.kind === "decided",
+  decided: recovery.kind === "decided",
 });
 
 /** The change of a restore. */

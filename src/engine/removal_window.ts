@@ -27,11 +27,15 @@ export class RemovalWindow {
   open(seen: Observation, memory: Memory, wallMs: number): void {
     if (seen.state !== "held" || this.hasRemoved) return;
     const earlier = inWindow(memory, this.policy, wallMs);
-    if (earlier !== undefined) [this.removals, this.sinceMs] = [earlier, earlier.sinceMs];
-    else if (this.removals?.done !== 0) {
-      if (this.removals !== undefined) this.sinceMs = wallMs;
-      this.removals = { done: 0, votersAtStart: voters(seen).length };
+    if (earlier !== undefined) {
+      this.removals = earlier;
+      this.sinceMs = earlier.sinceMs;
+      return;
     }
+    if (this.removals?.done === 0) return;
+    // The earlier run's window has ended during this run, so the new one begins now.
+    if (this.removals !== undefined) this.sinceMs = wallMs;
+    this.removals = { done: 0, votersAtStart: voters(seen).length };
   }
 
   /** Counts removals that no replacement has made up for, and returns the new memory. A learner's eviction takes no vote away. */

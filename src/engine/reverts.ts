@@ -12,7 +12,11 @@ import { differencesOn } from "../rules/reverted_settings.ts";
 
 type Judge = Pick<Service, "drift" | "writes">;
 
-/** Before the steps of a change. `isRetry`: an operator has asked for it, so the count begins again. The same object if nothing changed. */
+/**
+ * Records the values that a change is about to write, and counts a revert for each that was in place before.
+ * `isRetry`: an operator has asked for the change, so the count begins again. Returns the same object if nothing
+ * changed.
+ */
 export function beforeWrite(
   memory: Memory,
   judge: Judge,
@@ -21,22 +25,23 @@ export function beforeWrite(
   isRetry: boolean,
 ): Memory {
   const { written, ...rest } = memory;
-  // After these, a list of members may get a former value again without any revert.
+  // After a membership change, a setting that lists the members may need a former value again. That is no revert.
   if (["add", "remove", "replace"].includes(change.case)) return written === undefined ? memory : rest;
   if (change.case !== "repairConfig" && change.case !== "repairCrashed") return memory;
-  const { name } = change.node, keys = judge.writes?.(change, change.node, seen) ?? {};
-  const now = (differencesOn(judge, change, seen) ?? [])
+  const { name } = change.node;
+  const keys = judge.writes?.(change, change.node, seen) ?? {};
+  const entries = (differencesOn(judge, change, seen) ?? [])
     .filter(({ key, found }) =>
       key in keys || (change.case === "repairConfig" && key in change.settings && found !== undefined)
     )
     .map(({ key, wanted }): readonly [string, WrittenSetting] => {
       const last = written?.[name]?.[key];
-      const reverts = isRetry || last?.value !== wanted ? 0 : last.reverts + Number(last.wasInPlace === true);
-      return [key, { value: wanted, reverts }];
+      if (isRetry || last?.value !== wanted) return [key, { value: wanted, reverts: 0 }];
+      return [key, { value: wanted, reverts: last.wasInPlace ? last.reverts + 1 : last.reverts }];
     });
-  return now.length === 0
-    ? memory
-    : { ...rest, written: { ...written, [name]: { ...written?.[name], ...Object.fromEntries(now) } } };
+  if (entries.length === 0) return memory;
+  const ofNode = { ...written?.[name], ...Object.fromEntries(entries) };
+  return { ...rest, written: { ...written, [name]: ofNode } };
 }
 
 /** After a check of the nodes: notes the values that are in place on healthy members. The same object if nothing changed. */
@@ -47,7 +52,8 @@ export function afterCheck(
   seen: Observation,
 ): Memory {
   const updated = nodes.flatMap((node) => {
-    const keys = memory.written?.[node.name], member = memberOn(seen, node.name);
+    const keys = memory.written?.[node.name];
+    const member = memberOn(seen, node.name);
     if (keys === undefined || member?.health !== "healthy") return [];
     const differing = differencesOn(judge, { node, member }, seen);
     const placed = Object.entries(keys)

@@ -37,7 +37,7 @@ export class RunEnd {
   constructor(
     readonly clock: ServiceRun["outside"]["clock"],
     readonly lease: Lease,
-    readonly emit: (h: Happening) => void,
+    readonly emit: (event: Happening) => void,
     readonly stop: AbortSignal,
     public deadlineAt: number,
     readonly preparation?: Preparation,

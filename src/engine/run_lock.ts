@@ -14,7 +14,7 @@ export interface Applied {
   readonly changed: number;
 }
 
-/** What a run came to. */
+/** The result of a run. */
 export interface End extends Applied {
   readonly why?: string;
   readonly assessed?: Assessed | undefined;
@@ -23,22 +23,22 @@ export interface End extends Applied {
 /** What a run that has begun holds. */
 export interface Held {
   readonly lease: Lease;
-  /** Why nothing can be written down: then the run looks and changes nothing. */
+  /** Why the state directory cannot be written. The run then checks the nodes, but changes nothing. */
   readonly unwritten: string | undefined;
 }
 
 /** The holder that a run yields to if the local lock is taken. */
 export const LOCAL_HOLDER = "another process on this host";
 
-/** Does the work of a run under its locks, unless somebody else is at it. */
+/** Runs `work` under the local lock and the lease. It yields if another run holds either. */
 export async function begin(
   { outside }: ServiceRun,
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   work: (held: Held) => Promise<End>,
 ): Promise<Applied> {
-  const began = outside.clock.now();
+  const startedAt = outside.clock.now();
   const end = ({ outcome, changed, why, assessed }: End): Applied => {
-    const ms = outside.clock.now() - began;
+    const ms = outside.clock.now() - startedAt;
     emit({
       event: "runEnded",
       outcome,

@@ -21,7 +21,7 @@ import { FailedPreflights } from "./steps/failed_preflight.ts";
 import type { Execution } from "./steps/step_context.ts";
 
 /** An older observation is repeated once the locks are held. */
-const OLD_MS = 5_000;
+const MAX_AGE_MS = 5_000;
 
 export class RunState {
   /** The configured service, with the nodes that are desired now. */
@@ -35,12 +35,13 @@ export class RunState {
   /** The nodes whose members this run has started, after which the quorum did not return. */
   startedWithoutQuorum: readonly string[] | undefined;
   readonly grace: GracePeriod;
-  readonly emit: (h: Happening) => void;
+  readonly emit: (event: Happening) => void;
   readonly locks: Locks;
   readonly end: RunEnd;
   readonly stored: RunMemory;
   readonly window: RemovalWindow;
   readonly view: View;
+  /** The changes and nodes that have failed a test in this run. */
   readonly unable = new FailedPreflights();
   readonly findings: Findings;
   #isLocked = false;
@@ -48,19 +49,19 @@ export class RunState {
   constructor(
     readonly configured: ServiceRun,
     { lease, unwritten }: Held,
-    emit: (h: Happening) => void,
+    emit: (event: Happening) => void,
     stop: AbortSignal,
     readonly preparation?: Preparation,
   ) {
     const { target: { policy }, outside: { clock, store } } = configured;
     this.run = configured;
     this.request = configured.request;
-    this.emit = (h) => {
+    this.emit = (event) => {
       // An operator's request is refused without a quorum, and keeps the exit code of a refusal.
-      if (h.event === "observed" && !isExclusive(this.request)) {
-        this.end.outage = outageAfter(this.end.outage, h);
+      if (event.event === "observed" && !isExclusive(this.request)) {
+        this.end.outage = outageAfter(this.end.outage, event);
       }
-      emit(h);
+      emit(event);
     };
     this.locks = nodeLocks(configured);
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
@@ -76,9 +77,9 @@ export class RunState {
     return { run, view, locks, lease, emit, stop, deadlineAt, monitored: this.stored.now };
   }
 
-  /** If other nodes are desired now, a majority of those has to be locked. */
+  /** Sets the desired nodes. If they differ from those before, the next change has to lock a majority of them. */
   aimAt(target: Target): void {
-    const names = ({ desired }: Target): string => desired.map((n) => n.name).join();
+    const names = ({ desired }: Target): string => desired.map((node) => node.name).join();
     if (names(target) === names(this.run.target)) return;
     this.run = { ...this.configured, target };
     this.#isLocked = false;
@@ -90,15 +91,16 @@ export class RunState {
     if (unwritten !== undefined) return this.end.refused([cannotRecord(unwritten)]);
     if (this.locks.narrowTo(only)) this.#isLocked = false;
     if (this.#isLocked) return "locked";
-    const busy = await this.locks.majority(this.run.target, seen);
-    if (busy?.kind === "refused") return this.end.refused([busy.refusal]);
-    if (busy?.kind === "busy") return this.end.yielded(busy.holder);
+    const obstacle = await this.locks.majority(this.run.target, seen);
+    if (obstacle?.kind === "refused") return this.end.refused([obstacle.refusal]);
+    if (obstacle?.kind === "busy") return this.end.yielded(obstacle.holder);
     this.#isLocked = true;
     // An observation from before the locks may show another manager's unfinished work. Otherwise what is due stays due, and
     // each step checks what it may touch. Only a proof that no cluster exists has to be made under the locks.
     const isQuiet = this.locks.quietSince(seen);
     if (!isQuiet) this.view.forget();
-    const isCurrent = isQuiet && seen.state === "held" && this.run.outside.clock.now() - seen.at <= OLD_MS;
+    const isCurrent = isQuiet && seen.state === "held" &&
+      this.run.outside.clock.now() - seen.at <= MAX_AGE_MS;
     return isCurrent ? "locked" : "checkAgain";
   }
 

@@ -9,7 +9,7 @@
 import { type Change, changeTitle, namedChange } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import type { EffectiveSettings, SettingsRecord } from "../model/settings.ts";
+import type { EffectiveSettings, SettingChange, SettingsRecord } from "../model/settings.ts";
 import { plannedSettings } from "../plan/setting_changes.ts";
 import { startedBy } from "../plan/steps.ts";
 import type { Step } from "../playbook/dsl/step.ts";
@@ -35,20 +35,33 @@ export async function awaitSettings(
   const started = target.nodes.filter(({ name }) => steps.some(({ effect }) => startedBy(effect) === name));
   if (outside.ask === undefined || started.length === 0 || change.case === "bootstrap") return;
   await review(state, started, seen);
-  const awaited = { change: changeTitle(namedChange(change)), shown: plannedSettings(service, change, seen) };
+  const title = changeTitle(namedChange(change));
+  const planned = plannedSettings(service, change, seen);
   const records = stored.now.settings ?? {};
   const noted = started.map(({ name }): readonly [string, SettingsRecord] => {
-    const record = records[name];
-    // An earlier change may have written its settings without a successful start.
-    const earlier = record?.awaited?.shown ?? [];
-    // A running member may have a value from elsewhere, such as its unit, which the plan replaces all the same.
-    const running = change.case === "repairConfig" ? record?.effective?.values ?? {} : {};
-    const more = awaited.shown.filter(({ key }) => earlier.every((one) => one.key !== key))
-      .map((one) => ({ ...running[one.key] && !one.secret && { from: running[one.key] }, ...one }));
-    const shown = [...earlier, ...more];
-    return [name, { ...record, awaited: { ...awaited, shown } }];
+    const shown = expectedChanges(records[name], change, planned);
+    return [name, { ...records[name], awaited: { change: title, shown } }];
   });
   await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(noted) } });
+}
+
+/** The changes of settings that the next start of a member may bring without a warning. */
+function expectedChanges(
+  record: SettingsRecord | undefined,
+  change: Change,
+  planned: readonly SettingChange[],
+): readonly SettingChange[] {
+  // An earlier change may have written its settings without a successful start.
+  const earlier = record?.awaited?.shown ?? [];
+  // A running member may have a value from elsewhere, such as its unit, which the plan also replaces.
+  const running = change.case === "repairConfig" ? record?.effective?.values ?? {} : {};
+  const further = planned.filter(({ key }) => earlier.every((setting) => setting.key !== key)).map(
+    (setting) => {
+      const from = running[setting.key];
+      return from && !setting.secret ? { from, ...setting } : setting;
+    },
+  );
+  return [...earlier, ...further];
 }
 
 /** After a check of the nodes. While work is pending, only members that an earlier change has started are asked. */
@@ -58,34 +71,43 @@ export async function reviewSettings(state: Reviewing, seen: Observation, isBusy
   if (outside.ask === undefined || seen.state !== "held") return;
   const nodes = target.nodes.filter(({ name }) => !isBusy || stored.now.settings?.[name]?.awaited);
   await review(state, nodes, seen);
-  if (isBusy) return;
-  // The change was refused before the restart. A later one may be an operator's.
+  if (!isBusy) await forgetMissedRestarts(state, seen);
+}
+
+/** If a member still has its old process, its change was refused before the restart. A later restart may be an operator's. */
+async function forgetMissedRestarts({ stored }: Reviewing, seen: Observation): Promise<void> {
   const records = stored.now.settings ?? {};
-  const spared = Object.entries(records).flatMap(([name, { awaited, ...record }]) =>
+  const notRestarted = Object.entries(records).flatMap(([name, { awaited, ...record }]) =>
     awaited && record.run !== undefined && record.run === seen.nodes[name]?.activity?.run
       ? [[name, record]]
       : []
   );
-  if (spared.length > 0) {
-    await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(spared) } });
+  if (notRestarted.length > 0) {
+    await stored.write({ ...stored.now, settings: { ...records, ...Object.fromEntries(notRestarted) } });
   }
 }
 
+/** Records the settings of each new process, and warns about unplanned differences from the process before it. */
 async function review(state: Reviewing, nodes: readonly HostNode[], seen: Observation): Promise<void> {
-  const { run, stored, emit } = state, before = stored.now.settings ?? {};
+  const { run, stored, emit } = state;
+  const before = stored.now.settings ?? {};
   const answers = await Promise.all(
     nodes.filter(({ name }) => isDue(before[name], seen, name))
       .map(async (node) => ({ node: node.name, effective: await readEffectiveSettings(run, node, seen) })),
   );
   const found = answers.flatMap(({ node, effective }): readonly (readonly [string, SettingsRecord])[] => {
-    const { activity } = seen.nodes[node] ?? {}, former = before[node];
+    const { activity } = seen.nodes[node] ?? {};
+    const former = before[node];
     if (effective === undefined || activity === undefined) return [];
     const record = { run: activity.run, effective, ...isYoung(activity.ageMs) && { isEarly: true as const } };
+    // `run` identifies the process. This one was asked before, while it was still starting.
     if (former?.run === activity.run) {
       const { isEarly: _, ...kept } = former;
       return [[node, { ...kept, ...record }]];
     }
-    const peers = seen.members.flatMap((m) => m.node === node ? [] : before[m.node ?? ""]?.effective ?? []);
+    const peers = seen.members.flatMap((member) =>
+      member.node === node ? [] : before[member.node ?? ""]?.effective ?? []
+    );
     const text = former && reportOn(node, former, effective, peers);
     if (text === undefined) return [[node, record]];
     emit({ event: "warned", text, unplanned: true });
@@ -99,7 +121,8 @@ async function review(state: Reviewing, nodes: readonly HostNode[], seen: Observ
 const isYoung = (ageMs = Infinity): boolean => ageMs < SETTLED_MS;
 
 function isDue(record: SettingsRecord | undefined, seen: Observation, node: string): boolean {
-  const activity = seen.nodes[node]?.activity, member = memberOn(seen, node);
+  const activity = seen.nodes[node]?.activity;
+  const member = memberOn(seen, node);
   if (activity === undefined || member?.role !== "voter" || member.health !== "healthy") return false;
   return record?.run !== activity.run || (record.isEarly === true && !isYoung(activity.ageMs));
 }

@@ -41,19 +41,18 @@ export async function readReturns(
   before: Memory,
   after: Memory,
 ): Promise<SharedReturns> {
-  const hosts = hostsIn(seen), warnings: string[] = [];
+  const hosts = hostsIn(seen);
+  const warnings: string[] = [];
   if (returns === undefined || hosts.length === 0) return { memory: after, warnings };
   const counts = Object.entries(before.down ?? {}).filter(([node]) =>
     (memberOn(seen, node)?.health ?? "healthy") !== "healthy" && after.down?.[node] !== undefined
   );
   const restarted = await Promise.all(counts.map(async ([node, { seenMs, sinceMs = seenMs }]) => {
-    const ages = await Promise.all(hosts.map((on) => returns.ageMs(on, node))), wallMs = clock.wall();
+    const ages = await Promise.all(hosts.map((on) => returns.ageMs(on, node)));
+    const wallMs = clock.wall();
     if (ages.every((ageMs) => ageMs === undefined)) {
-      warnings.push(
-        `could not read on ${
-          hosts.join(", ")
-        } whether another management node has seen ${node} return: ${ADVICE}`,
-      );
+      const question = `whether another management node has seen ${node} return`;
+      warnings.push(`could not read on ${hosts.join(", ")} ${question}: ${ADVICE}`);
     }
     const isObsolete = ages.some((ageMs) => ageMs !== undefined && wallMs - ageMs > sinceMs);
     return isObsolete ? [[node, { forMs: 0, sinceMs: wallMs, seenMs: wallMs }] as const] : [];
@@ -71,13 +70,14 @@ async function noteReturns(
   const hosts = hostsIn(seen);
   if (returns === undefined || hosts.length === 0 || paused(target) !== undefined) return [];
   const members = nodes.filter((node) => memberOn(seen, node) !== undefined);
-  return (await Promise.all(
-    members.map(async (node) =>
-      (await Promise.all(hosts.map((on) => returns.write(on, node)))).includes(true) ? [] : [
-        `could not note the return of ${node} on ${hosts.join(", ")} for other management nodes: ${ADVICE}`,
-      ]
-    ),
-  )).flat();
+  const warnings = await Promise.all(members.map(async (node) => {
+    const written = await Promise.all(hosts.map((host) => returns.write(host, node)));
+    if (written.includes(true)) return [];
+    return [
+      `could not note the return of ${node} on ${hosts.join(", ")} for other management nodes: ${ADVICE}`,
+    ];
+  }));
+  return warnings.flat();
 }
 
 const ADVICE = "check the SSH connections, and /run/quorate on those nodes";

@@ -47,7 +47,8 @@ export class Spares {
    * Returns true if a replacement or its snapshot becomes due before that host has answered or timed out.
    */
   async isDueDuringTimeout(inputOf: () => Input): Promise<boolean> {
-    const { configured, stored, view, end } = this.state, { slowHosts } = view;
+    const { configured, stored, view, end } = this.state;
+    const { slowHosts } = view;
     if (configured.target.spares === undefined || slowHosts === undefined || end.isDue()) return false;
     await this.countDowntimes(inputOf);
     const leftMs = nextDue(stored.now, configured.target.policy) - end.clock.wall();
@@ -75,7 +76,10 @@ export class Spares {
 
   /** S18: takes the snapshot for a replacement that will soon be due, at most once in a run. */
   async #takeSnapshot(input: Input): Promise<Next | "nothingDue"> {
-    const { state } = this, { run, stored } = state, { service, target, outside } = run, { seen } = input;
+    const { state } = this;
+    const { run, stored } = state;
+    const { service, target, outside } = run;
+    const { seen } = input;
     const change = this.#hasSnapshot ? undefined : upcomingReplacement(input);
     if (change === undefined) return "nothingDue";
     const desired = target.desired.map((node) => node.name === change.member.node ? change.node : node);
@@ -106,7 +110,8 @@ export async function reusedSnapshot(
   change: Change,
   steps: readonly Step[],
 ): Promise<Execution["skipped"]> {
-  const snapshot = snapshotStepsIn(steps), download = snapshot[1]?.action;
+  const snapshot = snapshotStepsIn(steps);
+  const download = snapshot[1]?.action;
   if (memory.down === undefined || download?.do !== "fetch") return undefined;
   const takenMs = await store.newestSnapshot?.(download.kind);
   if (takenMs === undefined || !isReusable(takenMs, change, memory, clock.wall())) return undefined;

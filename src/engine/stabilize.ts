@@ -9,7 +9,7 @@ import { Monitor } from "./steps/monitor.ts";
 import type { Execution } from "./steps/step_context.ts";
 
 /** A cluster that does not become stable is classified again, because another change may be what it needs. */
-const BOUND_MS = 15_000;
+const GIVE_UP_AFTER_MS = 15_000;
 
 /**
  * Waits until no member that was healthy after the change has failed a check for `policy.stabilize`. Returns false if the service
@@ -23,23 +23,23 @@ export async function stabilize(execution: Execution): Promise<boolean> {
   const first = await view.see("all");
   if (first.state !== "held") return false;
   await using monitor = new Monitor(execution, execution.monitored ?? { attempts: {} });
-  const healthy = first.members.filter((m) => m.health === "healthy").map((m) => m.id);
-  const bound = clock.now() + Math.max(3 * ms, BOUND_MS);
-  let since = clock.now();
-  while (!stop.aborted && clock.now() < Math.min(bound, deadlineAt)) {
+  const healthy = first.members.filter((member) => member.health === "healthy").map((member) => member.id);
+  const giveUpAt = clock.now() + Math.max(3 * ms, GIVE_UP_AFTER_MS);
+  let stableSince = clock.now();
+  while (!stop.aborted && clock.now() < Math.min(giveUpAt, deadlineAt)) {
     if (monitor.worse !== undefined) {
       emit({ event: "warned", text: `${monitor.worse}, so Quorate checks the service again` });
       return false;
     }
-    const left = since + ms - clock.now();
-    if (left <= 0) break;
-    await clock.sleep(Math.min(left, Math.max(ms / 4, 100), WHOLE_CHECK_MS), stop);
+    const remainingMs = stableSince + ms - clock.now();
+    if (remainingMs <= 0) break;
+    await clock.sleep(Math.min(remainingMs, Math.max(ms / 4, 100), WHOLE_CHECK_MS), stop);
     view.invalidate();
-    if (!isStable(await view.see("all"), healthy)) since = clock.now();
+    if (!isStable(await view.see("all"), healthy)) stableSince = clock.now();
   }
   return true;
 }
 
-const isStable = (o: Observation, healthy: readonly string[]): boolean =>
-  o.state === "held" && o.conflicts.length === 0 &&
-  o.members.every((m) => !healthy.includes(m.id) || m.health === "healthy");
+const isStable = (seen: Observation, healthy: readonly string[]): boolean =>
+  seen.state === "held" && seen.conflicts.length === 0 &&
+  seen.members.every((member) => !healthy.includes(member.id) || member.health === "healthy");

@@ -1,5 +1,5 @@
 /**
- * What a manager remembers between runs. It may forbid and delay, never permit (S4).
+ * Updates what a manager remembers between runs. The memory can forbid or delay a change, but never permits one (S4).
  *
  * @module
  */
@@ -18,43 +18,47 @@ import {
 } from "../model/observation.ts";
 
 /** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
-export const completedKey = (c: Change): string =>
-  c.case === "repairConfig" ? `${tryKey(c)} ${JSON.stringify(c.settings)}` : tryKey(c);
+export const completedKey = (change: Change): string =>
+  change.case === "repairConfig" ? `${tryKey(change)} ${JSON.stringify(change.settings)}` : tryKey(change);
 
-/** Brings the memory up to what was seen: the same object when nothing changed. */
+/**
+ * Records the cluster's id and when each join began, and forgets the failures of members that have recovered. Returns
+ * the same object if nothing changed.
+ */
 export function remember(memory: Memory, seen: Observation, wallMs: number): Memory {
   if (seen.state !== "held" || seen.clusterId === undefined) return memory;
   if (memory.former?.includes(seen.clusterId)) return memory;
-  const joining = seen.members.filter((m) => m.role === "learner" || neverStarted(m)).map((m) =>
-    joinKey(m.id)
-  );
-  // A join has no failed tries. If it began in the future, the clock was set back: it begins again, or its grace would not end.
+  const joining = seen.members.filter((member) => member.role === "learner" || neverStarted(member)).map((
+    member,
+  ) => joinKey(member.id));
+  // An entry with the count 0 is the start of a join. If that is in the future, the clock was set back. The join then
+  // gets a new start, or it would never time out.
   const kept = Object.entries(memory.attempts).filter(([key, { count, lastMs }]) =>
     count === 0 ? joining.includes(key) && lastMs <= wallMs : !hasRecovered(seen, key)
   );
   const former = [...new Set([...(memory.former ?? []), ...formerClusters(seen.nodes)])];
-  const fresh = joining.filter((key) => kept.every(([k]) => k !== key));
-  if (
-    memory.clusterId === seen.clusterId && fresh.length === 0 && kept.length === count(memory.attempts) &&
-    former.length === (memory.former ?? []).length
-  ) return memory;
+  const newJoins = joining.filter((key) => kept.every(([keptKey]) => keptKey !== key));
+  const hasSameAttempts = newJoins.length === 0 && kept.length === Object.keys(memory.attempts).length;
+  const hasSameClusters = memory.clusterId === seen.clusterId &&
+    former.length === (memory.former ?? []).length;
+  if (hasSameAttempts && hasSameClusters) return memory;
   const attempts = Object.fromEntries([
     ...kept,
-    ...fresh.map((key) => [key, { count: 0, lastMs: wallMs }] as const),
+    ...newJoins.map((key) => [key, { count: 0, lastMs: wallMs }] as const),
   ]);
   return { ...memory, clusterId: seen.clusterId, ...former.length > 0 && { former }, attempts };
 }
-const count = (a: Memory["attempts"]): number => Object.keys(a).length;
 
 /** Records the result of a comparison of the members' data: the same object when nothing changed. */
 export function afterComparison(memory: Memory, isDiverged: boolean): Memory {
   const { diverged = false, ...rest } = memory;
-  return diverged === isDiverged ? memory : isDiverged ? { ...rest, diverged: true } : rest;
+  if (diverged === isDiverged) return memory;
+  return isDiverged ? { ...rest, diverged: true } : rest;
 }
 
-/** Nothing differs: what failed before has come right. */
+/** Forgets all tries, because the service matches its config. */
 export const atRest = (memory: Memory): Memory =>
-  count(memory.attempts) === 0 ? memory : { ...memory, attempts: {} };
+  Object.keys(memory.attempts).length === 0 ? memory : { ...memory, attempts: {} };
 
 /**
  * Whether the failed tries of a change no longer count, because its voter is healthy. Health proves nothing about settings,
@@ -63,25 +67,25 @@ export const atRest = (memory: Memory): Memory =>
 function hasRecovered(seen: Observation, key: string): boolean {
   const { case: kind, subject } = namedBy(key);
   if (kind !== undefined && !caseTraits(kind).provenByHealth) return false;
-  const m = memberOn(seen, subject);
-  return m?.role === "voter" && m.health === "healthy";
+  const member = memberOn(seen, subject);
+  return member?.role === "voter" && member.health === "healthy";
 }
 
 /** Forgets the failed tries, at an operator's request, and the provisioning that has not helped. A join keeps the time at which it began. */
-export const withoutFailures = ({ undeclared: _, ...memory }: Memory): Memory => ({
-  ...memory,
-  attempts: Object.fromEntries(Object.entries(memory.attempts).filter(([, { count }]) => count === 0)),
-  ...memory.done &&
-    {
-      done: Object.fromEntries(
-        Object.entries(memory.done).filter(([key]) => namedBy(key).task !== PROVISION),
-      ),
-    },
-});
+export function withoutFailures({ undeclared: _, ...memory }: Memory): Memory {
+  const joins = Object.entries(memory.attempts).filter(([, { count }]) => count === 0);
+  const tasks = Object.entries(memory.done ?? {}).filter(([key]) => namedBy(key).task !== PROVISION);
+  return {
+    ...memory,
+    attempts: Object.fromEntries(joins),
+    ...memory.done && { done: Object.fromEntries(tasks) },
+  };
+}
 
 /** Counts one more failed try. A lost connection is not kept as its error, because the next try may well succeed. */
 export function failedOnce(memory: Memory, change: Change, wallMs: number, failure?: Failure): Memory {
-  const key = tryKey(change), count = (memory.attempts[key]?.count ?? 0) + 1;
+  const key = tryKey(change);
+  const count = (memory.attempts[key]?.count ?? 0) + 1;
   const error = failure === undefined || failure.cause === "lost" || failure.cause === "unreachable"
     ? undefined
     : shortened(errorOf(failure) ?? failure.what);
@@ -92,23 +96,25 @@ export function failedOnce(memory: Memory, change: Change, wallMs: number, failu
 
 /** Counts a rebuild that its tests have not allowed, so that the next runs neither copy the data again nor forget the finding. */
 export function unprovenOnce(memory: Memory, change: Change, wallMs: number, finding: string): Memory {
-  const key = tryKey(change), count = (memory.attempts[key]?.count ?? 0) + 1;
+  const key = tryKey(change);
+  const count = (memory.attempts[key]?.count ?? 0) + 1;
   const tried = { count, lastMs: wallMs, error: finding.slice(0, 600), unproven: true } as const;
   return { ...memory, attempts: { ...memory.attempts, [key]: tried } };
 }
 
-/** What is left of the grace of a join on a node (S8): it counts from when the learner was first seen. */
+/** S8: the time that a join has left. It counts from when the learner was first seen, also by an earlier run. */
 export function joinTimeLeft(
   memory: Memory,
   seen: Observation,
   node: string,
-  graceMs: number,
+  timeoutMs: number,
   wallMs: number,
 ): number {
-  const m = memberOn(seen, node);
-  const since = m === undefined ? undefined : memory.attempts[joinKey(m.id)]?.lastMs;
-  // A clock that jumped back gives the whole grace again, one that jumped ahead a second to be promoted in.
-  return since === undefined || since > wallMs ? graceMs : Math.max(1_000, graceMs - (wallMs - since));
+  const member = memberOn(seen, node);
+  const since = member === undefined ? undefined : memory.attempts[joinKey(member.id)]?.lastMs;
+  // If the clock was set back, the join gets the whole time again. An overdue learner gets one second, so that it is
+  // still promoted if it has caught up.
+  return since === undefined || since > wallMs ? timeoutMs : Math.max(1_000, timeoutMs - (wallMs - since));
 }
 
 /** A reboot that was sent longer ago belongs to an earlier round of its task. */

@@ -7,12 +7,12 @@ import type { Fleet, Reply } from "../../model/fleet.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
 /** A line on standard error, with the exit code of the script before it. */
-const ENDED = "quorate-test-ended";
+const SEPARATOR = "quorate-test-ended";
 
 /** Each script but the last runs in a subshell, so that its variables, its `exit` and its syntax errors affect no other. */
 const joined = (scripts: readonly string[]): string =>
-  scripts.map((text, at) =>
-    at === scripts.length - 1 ? text : `(eval ${quote(text)})\nprintf '\\n${ENDED} %s\\n' "$?" >&2\n`
+  scripts.map((text, index) =>
+    index === scripts.length - 1 ? text : `(eval ${quote(text)})\nprintf '\\n${SEPARATOR} %s\\n' "$?" >&2\n`
   ).join("");
 
 const exited = (code: number, stderr: string): Reply => ({
@@ -34,11 +34,14 @@ export async function runInTurn(
 ): Promise<readonly Reply[]> {
   const replies: Reply[] = [];
   while (replies.length < scripts.length) {
-    const before = replies.length,
-      reply = await fleet.run(node, joined(scripts.slice(before)), { timeoutMs });
+    const before = replies.length;
+    const reply = await fleet.run(node, joined(scripts.slice(before)), { timeoutMs });
     if (reply.kind !== "exited" && reply.kind !== "timedOut") break;
-    const parts = new TextDecoder().decode(reply.stderr).split(new RegExp(`\\n${ENDED} (\\d+)\\n`));
-    for (let at = 1; at < parts.length; at += 2) replies.push(exited(Number(parts[at]), parts[at - 1] ?? ""));
+    // The parts alternate between the standard error of a script and its exit code.
+    const parts = new TextDecoder().decode(reply.stderr).split(new RegExp(`\\n${SEPARATOR} (\\d+)\\n`));
+    for (let index = 1; index < parts.length; index += 2) {
+      replies.push(exited(Number(parts[index]), parts[index - 1] ?? ""));
+    }
     if (reply.kind === "exited") replies.push(exited(reply.code, parts.at(-1) ?? ""));
     // If earlier scripts have used some of the time, the interrupted one runs again.
     else if (replies.length === before) break;

@@ -16,26 +16,26 @@ type Peers = Readonly<Record<string, Tri>>;
 /** What every observation of a run includes. */
 export type Included = Inspection & Pick<Observation, "unprovenPaths">;
 
-interface Compared {
-  readonly turn: number;
+interface CachedObservation {
+  readonly version: number;
   readonly peers: Peers;
   readonly seen: Observation;
 }
 
-export class Seen {
-  readonly ledger: FactCache;
-  /** What those who hold the quorum said of members whose own nodes could not be asked (S4). */
+export class CurrentObservation {
+  readonly cache: FactCache;
+  /** By member id: whether the healthy voters get an answer from a member whose own node could not be checked (S4). */
   peers: Peers = {};
   /** The members when the quorum was last seen to be held in this run. */
-  served: readonly Member[] | undefined;
+  lastMembers: readonly Member[] | undefined;
   #inspection: Included = {};
   #lastingLeaders: readonly string[] = [];
-  /** To compare all vantages is most of the work between two looks, and is asked for again and again. */
-  #last: Compared | undefined;
-  #newest: Compared | undefined;
+  /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
+  #last: CachedObservation | undefined;
+  #newest: CachedObservation | undefined;
 
   constructor(readonly run: ServiceRun) {
-    this.ledger = new FactCache(run.outside.clock, run.service.joinsAs);
+    this.cache = new FactCache(run.outside.clock, run.service.joinsAs);
   }
 
   set inspection(inspection: Included) {
@@ -48,15 +48,15 @@ export class Seen {
     this.#last = this.#newest = undefined;
   }
 
-  /** All that is known and still counts. */
+  /** The observation from the facts that are still valid. */
   get now(): Observation {
-    const { ledger: { turn, current }, peers } = this;
-    if (this.#last?.turn === turn && this.#last.peers === peers) return this.#last.seen;
-    const seen = this.#compared(current, peers);
-    this.#last = { turn, peers, seen };
-    // Who was removed by a step is gone, whatever the facts still say that were read before it.
+    const { cache: { version, current }, peers } = this;
+    if (this.#last?.version === version && this.#last.peers === peers) return this.#last.seen;
+    const seen = this.#observe(current, peers);
+    this.#last = { version, peers, seen };
+    // Only a member list that a quorum confirms shows which members are gone.
     if (seen.state === "held") {
-      this.served = seen.members;
+      this.lastMembers = seen.members;
       this.#forgetRemoved(seen.members);
     }
     return seen;
@@ -70,32 +70,32 @@ export class Seen {
     this.#inspection = divergence === undefined ? rest : { ...rest, divergence };
   }
 
-  /** The same as if these nodes had not answered. */
+  /** The observation as it would be if these nodes had not answered. */
   without(silent: ReadonlySet<string>, peers: Peers): Observation {
-    return this.#compared(this.ledger.current.filter((k) => !silent.has(k.facts.node)), peers);
+    return this.#observe(this.cache.current.filter((entry) => !silent.has(entry.facts.node)), peers);
   }
 
-  /** What is known, however old. */
+  /** Like `now`, but it falls back to outdated member lists if no current one shows a quorum. */
   get newest(): Observation {
     const seen = this.now;
     if (seen.state === "held") return seen;
-    const { ledger: { turn, known }, peers } = this;
-    if (this.#newest?.turn !== turn || this.#newest.peers !== peers) {
-      this.#newest = { turn, peers, seen: this.#compared(known, peers) };
+    const { cache: { version, known }, peers } = this;
+    if (this.#newest?.version !== version || this.#newest.peers !== peers) {
+      this.#newest = { version, peers, seen: this.#observe(known, peers) };
     }
     return this.#newest.seen;
   }
 
-  #compared(known: readonly Known[], peers: Peers): Observation {
+  #observe(known: readonly Known[], peers: Peers): Observation {
     const { service, target, accepted } = this.run;
-    // In the config's order, whoever answered first: what is judged and told must not depend on that.
-    const ordered = target.nodes.flatMap(({ name }) => known.filter((k) => k.facts.node === name));
+    // The order is the config's, because no verdict or message may depend on which node answered first.
+    const ordered = target.nodes.flatMap(({ name }) => known.filter((entry) => entry.facts.node === name));
     const seen = observe(service, target.nodes, {
-      facts: Object.fromEntries(ordered.map((k) => [k.facts.node, k.facts])),
+      facts: Object.fromEntries(ordered.map((entry) => [entry.facts.node, entry.facts])),
       peers,
       inspection: this.#inspection,
       lastingLeaders: this.#lastingLeaders,
-      at: Math.min(...known.map((k) => k.at)),
+      at: Math.min(...known.map((entry) => entry.at)),
     });
     const { unprovenPaths } = this.#inspection;
     return { ...seen, ...unprovenPaths && { unprovenPaths }, ...accepted && { accepted: accepted.risks } };

@@ -16,12 +16,12 @@ export async function withCutOffMembers(
   verdict: Verdict,
 ): Promise<Observation | undefined> {
   if (verdict.kind !== "refused" || seen.state !== "held") return undefined;
-  const advised = verdict.refusals.flatMap((r) => r.remedies ?? [])
+  const toRebuild = verdict.refusals.flatMap((refusal) => refusal.remedies ?? [])
     .flatMap((remedy) =>
       remedy.do === "quorate" && remedy.args[0] === "rebuild" ? remedy.args.slice(2, 3) : []
     );
   const suspects = run.target.nodes.filter(({ name }) =>
-    advised.includes(name) && seen.nodes[name]?.data.state === "present" &&
+    toRebuild.includes(name) && seen.nodes[name]?.data.state === "present" &&
     memberOn(seen, name)?.health !== "healthy"
   );
   if (suspects.length === 0) return undefined;

@@ -6,7 +6,14 @@
  */
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
-import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
+import {
+  type Member,
+  memberOn,
+  memberText,
+  type Memory,
+  type Observation,
+  voters,
+} from "../../model/observation.ts";
 import type { TestedPath } from "../../model/path_matrix.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { divergenceOf, type Fingerprints, provenEqual } from "../../model/divergence.ts";
@@ -20,15 +27,21 @@ import {
   withoutAlternatives,
   wrongEndpoints,
 } from "./network_paths.ts";
+import type { PathResult } from "./port_probe.ts";
 import type { View } from "./view.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
 const ROUNDS = 3;
 
+interface ServingVoter {
+  readonly member: Member;
+  readonly node: HostNode;
+}
+
 /** The voters that serve and whose nodes can be asked. */
-function serving({ target }: ServiceRun, seen: Observation) {
+function serving({ target }: ServiceRun, seen: Observation): readonly ServingVoter[] {
   return voters(seen).flatMap((member) => {
-    const node = target.nodes.find((n) => n.name === member.node);
+    const node = target.nodes.find((node) => node.name === member.node);
     const facts = seen.nodes[member.node ?? ""];
     const serves = member.health === "healthy" || (member.diverged === true && facts?.process === "yes");
     return serves && node !== undefined && facts?.reached === true ? [{ member, node }] : [];
@@ -49,44 +62,26 @@ interface DataFindings extends Inspection {
 
 /** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
 export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<DataFindings> {
-  const found: Record<string, readonly Fingerprint[]> = {};
-  for (let round = 1, seen = first;; round++) {
+  const allRounds: Record<string, readonly Fingerprint[]> = {};
+  let seen = first;
+  for (let round = 1;; round++) {
     const asked = serving(run, seen);
-    const isThorough = run.service.comparison !== undefined && asked.length > 1;
-    const hashes: Fingerprints = Object.fromEntries(
-      await Promise.all(
-        (isThorough ? asked : []).map(async ({ member, node }) =>
-          [member.id, await run.outside.checks.fingerprints(run.service, node, seen)] as const
-        ),
-      ),
-    );
-    for (const [id, prints] of [hashes, reportedIn(seen)].flatMap((more) => Object.entries(more))) {
-      found[id] = [...found[id] ?? [], ...prints];
+    const hashed = run.service.comparison !== undefined && asked.length > 1 ? asked : [];
+    const hashes = await fetchHashes(run, seen, hashed);
+    for (const [id, prints] of [...Object.entries(hashes), ...Object.entries(reportedIn(seen))]) {
+      allRounds[id] = [...allRounds[id] ?? [], ...prints];
     }
-    const divergence = divergenceOf(seen.members, found, hashes);
-    const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
-    const proven = provenEqual(voters(seen).map(({ id }) => id), hashes);
-    const doubtful = asked.filter(({ member, node }) =>
-      seen.nodes[node.name]?.latch === "none" && !proven.includes(member.id) &&
-      divergence?.minority.length !== 0 && !divergence?.minority.includes(member.id)
-    );
+    const divergence = divergenceOf(seen.members, allRounds, hashes);
+    const incomparable = hashed.filter(({ member }) => !isCompared(member.id, hashes));
+    const doubtful = withUnprovenIdentity(asked, seen, hashes, divergence);
     // Complete hashes that differ in their point of the history may share one in the next round.
-    const mayProve = isThorough && doubtful.length > 0 && divergence === undefined &&
+    const nextRoundMayProve = hashed.length > 0 && doubtful.length > 0 && divergence === undefined &&
       Object.values(hashes).every((prints) => prints.some(({ partial }) => partial === undefined));
-    if (alone.length === 0 && !mayProve || round === ROUNDS) {
-      const left = voters(seen).filter((m) =>
-        !asked.some(({ member }) => member.id === m.id) || alone.some(({ member }) => member.id === m.id)
-      );
-      const missed = run.service.comparison === undefined ? [] : left.filter((m) => m.health !== "unhealthy");
-      const text = `the data of ${
-        missed.map(memberText).join(", ")
-      } could not be compared with the data of the other members`;
+    if ((incomparable.length === 0 && !nextRoundMayProve) || round === ROUNDS) {
       return {
-        ...(divergence && { divergence }),
-        ...(missed.length > 0 && { notices: [{ code: "alarm", text }] }),
-        ...(left.length === 0 && { complete: true }),
-        ...(doubtful.length > 0 &&
-          { unproven: unproven(run, doubtful.map(({ node }) => node.name), hashes) }),
+        ...divergence && { divergence },
+        ...completenessOf(run, seen, asked.filter((voter) => !incomparable.includes(voter))),
+        ...doubtful.length > 0 && { unproven: unproven(run, doubtful, hashes) },
       };
     }
     view.invalidate();
@@ -94,8 +89,47 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
   }
 }
 
+async function fetchHashes(
+  { service, outside }: ServiceRun,
+  seen: Observation,
+  asked: readonly ServingVoter[],
+): Promise<Fingerprints> {
+  const entries = asked.map(async ({ member, node }) =>
+    [member.id, await outside.checks.fingerprints(service, node, seen)] as const
+  );
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** The nodes without a latch whose data is neither proven equal to the majority's, nor already reported as different. */
+function withUnprovenIdentity(
+  asked: readonly ServingVoter[],
+  seen: Observation,
+  hashes: Fingerprints,
+  divergence: Inspection["divergence"],
+): readonly string[] {
+  // No data has a majority, so the divergence concerns every member.
+  if (divergence?.minority.length === 0) return [];
+  const decided = [...provenEqual(voters(seen).map(({ id }) => id), hashes), ...divergence?.minority ?? []];
+  return asked.filter(({ member, node }) =>
+    seen.nodes[node.name]?.latch === "none" && !decided.includes(member.id)
+  ).map(({ node }) => node.name);
+}
+
+/** Says whether every voter was compared, and warns about those that were not although they may be healthy. */
+function completenessOf(run: ServiceRun, seen: Observation, compared: readonly ServingVoter[]): DataFindings {
+  const omitted = voters(seen).filter(({ id }) => compared.every(({ member }) => member.id !== id));
+  if (omitted.length === 0) return { complete: true };
+  const missed = omitted.filter(({ health }) => health !== "unhealthy");
+  if (run.service.comparison === undefined || missed.length === 0) return {};
+  const names = missed.map(memberText).join(", ");
+  const text = `the data of ${names} could not be compared with the data of the other members`;
+  return { notices: [{ code: "alarm", text }] };
+}
+
 function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fingerprints): Notice {
-  const limited = Object.values(hashes).find((prints) => prints.length > 0 && prints.every((p) => p.partial));
+  const limited = Object.values(hashes).find((prints) =>
+    prints.length > 0 && prints.every(({ partial }) => partial)
+  );
   const why = service.comparison === undefined
     ? "Quorate cannot compare the data of this service"
     : limited?.[0]?.partial ?? "too few members gave a hash that can be compared";
@@ -111,6 +145,7 @@ function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fin
 export const withIdentity = ({ unproven, ...found }: DataFindings): DataFindings =>
   unproven === undefined ? found : { ...found, notices: [...found.notices ?? [], unproven] };
 
+/** Whether another member has a hash at the same point of the history. */
 const isCompared = (id: string, all: Fingerprints): boolean =>
   Object.entries(all).some(([other, prints]) =>
     other !== id && prints.some(({ at }) => all[id]?.some((own) => own.at === at))
@@ -138,19 +173,22 @@ export async function checkNetwork(
   beforeStop = false,
 ): Promise<NetworkFindings> {
   const { service, target, outside } = run;
-  const joining = joiners.map((n) => n.name);
+  const joining = joiners.map((node) => node.name);
   const members = serving(run, seen).filter(({ node }) => !joining.includes(node.name));
-  const ends = [...members, ...joiners.map((node) => ({ node }))], paths = pathsBetween(service, ends);
+  const ends = [...members, ...joiners.map((node) => ({ node }))];
+  const paths = pathsBetween(service, ends);
   const recorded = wrongEndpoints(service, target.nodes, seen);
   const running = joining.filter((name) => seen.nodes[name]?.process !== "no");
   const result = paths.length === 0
     ? { blocked: [], untested: [], outside: [] }
     : await outside.checks.paths(service, { paths, joiners, listen, running });
-  const leader = seen.members.find((m) => m.leader)?.node;
+  const leader = seen.members.find((member) => member.leader)?.node;
   const unconnected = withoutAlternatives(paths, result.blocked);
+
+  // A path that accepts connections may still lose full-size packets.
   const isAmongVoters = ({ from, to }: Path): boolean => !joining.includes(from) && !joining.includes(to);
   const open = declaredOrRecordedPaths(service, ends).filter(({ use, from, to }) =>
-    use === "peer" && !unconnected.some((p) => p.use === use && p.from === from && p.to === to)
+    use === "peer" && !unconnected.some((path) => path.use === use && path.from === from && path.to === to)
   );
   const toProve = beforeStop ? open.filter(isAmongVoters) : [];
   const { lossy = [], unproven = [] } =
@@ -158,19 +196,11 @@ export async function checkNetwork(
   const all = [...unconnected, ...lossy];
   // Large packets are lost whichever end has opened the connection, so nothing bridges such a path.
   const blocked = all.filter(isAmongVoters)
-    .map((p): BlockedPath =>
-      !p.onlyLarge && (p.from === leader || p.to === leader) ? { ...p, bridged: true } : p
+    .map((path): BlockedPath =>
+      !path.onlyLarge && (path.from === leader || path.to === leader) ? { ...path, bridged: true } : path
     );
-  const notices: readonly Notice[] = [
-    ...result.untested.map((node) =>
-      `the network could not be checked from ${node}: the host must answer over SSH and have bash or perl`
-    ),
-    ...result.outside.filter(({ node }) => memberOn(seen, node.name) === undefined).map(({ node, subnet }) =>
-      `the address of ${node.name}, ${node.address}, is outside ${subnet}, the subnet that all members share; if the node has an ` +
-      `address in that subnet, set it as \`address\` in the config`
-    ),
-  ].map((text): Notice => ({ code: "network", text })).concat(recorded);
-  const refusal = joinBlocked(all, joining, target.desired.map((n) => n.name));
+  const notices = [...pathNotices(result, seen), ...recorded];
+  const refusal = joinBlocked(all, joining, target.desired.map((node) => node.name));
   return {
     all,
     tested: resultsOf(paths, result),
@@ -181,10 +211,23 @@ export async function checkNetwork(
   };
 }
 
-/** The findings of both. */
-export function together(a: Inspection, b: Inspection): Inspection {
-  const divergence = b.divergence ?? a.divergence, blocked = b.blocked ?? a.blocked;
-  const notices = [...new Map([...a.notices ?? [], ...b.notices ?? []].map((n) => [n.text, n])).values()];
+const pathNotices = (result: PathResult, seen: Observation): readonly Notice[] =>
+  [
+    ...result.untested.map((node) =>
+      `the network could not be checked from ${node}: the host must answer over SSH and have bash or perl`
+    ),
+    ...result.outside.filter(({ node }) => memberOn(seen, node.name) === undefined).map(({ node, subnet }) =>
+      `the address of ${node.name}, ${node.address}, is outside ${subnet}, the subnet that all members share; if the node has an ` +
+      `address in that subnet, set it as \`address\` in the config`
+    ),
+  ].map((text): Notice => ({ code: "network", text }));
+
+/** Merges the findings of two inspections. */
+export function mergeFindings(older: Inspection, newer: Inspection): Inspection {
+  const divergence = newer.divergence ?? older.divergence;
+  const blocked = newer.blocked ?? older.blocked;
+  const all = [...older.notices ?? [], ...newer.notices ?? []];
+  const notices = [...new Map(all.map((notice) => [notice.text, notice])).values()];
   return {
     ...(divergence && { divergence }),
     ...(blocked && { blocked }),
@@ -198,4 +241,4 @@ export const isInDoubt = (seen: Observation, memory: Memory): boolean =>
     divergenceOf(seen.members, reportedIn(seen, true)) !== undefined);
 
 const reportedIn = ({ nodes, clusterId }: Observation, alsoApproximate = false): Fingerprints =>
-  fingerprintsOf(Object.values(nodes).map((f) => f.view), clusterId, alsoApproximate);
+  fingerprintsOf(Object.values(nodes).map((facts) => facts.view), clusterId, alsoApproximate);

@@ -16,34 +16,45 @@ import type { ServiceRun } from "../outside.ts";
 import { cannotStart } from "../steps/failed_preflight.ts";
 
 const TIMEOUT_MS = 15_000;
-/** getent(1): no such name was found, maybe because no name server answers. Any other end proves nothing: a node may have no getent. */
+/**
+ * The exit code of getent(1) for a name that it cannot resolve. Any other code proves nothing: a node may have no
+ * getent.
+ */
 const NOT_FOUND = 2;
 
-/** Why this change would cut a member off, if it would. Only names are asked for that no member has yet. */
+/**
+ * Refuses a change that would make a member unreachable. It tests only names that no member uses yet, so a DNS outage
+ * holds up no repair.
+ */
 export async function unfound(
   { target, outside }: ServiceRun,
   change: Change,
   seen: Observation,
 ): Promise<Refusal | undefined> {
-  const fresh = addressed(change).filter(({ address }) => isIP(address) === 0 && !isKnown(seen, address));
-  if (fresh.length === 0) return undefined;
-  const can = manageable(seen);
-  const members = new Set([...target.desired.map((n) => n.name), ...seen.members.map((m) => m.node)]);
-  const hosts = target.nodes.filter(({ name }) => members.has(name) && can[name]);
-  const lost = await Promise.all(fresh.map(async (node) => {
+  const withNewName = addressedNodes(change).filter(({ address }) =>
+    isIP(address) === 0 && !isKnown(seen, address)
+  );
+  if (withNewName.length === 0) return undefined;
+  const isManageable = manageable(seen);
+  const members = new Set([
+    ...target.desired.map((node) => node.name),
+    ...seen.members.map((member) => member.node),
+  ]);
+  const hosts = target.nodes.filter(({ name }) => members.has(name) && isManageable[name]);
+  const results = await Promise.all(withNewName.map(async (node) => {
     const others = hosts.filter(({ name }) => name !== node.name);
     const asked = others.length === 0 ? hosts : others;
     const script = `getent ahosts ${quote(node.address)}`;
-    const said = await Promise.all(
+    const replies = await Promise.all(
       asked.map(({ name }) => outside.fleet.run(name, script, { timeoutMs: TIMEOUT_MS })),
     );
-    return said.length > 0 && said.every(isNotFound) ? [node] : [];
+    return replies.length > 0 && replies.every(isNotFound) ? [node] : [];
   }));
-  const all = lost.flat();
-  const [first] = all;
+  const unresolved = results.flat();
+  const [first] = unresolved;
   if (first === undefined) return undefined;
-  const names = all.map(({ name }) => name).join(", ");
-  const places = all.map(({ name, address }) => `${name} at ${address}`).join(", ");
+  const names = unresolved.map(({ name }) => name).join(", ");
+  const places = unresolved.map(({ name, address }) => `${name} at ${address}`).join(", ");
   return cannotStart(
     first.name,
     `the members would have to reach ${places}, but the other hosts cannot resolve that host name`,
@@ -52,8 +63,8 @@ export async function unfound(
   );
 }
 
-/** Who is given the address that the config has. */
-function addressed(change: Change): readonly HostNode[] {
+/** The nodes whose configured address this change passes to the service. */
+function addressedNodes(change: Change): readonly HostNode[] {
   switch (change.case) {
     case "bootstrap":
       return change.nodes;
@@ -62,8 +73,8 @@ function addressed(change: Change): readonly HostNode[] {
     case "repairWiped":
       return [change.node];
     case "repairConfig": {
-      const told = [...Object.values(change.settings), change.peerUrl ?? ""];
-      return told.some((text) => text.includes(change.node.address)) ? [change.node] : [];
+      const values = [...Object.values(change.settings), change.peerUrl ?? ""];
+      return values.some((text) => text.includes(change.node.address)) ? [change.node] : [];
     }
     default:
       return [];
@@ -71,6 +82,6 @@ function addressed(change: Change): readonly HostNode[] {
 }
 
 const isKnown = ({ members }: Observation, address: string): boolean =>
-  members.some((m) => m.peerUrls.some((url) => url.split(/[/:]+/).includes(address)));
+  members.some((member) => member.peerUrls.some((url) => url.split(/[/:]+/).includes(address)));
 
 const isNotFound = (reply: Reply): boolean => reply.kind === "exited" && reply.code === NOT_FOUND;

@@ -18,20 +18,22 @@ export async function readEffectiveSettings(
   node: HostNode,
   seen: Observation,
 ): Promise<EffectiveSettings | undefined> {
-  const facts = seen.nodes[node.name], member = memberOn(seen, node.name);
+  const facts = seen.nodes[node.name];
+  const member = memberOn(seen, node.name);
   const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
   if (pid === undefined || member === undefined) return undefined;
   const { effective } = service;
   const text = `pid=${pid}\n${effective?.ask(node) ?? ""}\nask sockets 0 look_sockets "$pid"\n`;
   const asks = await outside.ask?.(service, node, text, TIMEOUT_MS) ?? {};
-  const own = service.ports?.(node).map(({ port }) => port) ?? [];
-  const sockets = readSockets(asks.sockets, own), values = effective?.read(asks);
+  const ownPorts = service.ports?.(node).map(({ port }) => port) ?? [];
+  const sockets = readSockets(asks.sockets, ownPorts);
+  const values = effective?.read(asks);
   // The other work of a shared process, such as a Kafka broker, opens its ports long after the member serves.
-  const counts = (port: number): boolean =>
-    !service.leaderPorts?.(node).includes(port) && (!facts?.sharesProcess || own.includes(port));
+  const isRelevant = (port: number): boolean =>
+    !service.leaderPorts?.(node).includes(port) && (!facts?.sharesProcess || ownPorts.includes(port));
   return sockets && {
     ...values && { values },
-    sockets: sockets.filter((socket) => counts(portOf(socket))),
+    sockets: sockets.filter((socket) => isRelevant(portOf(socket))),
     advertised: [...new Set([...member.peerUrls, ...member.clientUrls])].sort(),
   };
 }

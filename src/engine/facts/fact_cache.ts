@@ -7,13 +7,15 @@
  *   a member, goes unnoticed. Only the leader notices that a learner starts, because it sends the log;
  * - a membership change, for the member list (S2).
  *
+ * Each such event begins a new "epoch". A fact is valid if its check began in or after the epoch of the last event that affects it.
+ *
  * What a command's result proves needs no new check: the member list after a membership change, a mark that was synced
  * before the command exited, a fence that succeeds only when nothing runs, and data that was set aside.
  *
  * @module
  */
 import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
-import { memberById, memberOn, type Observation, takesPart } from "../../model/observation.ts";
+import { type Member, memberById, memberOn, type Observation, takesPart } from "../../model/observation.ts";
 import { unreached } from "../../node/parse.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
@@ -29,237 +31,260 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 import { project } from "../../playbook/projection.ts";
 import type { Clock } from "../outside.ts";
 
-/** One look at one node. */
+/** The result of one check of one node. */
 export interface Known {
   readonly facts: NodeFacts;
-  /** When it began. */
+  /** When the check began and ended, by the monotonic clock. */
   readonly at: number;
-  readonly ended: number;
-  /** How many deeds had been done by then. */
-  readonly after: number;
+  readonly endedAt: number;
+  /** The epoch in which the check began. */
+  readonly epoch: number;
 }
 
-/** A deed as its command left it. */
+/** The effect of a step, with the result of its command. */
 export interface AppliedEffect {
   readonly effect: Effect;
   /** Where its command ran. */
   readonly on: string;
-  /** It ended well; otherwise it was tried, and what became of it is not known. */
-  readonly ended: boolean;
-  /** The command proves its effect on the node before it ends well. */
+  /** False: the command was sent, but it is unknown whether the effect has happened. */
+  readonly succeeded: boolean;
+  /** The command succeeds only after it has verified its effect on the node. */
   readonly proven?: boolean;
-  /** The members as the service answered with them after the change. */
+  /** The member list with which the service answered the change. */
   readonly record?: readonly RecordedMember[] | undefined;
 }
 
 type Patch = Partial<NodeFacts>;
 
-/** Older than any deed: a host that was taken for silent has answered since. */
+/** An epoch before all others. It marks a host that counts as unreachable, but has answered since. */
 const OUTDATED = -1;
 
 export class FactCache {
   readonly #known = new Map<string, Known>();
-  #deeds = 0;
-  /** The last deed that members notice, the last that concerns the record, and the last on each host. */
+  #epoch = 0;
+  /** The epoch of the last event that other members notice. */
   #lastNoticed = 0;
-  #lastChange = 0;
-  #lastTouch = 0;
+  /** The epoch of the last event that may have changed the member list. */
+  #lastListChange = 0;
+  #lastInvalidation = 0;
+  /** By node: the epoch of the last event on that host. */
   readonly #lastOn = new Map<string, number>();
-  /** What our own files say anew since each node was looked at. */
+  /** By node: the facts that Quorate has changed by writing files since the last check. */
   readonly #written = new Map<string, ReadonlySet<Written>>();
-  /** What was proven on a node, newer than a look that has begun and not ended. */
+  /** By node: the facts that commands have proven. They override the result of a check that began earlier. */
   readonly #patches = new Map<string, readonly { readonly at: number; readonly patch: Patch }[]>();
   #proofs = 0;
-  /** Since when hosts without a member have been empty, by the commands that stopped all there and put its data away. */
+  /** By node without a member: when commands proved that nothing runs there and that it has no data. */
   readonly #emptied = new Map<string, number>();
+  /** The member list in the reply to the last membership change. */
   #record:
-    | { readonly on: string; readonly members: readonly RecordedMember[]; at: number; after: number }
+    | { readonly on: string; readonly members: readonly RecordedMember[]; at: number; epoch: number }
     | undefined;
 
-  /** Counts what was learnt and done: as long as it stays, all that follows from it does. */
-  #turn = 0;
+  /** Grows with each update of the cache, so that an observation can be reused until then. */
+  #version = 0;
 
-  /** `joinsAs`: a voter joins by itself, a learner only once it was registered. */
+  /** `joinsAs`: a voter joins as soon as it runs, but a learner only after Quorate has registered it. */
   constructor(readonly clock: Pick<Clock, "now">, readonly joinsAs: Service["joinsAs"] = "learner") {}
 
-  get turn(): number {
-    return this.#turn;
+  get version(): number {
+    return this.#version;
   }
+
   get known(): readonly Known[] {
     return [...this.#known.values()];
   }
-  /** The facts that still count; of a record that is older than its last change nothing is left. */
+
+  /** The facts of all nodes, without the member lists that were read before the last membership change. */
   get current(): readonly Known[] {
-    return this.known.map((k) => ({ ...k, facts: this.#current(k) }));
+    return this.known.map((known) => ({ ...known, facts: this.#current(known) }));
   }
 
-  // ---- deeds -------------------------------------------------------------------------------------------------------
-
-  /** All that was seen before is old: what it is may have changed without us. */
+  /** Makes all facts stale, because anything may have changed. */
   invalidate(): void {
-    this.#turn++;
+    this.#version++;
     this.#emptied.clear();
-    this.#lastTouch = this.#lastChange = this.#lastNoticed = ++this.#deeds;
+    this.#lastInvalidation = this.#lastListChange = this.#lastNoticed = ++this.#epoch;
   }
 
-  /** What becomes of this host may have changed without us. */
+  /** Makes the facts of one host stale. */
   recheck(node: string): void {
-    this.#turn++;
-    this.#lastOn.set(node, ++this.#deeds);
+    this.#version++;
+    this.#lastOn.set(node, ++this.#epoch);
     this.#emptied.delete(node);
   }
 
-  /** `seen`: the newest observation before it. */
-  recordEffect({ effect, on, ended, proven, record }: AppliedEffect, seen: Observation): void {
-    this.#turn++;
-    if (effect.does === "nothing" || (ended && keepsMarks(effect) && this.#prove(effect, seen))) return;
+  /** Makes the facts stale that a step may have changed. `seen` is the newest observation before the step. */
+  recordEffect({ effect, on, succeeded, proven, record }: AppliedEffect, seen: Observation): void {
+    this.#version++;
+    if (effect.does === "nothing") return;
+    if (succeeded && keepsMarks(effect) && this.#applyProof(effect, seen)) return;
     const host = hostOf(effect);
     if (quiet(effect)) {
       const written = this.#written.get(host ?? on) ?? new Set();
       this.#written.set(host ?? on, new Set([...written, ...writes(effect)]));
       return;
     }
-    this.#deeds++;
+    this.#epoch++;
+    this.#expireClusterFacts(effect, seen);
+    if (record !== undefined) {
+      this.#record = { on, members: record, at: this.clock.now(), epoch: this.#epoch };
+    }
+    if (host !== undefined) this.#updateHostFacts(host, effect, succeeded && proven === true, seen);
+  }
+
+  #expireClusterFacts(effect: Effect, seen: Observation): void {
     const mayHaveJoined = this.joinsAs === "voter" && effect.does === "fences" &&
       mayRun(seen.nodes[effect.node]);
-    const leader = learns(effect, seen) ? seen.members.find((m) => m.leader)?.node : undefined;
-    if (leader !== undefined) this.#lastOn.set(leader, this.#deeds);
-    else if (isNoticed(effect, seen) || mayHaveJoined) this.#lastNoticed = this.#deeds;
-    if (changesRecord(effect) || mayHaveJoined) this.#lastChange = this.#deeds;
-    if (record !== undefined) {
-      this.#record = { on, members: record, at: this.clock.now(), after: this.#deeds };
-    }
-    // What lies on the disk of a current member is seen anew before anything is decided by it.
-    // So is the disk of an impostor: the check reports whose data it holds only after the fence.
-    const isProven = ended && proven && putsAway(effect) && memberOn(seen, effect.node) === undefined &&
+    const leader = startsLearner(effect, seen)
+      ? seen.members.find((member) => member.leader)?.node
+      : undefined;
+    if (leader !== undefined) this.#lastOn.set(leader, this.#epoch);
+    else if (isNoticed(effect, seen) || mayHaveJoined) this.#lastNoticed = this.#epoch;
+    if (changesRecord(effect) || mayHaveJoined) this.#lastListChange = this.#epoch;
+  }
+
+  #updateHostFacts(host: string, effect: Effect, isProven: boolean, seen: Observation): void {
+    // The disk of a current member is always checked again before a decision depends on it. So is the disk of an impostor,
+    // because only a check that follows the fence reports whose data it holds.
+    const needsNoCheck = isProven && putsAway(effect) && memberOn(seen, effect.node) === undefined &&
       seen.nodes[effect.node]?.impostor === undefined;
-    if (host === undefined) return;
-    if (!(isProven && this.#prove(effect, seen))) {
-      this.#lastOn.set(host, this.#deeds);
+    if (!needsNoCheck || !this.#applyProof(effect, seen)) {
+      this.#lastOn.set(host, this.#epoch);
       this.#emptied.delete(host);
-    } else if (effect.does === "setsAside" && isPutAway(this.#known.get(host)?.facts)) {
+      return;
+    }
+    if (effect.does === "setsAside" && isFenced(this.#known.get(host)?.facts)) {
       this.#emptied.set(host, this.clock.now());
     }
   }
 
-  /** Takes what a command has proven for seen; false where that takes an observation that there is not. */
-  #prove(effect: Effect & { readonly node: string }, seen: Observation): boolean {
+  /** Writes what a command has proven into the cached facts. Returns false if the node has to be checked instead. */
+  #applyProof(effect: Effect & { readonly node: string }, seen: Observation): boolean {
     const known = this.#known.get(effect.node);
     const facts = project(seen, effect).nodes[effect.node];
-    // A latch names what the record says: without one in sight it has to be looked at.
+    // A latch lists the voters, so its content is known only while the member list can be read.
     if (known === undefined || facts === undefined || (effect.does === "latches" && seen.state !== "held")) {
       return false;
     }
-    const patch = changed(effect, facts);
+    const patch = changedFacts(effect, facts);
     this.#known.set(effect.node, { ...known, facts: { ...known.facts, ...patch } });
     this.#patches.set(effect.node, [...this.#patches.get(effect.node) ?? [], { at: ++this.#proofs, patch }]);
     return true;
   }
 
-  // ---- looks -------------------------------------------------------------------------------------------------------
-
-  /** Call this when a look at the node begins, and the function that it returns when the facts are there. */
-  looking(node: string): (facts: NodeFacts) => void {
+  /** Call this when a check of the node begins. Pass its result to the returned function. */
+  beginCheck(node: string): (facts: NodeFacts) => void {
     const at = this.clock.now();
-    const after = this.#deeds;
+    const epoch = this.#epoch;
     this.#written.delete(node);
     const proofs = this.#proofs;
     return (facts) => {
       const before = this.#known.get(node);
-      if (before !== undefined && before.after > after) {
-        // It answers after all. What it said is old by now, but so is that it did not: it counts as not reached until it is
-        // looked at anew.
-        if (facts.reached && !before.facts.reached) this.#known.set(node, { ...before, after: OUTDATED });
+      if (before !== undefined && before.epoch > epoch) {
+        // A newer result exists. If that says "unreachable", this answer contradicts it, but is too old to replace it.
+        // So the node has to be checked again.
+        if (facts.reached && !before.facts.reached) this.#known.set(node, { ...before, epoch: OUTDATED });
         return;
       }
-      // What was proven meanwhile is newer than what the look may have read.
-      this.#turn++;
+      // What commands have proven meanwhile is newer than what the check may have read.
+      this.#version++;
       const newer = (this.#patches.get(node) ?? []).filter((one) => one.at > proofs).map((one) => one.patch);
       this.#known.set(node, {
         facts: Object.assign({ ...facts }, ...newer),
         at,
-        ended: this.clock.now(),
-        after,
+        endedAt: this.clock.now(),
+        epoch,
       });
     };
   }
 
-  /** How many deeds were done: a look that begins now sees them all. */
-  get deeds(): number {
-    return this.#deeds;
+  /** The epoch of a check that begins now. */
+  get epoch(): number {
+    return this.#epoch;
   }
-  /** The deed after which a look tells how the service on this node is. */
-  noticed(node: string): number {
+
+  /** The earliest epoch whose checks still show the health of the member on this node. */
+  healthEpoch(node: string): number {
     return Math.max(this.#lastNoticed, this.#lastOn.get(node) ?? 0);
   }
 
-  /** Whether the node let us in when it was last looked at; undefined before that, and where it has answered too late. */
+  /** Whether the last check reached the node. Undefined if there was none, or if the node answered too late. */
   reached(node: string): boolean | undefined {
     const known = this.#known.get(node);
-    return known?.after === OUTDATED ? undefined : known?.facts.reached;
+    return known?.epoch === OUTDATED ? undefined : known?.facts.reached;
   }
-
-  // ---- how old is it? ----------------------------------------------------------------------------------------------
 
   age(node: string): number {
     const known = this.#known.get(node);
-    return known === undefined || known.after === OUTDATED ? Infinity : this.clock.now() - known.at;
+    return known === undefined || known.epoch === OUTDATED ? Infinity : this.clock.now() - known.at;
   }
-  /** How the service on this node is, is known. */
+
+  /** Whether the health of the member on this node is still known. */
   knowsService(node: string, maxAgeMs: number): boolean {
-    return this.#since(node, this.noticed(node), maxAgeMs);
+    return this.#isValid(node, this.healthEpoch(node), maxAgeMs);
   }
-  /** A host without a member is known to be empty: what becomes of members does not change that. */
+
+  /** Whether a host without a member is known to be empty. Changes to other members do not affect that. */
   knowsEmpty(node: string, maxAgeMs: number): boolean {
     return this.clock.now() - (this.#emptied.get(node) ?? -Infinity) <= maxAgeMs;
   }
-  /** It let us in, and a look at it has ended just now. */
+
+  /** Whether a check has reached the node, and ended at most `withinMs` ago. */
   hasAnswered(node: string, withinMs: number): boolean {
     return this.reached(node) === true &&
-      this.clock.now() - (this.#known.get(node)?.ended ?? -Infinity) <= withinMs;
+      this.clock.now() - (this.#known.get(node)?.endedAt ?? -Infinity) <= withinMs;
   }
-  /** What runs and lies on this host is known. */
+
+  /** Whether the processes and the data on this host are still known. */
   knowsHost(node: string, maxAgeMs: number): boolean {
-    return this.#since(node, Math.max(this.#lastTouch, this.#lastOn.get(node) ?? 0), maxAgeMs);
+    return this.#isValid(node, Math.max(this.#lastInvalidation, this.#lastOn.get(node) ?? 0), maxAgeMs);
   }
-  /** The record that this node reads is known. */
+
+  /** Whether the member list of this node is still known. */
   knowsRecord(node: string, maxAgeMs: number): boolean {
-    const told = this.#toldBy(node);
-    return (told !== undefined && this.clock.now() - told.at <= maxAgeMs) ||
-      this.#since(node, this.#lastChange, maxAgeMs);
+    const replied = this.#listRepliedBy(node);
+    return (replied !== undefined && this.clock.now() - replied.at <= maxAgeMs) ||
+      this.#isValid(node, this.#lastListChange, maxAgeMs);
   }
-  /** Files of ours were written there since the look, these among them; or any, without `fact`. */
+
+  /**
+   * Whether Quorate has changed this fact by writing a file since the last check. Without `fact`: whether it has
+   * written any file.
+   */
   wrote(node: string, fact?: Written): boolean {
     const written = this.#written.get(node);
     return fact === undefined ? written !== undefined : written?.has(fact) === true;
   }
 
-  #since(node: string, deed: number, maxAgeMs: number): boolean {
-    const after = this.#known.get(node)?.after;
-    return after !== undefined && after >= deed && this.age(node) <= maxAgeMs;
+  #isValid(node: string, earliestEpoch: number, maxAgeMs: number): boolean {
+    const known = this.#known.get(node);
+    return known !== undefined && known.epoch >= earliestEpoch && this.age(node) <= maxAgeMs;
   }
-  #toldBy(node: string) {
-    return this.#record?.on === node && this.#record.after >= this.#lastChange ? this.#record : undefined;
+
+  #listRepliedBy(node: string) {
+    return this.#record?.on === node && this.#record.epoch >= this.#lastListChange ? this.#record : undefined;
   }
-  #current({ facts, after }: Known): NodeFacts {
+
+  #current({ facts, epoch }: Known): NodeFacts {
     if (facts.view === undefined) return facts;
-    const told = this.#toldBy(facts.node);
-    if (told !== undefined && after < told.after) {
-      return { ...facts, view: { ...facts.view, members: told.members } };
+    const replied = this.#listRepliedBy(facts.node);
+    if (replied !== undefined && epoch < replied.epoch) {
+      return { ...facts, view: { ...facts.view, members: replied.members } };
     }
-    return after >= this.#lastChange ? facts : { ...facts, view: { ...facts.view, members: undefined } };
+    return epoch >= this.#lastListChange ? facts : { ...facts, view: { ...facts.view, members: undefined } };
   }
 }
 
-/** Of a host that has not answered the last look the rest is still to be seen. */
-const isPutAway = (f: NodeFacts | undefined): boolean => f?.reached === true && f.fenced === "yes";
+/** A host that the last check did not reach has unknown facts, whatever a command has proven. */
+const isFenced = (facts: NodeFacts | undefined): boolean => facts?.reached === true && facts.fenced === "yes";
 
-/** What ran on a host, or was about to be started by systemd, may have joined by itself before it was stopped. */
-const mayRun = (f: NodeFacts | undefined): boolean =>
-  f !== undefined && (f.process !== "no" || f.unit.active === "activating");
+/** A voter that ran, or that systemd was about to start, may have joined right before it was stopped. */
+const mayRun = (facts: NodeFacts | undefined): boolean =>
+  facts !== undefined && (facts.process !== "no" || facts.unit.active === "activating");
 
-/** What an effect leaves otherwise than it was, of the facts as they are after it. */
-function changed(
+/** Selects the facts that this effect changes. */
+function changedFacts(
   effect: Effect,
   { latch, intent, started, fenced, process, view, unit, data }: NodeFacts,
 ): Patch {
@@ -276,26 +301,25 @@ function changed(
   }
 }
 
-/** A learner starts, which has no vote. */
-export const learns = (effect: Effect, seen: Observation): boolean =>
+/** Whether the effect starts a member that has no vote. */
+export const startsLearner = (effect: Effect, seen: Observation): boolean =>
   effect.does === "starts" && seen.state === "held" && memberOn(seen, effect.node)?.role === "learner";
 
 /**
- * Whether members notice: not when one goes, or is stopped, that was seen dead, or that belongs to none. Without a quorum
- * nobody can tell who counts.
+ * Whether an effect can change the health of other members. Stopping or removing a dead member cannot, and neither can
+ * stopping a node without a member. Without a quorum it is unknown which nodes are members, so every effect can.
  */
 function isNoticed(effect: Effect, seen: Observation): boolean {
   if (seen.state !== "held") return true;
-  const member = effect.does === "removes"
-    ? memberById(seen, effect.member)
-    : putsAway(effect)
-    ? memberOn(seen, effect.node)
-    : "any";
-  return member === "any" ||
-    (member !== undefined && (member.health !== "unhealthy" || member.leader || takesPart(member)));
+  if (effect.does === "removes") return mayBeActive(memberById(seen, effect.member));
+  if (putsAway(effect)) return mayBeActive(memberOn(seen, effect.node));
+  return true;
 }
 
-/** What is known of a host that was left out while it had not answered. */
+const mayBeActive = (member: Member | undefined): boolean =>
+  member !== undefined && (member.health !== "unhealthy" || member.leader || takesPart(member));
+
+/** The facts of a host whose answer is no longer waited for. */
 export const stillSilent = (node: HostNode): NodeFacts =>
   unreached(node, {
     kind: "unreachable",

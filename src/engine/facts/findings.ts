@@ -15,34 +15,40 @@ import type { RunMemory } from "../run_memory.ts";
 import { afterComparison } from "../stored_memory.ts";
 import { stopsVoter } from "../../rules/s28_network.ts";
 import type { Candidate, DataAndNetworkResult } from "../inspections.ts";
-import { checkNetwork, compareData, coverageOf, together, withIdentity } from "./data_and_network_checks.ts";
+import {
+  checkNetwork,
+  compareData,
+  coverageOf,
+  mergeFindings,
+  withIdentity,
+} from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
 export class Findings {
   /** Which voters the last comparison covered, and which nodes the last network check. */
-  #data: string | undefined;
-  #network: string | undefined;
+  #comparedVoters: string | undefined;
+  #testedNetwork: string | undefined;
   #found: Inspection = {};
   #unprovenPaths: Observation["unprovenPaths"];
   /** Which voters were last found without a difference. It outlasts changes, so that the first latches share one comparison. */
-  #equal: string | undefined;
+  #equalVoters: string | undefined;
 
   constructor(
     readonly view: View,
-    readonly emit: (h: Happening) => void,
+    readonly emit: (event: Happening) => void,
     readonly stored: RunMemory,
   ) {}
 
   /** Compares the members' data thoroughly, and returns the observation with the result. */
   async compare(run: ServiceRun, seen: Observation): Promise<Observation> {
     const voting = coverageOf(run, seen);
-    if (this.#data === voting) return seen;
+    if (this.#comparedVoters === voting) return seen;
     const found = withIdentity(await compareData(run, this.view, seen));
     const { divergence: _outdated, ...rest } = this.#found;
-    this.#data = voting;
-    this.#equal = found.divergence === undefined ? voting : undefined;
+    this.#comparedVoters = voting;
+    this.#equalVoters = found.divergence === undefined ? voting : undefined;
     this.#found = rest;
-    // The member that differed may just be down.
+    // An incomplete comparison does not clear an earlier finding: the member that differed may just be down.
     if (found.divergence !== undefined || found.complete) {
       await this.stored.write(afterComparison(this.stored.now, found.divergence !== undefined));
     }
@@ -58,16 +64,18 @@ export class Findings {
     const joining = joiners.map((node) => node.name).join();
     const voting = coverageOf(run, seen);
     const key = `${joining} ${voting} ${beforeStop}`;
-    const comparing = needsComparison(change, seen) && this.#data !== voting &&
-      !(isFirstLatch(change, seen) && this.#equal === voting);
-    const checking = this.#network !== key && disturbs(change) && change.case !== "restart" &&
-      change.case !== "repairCrashed";
+    const isCompared = this.#comparedVoters === voting ||
+      (isFirstLatch(change, seen) && this.#equalVoters === voting);
+    const mustCompare = needsComparison(change, seen) && !isCompared;
+    // The start of a stopped member takes no vote away, so it does not wait for a test of the network.
+    const onlyStarts = change.case === "restart" || change.case === "repairCrashed";
+    const mustTestNetwork = this.#testedNetwork !== key && disturbs(change) && !onlyStarts;
     const [compared, network] = await Promise.all([
-      comparing ? this.compare(run, seen) : undefined,
-      checking ? checkNetwork(run, seen, joiners, true, beforeStop) : undefined,
+      mustCompare ? this.compare(run, seen) : undefined,
+      mustTestNetwork ? checkNetwork(run, seen, joiners, true, beforeStop) : undefined,
     ]);
     if (network !== undefined) {
-      this.#network = key;
+      this.#testedNetwork = key;
       if (beforeStop) this.#unprovenPaths = network.unprovenPaths;
       this.#include(network);
     }
@@ -75,15 +83,16 @@ export class Findings {
     return { refusal: network?.refusal, hasNewFindings: finding !== undefined };
   }
 
-  /** A change has made all findings obsolete. */
+  /** Forgets the findings, because a change has made them obsolete. */
   clear(): void {
-    this.#data = this.#network = this.#unprovenPaths = undefined;
-    this.view.include(this.#found = {});
+    this.#comparedVoters = this.#testedNetwork = this.#unprovenPaths = undefined;
+    this.#found = {};
+    this.view.include({});
   }
 
   #include(found: Inspection): Observation {
     for (const { text } of found.notices ?? []) this.emit({ event: "warned", text });
-    this.#found = together(this.#found, found);
+    this.#found = mergeFindings(this.#found, found);
     return this.view.include({
       ...this.#found,
       ...this.#unprovenPaths && { unprovenPaths: this.#unprovenPaths },

@@ -17,7 +17,7 @@ interface End {
   readonly member?: Member;
 }
 
-/** From each node to each port of the others. */
+/** The paths from each node to each port of the others. */
 export const pathsBetween = (
   service: Pick<Service, "ports" | "claims">,
   ends: readonly End[],
@@ -60,8 +60,9 @@ function portsOf(
   );
 }
 
-export const isSamePath = (a: Path, b: Path): boolean =>
-  a.from === b.from && a.to === b.to && a.address === b.address && a.port === b.port;
+export const isSamePath = (first: Path, second: Path): boolean =>
+  first.from === second.from && first.to === second.to && first.address === second.address &&
+  first.port === second.port;
 
 /** Each path with the result of its test. */
 export const resultsOf = (
@@ -80,10 +81,11 @@ export function withoutAlternatives(
   paths: readonly Path[],
   blocked: readonly BlockedPath[],
 ): readonly BlockedPath[] {
-  const isSameWay = (a: Path, b: Path): boolean => a.from === b.from && a.to === b.to;
+  const joinsSameNodes = (first: Path, second: Path): boolean =>
+    first.from === second.from && first.to === second.to;
   const isOpen = (path: Path): boolean =>
-    !blocked.some((p) => isSameWay(p, path) && p.address === path.address);
-  return blocked.filter((p) => !paths.some((other) => isSameWay(p, other) && isOpen(other)));
+    !blocked.some((failed) => joinsSameNodes(failed, path) && failed.address === path.address);
+  return blocked.filter((failed) => !paths.some((other) => joinsSameNodes(failed, other) && isOpen(other)));
 }
 
 /** Reports the voters whose recorded endpoint is not their node's, unless `apply` is going to correct that. */
@@ -93,7 +95,8 @@ export function wrongEndpoints(
   seen: Observation,
 ): readonly Notice[] {
   return voters(seen).flatMap((member): readonly Notice[] => {
-    const node = nodes.find(({ name }) => name === member.node), facts = seen.nodes[member.node ?? ""];
+    const node = nodes.find(({ name }) => name === member.node);
+    const facts = seen.nodes[member.node ?? ""];
     if (node === undefined || facts?.reached !== true || seen.state !== "held") return [];
     const urls = member.peerUrls.filter((url) => endpointIn(url) !== undefined);
     if (urls.length === 0 || service.claims(member, node)) return [];

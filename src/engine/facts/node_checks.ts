@@ -20,25 +20,24 @@ import { type Reading, StableReadings } from "./stable_reading.ts";
 const PEERS_TIMEOUT_MS = 12_000;
 /** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
 const SURVEY_TIMEOUT_MS = 300_000;
-/** A node that did not answer once is not waited for longer than this again: it counts as not seen (S24). */
+/** How long a check waits for a node that did not answer the last one. After that, its facts are unknown (S24). */
 const GRACE_MS = 500;
-/** An attempt that failed so shortly ago would fail again. */
+/** A check that failed this recently is not repeated. */
 const JUST_NOW_MS = 1_000;
-/** Who takes half as long again as most did is asked about; a busy fleet is no reason to make it busier. */
+/**
+ * A node is late if it takes 50 % longer than the majority, and at least this much. The limit is relative, so a busy
+ * fleet gets no extra load.
+ */
 const LATE_MS = 200;
 
 export interface Checks {
-  /** `toTheEnd`: a node that did not answer last time is waited for as long as any other one. */
-  check(service: Service, node: HostNode, toTheEnd?: boolean): Promise<NodeFacts>;
+  /** `fullTimeout`: a node that did not answer last time is waited for as long as any other one. */
+  check(service: Service, node: HostNode, fullTimeout?: boolean): Promise<NodeFacts>;
+  /** Most nodes have answered within `tookMs`. Resolves when the rest are late, or when `cancel` aborts. */
+  late(tookMs: number, cancel: AbortSignal): Promise<void>;
   /**
-   * Most nodes of a look have answered within `tookMs`: resolves when it is time to ask others about the rest, or when
-   * `enough` aborts.
-   */
-  late(tookMs: number, enough: AbortSignal): Promise<void>;
-  /**
-   * Asks healthy members' nodes about members whose own nodes could not be asked (S4). Who does not answer takes
-   * seconds to be asked, so a "no" is taken again; but a member may be removed for it (S5), so it is at most as old as
-   * what it is judged with may be.
+   * S4: asks healthy members whether they get an answer from members whose own nodes could not be checked. A "no"
+   * takes seconds, so it is reused. But a member may be removed because of it (S5), so it is at most `maxAgeMs` old.
    */
   peers(
     service: Service,
@@ -46,7 +45,7 @@ export interface Checks {
     from: readonly HostNode[],
     maxAgeMs: number,
   ): Promise<Readonly<Record<string, Tri>>>;
-  /** What a node's disk holds, and whether these silent hosts answer it (S19); nothing where that cannot be asked. */
+  /** S19: what a node's disk holds, and whether the node reaches the `silent` hosts. Undefined if it gives no answer. */
   survey(
     service: Service,
     node: HostNode,
@@ -67,16 +66,16 @@ interface Answer {
   readonly receivedMs: number;
 }
 
-/** A node whose last check failed, when that was, and the attempt at it that is still under way. */
+/** A node whose last check failed, the time of that failure, and the next attempt if one is in progress. */
 interface Silent {
   readonly last: Answer;
   readonly at: number;
   attempt: Promise<Answer> | undefined;
 }
 
-/** Checks over a fleet. */
+/** The checks of real hosts. The simulator has its own implementation. */
 export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
-  const turns = new Map<string, { readonly services: Service[]; readonly answer: Promise<Answer> }>();
+  const batches = new Map<string, { readonly services: Service[]; readonly answer: Promise<Answer> }>();
   const silent = new Map<string, Silent>();
 
   const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
@@ -90,43 +89,54 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     else silent.set(node.name, { last: answer, at: clock.now(), attempt: undefined });
     return answer;
   };
-  const refusedAt = new Map<string, number>();
-  /** What an earlier attempt has read is old when it comes; that it ended without an answer is as new as can be. */
-  const hear = async (node: HostNode, services: readonly Service[], known: Silent): Promise<Answer> => {
-    const justNow = clock.now() - known.at <= JUST_NOW_MS ? known.last : undefined;
-    const end = known.attempt === undefined ? justNow : await known.attempt;
-    return end === undefined || end.reply.kind === "exited" ? await send(node, services) : end;
-  };
-  const ask = async (
+
+  /** By service and member: when all peers last reported it as dead. */
+  const reportedDeadAt = new Map<string, number>();
+  /**
+   * Waits for a definite result from a silent node. The failure of an earlier attempt is current, but its facts would
+   * be old, so after a success the check is repeated.
+   */
+  const awaitSilentNode = async (
     node: HostNode,
     services: readonly Service[],
-    turn: string,
-    toTheEnd: boolean,
+    known: Silent,
   ): Promise<Answer> => {
-    await clock.sleep(0); // the turn ends: all that was asked in it is known
-    turns.delete(turn);
+    const recentFailure = clock.now() - known.at <= JUST_NOW_MS ? known.last : undefined;
+    const end = known.attempt === undefined ? recentFailure : await known.attempt;
+    return end === undefined || end.reply.kind === "exited" ? await send(node, services) : end;
+  };
+
+  const sendBatch = async (
+    node: HostNode,
+    services: readonly Service[],
+    key: string,
+    fullTimeout: boolean,
+  ): Promise<Answer> => {
+    // Lets the other services add their checks to this batch.
+    await clock.sleep(0);
+    batches.delete(key);
     const known = silent.get(node.name);
     if (known === undefined) return await send(node, services);
-    if (toTheEnd) return await hear(node, services, known);
-    // What an earlier look has sent may still be waiting for the node: its answer would be old, so only the next one, over
-    // the connection that it opens, counts.
+    if (fullTimeout) return await awaitSilentNode(node, services, known);
+    // An earlier attempt is still waiting. Its facts will be old, so only the next check over its connection counts.
     if (known.attempt !== undefined) return known.last;
     known.attempt = send(node, services);
-    const enough = new AbortController();
-    const answer = await Promise.race([known.attempt, clock.sleep(GRACE_MS, enough.signal)]);
-    enough.abort(null);
+    const cancel = new AbortController();
+    const answer = await Promise.race([known.attempt, clock.sleep(GRACE_MS, cancel.signal)]);
+    cancel.abort(null);
     return answer ?? known.last;
   };
-  const checkOnce = async (service: Service, node: HostNode, toTheEnd: boolean): Promise<Reading> => {
-    const key = `${node.name} ${toTheEnd}`;
-    let turn = turns.get(key);
-    if (turn === undefined) {
+
+  const checkOnce = async (service: Service, node: HostNode, fullTimeout: boolean): Promise<Reading> => {
+    const key = `${node.name} ${fullTimeout}`;
+    let batch = batches.get(key);
+    if (batch === undefined) {
       const services: Service[] = [];
-      turn = { services, answer: ask(node, services, key, toTheEnd) };
-      turns.set(key, turn);
+      batch = { services, answer: sendBatch(node, services, key, fullTimeout) };
+      batches.set(key, batch);
     }
-    turn.services.push(service);
-    const { reply, sentMs, receivedMs } = await turn.answer;
+    batch.services.push(service);
+    const { reply, sentMs, receivedMs } = await batch.answer;
     if (reply.kind !== "exited" || reply.code !== 0) {
       return {
         facts: unreached(node, reply),
@@ -140,22 +150,25 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   };
   const readings = new StableReadings(clock);
   return {
-    check: (service, node, toTheEnd = false) =>
-      readings.read(`${service.name} ${node.name}`, () => checkOnce(service, node, toTheEnd)),
-    late: (tookMs, enough) => clock.sleep(Math.max(LATE_MS, tookMs / 2), enough),
+    check: (service, node, fullTimeout = false) =>
+      readings.read(`${service.name} ${node.name}`, () => checkOnce(service, node, fullTimeout)),
+    late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
     async peers(service, members, from, maxAgeMs) {
-      const key = (m: RecordedMember) => `${service.name} ${m.id}`;
-      const silent = (m: RecordedMember) => clock.now() - (refusedAt.get(key(m)) ?? -Infinity) < maxAgeMs;
-      const open = members.filter((m) => !silent(m));
-      const said = open.length === 0 ? [] : await Promise.all(from.map(async (n) => {
-        const asks = await askOn(fleet, service, n, service.askPeers(open, n), PEERS_TIMEOUT_MS);
-        return asks === undefined ? {} : service.readPeers(asks, open);
+      const key = (member: RecordedMember) => `${service.name} ${member.id}`;
+      const isKnownDead = (member: RecordedMember) =>
+        clock.now() - (reportedDeadAt.get(key(member)) ?? -Infinity) < maxAgeMs;
+      const toAsk = members.filter((member) => !isKnownDead(member));
+      const reports = toAsk.length === 0 ? [] : await Promise.all(from.map(async (node) => {
+        const asks = await askOn(fleet, service, node, service.askPeers(toAsk, node), PEERS_TIMEOUT_MS);
+        return asks === undefined ? {} : service.readPeers(asks, toAsk);
       }));
-      return Object.fromEntries(members.map((m) => {
-        const answer = open.includes(m) ? together(said.map((s) => s[m.id] ?? "unknown")) : "no";
-        if (answer !== "no") refusedAt.delete(key(m));
-        else if (open.includes(m)) refusedAt.set(key(m), clock.now());
-        return [m.id, answer];
+      return Object.fromEntries(members.map((member) => {
+        const answer = toAsk.includes(member)
+          ? combineAnswers(reports.map((report) => report[member.id] ?? "unknown"))
+          : "no";
+        if (answer !== "no") reportedDeadAt.delete(key(member));
+        else if (toAsk.includes(member)) reportedDeadAt.set(key(member), clock.now());
+        return [member.id, answer];
       }));
     },
     async survey(service, node, silent, isConfirmed) {
@@ -184,5 +197,5 @@ export async function askOn(fleet: Fleet, service: Service, node: HostNode, text
   return reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
 }
 
-/** What one healthy member says is enough for "it answers"; that it does not, all of them have to say. */
-const together = (words: readonly Tri[]): Tri => words.length === 0 ? "unknown" : anyTri(words);
+/** A member is alive if any peer gets an answer from it. It is dead only if all peers get none. */
+const combineAnswers = (answers: readonly Tri[]): Tri => answers.length === 0 ? "unknown" : anyTri(answers);

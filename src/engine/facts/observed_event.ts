@@ -19,7 +19,8 @@ export function observedEvent(
   ms: number,
   outage?: Refusal,
 ): Observed {
-  const maintenance = voters(seen).filter((m) => m.maintenance).length, expiries = expiryTimes(seen);
+  const maintenance = voters(seen).filter((member) => member.maintenance).length;
+  const expiries = expiryTimes(seen);
   return {
     event: "observed",
     case: verdict,

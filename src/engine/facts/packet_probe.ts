@@ -41,9 +41,12 @@ export async function testPackets(
     ({ from, to, address }) =>
       from === to ? `quorate_route ${quote(address)}` : `quorate_full_size ${quote(address)} 1`,
   );
-  const first = pairs.map((pair, i) => readProbe(pair, outputs[i]));
+  const first = pairs.map((pair, index) => readProbe(pair, outputs[index]));
   const doubtful = first.filter(({ fullSize }) => fullSize.state === "lost").map((pair) => {
-    const mtu = wordAfter("mtu", outputs[pairs.findIndex((p) => p.from === pair.to && p.to === pair.from)]);
+    const mtu = wordAfter(
+      "mtu",
+      outputs[pairs.findIndex((other) => other.from === pair.to && other.to === pair.from)],
+    );
     return { ...pair, mtu: Number(mtu ?? 0) };
   });
   const again = await onEach(
@@ -54,7 +57,7 @@ export async function testPackets(
   );
   return first.map((pair) => {
     if (pair.fullSize.state !== "lost") return pair;
-    const output = again[doubtful.findIndex((p) => p.from === pair.from && p.to === pair.to)];
+    const output = again[doubtful.findIndex((other) => other.from === pair.from && other.to === pair.to)];
     return { ...pair, fullSize: readProbe(pair, output).fullSize };
   });
 }
@@ -75,7 +78,8 @@ const wordAfter = (word: string, output = ""): string | undefined =>
   new RegExp(`^${word}\\b(.*)`, "m").exec(output)?.[1]?.trim();
 
 function readProbe({ from, to, address }: Pair, output: string | undefined): ProbedPair {
-  const ip = wordAfter("ip", output), noRoute = wordAfter("noroute", output);
+  const ip = wordAfter("ip", output);
+  const noRoute = wordAfter("noroute", output);
   const state = (["ok", "lost"] as const).find((word) => wordAfter(word, output) !== undefined);
   return {
     from,

@@ -72,10 +72,13 @@ export function expectedAddress(
   if (!resolved || from === to || canonicalIp(address) !== undefined || own.includes(resolved)) {
     return undefined;
   }
-  const answers = all.flatMap((p) => p.to === to && p.resolved && !isLoopbackAddress(p.resolved) ? [p] : []);
-  const votes = (ip: string | null | undefined): number => answers.filter((p) => p.resolved === ip).length;
+  const answers = all.flatMap((pair) =>
+    pair.to === to && pair.resolved && !isLoopbackAddress(pair.resolved) ? [pair] : []
+  );
+  const votes = (ip: string | null | undefined): number =>
+    answers.filter((pair) => pair.resolved === ip).length;
   // Behind NAT, only the host itself resolves its name to its own address.
-  const right = answers.find((p) => p.from !== to && own.includes(p.resolved ?? "")) ??
-    answers.find((p) => votes(p.resolved) > votes(resolved));
-  return right?.resolved ?? undefined;
+  const correct = answers.find((pair) => pair.from !== to && own.includes(pair.resolved ?? "")) ??
+    answers.find((pair) => votes(pair.resolved) > votes(resolved));
+  return correct?.resolved ?? undefined;
 }

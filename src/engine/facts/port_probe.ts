@@ -45,7 +45,7 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
   const ask = askerOf(fleet, service);
   const idle = query.joiners.filter(({ name }) => query.listen && !query.running?.includes(name));
   const listening = Promise.all(idle.map(async ({ name }) => {
-    const ports = new Set(query.paths.filter((p) => p.to === name).map((p) => p.port));
+    const ports = new Set(query.paths.filter((path) => path.to === name).map((path) => path.port));
     const asks = await ask(name, [`ask pids 0 quorate_listen ${LISTEN_SECONDS} ${[...ports].join(" ")}`]);
     return { name, pids: asks.pids?.out.match(/\d+/g) ?? [] };
   }));
@@ -87,24 +87,25 @@ async function attempt(
     ask,
     paths,
     "from",
-    (p) => `quorate_connect${p.configured ? "_remote" : ""} ${quote(p.address)} ${p.port} ${seconds}`,
+    (path) =>
+      `quorate_connect${path.configured ? "_remote" : ""} ${quote(path.address)} ${path.port} ${seconds}`,
   );
-  const failed = paths.flatMap((path, i) => {
-    const why = results[i];
+  const failed = paths.flatMap((path, index) => {
+    const why = results[index];
     return why === undefined || why === "open" ? [] : [{ ...path, why }];
   });
   // A refusal proves a firewall only if a process listens on the port.
-  const refused = failed.filter((p) => p.why === "refused");
+  const refused = failed.filter((path) => path.why === "refused");
   const accepts = await onEach(
     ask,
     refused,
     "to",
-    (p) => `quorate_accepts ${quote(p.configured ?? p.address)} ${p.port}`,
+    (path) => `quorate_accepts ${quote(path.configured ?? path.address)} ${path.port}`,
   );
   return {
-    blocked: failed.filter((p) => p.why !== "refused" || accepts[refused.indexOf(p)] !== undefined),
-    closed: refused.filter((_, i) => accepts[i] === undefined),
-    untested: [...new Set(paths.filter((_, i) => results[i] === undefined).map((p) => p.from))],
+    blocked: failed.filter((path) => path.why !== "refused" || accepts[refused.indexOf(path)] !== undefined),
+    closed: refused.filter((_, index) => accepts[index] === undefined),
+    untested: [...new Set(paths.filter((_, index) => results[index] === undefined).map((path) => path.from))],
   };
 }
 
@@ -115,33 +116,36 @@ export async function onEach<P extends Pick<Path, "from" | "to">>(
   end: "from" | "to",
   command: (path: P) => string,
 ): Promise<readonly (string | undefined)[]> {
-  const numbered = paths.map((path, i) => ({ node: path[end], line: `ask path.${i} 0 ${command(path)} &` }));
+  const numbered = paths.map((path, index) => ({
+    node: path[end],
+    line: `ask path.${index} 0 ${command(path)} &`,
+  }));
   const answers = await Promise.all(
     [...Map.groupBy(numbered, ({ node }) => node)].map(([node, all]) =>
-      ask(node, [...all.map((p) => p.line), "wait"])
+      ask(node, [...all.map(({ line }) => line), "wait"])
     ),
   );
-  return paths.map((_, i) => {
-    const asked = answers.map((asks) => asks[`path.${i}`]).find((one) => one !== undefined);
+  return paths.map((_, index) => {
+    const asked = answers.map((asks) => asks[`path.${index}`]).find((one) => one !== undefined);
     return asked?.code === 0 ? asked.out.trim() : undefined;
   });
 }
 
 /** Asks one voter for its subnets and for the addresses of all nodes. */
 async function outsideSubnet(ask: Ask, { paths, joiners }: PathQuery): Promise<PathResult["outside"]> {
-  const voters = [...new Map(paths.map((p) => [p.to, p.configured ?? p.address]))]
-    .filter(([name]) => joiners.every((n) => n.name !== name));
+  const voters = [...new Map(paths.map((path) => [path.to, path.configured ?? path.address]))]
+    .filter(([name]) => joiners.every((node) => node.name !== name));
   const [first] = voters;
   if (first === undefined || voters.length < 2 || joiners.length === 0) return [];
-  const addresses = [...voters.map(([, address]) => address), ...joiners.map((n) => n.address)];
+  const addresses = [...voters.map(([, address]) => address), ...joiners.map((node) => node.address)];
   const asks = await ask(first[0], [
     "ask subnets 2 ip -o address show",
-    ...addresses.map((address, i) => `ask ip.${i} 0 quorate_resolve ${quote(address)}`),
+    ...addresses.map((address, index) => `ask ip.${index} 0 quorate_resolve ${quote(address)}`),
   ]);
-  const ips = addresses.map((_, i) => asks[`ip.${i}`]?.out.trim() ?? "");
+  const ips = addresses.map((_, index) => asks[`ip.${index}`]?.out.trim() ?? "");
   const subnet = sharedSubnet(asks.subnets?.out ?? "", ips.slice(0, voters.length));
-  return subnet === undefined ? [] : joiners.flatMap((node, i) => {
-    const ip = ips[voters.length + i] ?? "";
+  return subnet === undefined ? [] : joiners.flatMap((node, index) => {
+    const ip = ips[voters.length + index] ?? "";
     return isIP(ip) === 0 || contains(subnet, ip) ? [] : [{ node, subnet }];
   });
 }

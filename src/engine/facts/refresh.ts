@@ -11,164 +11,177 @@ import { toAskPeers } from "../../observe/observe.ts";
 import { dead } from "../../rules/s05_health.ts";
 import { stillSilent } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { Seen } from "./current_observation.ts";
+import type { CurrentObservation } from "./current_observation.ts";
 
-interface LookFor {
+interface RefreshOptions {
   readonly maxAgeMs: number;
-  /** Whether members on no node of the config are asked about, too. */
+  /** Whether the peers are also asked about members that are on no node of the config. */
   readonly strangers?: boolean;
-  /** Does not wait for a host once all who hold the quorum have said that its member is dead. */
-  readonly hasty?: boolean;
-  /** Waits for a host that did not answer before as for any other one. */
-  readonly toTheEnd?: boolean;
+  /** Does not wait for a host if all members in the quorum report that its member is dead. */
+  readonly skipDeadHosts?: boolean;
+  /** Waits for the full timeout, even for a host that did not answer before. */
+  readonly fullTimeout?: boolean;
 }
 
-/** Whom one look may have to ask others about. */
-interface About {
+/** The members about which one refresh may ask their peers, and the answers so far by member id. */
+interface PeerQuestion {
   readonly concerns: (m: Member) => boolean;
   readonly maxAgeMs: number;
-  readonly said: Map<string, Tri>;
+  readonly answers: Map<string, Tri>;
 }
 
-/** A look at a node that has not ended. */
-interface Under {
-  /** How many steps had been done before it. */
-  readonly after: number;
-  readonly toTheEnd: boolean;
-  readonly look: Promise<void>;
+/** A check of a node that is in progress. */
+interface PendingCheck {
+  /** The epoch of the cache in which it began. */
+  readonly epoch: number;
+  readonly fullTimeout: boolean;
+  readonly done: Promise<void>;
 }
 
-export class Looks {
-  readonly #under = new Map<string, Under>();
-  /** Hosts whose answer is not waited for any more: others have told enough of them. */
+export class Refresher {
+  readonly #pending = new Map<string, PendingCheck>();
+  /** The checks that are no longer waited for, because the peers report the host's member as dead. */
   readonly #silent = new Map<string, Promise<void>>();
 
-  constructor(readonly run: ServiceRun, readonly seen: Seen) {}
+  constructor(readonly run: ServiceRun, readonly current: CurrentObservation) {}
 
   /** These nodes of the config. */
   hosts(names: Iterable<string>): readonly HostNode[] {
     const asked = new Set(names);
-    return this.run.target.nodes.filter((n) => asked.has(n.name));
+    return this.run.target.nodes.filter((node) => asked.has(node.name));
   }
 
-  /** The hosts whose answer nobody waited for, and when all of them have answered or cannot be reached. */
-  get left(): { readonly names: readonly string[]; readonly answered: Promise<unknown> } {
+  /** The hosts that are not waited for. `answered` resolves when each has answered or timed out. */
+  get skipped(): { readonly names: readonly string[]; readonly answered: Promise<unknown> } {
     return { names: [...this.#silent.keys()], answered: Promise.all(this.#silent.values()) };
   }
 
-  /** Looks at these nodes at once; others are asked about whoever keeps us waiting, meanwhile. */
-  async at(
+  /** Checks these nodes in parallel. If a minority is slow, the other members are asked about it meanwhile. */
+  async refresh(
     nodes: readonly HostNode[],
-    { maxAgeMs, strangers = true, hasty = false, toTheEnd = false }: LookFor,
+    { maxAgeMs, strangers = true, skipDeadHosts = false, fullTimeout = false }: RefreshOptions,
   ): Promise<void> {
     if (nodes.length === 0) return;
-    const about: About = {
-      concerns: (m) => m.node === undefined ? strangers : nodes.some((n) => n.name === m.node),
+    const question: PeerQuestion = {
+      concerns: (member) =>
+        member.node === undefined ? strangers : nodes.some((node) => node.name === member.node),
       maxAgeMs,
-      said: new Map(),
+      answers: new Map(),
     };
     const { clock, checks } = this.run.outside;
-    const waiting = new Set(nodes.map((n) => n.name));
-    const began = clock.now();
-    const most = Promise.withResolvers<void>();
-    const all = Promise.all(nodes.map(async (n) => {
-      await (toTheEnd ? this.#ask(n, { toTheEnd }) : this.#check(n));
-      waiting.delete(n.name);
-      if (waiting.size < nodes.length / 2) most.resolve();
+    const waiting = new Set(nodes.map((node) => node.name));
+    const startedAt = clock.now();
+    const majorityAnswered = Promise.withResolvers<void>();
+    const allAnswered = Promise.all(nodes.map(async (node) => {
+      await (fullTimeout ? this.#startCheck(node, { fullTimeout }) : this.#check(node));
+      waiting.delete(node.name);
+      if (waiting.size < nodes.length / 2) majorityAnswered.resolve();
     }));
-    const enough = new AbortController();
-    const late = most.promise.then(() => checks.late(clock.now() - began, enough.signal));
-    const isLate = await Promise.race([all.then(() => false), late.then(() => true)]);
-    enough.abort(null);
+    const timer = new AbortController();
+    const late = majorityAnswered.promise.then(() => checks.late(clock.now() - startedAt, timer.signal));
+    const isLate = await Promise.race([allAnswered.then(() => false), late.then(() => true)]);
+    timer.abort(null);
+
     if (isLate) {
-      const asked = this.#askPeers(about, waiting);
-      const proven = asked.then(() => this.#areDead(waiting, about));
-      if (hasty && await Promise.race([all.then(() => false), proven])) {
-        this.hosts(waiting).forEach((node) => this.#leave(node));
-      } else await Promise.all([all, asked]);
+      const asked = this.#askPeers(question, waiting);
+      const provenDead = asked.then(() => this.#areDead(waiting, question));
+      if (skipDeadHosts && await Promise.race([allAnswered.then(() => false), provenDead])) {
+        this.hosts(waiting).forEach((node) => this.#stopWaitingFor(node));
+      } else await Promise.all([allAnswered, asked]);
     }
-    await this.#askPeers(about, new Set());
-    const mine = this.seen.now.members.filter(about.concerns);
-    const others = Object.entries(this.seen.peers).filter(([id]) => mine.every((m) => m.id !== id));
-    this.seen.peers = Object.fromEntries([...others, ...about.said]);
+    await this.#askPeers(question, new Set());
+    // The new answers replace all earlier ones about the same members.
+    const concerned = this.current.now.members.filter(question.concerns);
+    const others = Object.entries(this.current.peers).filter(([id]) =>
+      concerned.every((member) => member.id !== id)
+    );
+    this.current.peers = Object.fromEntries([...others, ...question.answers]);
   }
 
   async #check(node: HostNode): Promise<void> {
-    // It has not answered to this moment.
-    if (this.#silent.has(node.name)) return this.seen.ledger.looking(node.name)(stillSilent(node));
+    // Its earlier check is still waiting for an answer.
+    if (this.#silent.has(node.name)) return this.current.cache.beginCheck(node.name)(stillSilent(node));
     const givenUp = this.#isGivenUp(node.name);
-    const look = this.#ask(node);
-    // No step waits for it, but it may be back: what is said of the whole cluster waits.
-    if (givenUp) this.#leave(node);
-    else await look;
+    const done = this.#startCheck(node);
+    // No step waits for this host. It may be back, though, so a verdict about the whole cluster does wait.
+    if (givenUp) this.#stopWaitingFor(node);
+    else await done;
   }
 
-  /** One look at a node at a time; steps that run side by side share it. */
-  #ask(node: HostNode, { reads = false, toTheEnd = false } = {}): Promise<void> {
-    const { ledger } = this.seen;
-    const under = this.#under.get(node.name);
-    if (under !== undefined && under.after >= ledger.noticed(node.name) && (under.toTheEnd || !toTheEnd)) {
-      return under.look;
+  /** Starts a check, or joins one in progress that is new enough. `reads`: this node must read the member list. */
+  #startCheck(node: HostNode, { reads = false, fullTimeout = false } = {}): Promise<void> {
+    const { cache } = this.current;
+    const pending = this.#pending.get(node.name);
+    if (
+      pending !== undefined && pending.epoch >= cache.healthEpoch(node.name) &&
+      (pending.fullTimeout || !fullTimeout)
+    ) {
+      return pending.done;
     }
     const { service, outside } = this.run;
-    const after = ledger.deeds;
-    const answered = ledger.looking(node.name);
-    const asking = reads ? { ...service, check: (n: HostNode) => service.check(n, true) } : service;
-    const look = outside.checks.check(asking, node, toTheEnd).then((facts) => {
+    const epoch = cache.epoch;
+    const answered = cache.beginCheck(node.name);
+    const asking = reads ? { ...service, check: (node: HostNode) => service.check(node, true) } : service;
+    const done = outside.checks.check(asking, node, fullTimeout).then((facts) => {
       answered(facts);
-      if (this.#under.get(node.name)?.look === look) this.#under.delete(node.name);
+      if (this.#pending.get(node.name)?.done === done) this.#pending.delete(node.name);
     });
-    this.#under.set(node.name, { after, toTheEnd, look });
-    return look;
+    this.#pending.set(node.name, { epoch, fullTimeout, done });
+    return done;
   }
 
-  /** It could not be reached before, and its member is dead by what the others say, who are asked again (S4). */
+  /** S4: the host was unreachable before, and the peers report its member as dead. Each refresh asks them again. */
   #isGivenUp(name: string): boolean {
-    const { ledger } = this.seen;
-    if (ledger.reached(name) !== false || !ledger.knowsHost(name, Infinity)) return false;
-    const { state, members } = this.seen.now;
-    const member = members.find((m) => m.node === name);
-    return state === "held" && member !== undefined && dead(member) && this.seen.peers[member.id] === "no";
+    const { cache } = this.current;
+    if (cache.reached(name) !== false || !cache.knowsHost(name, Infinity)) return false;
+    const { state, members } = this.current.now;
+    const member = members.find((member) => member.node === name);
+    return state === "held" && member !== undefined && dead(member) && this.current.peers[member.id] === "no";
   }
 
-  /** Each of these nodes has a member, and all who hold the quorum say that it does not answer them either (S4, S5). */
-  #areDead(nodes: ReadonlySet<string>, about: About): boolean {
-    const seen = this.seen.without(nodes, Object.fromEntries(about.said));
+  /** S4, S5: each of these nodes has a member, and no member in the quorum gets an answer from it. */
+  #areDead(nodes: ReadonlySet<string>, question: PeerQuestion): boolean {
+    const seen = this.current.without(nodes, Object.fromEntries(question.answers));
     return seen.state === "held" &&
-      [...nodes].every((name) => seen.members.some((m) => m.node === name && dead(m)));
+      [...nodes].every((name) => seen.members.some((member) => member.node === name && dead(member)));
   }
 
-  /** Goes on without the answer of a node; when it comes it counts from the next look on. */
-  #leave(node: HostNode): void {
-    const { name } = node, look = this.#under.get(name)?.look;
-    if (look === undefined) return;
-    this.#silent.set(name, look.then(() => void this.#silent.delete(name)));
-    this.seen.ledger.looking(name)(stillSilent(node));
+  /** Counts a node as unreachable for now. If its answer arrives, the next observation uses it. */
+  #stopWaitingFor(node: HostNode): void {
+    const { name } = node;
+    const done = this.#pending.get(name)?.done;
+    if (done === undefined) return;
+    this.#silent.set(name, done.then(() => void this.#silent.delete(name)));
+    this.current.cache.beginCheck(name)(stillSilent(node));
   }
 
-  /** Where whoever reads the record for all members is silent, another one does. */
-  async #readAnyway(silent: ReadonlySet<string>): Promise<Observation> {
-    const seen = this.seen.without(silent, {});
+  /** For some services, one node reads the member list for all. If that node is silent, another one reads it. */
+  async #observeWithout(silent: ReadonlySet<string>): Promise<Observation> {
+    const seen = this.current.without(silent, {});
     if (seen.state === "held") return seen;
-    const able = Object.values(seen.nodes).filter((f) => f.view?.couldRead === true).map((f) => f.node);
-    const [node] = this.hosts(able);
+    const readers = Object.values(seen.nodes).filter((facts) => facts.view?.couldRead === true).map((facts) =>
+      facts.node
+    );
+    const [node] = this.hosts(readers);
     if (node === undefined) return seen;
-    await this.#ask(node, { reads: true });
-    return this.seen.without(silent, {});
+    await this.#startCheck(node, { reads: true });
+    return this.current.without(silent, {});
   }
 
-  /** S4: members of whom their own nodes say nothing decisive; each is asked about once a look. */
-  async #askPeers({ concerns, maxAgeMs, said }: About, silent: ReadonlySet<string>): Promise<void> {
+  /** S4: asks the healthy voters about each member whose own node does not show its health, once per refresh. */
+  async #askPeers({ concerns, maxAgeMs, answers }: PeerQuestion, silent: ReadonlySet<string>): Promise<void> {
     const { service, target, outside } = this.run;
-    const seen = await this.#readAnyway(silent);
+    const seen = await this.#observeWithout(silent);
     const slow = this.hosts(silent).map(({ name }) => name);
     if (slow.length > 0) outside.onSlowHosts?.(seen, slow);
-    const doubtful = toAskPeers(seen).filter((m) => !said.has(m.id) && concerns(m));
+    const doubtful = toAskPeers(seen).filter((member) => !answers.has(member.id) && concerns(member));
     if (doubtful.length === 0) return;
-    const from = target.nodes.filter((n) =>
-      seen.members.some((m) => m.node === n.name && m.role === "voter" && m.health === "healthy")
+    const from = target.nodes.filter((node) =>
+      seen.members.some((member) =>
+        member.node === node.name && member.role === "voter" && member.health === "healthy"
+      )
     );
-    const answers = await outside.checks.peers(service, doubtful, from, maxAgeMs);
-    doubtful.forEach((m) => said.set(m.id, answers[m.id] ?? "unknown"));
+    const replies = await outside.checks.peers(service, doubtful, from, maxAgeMs);
+    doubtful.forEach((member) => answers.set(member.id, replies[member.id] ?? "unknown"));
   }
 }

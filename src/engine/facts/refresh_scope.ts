@@ -12,53 +12,55 @@ import { votesByItself, type Written } from "../../playbook/dsl/effect_traits.ts
 import type { FactName, Probe } from "../../playbook/dsl/probe.ts";
 import type { Where } from "../../playbook/dsl/where.ts";
 
-/** Everybody who has a part in the change; or these nodes, and whoever reads the record, who is looked at in any case. */
-export type Whom = "all" | {
-  /** Asked how the service on them is: seen after the last deed, wherever it was done. */
+/** All nodes that are involved in the change; or the listed ones, and one voter that reads the member list. */
+export type Scope = "all" | {
+  /** The nodes whose members' health is needed. A step on any node can make that stale. */
   readonly service: readonly string[];
-  /** Asked what runs and lies on them: seen after the last deed there. */
+  /** The nodes whose processes and data are needed. Only a step on the same node makes them stale. */
   readonly host: readonly string[];
-  /** Asked what our own files on them say: seen after what was last written there. */
+  /** The facts that come from Quorate's own files. Writing such a file makes them stale. */
   readonly files: readonly { readonly node: string; readonly fact: Written }[];
 };
 
-/** The record alone. */
-const anyReader = { service: [], host: [], files: [] } as const;
+/** Only the member list is needed. */
+const MEMBER_LIST = { service: [], host: [], files: [] } as const;
 
 /** The voters that do not lead. */
-export const followers = (seen: Observation): Whom => ({
-  ...anyReader,
-  service: seen.members.flatMap((m) => m.role === "voter" && !m.leader ? m.node ?? [] : []),
+export const followers = (seen: Observation): Scope => ({
+  ...MEMBER_LIST,
+  service: seen.members.flatMap((member) =>
+    member.role === "voter" && !member.leader ? member.node ?? [] : []
+  ),
 });
 
-const everyOf = (whoms: readonly Whom[]): Whom => {
-  const named = whoms.filter((w) => w !== "all");
-  return named.length < whoms.length ? "all" : {
-    service: named.flatMap((w) => w.service),
-    host: named.flatMap((w) => w.host),
-    files: named.flatMap((w) => w.files),
+const unionOf = (scopes: readonly Scope[]): Scope => {
+  const named = scopes.filter((scope) => scope !== "all");
+  return named.length < scopes.length ? "all" : {
+    service: named.flatMap((scope) => scope.service),
+    host: named.flatMap((scope) => scope.host),
+    files: named.flatMap((scope) => scope.files),
   };
 };
 
-/** For the answer to a probe. */
-export function whomToAsk(probe: Probe, seen: Observation): Whom {
+/** The nodes on which the answer to a probe depends. */
+export function scopeOfProbe(probe: Probe, seen: Observation): Scope {
   switch (probe.ask) {
     case "fact":
-      return forFact(probe.fact, probe.of, seen);
+      return scopeOfFact(probe.fact, probe.of, seen);
     case "setting":
-      // A running service tells some of them, and changes those without a step that writes.
-      return { ...anyReader, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
+      // A running service reports some settings itself, and those can change although no file is written.
+      return { ...MEMBER_LIST, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
     case "quorum":
-      return probe.writes ? "all" : anyReader;
+      return probe.writes ? "all" : MEMBER_LIST;
     case "command":
-      return anyReader;
+      return MEMBER_LIST;
     case "settled":
       return "all";
     case "not":
-      return whomToAsk(probe.probe, seen);
+      return scopeOfProbe(probe.probe, seen);
     case "all":
     case "any":
-      return everyOf(probe.probes.map((p) => whomToAsk(p, seen)));
+      return unionOf(probe.probes.map((part) => scopeOfProbe(part, seen)));
   }
 }
 
@@ -69,10 +71,10 @@ export function unsettledNodes(probe: Probe, seen: Observation): readonly string
     ...probe.well.map((of) => "node" in of ? memberOn(seen, of.node) : memberById(seen, of.member)),
     ...probe.before.map((id) => memberById(seen, id)),
   ];
-  return members.flatMap((m) => m?.health === "healthy" ? [] : m?.node ?? []);
+  return members.flatMap((member) => member?.health === "healthy" ? [] : member?.node ?? []);
 }
 
-function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
+function scopeOfFact(fact: FactName, of: Subject, seen: Observation): Scope {
   const node = "node" in of ? of.node : memberById(seen, of.member)?.node;
   switch (fact) {
     case "recorded":
@@ -80,37 +82,38 @@ function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
     case "voter":
     case "learner":
     case "leader":
-      return anyReader;
+      return MEMBER_LIST;
     case "healthy":
-      // Of a member on no node of the config only the others can tell.
-      return node === undefined ? "all" : { ...anyReader, service: [node] };
+      // If the member is on no node of the config, only the other members know its health.
+      return node === undefined ? "all" : { ...MEMBER_LIST, service: [node] };
     case "caughtUp": {
-      // Both indexes have to come from one look. For a leader that cannot be asked all who can stand in (`observe.ts`).
-      const voters = seen.members.filter((m) =>
-        m.role === "voter" && seen.nodes[m.node ?? ""]?.reached === true
+      // Both indexes must come from the same check. If the leader's node is unreachable, the other voters stand in
+      // (`observe.ts`).
+      const voters = seen.members.filter((member) =>
+        member.role === "voter" && seen.nodes[member.node ?? ""]?.reached === true
       );
-      const leads = voters.filter((m) => m.leader);
-      const told = (leads.length > 0 ? leads : voters).map((m) => m.node);
-      return { ...anyReader, service: [node, ...told].filter((n) => n !== undefined) };
+      const leaders = voters.filter((member) => member.leader);
+      const references = (leaders.length > 0 ? leaders : voters).map((member) => member.node);
+      return { ...MEMBER_LIST, service: [node, ...references].filter((node) => node !== undefined) };
     }
     case "running":
     case "up":
     case "dataEmpty":
     case "dataBlank":
     case "dataPristine":
-      return node === undefined ? anyReader : { ...anyReader, host: [node] };
+      return node === undefined ? MEMBER_LIST : { ...MEMBER_LIST, host: [node] };
     case "latched":
     case "intended":
     case "markedStarted":
     case "enabled":
     case "fenced":
-      return node === undefined ? anyReader : { ...anyReader, host: [node], files: [{ node, fact }] };
+      return node === undefined ? MEMBER_LIST : { ...MEMBER_LIST, host: [node], files: [{ node, fact }] };
   }
 }
 
-/** For the rules on an effect, at the place where it runs. */
-export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Whom {
-  const host = (node: string): Whom => ({ ...anyReader, host: [node] });
+/** The nodes on which the rules for an effect depend, and those on which its step may run. */
+export function scopeOfEffect(effect: Effect, on: Where, seen: Observation): Scope {
+  const host = (node: string): Scope => ({ ...MEMBER_LIST, host: [node] });
   switch (effect.does) {
     case "registersLearner":
     case "promotes":
@@ -134,7 +137,7 @@ export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Wh
     case "setsAside":
       return effect.rebuilds ? "all" : host(effect.node);
     default:
-      // Who is well enough to run it has to be seen.
-      return on.on === "leader" || on.on === "voter" ? "all" : anyReader;
+      // Choosing a healthy member for the command needs the health of all.
+      return on.on === "leader" || on.on === "voter" ? "all" : MEMBER_LIST;
   }
 }

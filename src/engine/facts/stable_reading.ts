@@ -26,7 +26,8 @@ export class StableReadings {
   /** Checks until the data is not in doubt, or two checks in a row agree. `key` names the service and the node. */
   async read(key: string, check: () => Promise<Reading>): Promise<NodeFacts> {
     for (let repeats = 0, last = this.#last.get(key);; repeats++) {
-      const reading = await check(), doubt = doubtIn(reading);
+      const reading = await check();
+      const doubt = doubtIn(reading);
       if (doubt === undefined || doubt === last || repeats === MOST_REPEATS) {
         this.#last.set(key, doubt);
         return reading.facts;
@@ -37,7 +38,10 @@ export class StableReadings {
   }
 }
 
-/** What has to stay the same. If the host or its disk has not answered, a repeat would only add a timeout. */
+/**
+ * The parts of a doubtful reading on which two checks must agree. Undefined if the data is not in doubt, or if the
+ * host or its disk has not answered: a repeat would then only add a timeout.
+ */
 function doubtIn({ facts: { data: { state, place } }, asks }: Reading): string | undefined {
   if (state !== "unknown" && state !== "damaged") return undefined;
   const answers = asks();

@@ -33,16 +33,18 @@ export async function testWritePaths(
   service: Service,
   { paths, toProve }: WritePathQuery,
 ): Promise<WritePaths> {
+  // The first path of each route stands for all its ports.
   const routes = [...new Map(paths.toReversed().map((path) => [routeOf(path), path])).values()].reverse();
   const probed = await testPackets(fleet, service, routes);
-  const tests = routes.map((path, i): PathTest => [path, probed[i]?.fullSize.state ?? "unknown"]);
+  const tests = routes.map((path, index): PathTest => [path, probed[index]?.fullSize.state ?? "unknown"]);
   const sendSegments = async (ifResult: readonly PacketResult[]): Promise<void> => {
     const due = toProve.filter((path) => ifResult.includes(resultOfRoute(path, tests)));
     const results = await testSegments(fleet, service, due);
-    tests.push(...due.map((path, i): PathTest => [path, results[i] ?? "unknown"]));
+    tests.push(...due.map((path, index): PathTest => [path, results[index] ?? "unknown"]));
   };
   // A plugin that declares no ports may not expect connections, so it gets them only if nothing else has answered.
   await sendSegments(service.ports === undefined ? ["unknown"] : ["unknown", "ok"]);
+  // Paths that still have no result get a second attempt.
   await sendSegments(["unknown"]);
   return writePathsOf(tests, toProve);
 }
@@ -55,7 +57,8 @@ function resultOfRoute(path: Path, tests: readonly PathTest[]): PacketResult {
 
 /** A member with several addresses needs only one that works. */
 export function writePathsOf(tests: readonly PathTest[], toProve: readonly Path[]): WritePaths {
-  const lossy: BlockedPath[] = [], unproven: Path[] = [];
+  const lossy: BlockedPath[] = [];
+  const unproven: Path[] = [];
   for (const [pair, own] of Map.groupBy(tests, ([path]) => pairOf(path))) {
     if (own.some(([path]) => resultOfRoute(path, own) === "ok")) continue;
     const [lost] = own.find(([, result]) => result === "lost") ?? [];

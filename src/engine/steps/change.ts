@@ -19,9 +19,13 @@ export function reportStart(
   change: Named,
   steps: readonly Step[],
 ): () => void {
-  const began = clock.now();
-  emit({ event: "changeStarted", ...change, steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })) });
-  return () => emit({ event: "changeDone", ...nameIn(change), ms: clock.now() - began });
+  const startedAt = clock.now();
+  emit({
+    event: "changeStarted",
+    ...change,
+    steps: steps.map((step) => ({ id: step.id, title: titleOf(step) })),
+  });
+  return () => emit({ event: "changeDone", ...nameIn(change), ms: clock.now() - startedAt });
 }
 
 export async function runChange(

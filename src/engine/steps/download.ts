@@ -12,7 +12,7 @@ import type { SnapshotFile } from "../../model/store.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { Progress } from "./progress.ts";
 
-/** Fetches, verifies, keeps; and takes the file on the node away. */
+/** Keeps the file only if the checksums match, and then deletes it on the node. */
 export async function fetchFile(
   { target, outside }: ServiceRun,
   session: Session,
@@ -23,51 +23,54 @@ export async function fetchFile(
   const size = await outside.fleet.sizeOf?.(session.node, action.from);
   const isLarge = size !== undefined && size >= LARGE_FILE;
   let file: SnapshotFile | undefined;
-  let kept = false, bytes = 0;
-  // The node computes while the file is on its way.
-  const summing = session.run(`${shellFor("quorate_sha256", "")}quorate_sha256 ${quote(action.from)}`, {
+  let kept = false;
+  let bytes = 0;
+  // The node computes its checksum during the download.
+  const checksumming = session.run(`${shellFor("quorate_sha256", "")}quorate_sha256 ${quote(action.from)}`, {
     timeoutMs,
   });
   try {
-    const into = file = await outside.store.snapshot(action.kind);
-    const take = (piece: Uint8Array): Promise<void> => {
-      progress?.(bytes += piece.length, size);
-      return into.write(piece);
+    const destination = await outside.store.snapshot(action.kind);
+    file = destination;
+    const onChunk = (chunk: Uint8Array): Promise<void> => {
+      bytes += chunk.length;
+      progress?.(bytes, size);
+      return destination.write(chunk);
     };
-    const [summed, reply] = await Promise.all([
-      summing,
-      outside.fleet.fetch(session.node, action.from, take, { timeoutMs, isLarge }),
+    const [checksum, reply] = await Promise.all([
+      checksumming,
+      outside.fleet.fetch(session.node, action.from, onChunk, { timeoutMs, isLarge }),
     ]);
-    if (summed.kind !== "exited" || summed.code !== 0) return summed;
+    if (checksum.kind !== "exited" || checksum.code !== 0) return checksum;
     if (reply.kind !== "exited" || reply.code !== 0) return reply;
-    const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64).trim();
+    const theirs = new TextDecoder().decode(checksum.stdout).slice(0, 64).trim();
     const ours = file.sha256();
     if (ours !== theirs) {
-      return said(1, "", `${file.path}: SHA-256 is ${ours}, but on the node it was ${theirs}`);
+      return localReply(1, "", `${file.path}: SHA-256 is ${ours}, but on the node it was ${theirs}`);
     }
     await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
     kept = true;
     await session.run(`rm -f -- ${quote(action.from)}`, { timeoutMs });
-    return said(0, `${file.path} (SHA-256 ${ours})`, "");
+    return localReply(0, `${file.path} (SHA-256 ${ours})`, "");
   } catch (error) {
     return failedHere(file?.path ?? "the snapshot", error);
   } finally {
-    await summing;
+    await checksumming;
     if (!kept) await file?.drop();
   }
 }
 
 const encoder = new TextEncoder();
 /** The result of a step that runs on the management node, in the form of a command's reply. */
-export const said = (code: number, out: string, err: string): Extract<Reply, { kind: "exited" }> => ({
+export const localReply = (code: number, out: string, err: string): Extract<Reply, { kind: "exited" }> => ({
   kind: "exited",
   code,
   stdout: encoder.encode(out),
   stderr: encoder.encode(err),
 });
 
-/** The management node's own disk: full, read-only, not ours to read or write. */
+/** The reply for an error of the management node's own disk, such as a missing permission. */
 export const failedHere = (path: string, error: unknown): Reply => ({
-  ...said(1, "", `${path}: ${reasonOf(error)}`),
+  ...localReply(1, "", `${path}: ${reasonOf(error)}`),
   here: `check ${path} on this machine, not on the node; the next run continues from the current state`,
 });

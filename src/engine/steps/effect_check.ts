@@ -25,16 +25,18 @@ export async function checkEffect(
   step: Step,
   { on, text, before }: SentCommand,
 ): Promise<StepEnd | undefined> {
-  const { effect } = step, { clusterId } = before, scope = effectTraits(effect.does)?.scope;
+  const { effect } = step;
+  const { clusterId } = before;
+  const scope = effectTraits(effect.does)?.scope;
   if (declared === undefined || before.state !== "held" || clusterId === undefined) return undefined;
-  const isArbitrary = step.custom ||
+  const mayDoAnything = step.custom ||
     (declared.isTask && effect.does === "nothing" && effect.tries === undefined);
-  if (!isArbitrary && scope !== "members" && scope !== "leader") return undefined;
-  // The cache trusts the declared effect.
-  if (isArbitrary) view.invalidate();
-  const after = await view.see(isArbitrary ? "all" : { service: [], host: [], files: [] });
+  if (!mayDoAnything && scope !== "members" && scope !== "leader") return undefined;
+  // The cache assumes that a step has only its declared effect, so it would hide any other.
+  if (mayDoAnything) view.invalidate();
+  const after = await view.see(mayDoAnything ? "all" : { service: [], host: [], files: [] });
   // Only systemd distinguishes a stop from a crash.
-  const knowsStops = isArbitrary && run.service.supervisor === undefined;
+  const knowsStops = mayDoAnything && run.service.supervisor === undefined;
   const found = [
     ...undeclaredChanges(before, after, effect),
     ...knowsStops ? undeclaredStop(before, after, on, declared.effects) : [],

@@ -11,19 +11,20 @@ import type { Refusal } from "../../model/refusal.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
-/** A line on standard error; then comes what is wrong, then what helps. */
+/** A preflight that refuses ends its standard error with three lines: this one, the evidence, and the advice. */
 export const REFUSES = "quorate-refuses";
 /** The line before it, if a setting has to be removed. */
 const REMOVE = /^quorate-remove (\S+)$/;
 
-/** Why a node refuses in its preflight, if it does. Nothing has failed then: the change is not counted as tried. */
+/** The refusal in the reply of a preflight, if it has one. A refusal does not count as a failed try of the change. */
 export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | undefined {
   const node = preflightNodeOf(effect);
   if (reply.kind !== "exited" || reply.code === 0 || node === undefined) return undefined;
   const lines = new TextDecoder().decode(reply.stderr).trimEnd().split("\n");
   const [mark, evidence, unblock] = lines.slice(-3);
   if (mark !== REFUSES || evidence === undefined || unblock === undefined) return undefined;
-  const refusal = cannotStart(node, evidence, unblock), [, setting] = REMOVE.exec(lines.at(-4) ?? "") ?? [];
+  const refusal = cannotStart(node, evidence, unblock);
+  const [, setting] = REMOVE.exec(lines.at(-4) ?? "") ?? [];
   return setting === undefined
     ? refusal
     : { ...refusal, preconditions: [{ kind: "hostSetting", node, setting, value: null }] };
@@ -50,7 +51,7 @@ export class FailedPreflights {
   readonly #nodes = new Map<string, Refusal>();
   readonly #changes = new Map<string, Refusal>();
 
-  /** Whether this is such a refusal. */
+  /** Records the refusal if it concerns a single node (S12). Returns whether it does. */
   note(change: Change, refusal: Refusal): boolean {
     const { rule, reason } = refusal;
     if (rule !== "S12" || reason?.kind !== "unsupported" || reason.node === undefined) return false;

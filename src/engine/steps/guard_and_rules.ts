@@ -6,6 +6,7 @@
 import { memberById, type Observation } from "../../model/observation.ts";
 import { allPlain, type Objection, type Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
+import type { Tri } from "../../model/tri.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
   changesMembership,
@@ -22,7 +23,7 @@ import { type Source, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
-import { whomItConcerns } from "../facts/refresh_scope.ts";
+import { scopeOfEffect } from "../facts/refresh_scope.ts";
 import { earlyEnd, type Execution, filledIn, type StepEnd } from "./step_context.ts";
 
 export const VERIFY_MS = 10_000;
@@ -32,32 +33,38 @@ const ELECTION_MS = 45_000;
 const RECHECK_MS = 30_000;
 const STRAY_PROCESS_CHECKS = 4;
 
-export type Guarded =
+type Guarded =
   | { readonly kind: "go" }
   | { readonly kind: "already"; readonly why: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
-/** Unknown is not false: it neither skips nor runs a step (S24). */
+/** Evaluates the guard of a step. If the answer is unknown, the step is neither skipped nor run (S24). */
 export async function guarded(execution: Execution, step: Step): Promise<Guarded> {
   const probe = step.unless ?? step.onlyIf;
   if (probe === undefined) return { kind: "go" };
-  let said = await execution.view.ask(probe);
-  // A check that ran during a preflight has taken its test process for the service. The node would stay fenced.
-  if (said === "yes" && step.unless !== undefined && step.effect.does === "unfences") {
-    const { view } = execution, { node } = step.effect;
-    // A process outside the unit may be another short test, so it has to be seen several times.
-    for (let checks = 0; said === "yes" && checks < STRAY_PROCESS_CHECKS; checks++) {
-      view.invalidate();
-      said = await view.ask(probe);
-      const active = view.newest.nodes[node]?.unit.active;
-      if (active !== "inactive" && active !== "failed") break;
-    }
+  let answer = await execution.view.ask(probe);
+  if (answer === "yes" && step.unless !== undefined && step.effect.does === "unfences") {
+    answer = await confirmProcess(execution, probe, step.effect.node);
   }
-  if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
-  const go = step.unless === undefined ? said === "yes" : said === "no";
-  return go
-    ? { kind: "go" }
-    : { kind: "already", why: probeText(step.unless ? probe : not(probe), execution.view.newest.members) };
+  if (answer === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
+  const mustRun = step.unless === undefined ? answer === "yes" : answer === "no";
+  if (mustRun) return { kind: "go" };
+  return { kind: "already", why: probeText(step.unless ? probe : not(probe), execution.view.newest.members) };
+}
+
+/**
+ * A check that ran during a preflight may have taken the test process for the service, and the node would then stay fenced. So the
+ * guard is evaluated again. A process outside the unit may be another short test, and has to be seen several times.
+ */
+async function confirmProcess({ view }: Execution, probe: Probe, node: string): Promise<Tri> {
+  for (let checks = 0; checks < STRAY_PROCESS_CHECKS; checks++) {
+    view.invalidate();
+    const answer = await view.ask(probe);
+    const unit = view.newest.nodes[node]?.unit.active;
+    const isUnitStopped = unit === "inactive" || unit === "failed";
+    if (answer !== "yes" || !isUnitStopped) return answer;
+  }
+  return "yes";
 }
 
 export const notKnown = (id: string, probe: Probe): Refusal => ({
@@ -71,93 +78,123 @@ export const notKnown = (id: string, probe: Probe): Refusal => ({
 export interface Ready {
   readonly kind: "ready";
   readonly on: string;
-  /** The command as events show it, and with the values of the change as it is sent. */
+  /** The command as events show it. */
   readonly text: string;
+  /** The command as it is sent, with the values of the change, such as a certificate. */
   readonly filled: string;
   readonly source: Source | "none";
   readonly alongside: readonly Source[];
   /** The observation that the rules have judged. */
   readonly seen: Observation;
 }
-export type Prepared = Ready | StepEnd;
 
-/** The rules, the place and the late values, all from one fresh observation. */
-export async function prepare(execution: Execution, step: Step, action: Acting): Promise<Prepared> {
+/**
+ * Applies the rules to the effect of a step, chooses its node, and fills in its late values. All three use the same fresh
+ * observation. An obstacle that may pass, such as an election, is checked again for a limited time.
+ */
+export async function prepare(execution: Execution, step: Step, action: Acting): Promise<Ready | StepEnd> {
   const { run, view, locks } = execution;
   const { clock } = run.outside;
-  // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
-  // `quorate rebuild` may stop a member that still votes.
-  const rebuilt = toRebuild(run.request);
-  const spared = step.effect.does === "fences" && step.effect.node === rebuilt ? rebuilt : undefined;
-  const cannot = irreversible(step.effect) || changesMembership(step.effect) || interrupts(step.effect);
-  const needsLocks = cannot || writesCertificates(step.effect);
-  const since = clock.now();
-  // Whether a member is still dead is asked for right before it loses its place.
-  if (step.effect.does === "removes" && step.effect.member === execution.dead) view.recheck(execution.dead);
-  // The other members must be seen to serve after this one has stopped (S15).
-  const rebuilds = step.effect.does === "setsAside" && step.effect.rebuilds === true;
-  if (rebuilds) view.invalidate();
-  let mayPassUntil: number | undefined;
-  for (let waited = false;;) {
-    const begun = clock.now();
-    // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
-    const alive = needsLocks ? await locks.alive() : undefined;
-    const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
-    // No rule for TLS files depends on the members, and without a quorum each check would prolong the outage.
-    const seen = writesCertificates(step.effect)
-      ? view.newest
-      : await view.see(whom, cannot ? JUST_NOW_MS : undefined);
-    // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
-    if (cannot && !waited && clock.now() - begun > JUST_NOW_MS) {
-      waited = true;
+  const { effect } = step;
+  const startedAt = clock.now();
+  const elapsedMs = (): number => clock.now() - startedAt;
+  const pause = async (leastMs: number): Promise<void> => {
+    await clock.sleep(pollPause(elapsedMs(), leastMs));
+    view.invalidate();
+  };
+  // S4: a member is removed as dead only if it is still dead now.
+  if (effect.does === "removes" && effect.member === execution.dead) view.recheck(execution.dead);
+  // S15: a member gives up its data only if the others are seen to serve after it has stopped.
+  const discardsData = effect.does === "setsAside" && effect.rebuilds === true;
+  if (discardsData) view.invalidate();
+
+  let hasRepeatedSlowCheck = false;
+  let transientUntil: number | undefined;
+  while (true) {
+    const checkStartedAt = clock.now();
+    // The locks are confirmed first: a confirmed lock stays held for a while, but facts can change at any moment.
+    const alive = isCritical(effect) || writesCertificates(effect) ? await locks.alive() : undefined;
+    const seen = await observeFor(execution, step);
+    // A silent node has delayed this check, so some facts are old by now. A second check does not wait for that node.
+    if (isCritical(effect) && !hasRepeatedSlowCheck && clock.now() - checkStartedAt > JUST_NOW_MS) {
+      hasRepeatedSlowCheck = true;
       continue;
     }
-    if (isBack(execution, step.effect, seen) || lostKeptMember(execution, step.effect, seen)) {
+    if (deadMemberIsBack(execution, effect, seen) || lostKeptMember(execution, effect, seen)) {
       return { kind: "outdated" };
     }
     const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
     if (lost !== undefined) return { kind: "refused", refusal: lost };
-    // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
-    // Forgetting a cluster is what ends a conflict between its latches and another cluster.
-    const unclear = (step.effect.does === "forgets" ? undefined : seen.conflicts[0]) ??
-      forbidsUnseen(seen, step.effect);
-    const forbidden: Objection | undefined = unclear ?? forbidsEffect(seen, step.effect) ??
-      (spared === undefined ? undefined : maySpare(seen, spared));
-    const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
-    mayPassUntil ??= forbidden?.passes ? clock.now() + RECHECK_MS : undefined;
-    const mayPass = forbidden?.passes === true && clock.now() < (mayPassUntil ?? 0);
-    if ((isEarly || mayPass) && earlyEnd(execution) === undefined) {
-      await clock.sleep(pollPause(clock.now() - since, 500));
-      view.invalidate();
+
+    const doubt = doubtAbout(seen, effect);
+    const objection = doubt ?? objectionTo(execution, effect, seen);
+    if (objection?.passes) transientUntil ??= clock.now() + RECHECK_MS;
+    const isTransient = objection?.passes === true && clock.now() < (transientUntil ?? 0);
+    const mayBeElection = discardsData && objection?.reason?.kind === "lastCopy" && elapsedMs() < ELECTION_MS;
+    if ((isTransient || mayBeElection) && earlyEnd(execution) === undefined) {
+      await pause(500);
       continue;
     }
-    if (forbidden !== undefined && unclear === undefined) {
-      return { kind: "refused", refusal: allPlain(forbidden) };
+    if (objection !== undefined && doubt === undefined) {
+      return { kind: "refused", refusal: allPlain(objection) };
     }
+
     const on = resolveWhere(step.on, seen);
-    const commands = commandsOf(execution, action, seen), source = sourceOf(action, seen, run);
-    if (unclear === undefined && on !== undefined && commands !== undefined && source !== undefined) {
+    const commands = commandsOf(execution, action, seen);
+    const source = sourceOf(action, seen, run);
+    if (doubt === undefined && on !== undefined && commands !== undefined && source !== undefined) {
       return { kind: "ready", on, ...commands, source, seen };
     }
-    // An election, or a list that was just changed: worth a few looks.
-    if (clock.now() - since > VERIFY_MS) {
-      const what = on === undefined
-        ? "no healthy voter can be reached to run the step"
-        : "a value that the step needs does not exist";
-      return {
-        kind: "refused",
-        refusal: unclear ??
-          {
-            rule: "S24",
-            evidence: `step ${step.id}: ${what}`,
-            unblock: "see `quorate status`",
-            reason: { kind: "stepUnknown", step: step.id },
-          },
-      };
-    }
-    await clock.sleep(pollPause(clock.now() - since, 200));
-    view.invalidate();
+    // An election, or a member list that has just changed, settles within a few checks.
+    if (elapsedMs() > VERIFY_MS) return { kind: "refused", refusal: doubt ?? cannotResolve(step, on) };
+    await pause(200);
   }
+}
+
+/**
+ * Whether the effect needs confirmed locks and the newest facts. That includes a restart: it takes a vote away for a while, and
+ * two managers that each take one away would cost the quorum.
+ */
+const isCritical = (effect: Effect): boolean =>
+  irreversible(effect) || changesMembership(effect) || interrupts(effect);
+
+/** Checks the nodes on which the rules for this step depend. */
+async function observeFor(execution: Execution, { effect, on }: Step): Promise<Observation> {
+  const { view } = execution;
+  // No rule for TLS files depends on the members, and without a quorum each check would prolong the outage.
+  if (writesCertificates(effect)) return view.newest;
+  const scope = stoppedForRebuild(execution, effect) === undefined
+    ? scopeOfEffect(effect, on, view.newest)
+    : "all";
+  return await view.see(scope, isCritical(effect) ? JUST_NOW_MS : undefined);
+}
+
+/** Facts that contradict each other prove nothing (S2, S3), and votes can be counted only while a quorum is seen (S24). */
+function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
+  // Forgetting a cluster is what ends a conflict between its latches and another cluster.
+  const conflict = effect.does === "forgets" ? undefined : seen.conflicts[0];
+  return conflict ?? forbidsUnseen(seen, effect);
+}
+
+function objectionTo(execution: Execution, effect: Effect, seen: Observation): Objection | undefined {
+  const node = stoppedForRebuild(execution, effect);
+  return forbidsEffect(seen, effect) ?? (node === undefined ? undefined : maySpare(seen, node));
+}
+
+/** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */
+const stoppedForRebuild = ({ run }: Execution, effect: Effect): string | undefined =>
+  effect.does === "fences" && effect.node === toRebuild(run.request) ? effect.node : undefined;
+
+function cannotResolve({ id }: Step, on: string | undefined): Refusal {
+  const what = on === undefined
+    ? "no healthy voter can be reached to run the step"
+    : "a value that the step needs does not exist";
+  return {
+    rule: "S24",
+    evidence: `step ${id}: ${what}`,
+    unblock: "see `quorate status`",
+    reason: { kind: "stepUnknown", step: id },
+  };
 }
 
 /** Undefined while a late value does not exist. */
@@ -183,7 +220,7 @@ const lostKeptMember = ({ keptMember, run }: Execution, effect: Effect, seen: Ob
   keptMember === true && effect.does === "removes" && seen.state === "held" &&
   keepsNobody(run.target, seen) !== undefined;
 
-/** S4: who was dead when the change was chosen may have restarted since. */
-const isBack = ({ dead }: Execution, effect: Effect, seen: Observation): boolean =>
+/** S4: a member that was dead when the change was chosen may have restarted since. */
+const deadMemberIsBack = ({ dead }: Execution, effect: Effect, seen: Observation): boolean =>
   effect.does === "removes" && effect.member === dead && seen.state === "held" &&
   memberById(seen, dead)?.health === "healthy";

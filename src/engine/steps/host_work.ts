@@ -26,19 +26,24 @@ import { failureText } from "./runner.ts";
 /** `reply`: the host's answer to the work itself. Undefined if that was not sent. */
 export type HostWorkEnd = End & { readonly reply?: Reply | undefined };
 
-/** `isLast`: of the services on this host. The others run only the steps that their playbooks put before the work. */
+/**
+ * `isLast`: this is the last service on the host, so it sends the work. The others run only the steps that their
+ * playbooks put before it.
+ */
 export async function runHostWork(
   run: ServiceRun,
   { node, work, isLast }: { readonly node: HostNode; readonly work: HostWork; readonly isLast: boolean },
-  emit: (h: Happening) => void,
+  emit: (event: Happening) => void,
   stop: AbortSignal,
 ): Promise<HostWorkEnd> {
-  const { service, target } = run, view = viewOf(run), seen = await view.observe(true);
+  const { service, target } = run;
+  const view = viewOf(run);
+  const seen = await view.observe(true);
   const change = hostChange(seen, node, work);
   const context = { ...stepContext(target, seen), backup: false };
   const all = stepsFor(service, target, change, context);
-  const at = all.findIndex(({ effect }) => effect.does === "maintains");
-  const steps = isLast || at < 0 ? all : all.slice(0, at);
+  const workIndex = all.findIndex(({ effect }) => effect.does === "maintains");
+  const steps = isLast || workIndex < 0 ? all : all.slice(0, workIndex);
   // The work affects every service on the host, also one that sends no step.
   const input = inputOf(run, seen, { attempts: {} }, false);
   const [objection] = objectionsToRunning({ ...input, path: "hostWork" }, change);
@@ -49,7 +54,10 @@ export async function runHostWork(
   const locks: Locks = {
     ...nodeLocks(run, []),
     on: (name) =>
-      Promise.resolve({ kind: "held", session: unlocked(run.outside.fleet, name, (found) => reply = found) }),
+      Promise.resolve({
+        kind: "held",
+        session: sessionWithoutLock(run.outside.fleet, name, (found) => reply = found),
+      }),
   };
   const execution = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
   const subject = `${subjectOf(change)}${work.do === "rebootHost" && work.forUpdate ? " (update)" : ""}`;
@@ -69,7 +77,7 @@ export async function runHostWork(
   }
 }
 
-const unlocked = (fleet: Fleet, node: string, onWork: (reply: Reply) => void): Session => ({
+const sessionWithoutLock = (fleet: Fleet, node: string, onWork: (reply: Reply) => void): Session => ({
   node,
   found: "",
   held: false,

@@ -20,7 +20,8 @@ export async function runJudged(
   session: Session,
   first: Command,
 ): Promise<Reply> {
-  const { clock } = run.outside, deadline = clock.now() + step.timeoutMs;
+  const { clock } = run.outside;
+  const deadline = clock.now() + step.timeoutMs;
   for (let command = first; clock.now() < deadline;) {
     const text = filledIn(command, view.newest, run);
     if (text === undefined) return exited(1, "", "a value that the step needs does not exist");

@@ -11,6 +11,7 @@ import { classify } from "../../classify/classify.ts";
 import { outageOf } from "../../classify/outage.ts";
 import { silentMember } from "../../classify/crashed_or_wiped.ts";
 import { advised } from "../../classify/way_out/advice.ts";
+import type { Verdict } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import {
   type Member,
@@ -50,12 +51,13 @@ export class Monitor implements Monitoring, AsyncDisposable {
   readonly #ended = new AbortController();
   readonly #listener: Disposable;
   /** Counts the events that make a check in progress obsolete. */
-  #turn = 0;
+  #generation = 0;
   #checkedAt: number;
-  #reported: { readonly at: number; readonly news: string };
+  #reported: { readonly at: number; readonly key: string };
   /** Since when stopped members have been needed for the quorum. */
   #neededSince: number | undefined;
   #lostSince: number | undefined;
+  /** An exception of the background work. It is thrown when the monitor is disposed. */
   #defect: { readonly error: unknown } | undefined;
 
   /** `memory` can only forbid a start (S4). */
@@ -69,7 +71,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     this.#baseline = new Baseline(newest);
     this.#checkedAt = this.#now;
     this.#lostSince = newest.state === "held" ? undefined : this.#now;
-    this.#reported = { at: this.#now, news: newsOf(newest) };
+    this.#reported = { at: this.#now, key: stateKey(newest) };
     this.#listener = execution.view.onWholeCheck((seen, ms) => this.#judge(seen, ms));
     this.#checkBesideCommands().catch((error) => this.#defect ??= { error });
   }
@@ -86,7 +88,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     return {
       [Symbol.dispose]: () => {
         for (const node of on) this.#busy.splice(this.#busy.indexOf(node), 1);
-        this.#turn++;
+        this.#generation++;
       },
     };
   }
@@ -95,7 +97,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     this.#baseline = new Baseline(seen);
     this.#touched.clear();
     this.worse = undefined;
-    this.#turn++;
+    this.#generation++;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -107,51 +109,69 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   /** It has a view of its own, so that no step sees its facts discarded. */
   async #checkBesideCommands(): Promise<void> {
-    const { run } = this.execution, { timer } = run.outside, { signal } = this.#ended;
+    const { run } = this.execution;
+    const { timer } = run.outside;
+    const { signal } = this.#ended;
     if (timer === undefined) return;
-    for (const view = viewOf(run);;) {
+    const view = viewOf(run);
+    while (true) {
       // A wait that polls checks sooner than this, and then no other check is needed.
       await timer(this.#checkedAt + WHOLE_CHECK_MS + 500 - this.#now, signal);
       if (signal.aborted) return;
       if (this.#now - this.#checkedAt <= WHOLE_CHECK_MS) continue;
-      const [turn, began] = [this.#turn, this.#now];
-      view.concern(this.#baseline.seen.members.flatMap((m) => m.node ?? []));
+      const generation = this.#generation;
+      const startedAt = this.#now;
+      view.concern(this.#baseline.seen.members.flatMap((member) => member.node ?? []));
       view.invalidate();
       const seen = await view.see("all");
       if (signal.aborted) return;
       this.#checkedAt = this.#now;
-      if (turn === this.#turn) this.#judge(seen, this.#now - began);
+      if (generation === this.#generation) this.#judge(seen, this.#now - startedAt);
     }
   }
 
+  /** Compares a check with the state before the change, reports it, and starts the members that the quorum needs. */
   #judge(seen: Observation, ms: number): void {
-    const now = this.#checkedAt = this.#now, excused = new Set([...this.#touched, ...this.#busy]);
+    const { run } = this.execution;
+    const now = this.#now;
+    this.#checkedAt = now;
+    // The change itself explains why these members are down.
+    const excused = new Set([...this.#touched, ...this.#busy]);
     const verdict = showsNoQuorum(seen)
-      ? classify(inputOf({ ...this.execution.run, request: undefined }, seen, this.memory, true))
+      ? classify(inputOf({ ...run, request: undefined }, seen, this.memory, true))
       : undefined;
-    const due = verdict?.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
-    const stopped = due.filter(({ name }) =>
-      seen.nodes[name]?.process === "no" && !excused.has(name) && !this.#isKnownStop(name)
-    );
-    const found = this.#baseline.worse(seen, now, excused, ms);
-    const what = found?.what ??
-      (stopped.length === 0 ? undefined : `${stopped.map((n) => n.name).join(", ")} must be started`);
-    const hasReturned = seen.state === "held" && this.#lostSince !== undefined;
-    this.#lostSince = seen.state === "held" ? undefined : this.#lostSince ?? now;
-    // A planned election is no outage.
-    const isLasting = what !== undefined || now - (this.#lostSince ?? now) >= ELECTION_GRACE_MS;
-    const outage = verdict && isLasting ? outageOf(seen, verdict) : undefined;
-    // Only the undo of a failed step could bring such a quorum back, so the wait runs to its own end.
-    const needsUndo = found?.mayBeOwnFault && seen.state !== "held" && stopped.length === 0 &&
+    const stopped = this.#membersToStart(seen, verdict).filter(({ name }) => !excused.has(name));
+    const decline = this.#baseline.worse(seen, now, excused, ms);
+    let fault = decline?.what;
+    if (stopped.length > 0) fault ??= `${stopped.map((node) => node.name).join(", ")} must be started`;
+
+    const hasQuorum = seen.state === "held";
+    const quorumHasReturned = hasQuorum && this.#lostSince !== undefined;
+    this.#lostSince = hasQuorum ? undefined : this.#lostSince ?? now;
+    // An election that the change has caused is no outage.
+    const mayBePlannedElection = fault === undefined && now - (this.#lostSince ?? now) < ELECTION_GRACE_MS;
+    const outage = verdict === undefined || mayBePlannedElection ? undefined : outageOf(seen, verdict);
+
+    // If the quorum is lost although all other members run, the change is the likely cause. Only its undo helps, and that
+    // follows a failure. So the wait continues until it fails.
+    const needsUndo = decline?.mayBeOwnFault && !hasQuorum && stopped.length === 0 &&
       this.steps.some(({ undo }) => undo);
-    const worse = what === undefined || needsUndo
-      ? undefined
-      : `${what}${outage ? ", and the quorum is lost" : ""}`;
-    const isUrgent = hasReturned || worse !== this.worse;
+    const consequence = outage === undefined ? "" : ", and the quorum is lost";
+    const worse = fault === undefined || needsUndo ? undefined : fault + consequence;
+    const isUrgent = quorumHasReturned || worse !== this.worse;
     this.worse = worse;
-    this.execution.run.outside.onChecked?.(seen, outage);
+
+    run.outside.onChecked?.(seen, outage);
     this.#report(seen, ms, outage, isUrgent);
     this.#startBeside(stopped.filter(({ name }) => !this.#started.has(name)), seen);
+  }
+
+  /** The stopped members whose start would bring the quorum back. */
+  #membersToStart(seen: Observation, verdict: Verdict | undefined): readonly HostNode[] {
+    if (verdict?.kind !== "change" || verdict.change.case !== "restart") return [];
+    return verdict.change.nodes.filter(({ name }) =>
+      seen.nodes[name]?.process === "no" && !this.#isKnownStop(name)
+    );
   }
 
   /** The run knew of this stop when it chose its change: it starts that member itself, or has tried to. */
@@ -162,25 +182,30 @@ export class Monitor implements Monitoring, AsyncDisposable {
 
   /** A wait that polls ends at once, and then the loop starts the members. So this acts only if the steps go on. */
   #startBeside(nodes: readonly HostNode[], seen: Observation): void {
-    const since = this.#neededSince = nodes.length === 0 ? undefined : this.#neededSince ?? this.#now;
-    if (since === undefined || this.#now - since < WHOLE_CHECK_MS || this.start === undefined) return;
+    if (nodes.length === 0) {
+      this.#neededSince = undefined;
+      return;
+    }
+    this.#neededSince ??= this.#now;
+    if (this.#now - this.#neededSince < WHOLE_CHECK_MS || this.start === undefined) return;
     for (const { name } of nodes) this.#started.add(name);
     this.#starts.push(this.start(nodes, seen).catch((error) => void (this.#defect ??= { error })));
   }
 
   #report(seen: Observation, ms: number, outage: Refusal | undefined, isUrgent: boolean): void {
-    const news = newsOf(seen, outage), sinceMs = this.#now - this.#reported.at;
-    if (!isUrgent && sinceMs < (news === this.#reported.news ? REPEAT_MS : WHOLE_CHECK_MS)) return;
-    this.#reported = { at: this.#now, news };
+    const key = stateKey(seen, outage);
+    const sinceMs = this.#now - this.#reported.at;
+    if (!isUrgent && sinceMs < (key === this.#reported.key ? REPEAT_MS : WHOLE_CHECK_MS)) return;
+    this.#reported = { at: this.#now, key };
     const event = observedEvent(seen, "change", ms, outage);
     // A run reports its refusals only when no change is left, and that may take many runs.
     const silent = voters(seen).filter(({ node = "", health, maintenance }) =>
       health === "unhealthy" && !maintenance && seen.nodes[node]?.reached === false &&
       !this.#isPlanned(node) &&
-      this.execution.run.target.desired.some((n) => n.name === node)
+      this.execution.run.target.desired.some((other) => other.name === node)
     );
-    const reportOf = (m: Member): Refusal =>
-      advised(inputOf(this.execution.run, seen, this.memory, true), silentMember(m, seen));
+    const reportOf = (member: Member): Refusal =>
+      advised(inputOf(this.execution.run, seen, this.memory, true), silentMember(member, seen));
     const troubles = [...event.troubles ?? [], ...silent.map(reportOf)];
     this.execution.emit({ ...event, troubles });
   }
@@ -193,7 +218,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
   }
 }
 
-const newsOf = ({ state, quorum }: Observation, outage?: Refusal): string =>
+const stateKey = ({ state, quorum }: Observation, outage?: Refusal): string =>
   JSON.stringify([state, quorum, outage !== undefined]);
 
 /** The nodes whose members may stop because of this effect. */

@@ -17,36 +17,37 @@ export interface Named {
   readonly name: StepName;
 }
 
-/** Steps in a row that may run at the same time, as far as their lanes allow; each stretch waits for the one before. */
+/** Groups consecutive steps that may run in parallel into stages. Each stage waits for the one before it. */
 export function stretchesOf(steps: readonly Step[]): readonly (readonly Named[])[] {
-  const stretches: Named[][] = [];
+  const stages: Named[][] = [];
   for (const [at, step] of steps.entries()) {
     const name = { id: step.id, title: titleOf(step), index: at + 1, total: steps.length };
-    const last = stretches.at(-1);
+    const last = stages.at(-1);
     if (last?.every((one) => runsBeside(one.step, step))) last.push({ step, name });
-    else stretches.push([{ step, name }]);
+    else stages.push([{ step, name }]);
   }
-  return stretches;
+  return stages;
 }
 
-/** With lanes, or else the same step on several nodes, and what follows a fetch. */
-const runsBeside = (a: Step, b: Step): boolean =>
-  a.lane !== undefined || b.lane !== undefined
-    ? a.lane !== undefined && b.lane !== undefined
-    : a.on.on === "node" && b.on.on === "node" && a.on.node !== b.on.node &&
-      ((baseId(a.id) === baseId(b.id) && sideBySide(a.effect) && sideBySide(b.effect)) ||
-        // Bringing a file here takes nothing from another node, on which files are written meanwhile.
-        (a.action.do === "fetch" && quiet(b.effect)));
+function runsBeside(earlier: Step, later: Step): boolean {
+  if (earlier.lane !== undefined && later.lane !== undefined) return true;
+  if (earlier.lane !== undefined || later.lane !== undefined) return false;
+  // Steps without a lane run in parallel only on different nodes.
+  if (earlier.on.on !== "node" || later.on.on !== "node" || earlier.on.node === later.on.node) return false;
+  // A download does not depend on the files that are written on another node meanwhile.
+  if (earlier.action.do === "fetch" && quiet(later.effect)) return true;
+  return baseId(earlier.id) === baseId(later.id) && sideBySide(earlier.effect) && sideBySide(later.effect);
+}
 
-/** The lanes of a stretch, each in the order of the list. */
-export function lanesOf(stretch: readonly Named[], seen: Observation): readonly (readonly Named[])[] {
+/** The lanes of a stage, each in the order of the list. */
+export function lanesOf(stage: readonly Named[], seen: Observation): readonly (readonly Named[])[] {
   const lanes = new Map<string, Named[]>();
-  for (const one of stretch) {
-    // A step without a lane runs beside those of its stretch.
+  for (const one of stage) {
+    // A step without a lane gets one of its own.
     const lane = one.step.lane ?? ` ${one.step.id}`;
     lanes.set(lane, [...lanes.get(lane) ?? [], one]);
   }
   const all = [...lanes.values()];
   const voting = all.filter((lane) => lane.some(({ step }) => touchesVotes(step.effect, seen)));
-  return voting.length > 1 ? [stretch] : all;
+  return voting.length > 1 ? [stage] : all;
 }

@@ -17,7 +17,10 @@ export interface Source {
   readonly text: string;
 }
 
-/** Where the input of a step comes from now; `none` where it has none, undefined while that cannot be told. */
+/**
+ * The command that supplies the input of a step. `none`: the step has no input. Undefined: its node or a late value is
+ * unknown.
+ */
 export function sourceOf(action: Acting, seen: Observation, run: ServiceRun): Source | "none" | undefined {
   if (action.do !== "run" || action.input === undefined) return "none";
   const on = resolveWhere(action.input.on, seen);
@@ -25,11 +28,11 @@ export function sourceOf(action: Acting, seen: Observation, run: ServiceRun): So
   return on === undefined || text === undefined ? undefined : { on, text };
 }
 
-/** As events and errors name the command. */
+/** The command as events and errors show it. */
 export const shown = (text: string, source: Source | "none"): string =>
   source === "none" ? text : withInputText(text, source.text, source.on);
 
-/** The script with its input; or what the other node said where that gave none. */
+/** Returns the script with its input, or the reply of the other node if that has failed. */
 export async function withInput(
   body: string,
   source: Source,

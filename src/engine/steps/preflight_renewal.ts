@@ -6,28 +6,28 @@
  */
 import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
-import { act } from "./command_step.ts";
+import { runCommandStep } from "./command_step.ts";
 import type { Named } from "./parallel_lanes.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
-/** A preflight takes half a second, and few changes need longer than this from it to the removal. */
-const PROOF_MS = 5_000;
+/** An older preflight is repeated. That takes half a second, and few changes are slow enough to need it. */
+const MAX_AGE_MS = 5_000;
 
 /** After a preflight the rules are checked again. If that always takes long, the last result counts, however old it is. */
 const RENEWALS = 3;
 
 export class PreflightRenewal {
-  readonly #proofs = new Map<string, { readonly preflight: Named; readonly at: number }>();
+  readonly #passed = new Map<string, { readonly preflight: Named; readonly at: number }>();
 
   constructor(readonly execution: Execution) {}
 
   /** A step has succeeded. */
-  done(one: Named): void {
-    const { effect } = one.step;
+  done(named: Named): void {
+    const { effect } = named.step;
     const node = effect.does === "nothing" && effect.once ? undefined : preflightNodeOf(effect);
-    if (node !== undefined) this.#proofs.set(node, { preflight: one, at: this.#now() });
+    if (node !== undefined) this.#passed.set(node, { preflight: named, at: this.#now() });
     // From then on the member itself shows whether it starts.
-    if (effect.does === "registersLearner") this.#proofs.delete(effect.node);
+    if (effect.does === "registersLearner") this.#passed.delete(effect.node);
   }
 
   /**
@@ -35,21 +35,22 @@ export class PreflightRenewal {
    * them, and returns the end of one that did not pass.
    */
   renewal({ does }: Effect): () => Promise<StepEnd | undefined> {
-    let renewals = 0, currentUntil = -Infinity;
+    let renewals = 0;
+    let currentUntil = -Infinity;
     return async () => {
       if (does !== "removes" && does !== "registersLearner") return undefined;
-      const proofs = [...this.#proofs.values()];
-      const ageMs = Math.max(0, ...proofs.map(({ at }) => this.#now() - at));
+      const passed = [...this.#passed.values()];
+      const ageMs = Math.max(0, ...passed.map(({ at }) => this.#now() - at));
       // Another round would take as long as the last. If it ended the run, every later run would end the same way.
       const isLast = renewals === RENEWALS ||
         (renewals > 0 && this.#now() + 2 * ageMs > this.execution.deadlineAt);
-      const began = this.#now();
-      if (ageMs <= PROOF_MS || began <= currentUntil || isLast) return undefined;
+      const startedAt = this.#now();
+      if (ageMs <= MAX_AGE_MS || startedAt <= currentUntil || isLast) return undefined;
       renewals++;
       // Each is on another node. Repeated one after the other, they would make each other stale.
-      const ends = await Promise.all(proofs.map(({ preflight }) => this.#repeat(preflight)));
+      const ends = await Promise.all(passed.map(({ preflight }) => this.#repeat(preflight)));
       // A slow round counts for as long as it took: the first tests of the next one would be as old at its end.
-      currentUntil = this.#now() + (this.#now() - began);
+      currentUntil = this.#now() + (this.#now() - startedAt);
       return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
     };
   }
@@ -58,7 +59,7 @@ export class PreflightRenewal {
   async #repeat(preflight: Named): Promise<StepEnd | undefined> {
     const { action } = preflight.step;
     if (!isActing(action)) return undefined;
-    const end = await act(this.execution, preflight.step, action, preflight.name);
+    const end = await runCommandStep(this.execution, preflight.step, action, preflight.name);
     if (end.kind !== "done" && end.kind !== "skipped") return end;
     this.done(preflight);
     return undefined;

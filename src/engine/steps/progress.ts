@@ -37,9 +37,10 @@ export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step:
 /** Until it is disposed, reports the size of the data on a node that joins. The total is the size of the leader's database. */
 export function followCatchUp(execution: Execution, step: StepName, node: string): Disposable {
   const { clock, dataBytes } = execution.run.outside;
-  const end = new AbortController(), report = progressOf(execution, step);
+  const end = new AbortController();
+  const report = progressOf(execution, step);
   const { members, nodes } = execution.view.newest;
-  const total = nodes[members.find((m) => m.leader)?.node ?? ""]?.view?.database?.bytes;
+  const total = nodes[members.find((member) => member.leader)?.node ?? ""]?.view?.database?.bytes;
   void (async () => {
     while (dataBytes !== undefined && !end.signal.aborted) {
       await clock.sleep(MEASURE_MS, end.signal);

@@ -26,7 +26,10 @@ export function wasSent({ view, reboot }: Execution, node: string): boolean {
   return rebootPending === true || (reboot?.before !== undefined && reboot.before !== boot);
 }
 
-/** Undefined once the host has another boot id than `before`, and runs the service. */
+/**
+ * Waits until the host has another boot id than `before`, and runs the service. Returns the end of the step if that
+ * does not happen.
+ */
 export async function untilRebooted(
   execution: Execution,
   name: StepName,
@@ -38,7 +41,8 @@ export async function untilRebooted(
   for (const until = clock.now() + policy.joinTimeoutMs; clock.now() < until;) {
     await clock.sleep(POLL_MS, execution.stop);
     view.invalidate();
-    const seen = await view.see("all"), { boot = before, process, rebootPending } = seen.nodes[node] ?? {};
+    const seen = await view.see("all");
+    const { boot = before, process, rebootPending } = seen.nodes[node] ?? {};
     if (before !== undefined && boot !== before && !rebootPending && process === "yes") return undefined;
     // A host shows no progress while its firmware runs.
     const end = waiting.judge(seen, [node], []);

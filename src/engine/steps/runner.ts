@@ -11,8 +11,8 @@ import { stepsFor } from "../../plan/requests.ts";
 import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
-import { act } from "./command_step.ts";
-import { ask } from "./wait_step.ts";
+import { runCommandStep } from "./command_step.ts";
+import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
@@ -28,106 +28,152 @@ import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
  */
 const WRITES_RETURN_MS = 2 * ELECTION_GRACE_MS;
 
+/** The end of a step after which no further step begins. */
+type EarlyEnd = Exclude<StepEnd, { readonly kind: "done" | "skipped" }>;
+
 export type ChangeEnd =
   & {
-    /** Something on a node was changed, if only by an earlier step than the one that ended it. */
+    /** At least one step has changed something on a node, or may have. */
     readonly acted: boolean;
-    /** Member ids that were removed from the record. */
+    /** The ids of the members that were removed from the member list. */
     readonly removed: readonly string[];
   }
-  & ({ readonly kind: "done" } | Broken);
+  & ({ readonly kind: "done" } | EarlyEnd);
 
 /** Runs the steps of one change. */
 export async function runSteps(given: Execution, steps: readonly Step[]): Promise<ChangeEnd> {
   await using monitor = monitorOf(given, steps);
   const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
-  const tried: Step[] = [];
-  const preflights = new PreflightRenewal(execution);
-  const removed: string[] = [];
-  let acted = false;
-  let fetchingMs = 0;
-  let joiner: string | undefined;
-  for (const stretch of stretchesOf(steps)) {
-    const lanes = lanesOf(stretch, execution.view.newest);
-    let broken: Broken | undefined;
-    // What runs well beside a failure stays: the next run goes on from there.
-    let failed: readonly Step[] = [];
-    const begun: Step[] = [];
-    const runLane = async (lane: readonly Named[]): Promise<void> => {
-      const own: Step[] = [];
-      for (const one of lane) {
-        // What runs beside it has failed: no further step is begun.
-        if (broken !== undefined) return;
-        const why = whyInterrupted(execution);
-        if (why !== undefined) {
-          broken ??= { kind: "interrupted", why: `${why}${tooShort(execution, fetchingMs)}` };
-          return;
-        }
-        own.push(one.step);
-        begun.push(one.step);
-        const began = execution.run.outside.clock.now();
-        const { effect, action } = one.step;
-        const joins = effect.does === "starts" && effect.as === "existing";
-        if (joins) joiner = effect.node;
-        using _progress = joiner !== undefined && (joins || action.do === "wait")
-          ? followCatchUp(execution, one.name, joiner)
-          : undefined;
-        // A command without a declared effect may still change what the wait after it asks for.
-        if (action.do === "wait" && isPlainCommand(steps[one.name.index - 2])) execution.view.invalidate();
-        const end = await runStep(execution, one, steps[one.name.index], preflights);
-        if (action.do === "fetch") fetchingMs += execution.run.outside.clock.now() - began;
-        if (end.kind === "skipped") continue;
-        if (end.kind === "done" || end.kind === "failed") acted ||= effect.does !== "nothing";
-        if (end.kind === "refused" && end.sent) acted = true;
-        if (end.kind === "done") {
-          preflights.done(one);
-          if (effect.does === "removes") removed.push(effect.member);
-          continue;
-        }
-        // A failure is what has to be undone, whatever else came to an end beside it.
-        if (end.kind === "failed") failed = [...failed, ...own];
-        if (broken === undefined || end.kind === "failed") broken = end;
-      }
-    };
-    await Promise.all(lanes.map(runLane));
-    if (broken === undefined) {
-      tried.push(...begun);
-      continue;
-    }
-    const all = [...tried, ...failed];
-    const open = all.filter(({ undo }) => !tried.some(({ id }) => id === undo?.until));
-    const isOutage = begun.some(({ id }) => open.some(({ undo }) => undo?.until === id)) &&
-      execution.view.newest.state !== "held";
-    if (broken.kind === "failed") {
-      const outageMs = isOutage ? WRITES_RETURN_MS : undefined;
-      // The undo of a join may use the command that has just hit the wrong member.
-      const trusted = broken.failure.cause === "undeclaredEffect"
-        ? open.filter(({ effect }) => !changesMembership(effect))
-        : open;
-      await undo(execution, broken.failure.stalled ? trusted.filter(rollsBack) : trusted, outageMs);
-    } else if (broken.kind === "outdated" || broken.kind === "interrupted") {
-      // The run goes on to repair a new fault, so it waits for one election at most.
-      const outageMs = isOutage && broken.kind === "outdated" ? ELECTION_GRACE_MS : undefined;
-      await undo(execution, open.filter(({ undo }) => undo?.until !== undefined), outageMs);
-    }
-    // A rule that refuses because of a new fault must not end the run that can repair that fault.
-    const end = (broken.kind === "refused" && outdated(execution)) || broken;
-    if (end.kind === "outdated" && end.why !== undefined) {
-      const hooks = steps.filter((step) =>
-        step.afterChange && !tried.includes(step) && !begun.includes(step)
-      );
-      execution.emit({ event: "warned", text: gaveWayText(end.why, hooks) });
-    }
-    return { ...end, acted, removed };
-  }
-  return { kind: "done", acted, removed };
+  return await new Runner(execution, steps).run();
 }
 
-const gaveWayText = (why: string, hooks: readonly Step[]): string =>
+/** How far the parallel lanes of one stage have come. */
+interface Stage {
+  readonly begun: Step[];
+  /** The begun steps of each lane that has failed. Other lanes are not undone, so the next run continues from their result. */
+  readonly inFailedLanes: Step[];
+  earlyEnd?: EarlyEnd;
+}
+
+class Runner {
+  readonly #preflights: PreflightRenewal;
+  /** The steps of the stages that are complete. */
+  readonly #completed: Step[] = [];
+  readonly #removed: string[] = [];
+  #acted = false;
+  #downloadMs = 0;
+  /** The node that this change has started as a new member. */
+  #joiner: string | undefined;
+
+  constructor(readonly execution: Execution, readonly steps: readonly Step[]) {
+    this.#preflights = new PreflightRenewal(execution);
+  }
+
+  async run(): Promise<ChangeEnd> {
+    for (const steps of stretchesOf(this.steps)) {
+      const stage: Stage = { begun: [], inFailedLanes: [] };
+      await Promise.all(lanesOf(steps, this.execution.view.newest).map((lane) => this.#runLane(lane, stage)));
+      if (stage.earlyEnd !== undefined) return await this.#endEarly(stage, stage.earlyEnd);
+      this.#completed.push(...stage.begun);
+    }
+    return { kind: "done", acted: this.#acted, removed: this.#removed };
+  }
+
+  /** Runs the steps of a lane in order, until a step of any lane ends the stage. */
+  async #runLane(lane: readonly Named[], stage: Stage): Promise<void> {
+    const begun: Step[] = [];
+    for (const named of lane) {
+      if (stage.earlyEnd !== undefined) return;
+      const why = whyInterrupted(this.execution);
+      if (why !== undefined) {
+        stage.earlyEnd = { kind: "interrupted", why: why + deadlineAdvice(this.execution, this.#downloadMs) };
+        return;
+      }
+      begun.push(named.step);
+      stage.begun.push(named.step);
+      const end = await this.#runAndRecord(named);
+      if (end.kind === "failed") {
+        // A failure has to be undone, so it replaces any other end of the stage.
+        stage.earlyEnd = end;
+        stage.inFailedLanes.push(...begun);
+      } else if (end.kind !== "done" && end.kind !== "skipped") {
+        stage.earlyEnd ??= end;
+      }
+    }
+  }
+
+  async #runAndRecord(named: Named): Promise<StepEnd> {
+    const { execution, steps } = this;
+    const { clock } = execution.run.outside;
+    const { effect, action } = named.step;
+    const position = named.name.index - 1;
+    const startedAt = clock.now();
+    const joins = effect.does === "starts" && effect.as === "existing";
+    if (joins) this.#joiner = effect.node;
+    using _progress = this.#joiner !== undefined && (joins || action.do === "wait")
+      ? followCatchUp(execution, named.name, this.#joiner)
+      : undefined;
+    // A command without a declared effect may still change what the wait after it asks for.
+    if (action.do === "wait" && isPlainCommand(steps[position - 1])) execution.view.invalidate();
+
+    const end = await runStep(execution, named, steps[position + 1], this.#preflights);
+
+    if (action.do === "fetch") this.#downloadMs += clock.now() - startedAt;
+    if (end.kind === "done" || end.kind === "failed") this.#acted ||= effect.does !== "nothing";
+    if (end.kind === "refused" && end.sent) this.#acted = true;
+    if (end.kind === "done") {
+      this.#preflights.done(named);
+      if (effect.does === "removes") this.#removed.push(effect.member);
+    }
+    return end;
+  }
+
+  async #endEarly(stage: Stage, earlyEnd: EarlyEnd): Promise<ChangeEnd> {
+    await this.#undo(stage, earlyEnd);
+    // A rule that refuses because of a new fault must not end the run that can repair that fault.
+    const end = earlyEnd.kind === "refused" ? outdated(this.execution) ?? earlyEnd : earlyEnd;
+    if (end.kind === "outdated" && end.why !== undefined) {
+      const begun = [...this.#completed, ...stage.begun];
+      const missedHooks = this.steps.filter((step) => step.afterChange && !begun.includes(step));
+      this.execution.emit({ event: "warned", text: interruptionText(end.why, missedHooks) });
+    }
+    return { ...end, acted: this.#acted, removed: this.#removed };
+  }
+
+  /** A failure undoes all steps. An interruption undoes only those that still await the step that confirms them (`undo.until`). */
+  async #undo(stage: Stage, end: EarlyEnd): Promise<void> {
+    const { execution } = this;
+    const confirms = (steps: readonly Step[], step: Step): boolean =>
+      steps.some(({ id }) => id === step.undo?.until);
+    const all = [...this.#completed, ...stage.inFailedLanes];
+    let undoable = all.filter((step) => !confirms(this.#completed, step));
+    // The stage was to confirm that the cluster serves without a stopped member, and it does not.
+    const isOutage = undoable.some((step) => confirms(stage.begun, step)) &&
+      execution.view.newest.state !== "held";
+
+    if (end.kind === "failed") {
+      // The undo of a join may use the command that has just hit the wrong member.
+      if (end.failure.cause === "undeclaredEffect") {
+        undoable = undoable.filter(({ effect }) => !changesMembership(effect));
+      }
+      // A stalled learner may still catch up, so only a new binary is rolled back.
+      if (end.failure.stalled) undoable = undoable.filter(rollsBack);
+      await undo(execution, undoable, isOutage ? WRITES_RETURN_MS : undefined);
+    } else if (end.kind === "outdated" || end.kind === "interrupted") {
+      // The run goes on to repair a new fault, so it waits for one election at most.
+      const outageMs = isOutage && end.kind === "outdated" ? ELECTION_GRACE_MS : undefined;
+      await undo(execution, undoable.filter((step) => step.undo?.until !== undefined), outageMs);
+    }
+  }
+}
+
+const interruptionText = (why: string, hooks: readonly Step[]): string =>
   `${why}, so Quorate interrupts this change and checks the service again` +
   (hooks.length === 0
     ? ""
-    : `. If the change is complete by then, run these steps by hand: ${hooks.map((s) => s.id).join(", ")}`);
+    : `. If the change is complete by then, run these steps by hand: ${
+      hooks.map((step) => step.id).join(", ")
+    }`);
 
 /** Keeps checking the service during the change with these steps, until it is disposed. */
 export const monitorOf = (execution: Execution, steps: readonly Step[]): Monitor | undefined =>
@@ -140,9 +186,10 @@ async function startBeside(
   nodes: readonly HostNode[],
   seen: Observation,
 ): Promise<void> {
-  const { run, locks, lease, emit, stop, deadlineAt } = execution, { service, target } = run;
+  const { run, locks, lease, emit, stop, deadlineAt } = execution;
+  const { service, target } = run;
   const steps = stepsFor(service, target, { case: "restart", nodes }, stepContext(target, seen));
-  const names = nodes.map((n) => n.name);
+  const names = nodes.map((node) => node.name);
   const isHarmless = ({ effect }: Step): boolean =>
     effect.does === "nothing" ||
     (effect.does === "starts" && effect.as === "itself" && names.includes(effect.node));
@@ -157,13 +204,11 @@ async function startBeside(
 const isPlainCommand = (step: Step | undefined): boolean =>
   step?.action.do === "run" && step.effect.does === "nothing";
 
-/** Each run takes a snapshot of its own before members change: where that takes most of the time, no run gets further. */
-const tooShort = ({ stop, run: { target } }: Execution, fetchingMs: number): string =>
-  !stop.aborted && 2 * fetchingMs > target.policy.deadlineMs
-    ? `, and the snapshot took ${Math.round(fetchingMs / 1000)} s of that time: raise policy.deadline`
+/** Each run takes its own snapshot before members change. If that uses most of the time, no run ever gets further. */
+const deadlineAdvice = ({ stop, run: { target } }: Execution, downloadMs: number): string =>
+  !stop.aborted && 2 * downloadMs > target.policy.deadlineMs
+    ? `, and the snapshot took ${Math.round(downloadMs / 1000)} s of that time: raise policy.deadline`
     : "";
-
-type Broken = Exclude<StepEnd, { readonly kind: "done" } | { readonly kind: "skipped" }>;
 
 async function runStep(
   execution: Execution,
@@ -172,7 +217,7 @@ async function runStep(
   preflights: PreflightRenewal,
 ): Promise<StepEnd> {
   const { clock } = execution.run.outside;
-  const began = clock.now();
+  const startedAt = clock.now();
   const { action } = step;
   if (execution.skipped?.steps.includes(step)) {
     execution.emit({ event: "stepSkipped", step: name, why: execution.skipped.why });
@@ -183,13 +228,13 @@ async function runStep(
   const refusal = blocked ?? lacking ?? (execution.beforeStep && await execution.beforeStep(step.effect));
   if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
-    ? await act(execution, step, action, name, preflights.renewal(step.effect))
-    : await ask(execution, step, action, name, next);
+    ? await runCommandStep(execution, step, action, name, preflights.renewal(step.effect))
+    : await runWaitStep(execution, step, action, name, next);
   if (end.kind !== "failed") return end;
   const failure = step.afterChange && end.failure.cause !== "undeclaredEffect"
     ? { ...end.failure, next: NOT_REPEATED }
     : end.failure;
-  execution.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure });
+  execution.emit({ event: "stepFailed", step: name, ms: clock.now() - startedAt, failure });
   return { ...end, failure };
 }
 
@@ -197,5 +242,6 @@ const NOT_REPEATED =
   "the change itself is complete, so Quorate does not repeat this step, and skips the steps after it. Fix the error, and run them " +
   "by hand; `quorate journal` shows the command that failed";
 
-/** What a failure was, for the run's last line. */
-export const failureText = (f: Failure): string => `${f.what}${f.on === "everywhere" ? "" : ` (on ${f.on})`}`;
+/** Describes a failure for the last line of the run. */
+export const failureText = (failure: Failure): string =>
+  `${failure.what}${failure.on === "everywhere" ? "" : ` (on ${failure.on})`}`;

@@ -13,13 +13,14 @@ import type { Step } from "../../playbook/dsl/step.ts";
 import { type Execution, leaseForbids, script, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
 import { rollsBack, Waiting } from "./waiting.ts";
 
-/** The exit code of both: EX_TEMPFAIL of sysexits.h, which neither systemctl nor `timeout` ends with. */
-const GOES_ON = 75;
+/** EX_TEMPFAIL of sysexits.h. Neither systemctl nor `timeout` exits with this code. */
+const STILL_STARTING = 75;
 const PAUSE_MS = 300;
-/** As often in a row may the connection be lost before the start is left to the next run. */
+/** After this many lost replies in a row, the start is left to the next run. */
 const LOST_TRIES = 3;
 
-export const goesOn = (reply: Reply): boolean => reply.kind === "exited" && reply.code === GOES_ON;
+export const isStillStarting = (reply: Reply): boolean =>
+  reply.kind === "exited" && reply.code === STILL_STARTING;
 
 interface Sent {
   readonly on: string;
@@ -42,11 +43,14 @@ export async function untilStarted(
   const { run, view } = execution;
   const { clock } = run.outside;
   let reply = first;
-  if ((step.effect.does !== "starts" && step.effect.does !== "restarts") || !goesOn(reply)) return { reply };
+  if ((step.effect.does !== "starts" && step.effect.does !== "restarts") || !isStillStarting(reply)) {
+    return { reply };
+  }
   const { unit } = placedAt(run.service, run.target.nodes, on);
   const waiting = new Waiting(execution, name, `${unit} is still starting`);
   waiting.report();
-  for (let lost = 0;;) {
+  let lostReplies = 0;
+  while (true) {
     await clock.sleep(PAUSE_MS, execution.stop);
     if (execution.stop.aborted) {
       return { reply, end: { kind: "interrupted", why: whyStopped(execution.stop) } };
@@ -72,9 +76,9 @@ export async function untilStarted(
     reply = await session.run(script(text, run, on, { waitedMs: clock.now() - sentAt }), {
       timeoutMs: step.timeoutMs,
     });
-    if (goesOn(reply)) lost = 0;
+    if (isStillStarting(reply)) lostReplies = 0;
     else if (reply.kind === "exited") return { reply };
-    else if (++lost >= LOST_TRIES) {
+    else if (++lostReplies >= LOST_TRIES) {
       const why = `Quorate cannot check on ${on} whether ${unit} is up`;
       return { reply, end: { kind: "interrupted", why } };
     }

@@ -35,11 +35,11 @@ export interface Execution {
   readonly view: View;
   readonly locks: Locks;
   readonly lease: Lease;
-  readonly emit: (h: Happening) => void;
+  readonly emit: (event: Happening) => void;
   readonly stop: AbortSignal;
   /** By the monotonic clock. */
   readonly deadlineAt: number;
-  /** The member that the change takes for dead: one that is back is not removed before another has its place. */
+  /** The id of the member that the change removes as dead. If it returns, the change is chosen again. */
   readonly dead?: string | undefined;
   /** The config asks for this removal or replacement, and satisfied S10 when the change was chosen. */
   readonly keptMember?: boolean;
@@ -72,17 +72,15 @@ export interface Execution {
   readonly lateNeeds?: { readonly before: Step | undefined; check(): Promise<Refusal | undefined> };
 }
 
-/** Why a run was told to stop: a signal gives no reason. */
+/** Why a run was asked to stop. A process signal carries no reason. */
 export const whyStopped = ({ reason }: AbortSignal): string =>
   typeof reason === "string" ? reason : "asked to stop";
 
-/** Why no step may begin, or be tried again, any more: a stop that was asked for, or the deadline. */
-export const whyInterrupted = ({ stop, run, deadlineAt }: Execution): string | undefined =>
-  stop.aborted
-    ? whyStopped(stop)
-    : run.outside.clock.now() > deadlineAt
-    ? "policy.deadline has passed"
-    : undefined;
+/** Why no step may begin or be repeated: the run was asked to stop, or its deadline has passed. */
+export function whyInterrupted({ stop, run, deadlineAt }: Execution): string | undefined {
+  if (stop.aborted) return whyStopped(stop);
+  return run.outside.clock.now() > deadlineAt ? "policy.deadline has passed" : undefined;
+}
 
 /** Ends a wait if the service has become worse meanwhile. */
 export const outdated = ({ monitor }: Execution): Extract<StepEnd, { kind: "outdated" }> | undefined =>
@@ -103,7 +101,7 @@ export type StepEnd =
   /** `sent`: an earlier try has asked for a change of the members, which may take effect although it failed. */
   | { readonly kind: "refused"; readonly refusal: Refusal; readonly sent?: true }
   | { readonly kind: "yielded"; readonly holder: string }
-  /** Broken off by SIGTERM or the deadline: nothing is undone, the next run goes on. */
+  /** Interrupted by SIGTERM or the deadline. The next run continues the change. */
   | { readonly kind: "interrupted"; readonly why: string }
   | { readonly kind: "failed"; readonly failure: Failure };
 
@@ -121,7 +119,10 @@ export function filledIn(
   return renderCommand(command, (late) => quote(valueOf(late) ?? ""));
 }
 
-/** The functions that a command calls on a node, and the command; `waitedMs`: how long it has been waited for a start already. */
+/**
+ * The script for a node: the shell functions that the command calls, then the command. `waitedMs`: how long a start
+ * has already taken.
+ */
 export function script(
   text: string,
   { service, target }: ServiceRun,
@@ -129,15 +130,13 @@ export function script(
   { waitedMs = 0, isReadOnly = false } = {},
 ): string {
   const functions = preambleFor(text, placedAt(service, target.nodes, on), isReadOnly);
-  const patience = functions.includes("quorate_patience")
-    ? `quorate_waited=${Math.ceil(waitedMs / 1000)} quorate_patience=${
-      Math.ceil(target.policy.joinTimeoutMs / 1000)
-    }\n`
-    : "";
-  return `${functions}\n${patience}${text}\n`;
+  if (!functions.includes("quorate_patience")) return `${functions}\n${text}\n`;
+  const waitedSeconds = Math.ceil(waitedMs / 1000);
+  const limitSeconds = Math.ceil(target.policy.joinTimeoutMs / 1000);
+  return `${functions}\nquorate_waited=${waitedSeconds} quorate_patience=${limitSeconds}\n${text}\n`;
 }
 
-/** How long a session of our own that was lost may still hold its lock, while its last command ends. */
+/** A disconnected session of this manager may hold its lock for this long, while its last command finishes. */
 const OWN_LOCK_MS = 20_000;
 
 /** The session that holds the lock on a node. A lock that our own lost session still holds is waited for. */
@@ -147,7 +146,7 @@ export async function sessionOn(
 ): Promise<Session | Extract<StepEnd, { kind: "refused" | "yielded" }>> {
   const { clock, holder } = execution.run.outside;
   const since = clock.now();
-  for (;;) {
+  while (true) {
     const reply = await execution.locks.on(node);
     if (reply.kind === "held") return reply.session;
     if (reply.kind === "refused") return reply;
@@ -158,8 +157,8 @@ export async function sessionOn(
 }
 
 /**
- * Why no effect may follow now: the lease is another's, or nobody can tell whose it is. Asked as late as can be, before
- * each step that changes something, and before what takes one back.
+ * Ends a step if another manager has the lease, or if its holder is unknown. Call it right before each command that
+ * changes something, including an undo.
  */
 export async function leaseForbids(
   { lease }: Execution,
@@ -175,8 +174,10 @@ export async function leaseForbids(
   }
 }
 
-/** The last lines of what a command said. */
+/** The last lines of a command's output. */
 export function lastLines(...outputs: readonly Uint8Array[]): string {
-  const text = outputs.map((o) => new TextDecoder().decode(o).trimEnd()).filter((t) => t !== "").join("\n");
+  const text = outputs.map((output) => new TextDecoder().decode(output).trimEnd()).filter((part) =>
+    part !== ""
+  ).join("\n");
   return text.split("\n").slice(-12).join("\n");
 }

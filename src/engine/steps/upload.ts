@@ -8,13 +8,13 @@ import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Acting } from "../../playbook/dsl/step.ts";
-import { failedHere, said } from "./download.ts";
+import { failedHere, localReply } from "./download.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { Progress } from "./progress.ts";
 
-const PIECE = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 
-/** Puts the file aside, verifies it, and gives it its name; a piece may be sent twice. */
+/** Writes a temporary file, verifies it, and renames it. Each chunk has its offset, so sending it twice does no harm. */
 export async function putFile(
   { outside }: ServiceRun,
   session: Session,
@@ -24,42 +24,49 @@ export async function putFile(
 ): Promise<Reply> {
   const part = `${to}.part`;
   const functions = shellFor("quorate_part quorate_sync quorate_sha256", "");
-  const until = outside.clock.now() + timeoutMs;
+  const deadline = outside.clock.now() + timeoutMs;
   const run = (script: string) =>
-    session.run(script, { timeoutMs: Math.max(1, until - outside.clock.now()) });
+    session.run(script, { timeoutMs: Math.max(1, deadline - outside.clock.now()) });
   try {
     using file = await outside.store.open(from);
-    const begun = await run(`umask 077; mkdir -p -- ${quote(dirname(to))} && : >${quote(part)}`);
-    if (begun.kind !== "exited" || begun.code !== 0) return begun;
-    const pieceAt = (at: number): Promise<Uint8Array> => {
-      progress?.(at, file.size);
-      return file.read(at, Math.min(PIECE, file.size - at));
+    const created = await run(`umask 077; mkdir -p -- ${quote(dirname(to))} && : >${quote(part)}`);
+    if (created.kind !== "exited" || created.code !== 0) return created;
+    const chunkAt = (offset: number): Promise<Uint8Array> => {
+      progress?.(offset, file.size);
+      return file.read(offset, Math.min(CHUNK_BYTES, file.size - offset));
     };
-    const pieces = async function* (): AsyncIterable<Uint8Array> {
-      // The next piece is read while this one is sent.
-      let next = pieceAt(0);
-      for (let at = PIECE; at < file.size; at += PIECE) {
-        const piece = await next;
-        (next = pieceAt(at)).catch(() => {});
-        yield piece;
+    const chunks = async function* (): AsyncIterable<Uint8Array> {
+      // The next chunk is read while this one is sent.
+      let next = chunkAt(0);
+      for (let offset = CHUNK_BYTES; offset < file.size; offset += CHUNK_BYTES) {
+        const chunk = await next;
+        next = chunkAt(offset);
+        // An error is thrown when the chunk is awaited.
+        next.catch(() => {});
+        yield chunk;
       }
       yield await next;
     };
     const streamed = file.size < LARGE_FILE
       ? undefined
-      : await outside.fleet.upload?.(session.node, part, pieces(), { timeoutMs });
+      : await outside.fleet.upload?.(session.node, part, chunks(), { timeoutMs });
     if (streamed !== undefined && (streamed.kind !== "exited" || streamed.code !== 0)) return streamed;
-    for (let at = 0; streamed === undefined && at < file.size; at += PIECE) {
-      const piece = (await pieceAt(at)).toBase64();
-      const reply = await run(`${functions}\nquorate_part ${quote(part)} ${at} <<'END'\n${piece}\nEND\n`);
+    // A small file goes through the session, and so does any file if the fleet cannot stream it.
+    for (let offset = 0; streamed === undefined && offset < file.size; offset += CHUNK_BYTES) {
+      const chunk = (await chunkAt(offset)).toBase64();
+      const reply = await run(`${functions}\nquorate_part ${quote(part)} ${offset} <<'END'\n${chunk}\nEND\n`);
       if (reply.kind !== "exited" || reply.code !== 0) return reply;
     }
-    const summed = await run(`${functions}\nquorate_sync ${quote(part)} && quorate_sha256 ${quote(part)}`);
-    if (summed.kind !== "exited" || summed.code !== 0) return summed;
-    const there = new TextDecoder().decode(summed.stdout).slice(0, 64);
-    if (there !== sha256) {
+    const checksum = await run(`${functions}\nquorate_sync ${quote(part)} && quorate_sha256 ${quote(part)}`);
+    if (checksum.kind !== "exited" || checksum.code !== 0) return checksum;
+    const uploaded = new TextDecoder().decode(checksum.stdout).slice(0, 64);
+    if (uploaded !== sha256) {
       return {
-        ...said(1, "", `${from} should have the SHA-256 ${sha256}, but the uploaded file has ${there}`),
+        ...localReply(
+          1,
+          "",
+          `${from} should have the SHA-256 ${sha256}, but the uploaded file has ${uploaded}`,
+        ),
         here:
           `compare both hashes with the output of \`sha256sum ${from}\` on this machine; the next run uploads the file again`,
       };

@@ -15,11 +15,11 @@ import { notKnown } from "./guard_and_rules.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";
 
-/** What was started and has ended by itself is not waited for; a start that is only queued looks the same for a moment. */
-const ENDED_MS = 5_000;
+/** A service counts as exited after this long without a process. Until then, its start may only be queued. */
+const EXITED_MS = 5_000;
 
-/** Runs a step that looks; `next` is the one after it. */
-export async function ask(
+/** `next` is the step after this one. */
+export async function runWaitStep(
   execution: Execution,
   step: Step,
   action: Asking,
@@ -29,107 +29,139 @@ export async function ask(
   switch (action.do) {
     case "refuse":
       return { kind: "refused", refusal: refusalOf(action) };
-    case "must": {
-      const { clock } = execution.run.outside;
-      const began = clock.now();
-      execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
-      // The same look tells whether this holds, and whether who is removed next is still dead.
-      if (next?.effect.does === "removes") execution.view.recheck(next.effect.member);
-      const said = await execution.view.ask(action.hold);
-      if (said === "yes") {
-        execution.emit({ event: "stepDone", step: name, ms: clock.now() - began });
-        return { kind: "done" };
-      }
-      return {
-        kind: "refused",
-        refusal: said === "unknown" ? notKnown(step.id, action.hold) : {
-          rule: "playbook",
-          evidence: action.why,
-          unblock: action.unblock,
-          reason: { kind: "stepForbids", step: step.id },
-          ...(action.actionable === false ? { actionable: false } as const : {}),
-        },
-      };
-    }
+    case "must":
+      return await requireCondition(execution, step, action, name, next);
     case "wait":
       return await waitFor(execution, step, action.until, name);
   }
 }
 
-async function waitFor(execution: Execution, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
-  const { service, target, outside: { clock } } = execution.run;
-  const began = clock.now(), waiting = new Waiting(execution, name, `until ${probeText(until)}`);
-  const loopingIn = crashLoops();
-  const confirmsStop = until.ask === "quorum" && until.writes === true;
-  let runningAt = began, judgedAt = began;
-  const exited = (on: string, { nodes }: Observation): StepEnd => {
-    const output = nodes[on]?.lastError;
-    const logs = output === undefined ? service.supervisor?.logs : undefined;
-    const unquoted = logs === undefined ? "" : ` (Quorate has found no error to quote; its log: ${logs})`;
-    const next = `${findCause(on)}${unquoted}; the next run continues from the current state`;
-    return {
-      kind: "failed",
-      failure: {
-        on,
-        cause: "serviceEnded",
-        what: "the service has exited again",
-        ...output && { output },
-        next,
-      },
-    };
+async function requireCondition(
+  { run, view, emit }: Execution,
+  step: Step,
+  action: Extract<Asking, { do: "must" }>,
+  name: StepName,
+  next: Step | undefined,
+): Promise<StepEnd> {
+  const { clock } = run.outside;
+  const startedAt = clock.now();
+  emit({ event: "stepStarted", step: name, on: "everywhere" });
+  // One check then shows both whether the condition holds, and whether the member that is removed next is still dead.
+  if (next?.effect.does === "removes") view.recheck(next.effect.member);
+  const answer = await view.ask(action.hold);
+  if (answer === "unknown") return { kind: "refused", refusal: notKnown(step.id, action.hold) };
+  if (answer === "yes") {
+    emit({ event: "stepDone", step: name, ms: clock.now() - startedAt });
+    return { kind: "done" };
+  }
+  return {
+    kind: "refused",
+    refusal: {
+      rule: "playbook",
+      evidence: action.why,
+      unblock: action.unblock,
+      reason: { kind: "stepForbids", step: step.id },
+      ...(action.actionable === false ? { actionable: false } as const : {}),
+    },
   };
+}
+
+async function waitFor(execution: Execution, step: Step, until: Probe, name: StepName): Promise<StepEnd> {
+  const { target, outside: { clock } } = execution.run;
+  const startedAt = clock.now();
+  const waiting = new Waiting(execution, name, `until ${probeText(until)}`);
+  const findCrashLoop = crashLoopDetector();
+  let allRunningAt = startedAt;
+  let checkStartedAt = startedAt;
+
+  /** Gets each check in which the condition is not true yet. Returns the end of the step if it must not wait any longer. */
   const judge = (seen: Observation): StepEnd | undefined => {
-    const pending = pendingNodes(until, seen), own = subjectsOf(until);
+    const pending = pendingNodes(until, seen);
+    const subjects = subjectsOf(until);
     // Nothing is known about what a playbook's own condition depends on, so only its timeout ends such a wait.
-    const early = waiting.judge(seen, pending, pending.filter((node) => own.includes(node)));
+    const early = waiting.judge(seen, pending, pending.filter((node) => subjects.includes(node)));
     if (early?.kind === "outdated" || execution.stop.aborted) return early;
-    const looping = loopingIn(awaited(until, seen), seen), ended = looping ?? endedOn(until, seen);
-    if (ended === undefined) runningAt = clock.now();
-    const limitMs = onlyStarts(until, seen)
+
+    const crashing = findCrashLoop(requiredNodes(until, seen), seen);
+    if (crashing !== undefined) return serviceExited(execution, crashing, seen);
+
+    const limitMs = awaitsOnlySlowStart(until, seen)
       ? Math.max(step.timeoutMs, target.policy.joinTimeoutMs)
       : step.timeoutMs;
     // A slow check may report the state during an election, so only one that began after the limit undoes a stop.
-    const isOver = (confirmsStop ? judgedAt : clock.now()) - began > limitMs;
-    judgedAt = clock.now();
-    const isFinal = looping !== undefined || seen.nodes[ended ?? ""]?.data.state === "damaged" ||
-      clock.now() - runningAt > ENDED_MS || isOver || early !== undefined;
-    if (ended !== undefined && isFinal) return exited(ended, seen);
-    if (!isOver || early?.kind === "failed") return early;
-    return {
-      kind: "failed",
-      failure: {
-        on: "everywhere",
-        cause: "notTrueInTime",
-        what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
-        ...waiting.lastSeen !== "" && { output: waiting.lastSeen },
-        next: confirmsStop
-          ? "the other members need this one, so Quorate starts it again. `quorate status -v` shows their health and the paths between them"
-          : "`quorate status` shows the evidence about each unhealthy member; the next run continues from the current state",
-      },
-    };
+    const isOverdue = (confirmsStop(until) ? checkStartedAt : clock.now()) - startedAt > limitMs;
+    checkStartedAt = clock.now();
+
+    const exited = exitedNode(until, seen);
+    if (exited === undefined) {
+      allRunningAt = clock.now();
+    } else {
+      const staysDown = seen.nodes[exited]?.data.state === "damaged" ||
+        clock.now() - allRunningAt > EXITED_MS;
+      if (staysDown || isOverdue || early !== undefined) return serviceExited(execution, exited, seen);
+    }
+    return isOverdue && early?.kind !== "failed" ? timedOut(until, limitMs, waiting.lastSeen) : early;
   };
+
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
   let end: StepEnd | undefined;
   // The first check usually brings the result, and then the next step needs no check of its own.
   const seen = await execution.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
   if (end !== undefined) return end;
   if (seen !== undefined && until.ask === "settled") execution.monitor?.settled(seen);
-  execution.emit({ event: "stepDone", step: name, ms: clock.now() - began });
+  execution.emit({ event: "stepDone", step: name, ms: clock.now() - startedAt });
   return { kind: "done" };
 }
+
+/** A wait for a committed write follows a planned stop, and confirms that the cluster serves without that member. */
+const confirmsStop = (until: Probe): boolean => until.ask === "quorum" && until.writes === true;
+
+function serviceExited({ run }: Execution, on: string, { nodes }: Observation): StepEnd {
+  const output = nodes[on]?.lastError;
+  const logs = output === undefined ? run.service.supervisor?.logs : undefined;
+  const whereToLook = logs === undefined ? "" : ` (Quorate has found no error to quote; its log: ${logs})`;
+  const next = `${findCause(on)}${whereToLook}; the next run continues from the current state`;
+  return {
+    kind: "failed",
+    failure: {
+      on,
+      cause: "serviceEnded",
+      what: "the service has exited again",
+      ...output && { output },
+      next,
+    },
+  };
+}
+
+const timedOut = (until: Probe, limitMs: number, lastSeen: string): StepEnd => ({
+  kind: "failed",
+  failure: {
+    on: "everywhere",
+    cause: "notTrueInTime",
+    what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
+    ...lastSeen !== "" && { output: lastSeen },
+    next: confirmsStop(until)
+      ? "the other members need this one, so Quorate starts it again. `quorate status -v` shows their health and the paths between them"
+      : "`quorate status` shows the evidence about each unhealthy member; the next run continues from the current state",
+  },
+});
 
 /** The nodes whose members keep the probe from being true. A wait for the quorum depends on all members. */
 function pendingNodes(probe: Probe, seen: Observation): readonly string[] {
   switch (probe.ask) {
     case "quorum":
-      return Object.values(seen.nodes).flatMap((f) => f.reached && f.latch === "none" ? [] : f.node);
+      return Object.values(seen.nodes).flatMap((facts) =>
+        facts.reached && facts.latch === "none" ? [] : facts.node
+      );
     case "settled":
-      return [...new Set(awaited(probe, seen))].filter((node) => memberOn(seen, node)?.health !== "healthy");
+      return [...new Set(requiredNodes(probe, seen))].filter((node) =>
+        memberOn(seen, node)?.health !== "healthy"
+      );
     case "all":
     case "any":
-      return [...new Set(probe.probes.flatMap((p) => pendingNodes(p, seen)))];
+      return [...new Set(probe.probes.flatMap((part) => pendingNodes(part, seen)))];
     default:
-      return evaluate(probe, seen) === "yes" ? [] : awaited(probe, seen);
+      return evaluate(probe, seen) === "yes" ? [] : requiredNodes(probe, seen);
   }
 }
 
@@ -151,16 +183,16 @@ function subjectsOf(probe: Probe): readonly string[] {
 }
 
 /**
- * All that is missing is a member that was started and runs: it may load its data, or fetch the leader's, for long. Where
- * systemd takes any process for up, nothing else tells that its start goes on. With an expired certificate, a member
- * is never seen to serve, however long the wait is.
+ * Whether the wait is only for a member that was started and runs. It may load its data, or copy the leader's, for a
+ * long time. If systemd counts any process as started, this is the only sign of a slow start. A member with an expired
+ * certificate is excluded, because it would never be seen to serve.
  */
-function onlyStarts(until: Probe, seen: Observation): boolean {
+function awaitsOnlySlowStart(until: Probe, seen: Observation): boolean {
   if (until.ask !== "settled") return false;
   const started = until.well.flatMap((of) => "node" in of ? [of.node] : []);
   const others = until.before.flatMap((id) => memberById(seen, id) ?? [])
-    .filter((m) => m.node === undefined || !started.includes(m.node));
-  return others.every((m) => m.health === "healthy") &&
+    .filter((member) => member.node === undefined || !started.includes(member.node));
+  return others.every((member) => member.health === "healthy") &&
     started.some((node) => seen.nodes[node]?.process === "yes") &&
     started.every((node) => seen.nodes[node]?.process !== "no" && !hasExpired(seen.nodes[node]));
 }
@@ -169,29 +201,32 @@ function onlyStarts(until: Probe, seen: Observation): boolean {
 const LOOP_RESTARTS = 3;
 
 /** Finds a node whose service keeps exiting. With Restart=always its unit never fails, and it may even look healthy for a moment. */
-function crashLoops(): (nodes: readonly string[], seen: Observation) => string | undefined {
+function crashLoopDetector(): (nodes: readonly string[], seen: Observation) => string | undefined {
   const atFirst = new Map<string, number>();
   return (nodes, seen) =>
     nodes.find((node) => {
-      const f = seen.nodes[node], restarts = f?.unit.restarts;
+      const facts = seen.nodes[node];
+      const restarts = facts?.unit.restarts;
       if (restarts === undefined) return false;
       const first = atFirst.get(node) ?? restarts;
       atFirst.set(node, first);
-      return f?.process === "no" && restarts - first >= LOOP_RESTARTS;
+      return facts?.process === "no" && restarts - first >= LOOP_RESTARTS;
     });
 }
 
-function endedOn(until: Probe, seen: Observation): string | undefined {
-  return awaited(until, seen).find((node) => {
-    const f = seen.nodes[node];
-    return f?.process === "no" &&
-      (f.unit.active === "inactive" || f.unit.active === "failed" || f.data.state === "damaged");
+function exitedNode(until: Probe, seen: Observation): string | undefined {
+  return requiredNodes(until, seen).find((node) => {
+    const facts = seen.nodes[node];
+    return facts?.process === "no" &&
+      (facts.unit.active === "inactive" || facts.unit.active === "failed" || facts.data.state === "damaged");
   });
 }
 
 /** The nodes whose service has to run for a probe to become true: also those whose members were healthy before the change. */
-function awaited(probe: Probe, seen: Observation): readonly string[] {
-  if (probe.ask === "all" || probe.ask === "any") return probe.probes.flatMap((p) => awaited(p, seen));
+function requiredNodes(probe: Probe, seen: Observation): readonly string[] {
+  if (probe.ask === "all" || probe.ask === "any") {
+    return probe.probes.flatMap((part) => requiredNodes(part, seen));
+  }
   const others = probe.ask === "settled"
     ? probe.before.flatMap((id) => memberById(seen, id)?.node ?? [])
     : [];

@@ -26,12 +26,10 @@ export const rollsBack = ({ undo }: Step): boolean =>
   undo?.effect.does === "restarts" || undo?.effect.does === "starts";
 
 /** For how long a member may make no progress. A rollback is a restart, so it needs `policy.restartAfter`. */
-export const stallLimitMs = ({ restartAfterMs }: Policy, steps: readonly Step[]): number =>
-  restartAfterMs !== undefined
-    ? Math.max(restartAfterMs, LEAST_STALL_MS)
-    : steps.some(rollsBack)
-    ? Infinity
-    : DEFAULT_STALL_MS;
+export function stallLimitMs({ restartAfterMs }: Policy, steps: readonly Step[]): number {
+  if (restartAfterMs !== undefined) return Math.max(restartAfterMs, LEAST_STALL_MS);
+  return steps.some(rollsBack) ? Infinity : DEFAULT_STALL_MS;
+}
 
 export class Waiting {
   /** The state of the awaited members at the last check; empty if there is nothing to say. */
@@ -47,7 +45,8 @@ export class Waiting {
 
   /** Reports the wait, and again when `lastSeen` has changed in more than its numbers. */
   report(): void {
-    const now = this.execution.run.outside.clock.now(), words = this.lastSeen.replaceAll(/\d+/g, "");
+    const now = this.execution.run.outside.clock.now();
+    const words = this.lastSeen.replaceAll(/\d+/g, "");
     const before = this.#reported;
     if (before !== undefined && (now - before.at < REPORT_MS || before.words === words)) return;
     // Most waits end within seconds, and their first check says nothing of use.
@@ -56,46 +55,42 @@ export class Waiting {
   }
 
   /**
-   * Judges a check that has not brought the result. `pending`: the nodes that it is waited for. Only those in `working` have to
+   * Judges a check that has not brought the result. `pending`: the nodes that the step waits for. Only those in `working` have to
    * make progress. Returns the end of the step, if it must not wait any longer.
    */
   judge(seen: Observation, pending: readonly string[], working = pending): StepEnd | undefined {
-    const { execution } = this,
-      now = execution.run.outside.clock.now(),
-      limitMs = execution.stallLimitMs ?? Infinity;
+    const { execution } = this;
+    const now = execution.run.outside.clock.now();
+    const limitMs = execution.stallLimitMs ?? Infinity;
     this.lastSeen = [
       ...seen.state === "lost" ? ["no quorum"] : [],
       ...pending.flatMap((node) => this.#stateOf(seen, node) ?? []),
     ].join("; ");
     this.report();
-    for (const node of working) {
-      const facts = seen.nodes[node];
-      if (facts === undefined) continue;
-      const stall = progressMark(
-        this.#stalls.get(node),
-        facts,
-        memberOn(seen, node),
-        now,
-        execution.run.target.policy,
-      );
-      if (stall === undefined) this.#stalls.delete(node);
-      else this.#stalls.set(node, stall);
-    }
+    for (const node of working) this.#trackProgress(seen, node, now);
     const early = outdated(execution) ?? this.#interrupted();
     const stalled = working.find((node) => now - (this.#stalls.get(node)?.sinceMs ?? now) >= limitMs);
     if (early?.kind === "outdated" || execution.stop.aborted || stalled === undefined) return early;
+    const knownCure = seen.state === "held" ? undefined : causesIn(seen)?.cure;
+    const moreTime = "If the member only needs more time, raise policy.restartAfter and policy.joinTimeout";
     const failure: Failure = {
       on: stalled,
       cause: "notTrueInTime",
       stalled: true,
       what: `the member has made no progress for ${limitMs / 1000} s`,
       output: this.#stateOf(seen, stalled) ?? this.lastSeen,
-      next: (seen.state === "held" ? undefined : causesIn(seen)?.cure) ??
-        `${
-          findCause(stalled)
-        }. If the member only needs more time, raise policy.restartAfter and policy.joinTimeout`,
+      next: knownCure ?? `${findCause(stalled)}. ${moreTime}`,
     };
     return { kind: "failed", failure };
+  }
+
+  #trackProgress(seen: Observation, node: string, now: number): void {
+    const facts = seen.nodes[node];
+    if (facts === undefined) return;
+    const { policy } = this.execution.run.target;
+    const stall = progressMark(this.#stalls.get(node), facts, memberOn(seen, node), now, policy);
+    if (stall === undefined) this.#stalls.delete(node);
+    else this.#stalls.set(node, stall);
   }
 
   #interrupted(): StepEnd | undefined {
@@ -112,22 +107,26 @@ export class Waiting {
   }
 
   #stateOf(seen: Observation, name: string): string | undefined {
-    const node = this.execution.run.target.nodes.find((n) => n.name === name), f = seen.nodes[name];
-    if (node === undefined || f === undefined) return undefined;
-    if (!f.reached) return `${name} cannot be reached${f.trouble ? ` (${f.trouble.detail})` : ""}`;
-    if (f.process === "no") {
-      const state = f.unit.active === "activating"
+    const node = this.execution.run.target.nodes.find((node) => node.name === name);
+    const facts = seen.nodes[name];
+    if (node === undefined || facts === undefined) return undefined;
+    if (!facts.reached) {
+      return `${name} cannot be reached${facts.trouble ? ` (${facts.trouble.detail})` : ""}`;
+    }
+    if (facts.process === "no") {
+      const state = facts.unit.active === "activating"
         ? "is still starting, and has no process yet"
         : "is not running";
-      return `${name} ${state}${f.lastError === undefined ? "" : `; its last error: ${f.lastError}`}`;
+      return `${name} ${state}${facts.lastError === undefined ? "" : `; its last error: ${facts.lastError}`}`;
     }
     const member = memberOn(seen, name);
-    if (member?.health !== "healthy") return diagnosisOf(node, f, member ?? {}).evidence;
+    if (member?.health !== "healthy") return diagnosisOf(node, facts, member ?? {}).evidence;
     if (member.role !== "learner") return `${name} is healthy`;
-    const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.view;
-    const error = f.view?.trouble ?? f.activity?.error;
-    return `${name} is a learner at position ${f.view?.index ?? "unknown"}, and the leader is at ${
+    const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.view;
+    const error = facts.view?.trouble ?? facts.activity?.error;
+    const positions = `position ${facts.view?.index ?? "unknown"}, and the leader is at ${
       leader?.index ?? "an unknown one"
-    }${error === undefined ? "" : `: ${error}`}`;
+    }`;
+    return `${name} is a learner at ${positions}${error === undefined ? "" : `: ${error}`}`;
   }
 }

@@ -29,7 +29,7 @@ Deno.test("the output of another node's command is the standard input of a step'
   assert.deepEqual([code, new TextDecoder().decode(stdout)], [3, secret]);
 });
 
-Deno.test("a command that fails on the other node leaves only its own complaint", async () => {
+Deno.test("a failed input command shows only its standard error", async () => {
   const said = await withInput("cat", source, answering(exited(1, secret, "no such key")), 1_000);
   assert.ok(typeof said !== "string" && said.kind === "exited");
   assert.deepEqual([said.code, said.stdout.length, new TextDecoder().decode(said.stderr)], [
@@ -40,7 +40,7 @@ Deno.test("a command that fails on the other node leaves only its own complaint"
   assert.deepEqual(said.of, source, "the failure names that command, and its node");
 });
 
-Deno.test("of a command that did not end in time on the other node nothing is shown", async () => {
+Deno.test("an input command that times out shows no output", async () => {
   const bytes = new TextEncoder();
   const late: Reply = { kind: "timedOut", stdout: bytes.encode(secret), stderr: bytes.encode("") };
   const said = await withInput("cat", source, answering(late), 1_000);
@@ -56,7 +56,7 @@ Deno.test("events name the command that gives the input, and its node", () => {
   assert.equal(sourceOf(acts(sh`take`), cluster(t, "n1 n2 n3"), run), "none");
 });
 
-Deno.test("S16: what cannot be taken back does not start later because its input took long", async () => {
+Deno.test("S16: slow input does not extend the time in which an irreversible command may start", async () => {
   const fences = step("fence", acts(sh`take`, { of: sh`give`, on: node(host("n1")) }), {
     on: node(host("n5")),
     effect: effect("fences", host("n5")),

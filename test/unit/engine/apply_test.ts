@@ -21,7 +21,7 @@ import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
 
-Deno.test("nothing to do: one look, no lock, nothing run", async () => {
+Deno.test("a steady service costs one check, no lock and no command", async () => {
   const w = world("n1 n2 n3");
   await ends(w, "steady", 0);
   assert.deepEqual([w.log, w.looks, w.open.size], [[], 1, 0]);
@@ -35,14 +35,14 @@ Deno.test("a member is added: staged, registered, started, promoted, each once a
   await ends(w, "steady");
 });
 
-Deno.test("a host without part in a change is looked at before it, and not at every step", async () => {
+Deno.test("an uninvolved host is checked before a change, but not at every step", async () => {
   const w = world("n1 n2 n3 n4");
   await ends(w, "converged", 1);
   assert.equal(w.asked.n5, 2, "once, and once more under the lock");
   assert.ok((w.asked.n4 ?? 0) > 3);
 });
 
-Deno.test("a member is replaced: the new one comes first, the leader hands over, the old node is fenced", async () => {
+Deno.test("a replacement adds the new member, transfers leadership, and fences the old node", async () => {
   const w = world("n2 n3 n4", "n1 n2 n3", { moveAll: true });
   await ends(w, "converged");
   assert.deepEqual(w.log.map((l) => l.split(": ")[1]), [
@@ -58,7 +58,7 @@ Deno.test("a member is replaced: the new one comes first, the leader hands over,
   assert.equal(w.names, "n2 n3 n4");
 });
 
-Deno.test("a dead member on a node that cannot be reached goes first, and is retired when it is back", async () => {
+Deno.test("a dead member on an unreachable node is removed first, and retired when the node returns", async () => {
   const w = world("n1 n2 n4");
   w.kill("n3");
   w.silent.add("n3");
@@ -76,7 +76,7 @@ Deno.test("a member is added while the leader is out of the manager's reach", as
   assert.deepEqual([w.names, w.leader], ["n1 n2 n3 n4", w.idOf("n1")]);
 });
 
-Deno.test("what fails on the management node is not looked for in a service's log", async () => {
+Deno.test("a failure on the management node does not refer to the service's log", async () => {
   const w = new World(world("n1 n2 n3 n4").target, "n1 n2 n3", {
     ...fakeService,
     steps: () => [step("sums", run(sh`sums`), { on: management, effect: nothing, idempotent: true })],
@@ -100,7 +100,7 @@ Deno.test("a silent host is not asked any more once its member was removed", asy
   assert.deepEqual([w.names, w.asked.n3], ["n1 n2 n4", asked]);
 });
 
-Deno.test("one look at a dead member's own host does for the step before the removal and for the removal", async () => {
+Deno.test("one check of a dead member's host serves both its removal and the step before", async () => {
   const w = new World(world("n1 n2 n4").target, "n1 n2 n3", {
     ...fakeService,
     steps: (change, context) => [
@@ -125,7 +125,7 @@ Deno.test("one look at a dead member's own host does for the step before the rem
   assert.deepEqual(asked, [0, 0, 1]);
 });
 
-Deno.test("a promotion is seen, not believed, where the service does not say that it has promoted", async () => {
+Deno.test("a promotion is checked if the service's reply does not confirm it", async () => {
   const w = new World(world("n1 n2 n3 n4").target, "n1 n2 n3", {
     ...fakeService,
     steps: (change, context) =>
@@ -175,14 +175,14 @@ Deno.test("a majority of nodes that cannot be locked stops every change (S20)", 
   assert.deepEqual([w.log, w.refusedBy()], [[], ["S20"]]);
 });
 
-Deno.test("what was seen before the lock was held is looked at again under it", async () => {
+Deno.test("facts from before the locks are checked again under them", async () => {
   const w = world("n1 n2 n3 n4");
   await ends(w, "converged");
   const first = w.events.findIndex((e) => e.event === "changeStarted");
   assert.equal(w.events.slice(0, first).filter((e) => e.event === "observed").length, 2);
 });
 
-Deno.test("locks are confirmed before what cannot be taken back: a majority that was lost stops it", async () => {
+Deno.test("an irreversible step does not run after the majority of the locks is lost", async () => {
   const w = world("n1 n2");
   w.onLook = () => {
     if (w.open.size > 0) { for (const s of w.open.values()) s.held = false; }
@@ -286,7 +286,7 @@ Deno.test("S24: a service whose elections take longer says so with its steps, an
   }
 });
 
-Deno.test("what passes by itself is waited for: 15 s or twice policy.stabilize, and half a deadline at most", async () => {
+Deno.test("a transient condition is awaited for 15 s or twice policy.stabilize, but at most half the deadline", async () => {
   const why = { rule: "S24", evidence: "n2 did not serve yet", unblock: "wait", passes: true } as const;
   const service: Service = { ...fakeService, forbids: () => why };
   const cases = [[5_000, 600_000, 15_000], [20_000, 600_000, 40_000], [20_000, 60_000, 30_000]] as const;
@@ -300,7 +300,7 @@ Deno.test("what passes by itself is waited for: 15 s or twice policy.stabilize, 
 
 // ---- failures, tries, undo ------------------------------------------------------------------------------------------
 
-Deno.test("after a change the cluster has to be seen well for policy.stabilize, without a break", async () => {
+Deno.test("after a change, the cluster must stay healthy for all of policy.stabilize", async () => {
   const calm = world("n1 n2 n4 n3", "n1 n2 n3", { stabilizeMs: 5_000 });
   let promoted = 0;
   calm.onRun = (command) => {
@@ -320,7 +320,7 @@ Deno.test("after a change the cluster has to be seen well for policy.stabilize, 
   assert.ok(shaken.now - at >= 8_500, `${shaken.now - at} ms`);
 });
 
-Deno.test("the memory is written when a quorum was seen, and forbids what it has to (S1)", async () => {
+Deno.test("S1: a cluster is remembered once it has a quorum, and that forbids a new bootstrap", async () => {
   const w = world("n1 n2 n3");
   await ends(w, "steady");
   assert.notEqual(w.memory.clusterId, undefined);
@@ -333,7 +333,7 @@ Deno.test("the memory is written when a quorum was seen, and forbids what it has
 });
 
 for (const what of ["lock", "memory", "journal"] as const) {
-  Deno.test(`a ${what} that cannot be written stops no look and every change, and is told`, async () => {
+  Deno.test(`a ${what} that cannot be written is reported, and stops changes but not checks`, async () => {
     const why = `Cannot write ${what}: no room is left on that file system`;
     const w = world("n1 n2 n3 n4");
     w.unwritable.set(what, why);
@@ -348,7 +348,7 @@ for (const what of ["lock", "memory", "journal"] as const) {
   });
 }
 
-Deno.test("with nothing to do, what cannot be written is told, and the run ends well", async () => {
+Deno.test("a steady run reports an unwritable state directory, and succeeds", async () => {
   for (const what of ["lock", "memory"] as const) {
     const w = world("n1 n2 n3");
     w.unwritable.set(what, "Cannot write it");
@@ -358,7 +358,7 @@ Deno.test("with nothing to do, what cannot be written is told, and the run ends 
   }
 });
 
-Deno.test("a memory that cannot be written any more in the middle of a run lets the change end, and no other begin", async () => {
+Deno.test("if the memory becomes unwritable, the running change is finished and no other begins", async () => {
   const w = world("n1 n2 n3 n4 n5");
   w.onRun = (command) => {
     if (command.includes("promote")) w.unwritable.set("journal", "the disk is full");
@@ -393,7 +393,7 @@ Deno.test("a change that is due elsewhere does not turn a slow host into a dead 
   }, []]);
 });
 
-Deno.test("a host that is back and slow to answer is not told as one that cannot be managed", async () => {
+Deno.test("a host that is back but slow is not reported as unmanageable", async () => {
   const w = world("n1 n2 n3");
   w.data.set("n4", "former");
   w.silent.add("n3");

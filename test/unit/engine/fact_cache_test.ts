@@ -13,12 +13,12 @@ const MAX_MS = 2_000;
 
 /** All four were just looked at. */
 function looked(joinsAs?: "learner" | "voter"): FactCache {
-  const ledger = new FactCache(clock, joinsAs);
+  const cache = new FactCache(clock, joinsAs);
   for (const { name } of [n1, n2, n3, n4]) {
     const own = view("a1", { members: [recorded("a1", "n1")] });
-    ledger.looking(name)({ ...sampleNode(name), process: "yes", view: own });
+    cache.beginCheck(name)({ ...sampleNode(name), process: "yes", view: own });
   }
-  return ledger;
+  return cache;
 }
 const services = (l: FactCache) =>
   [n1, n2, n3, n4].map((n) => n.name).filter((name) => l.knowsService(name, MAX_MS)).join(" ");
@@ -28,20 +28,20 @@ const after = (
   before = seen,
   joinsAs?: "learner" | "voter",
 ): FactCache => {
-  const ledger = looked(joinsAs);
-  ledger.recordEffect({ effect: e, on: "n2", ended: true, ...over }, before);
-  return ledger;
+  const cache = looked(joinsAs);
+  cache.recordEffect({ effect: e, on: "n2", succeeded: true, ...over }, before);
+  return cache;
 };
 
-Deno.test("time makes a look old", () => {
-  const ledger = looked();
+Deno.test("facts expire with time", () => {
+  const cache = looked();
   clock.at += MAX_MS;
-  assert.equal(services(ledger), "n1 n2 n3 n4");
+  assert.equal(services(cache), "n1 n2 n3 n4");
   clock.at += 1;
-  assert.equal(services(ledger), "");
+  assert.equal(services(cache), "");
 });
 
-Deno.test("a start and a removal are noticed by all; a dead member that goes, and a fence without a member, by nobody", () => {
+Deno.test("a start or a removal makes all members' health stale, unless it concerns no live member", () => {
   const dying = cluster(t, "n1 n2 n3", { members: { n3: sick } });
   const lost = { ...seen, state: "lost" } as const;
   assert.equal(services(after(starts(n3, "itself"))), "");
@@ -50,7 +50,7 @@ Deno.test("a start and a removal are noticed by all; a dead member that goes, an
   assert.equal(services(after(effect("fences", n3))), "");
   assert.equal(services(after(effect("fences", n4))), "n1 n2 n3", "its own host is looked at");
   assert.equal(services(after(effect("fences", n4), { proven: true })), "n1 n2 n3 n4");
-  assert.equal(services(after(effect("fences", n4), { proven: true, ended: false })), "n1 n2 n3");
+  assert.equal(services(after(effect("fences", n4), { proven: true, succeeded: false })), "n1 n2 n3");
   assert.equal(
     services(after(effect("fences", n4), { proven: true }, lost)),
     "",
@@ -70,7 +70,7 @@ Deno.test("a learner that starts is noticed by the leader alone, and its registr
   assert.equal(services(after(effect("registersLearner", n4))), "");
 });
 
-Deno.test("who joins by itself may have done so right before its fence: the record is read again", () => {
+Deno.test("the member list is read again after a fence, because a voter may have joined just before", () => {
   const { unit } = sampleNode("n4");
   const knows = (seenThere: Partial<NodeFacts>, joinsAs: "learner" | "voter" = "voter") =>
     after(
@@ -91,10 +91,10 @@ Deno.test("who joins by itself may have done so right before its fence: the reco
   );
 });
 
-Deno.test("what a fence and a set-aside have proven is known, and all else of the host stays as it was seen", () => {
-  const ledger = after(effect("fences", n4), { proven: true });
-  ledger.recordEffect({ effect: setsAside(n4, "a9"), on: "n4", ended: true, proven: true }, seen);
-  const facts = ledger.known.find((k) => k.facts.node === "n4")?.facts;
+Deno.test("a fence and a set-aside update only the facts that they prove", () => {
+  const cache = after(effect("fences", n4), { proven: true });
+  cache.recordEffect({ effect: setsAside(n4, "a9"), on: "n4", succeeded: true, proven: true }, seen);
+  const facts = cache.known.find((k) => k.facts.node === "n4")?.facts;
   assert.deepEqual([facts?.process, facts?.fenced, facts?.data.state, facts?.latch], [
     "no",
     "yes",
@@ -106,12 +106,12 @@ Deno.test("what a fence and a set-aside have proven is known, and all else of th
 
 Deno.test("a host that was fenced and emptied stays so when a member goes, until something else is done there", () => {
   const emptied = (...more: readonly Effect[]) => {
-    const ledger = looked();
+    const cache = looked();
     for (const e of [effect("fences", n4), setsAside(n4, "a9")]) {
-      ledger.recordEffect({ effect: e, on: "n4", ended: true, proven: true }, seen);
+      cache.recordEffect({ effect: e, on: "n4", succeeded: true, proven: true }, seen);
     }
-    for (const e of more) ledger.recordEffect({ effect: e, on: "n2", ended: true }, seen);
-    return ledger;
+    for (const e of more) cache.recordEffect({ effect: e, on: "n2", succeeded: true }, seen);
+    return cache;
   };
   const gone = emptied(removes({ id: idOf(seen, "n3") }));
   assert.deepEqual([gone.knowsService("n4", MAX_MS), gone.knowsEmpty("n4", MAX_MS)], [false, true]);
@@ -120,17 +120,17 @@ Deno.test("a host that was fenced and emptied stays so when a member goes, until
   assert.equal(gone.knowsEmpty("n4", MAX_MS), false, "somebody else may have been there");
   assert.equal(emptied(starts(n4, "existing")).knowsEmpty("n4", MAX_MS), false);
   const unfenced = looked();
-  unfenced.recordEffect({ effect: setsAside(n4, "a9"), on: "n4", ended: true, proven: true }, seen);
+  unfenced.recordEffect({ effect: setsAside(n4, "a9"), on: "n4", succeeded: true, proven: true }, seen);
   assert.equal(unfenced.knowsEmpty("n4", MAX_MS), false, "its unit may start");
   const unheard = looked();
-  unheard.looking("n4")(stillSilent(n4));
+  unheard.beginCheck("n4")(stillSilent(n4));
   for (const e of [effect("fences", n4), setsAside(n4, "a9")]) {
-    unheard.recordEffect({ effect: e, on: "n4", ended: true, proven: true }, seen);
+    unheard.recordEffect({ effect: e, on: "n4", succeeded: true, proven: true }, seen);
   }
   assert.equal(unheard.knowsEmpty("n4", MAX_MS), false, "it has not answered the last look");
 });
 
-Deno.test("a changed record is read anew, unless the answer to the change holds it", () => {
+Deno.test("the member list is read again after a change, unless the reply contains it", () => {
   const members = [recorded("a1", "n1"), recorded("a4", "n4", { role: "learner", name: "" })];
   const told = after(effect("registersLearner", n4), { record: members });
   assert.deepEqual([told.knowsRecord("n2", MAX_MS), told.knowsRecord("n1", MAX_MS)], [true, false]);
@@ -143,23 +143,23 @@ Deno.test("a changed record is read anew, unless the answer to the change holds 
   assert.deepEqual([told.knowsRecord("n2", MAX_MS), listOn(told, "n2")], [false, undefined]);
 });
 
-Deno.test("a mark that was written while a look was under way is not lost to what the look read before", () => {
-  const ledger = looked();
-  const end = ledger.looking("n1");
-  ledger.recordEffect({ effect: effect("latches", n1), on: "n1", ended: true }, seen);
+Deno.test("a check in progress does not overwrite a mark that was written meanwhile", () => {
+  const cache = looked();
+  const end = cache.beginCheck("n1");
+  cache.recordEffect({ effect: effect("latches", n1), on: "n1", succeeded: true }, seen);
   end({ ...sampleNode("n1"), latch: "none" });
-  const latch = ledger.known.find((k) => k.facts.node === "n1")?.facts.latch;
+  const latch = cache.known.find((k) => k.facts.node === "n1")?.facts.latch;
   assert.deepEqual(typeof latch === "object" && latch.voters, ["n1", "n2", "n3"]);
 });
 
-Deno.test("an answer that comes late makes what is known of a silent host old, and takes nothing of it away", () => {
-  const ledger = looked();
-  const late = ledger.looking("n2");
-  ledger.invalidate();
+Deno.test("a late answer makes the facts of a silent host stale, but does not replace them", () => {
+  const cache = looked();
+  const late = cache.beginCheck("n2");
+  cache.invalidate();
   // Another look has found since that SSH answers and lets nobody in: that host may serve (S19).
-  ledger.looking("n2")({ ...stillSilent(n2), heard: true });
-  assert.equal(ledger.reached("n2"), false);
+  cache.beginCheck("n2")({ ...stillSilent(n2), heard: true });
+  assert.equal(cache.reached("n2"), false);
   late({ ...sampleNode("n2"), process: "yes" });
-  assert.deepEqual([ledger.reached("n2"), ledger.knowsHost("n2", MAX_MS)], [undefined, false]);
-  assert.equal(ledger.current.find((k) => k.facts.node === "n2")?.facts.heard, true);
+  assert.deepEqual([cache.reached("n2"), cache.knowsHost("n2", MAX_MS)], [undefined, false]);
+  assert.equal(cache.current.find((k) => k.facts.node === "n2")?.facts.heard, true);
 });

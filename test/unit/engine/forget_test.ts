@@ -46,7 +46,7 @@ const forgetCluster = (run: ServiceRun, id: string, confirm: Parameters<typeof f
   forgetOf(run, id, confirm, () => {}, new AbortController().signal);
 const yes = () => Promise.resolve(true);
 
-Deno.test("latches go node by node under their locks, then the manager's memory; what it tried stays", async () => {
+Deno.test("the latches are deleted under their locks, then the remembered cluster; failed tries stay", async () => {
   const { world, run, commands } = destroyed(["n1", "n3"]);
   const end = await forgetCluster(run, clusterId, (remains) => {
     assert.deepEqual(remains, { nodes: ["n1", "n3"], memory: true });
@@ -62,7 +62,7 @@ Deno.test("latches go node by node under their locks, then the manager's memory;
   for (const session of world.open.values()) assert.equal(session.held, false);
 });
 
-Deno.test("a person who says no, another cluster's id, or a second manager: nothing is touched", async () => {
+Deno.test("nothing is deleted without confirmation, for another cluster's id, or beside a second manager", async () => {
   const no = destroyed(["n1"]);
   assert.deepEqual(await forgetCluster(no.run, clusterId, () => Promise.resolve(false)), {
     kind: "declined",
@@ -81,7 +81,7 @@ Deno.test("a person who says no, another cluster's id, or a second manager: noth
   }
 });
 
-Deno.test("what has changed while a person thought is seen under the locks", async () => {
+Deno.test("a change during the confirmation prompt is found under the locks", async () => {
   const { world, run } = destroyed(
     ["n1"],
     (node, looks) => node === "n2" && looks > 1 ? { process: "yes" } : {},
@@ -91,7 +91,7 @@ Deno.test("what has changed while a person thought is seen under the locks", asy
   assert.deepEqual([world.log, world.memory.clusterId], [[], clusterId]);
 });
 
-Deno.test("where it fails on a node the memory stays, and the same again goes on", async () => {
+Deno.test("after a failure on a node the memory stays, and the same command continues", async () => {
   const { world, run } = destroyed(["n1", "n2"]);
   world.luck = (_, __) => world.log.length === 2 ? { says: "etcd runs" } : undefined;
   assert.deepEqual(await forgetCluster(run, clusterId, yes), {

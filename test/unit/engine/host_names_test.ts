@@ -17,7 +17,7 @@ const asked = (w: World) => w.log.filter((line) => line.includes("getent")).sort
 const refusals = (w: World) => w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
 const nobody = (command: string) => command.startsWith("getent") ? { says: "", code: 2 } : undefined;
 
-Deno.test("a dead member keeps its seat while nobody finds its successor by its name", async () => {
+Deno.test("a dead member is not removed while no host can resolve its successor's name", async () => {
   const w = new World(named(target("n1 n2 n4", "n1 n2 n3 n4"), "n4"), "n1 n2 n3");
   w.kill("n3");
   w.luck = nobody;
@@ -36,7 +36,7 @@ const change = (t: Target, seen: Observation, settings: Readonly<Record<string, 
   return { case: "repairConfig", member, node, settings, latchOnly: false };
 };
 
-Deno.test("a healthy member is told no new address that nobody finds; one that finds it is enough", async () => {
+Deno.test("a healthy member gets a new address only if at least one host may resolve it", async () => {
   const t = named(target("n1 n2 n3"), "n2");
   const seen = cluster(t, "n1 n2 n3");
   const address = change(t, seen, { ADVERTISE: "http://db2:2379" });
@@ -54,7 +54,7 @@ Deno.test("a healthy member is told no new address that nobody finds; one that f
   assert.deepEqual(asked(w), []);
 });
 
-Deno.test("names that members have already are not asked for: a silent resolver holds up no repair", async () => {
+Deno.test("names that members already use are not tested, so a DNS outage holds up no repair", async () => {
   const t = named(target("n1 n2 n3"), "n1", "n2", "n3");
   const w = new World(t, "n1 n2 n3");
   w.members = w.members.map((m) => ({ ...m, peerUrls: [`http://${m.name.replace("n", "db")}:2380`] }));

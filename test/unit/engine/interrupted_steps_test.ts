@@ -25,7 +25,7 @@ Deno.test("S13: a failed join takes its learner out again, and counts as a try t
   assert.deepEqual(w.memory.attempts, {}, "a member that is well has no failed tries");
 });
 
-Deno.test("an undo has more time than the step that failed: it may install a program again", async () => {
+Deno.test("an undo has more time than the failed step, because it may reinstall a binary", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command) => (command === "start n4" ? { says: "no disk" } : undefined);
   await ends(w, "failed");
@@ -33,7 +33,7 @@ Deno.test("an undo has more time than the step that failed: it may install a pro
   assert.equal(w.limits.get("register n4"), 60_000);
 });
 
-Deno.test("a learner that is not in sync when its grace is over is evicted", async () => {
+Deno.test("a learner that has not caught up within its timeout is removed", async () => {
   const w = world("n1 n2 n3 n4", "n1 n2 n3", { joinTimeoutMs: 20_000 });
   w.onRun = (command) => {
     if (command === "start n4") w.kill("n4");
@@ -42,7 +42,7 @@ Deno.test("a learner that is not in sync when its grace is over is evicted", asy
   assert.equal(w.names, "n1 n2 n3");
 });
 
-Deno.test("S13: what was promoted meanwhile is not taken out by an undo", async () => {
+Deno.test("S13: an undo does not remove a learner that was promoted meanwhile", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command) => (command === "promote a4" ? "timed out after" : undefined);
   await ends(w, "converged");
@@ -75,7 +75,7 @@ Deno.test("a reply that is lost three times, or a time-out twice, is a failure",
   }
 });
 
-Deno.test("a step tries again for the words that it knows, and for no others", async () => {
+Deno.test("a step is retried only for the error text that it names", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (
     command,
@@ -89,7 +89,7 @@ Deno.test("a step tries again for the words that it knows, and for no others", a
   assert.equal(v.log.filter((l) => l.includes("register")).length, 1);
 });
 
-Deno.test("a command that ends well without its effect is a failure", async () => {
+Deno.test("a command that succeeds without its effect is a failure", async () => {
   const w = world("n1 n2");
   const members = w.members;
   w.onRun = (command) => {
@@ -99,7 +99,7 @@ Deno.test("a command that ends well without its effect is a failure", async () =
   assert.match(JSON.stringify(w.told("stepFailed")), /could not confirm that/);
 });
 
-Deno.test("a change that is completed again and again and yet is due is told, and counts as a try", async () => {
+Deno.test("a change that is needed again after each completion is reported, and counts as a try", async () => {
   const drift = { drift: () => ({ settings: { A: "b" } }) };
   const w = new World(target("n1 n2 n3", hosts, { stabilizeMs: 0 }), "n1 n2 n3", {
     ...fakeService,
@@ -147,7 +147,7 @@ Deno.test("a join that outlives the deadline is resumed by the next run", async 
   assert.deepEqual(w.log.map((l) => l.split(": ")[1]), ["promote a4"]);
 });
 
-Deno.test("who was started to join and has ended by itself is not waited for, and taken out again", async () => {
+Deno.test("a joining member whose process has exited is removed without further waiting", async () => {
   const w = world("n1 n2 n3 n4");
   w.onRun = (command) => {
     if (command === "start n4") w.kill("n4");

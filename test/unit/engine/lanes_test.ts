@@ -59,7 +59,7 @@ Deno.test("to fence a member touches votes, to fence a node without one does not
   assert.deepEqual([beside(n2), beside(n4)], [["fence promote"], ["fence | promote"]]);
 });
 
-Deno.test("what fails in one lane ends the others before their next step", async () => {
+Deno.test("a failure in one lane ends the other lanes before their next step", async () => {
   const w = new World(target("n1 n2 n3"), "n1 n2 n3", {
     ...fakeService,
     drift: (facts) => ({ settings: facts.node === "n1" ? { KEY: "value" } : {} }),

@@ -37,7 +37,7 @@ function world(leases: Leases): World {
   return w;
 }
 
-Deno.test("the lease is asked for before each effect, and let go at the end", async () => {
+Deno.test("the lease is checked before each effect, and released at the end", async () => {
   const { leases, told } = leased(() => ({ kind: "held" }));
   const w = world(leases);
   assert.equal((await w.apply()).outcome, "converged");
@@ -63,7 +63,7 @@ for (const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", re
   });
 }
 
-Deno.test("who has lost the lease tells no refusal and no lost quorum: another manager does", async () => {
+Deno.test("a manager that has lost the lease reports neither a refusal nor a lost quorum", async () => {
   const told = async (hold: Hold, change: (w: World) => void) => {
     const w = new World(target("n1 n2 n3", "n1 n2 n3 n4 n5"), "n1 n2 n3");
     w.leases = leased(() => hold).leases;
@@ -93,7 +93,7 @@ for (
     ["a stop that is asked for", (w: World) => w.stop.abort("asked to stop")],
   ] as const
 ) {
-  Deno.test(`a lease that is slow to tell is not waited for beyond ${what}`, async () => {
+  Deno.test(`a slow lease store is not waited for beyond ${what}`, async () => {
     let asked = 0;
     const w = world(
       leased((nth) => {
@@ -112,7 +112,7 @@ for (
   });
 }
 
-Deno.test("a step that fails is not undone by who has lost the lease", async () => {
+Deno.test("a manager that has lost the lease does not undo a failed step", async () => {
   const failing = (leases: Leases): World => {
     const w = new World(target("n1 n2 n3 n4", "n1 n2 n3 n4 n5"), "n1 n2 n3");
     w.leases = leases;
@@ -128,19 +128,19 @@ Deno.test("a step that fails is not undone by who has lost the lease", async () 
   assert.ok(loses.told("undone").every((e) => e.event === "undone" && !e.ok));
 });
 
-Deno.test("a lease that another has: nobody looks, and the run ends quietly", async () => {
+Deno.test("if another manager has the lease, the run ends quietly without a check", async () => {
   const w = world({ take: () => Promise.resolve({ kind: "busy", holder: "other:7" }) });
   assert.equal((await w.apply()).outcome, "yielded");
   assert.deepEqual([w.looks, w.log], [0, []]);
 });
 
-Deno.test("a lease that nobody can tell of: refused by S20, without a look", async () => {
+Deno.test("S20: if the lease's holder is unknown, the run is refused without a check", async () => {
   const w = world({ take: () => Promise.resolve({ kind: "refused", refusal: untold }) });
   assert.equal((await w.apply()).outcome, "refused");
   assert.deepEqual([w.looks, w.log, w.refusedBy()], [0, [], ["S20"]]);
 });
 
-Deno.test("the lock's own service goes by the node locks alone while it is silent: acts where they are free, yields where not", async () => {
+Deno.test("while the lease store is down, its own service is managed under the node locks alone", async () => {
   const leases: Leases = { take: () => Promise.resolve({ kind: "held", lease: nodeLocksOnly("refused") }) };
   const w = world(leases);
   w.busy.set("n1", "other:7");

@@ -21,12 +21,12 @@ Deno.test("the cluster is remembered once it was seen to hold its quorum, and no
   }
 });
 
-Deno.test("nothing is written where nothing is new", () => {
+Deno.test("an unchanged memory is not written", () => {
   const memory = remember({ attempts: {} }, joining, 100);
   assert.equal(remember(memory, joining, 200), memory);
 });
 
-Deno.test("a voter that is well has no failed tries to its name; one that is not keeps them", () => {
+Deno.test("the failed tries of a voter are forgotten only when it is healthy", () => {
   const seen = cluster(t, "n1 n2 n3", { members: { n3: sick } });
   assert.deepEqual(
     keysAfter(tried("repairCrashed:n2", "repairCrashed:n3", "add:n1", "add:n4", "retire:n4"), seen),
@@ -34,7 +34,7 @@ Deno.test("a voter that is well has no failed tries to its name; one that is not
   );
 });
 
-Deno.test("tries of a configuration or an upgrade outlive the member's health, which says nothing of them, until all is at rest", () => {
+Deno.test("failed reconfigurations and upgrades count until the service is steady, also for a healthy member", () => {
   const memory = tried("repairConfig:n1", "upgrade:n1 to 3.6.17");
   assert.deepEqual(keysAfter(memory), ["repairConfig:n1", "upgrade:n1 to 3.6.17"]);
   assert.deepEqual(atRest(memory), { clusterId, attempts: {} });
@@ -55,7 +55,7 @@ Deno.test("the new half of a replacement is tried as an addition", () => {
   assert.equal(tryKey({ case: "repairWiped", member, node: host("n1") }), "repairWiped:n1");
 });
 
-Deno.test("a join's grace counts from when the learner was first seen, over runs, and ends in a second to promote in", () => {
+Deno.test("a join's timeout counts from when the learner was first seen, and leaves a second for the promotion", () => {
   const left = (wall: number, m = remember({ attempts: {} }, joining, 1_000)) =>
     joinTimeLeft(m, joining, "n4", 60_000, wall);
   assert.equal(left(1_000), 60_000);
@@ -83,7 +83,7 @@ Deno.test("clusters that were given up are remembered, and none of them is taken
 const nodeOf = (name: string) => three.nodes[name] ?? assert.fail(name);
 const sampleLatch = { clusterId, memberId: idOf(three, "n1"), ...place, voters: ["n1", "n2", "n3"] };
 
-Deno.test("what was seen to begin before the clock was set back begins anew, or it would never be over", () => {
+Deno.test("a join's timeout starts again after the clock was set back", () => {
   const ahead = remember({ attempts: {} }, joining, 1_000_000);
   const back = remember(ahead, joining, 500);
   assert.deepEqual(Object.values(back.attempts), [{ count: 0, lastMs: 500 }]);

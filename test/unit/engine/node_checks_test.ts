@@ -47,7 +47,7 @@ Deno.test("a node that has not answered is waited for once for each time that it
   assert.deepEqual([pauses.length, replies.length], [2, 3], "its end is followed by another attempt");
 });
 
-Deno.test("where it is the last word that a node cannot be reached, an attempt at it is waited for to its end", async () => {
+Deno.test("before a run reports a node as unreachable, it waits for the full timeout", async () => {
   const answers: Reply = { kind: "exited", code: 0, stdout: new Uint8Array(), stderr: new Uint8Array() };
   const { fleet, replies } = slow();
   let now = 0;

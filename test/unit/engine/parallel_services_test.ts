@@ -21,7 +21,7 @@ function handClock() {
 }
 const turn = () => new Promise<void>((resolve) => setTimeout(resolve));
 
-Deno.test("no more than so many are at work, all get their turn, and results stay in order", async () => {
+Deno.test("parallel work respects its limit, runs every item, and keeps the order of results", async () => {
   const { clock, asleep } = handClock();
   let now = 0, most = 0;
   const results = await sideBySide([1, 2, 3, 4, 5], 2, clock, async (n) => {
@@ -42,7 +42,7 @@ Deno.test("no more than so many are at work, all get their turn, and results sta
   assert.equal(asleep(), 0, "no timer is left");
 });
 
-Deno.test("who hangs does not hold up the others, even one at a time", async () => {
+Deno.test("a hanging service does not hold up the others, even with a limit of one", async () => {
   const { clock, wake } = handClock();
   const hang = Promise.withResolvers<string>();
   const begun: string[] = [];
@@ -59,7 +59,7 @@ Deno.test("who hangs does not hold up the others, even one at a time", async () 
   assert.deepEqual((await all).map((r) => r.status === "fulfilled" && r.value), ["at last", "b", "c"]);
 });
 
-Deno.test("shuffled has each of them once, in an order that the dice give", () => {
+Deno.test("shuffled returns each item once, in random order", () => {
   const dice = [0.99, 0.5, 0];
   assert.deepEqual(shuffled(["a", "b", "c"], () => dice.shift() ?? 0), ["c", "b", "a"]);
   assert.deepEqual(shuffled([1, 2, 3]).toSorted(), [1, 2, 3]);

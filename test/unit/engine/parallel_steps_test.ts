@@ -29,14 +29,14 @@ Deno.test("S18: no membership change runs beside the snapshot that has to come b
   assert.ok(badOrder(steps, true) !== undefined || !beside);
 });
 
-Deno.test("a proven mark is not lost when a second look begins while the first is under way", () => {
-  const ledger = new FactCache({ now: () => 0 });
-  ledger.looking("n1")(sampleNode("n1"));
-  const first = ledger.looking("n1");
-  ledger.recordEffect({ effect: effect("latches", n1), on: "n1", ended: true }, seen);
-  ledger.looking("n1");
+Deno.test("a proven mark is kept when two checks overlap", () => {
+  const cache = new FactCache({ now: () => 0 });
+  cache.beginCheck("n1")(sampleNode("n1"));
+  const first = cache.beginCheck("n1");
+  cache.recordEffect({ effect: effect("latches", n1), on: "n1", succeeded: true }, seen);
+  cache.beginCheck("n1");
   first({ ...sampleNode("n1"), latch: "none" });
-  assert.equal(typeof ledger.known[0]?.facts.latch, "object");
+  assert.equal(typeof cache.known[0]?.facts.latch, "object");
 });
 
 /** n3 is to be replaced by n4. Its member restarts while the run looks, and its host is slow to answer. */
@@ -71,7 +71,7 @@ Deno.test("a member that is back when it is to be removed keeps its vote until t
   assert.ok(at("promote") >= 0 && at("promote") < at("remove a3"), `${w.log.join("\n")}`);
 });
 
-Deno.test("a join that goes well is not undone because the former host cannot be fenced", async () => {
+Deno.test("a successful join is not undone because the former host cannot be fenced", async () => {
   const lane = (name: string, ids: readonly string[], steps: readonly Step[]) =>
     steps.filter((s) => ids.some((id) => s.id.startsWith(id))).map((s) => inLane(name, [s])).flat();
   const w = new World(target("n1 n2 n4", "n1 n2 n3 n4 n5"), "n1 n2 n3", {

@@ -32,7 +32,7 @@ function refusing(desired: string, ...nodes: readonly string[]): World {
 }
 const refusals = (w: World) => w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
 
-Deno.test("S12: a dead member keeps its seat while its successor refuses, and no try is counted", async () => {
+Deno.test("S12: a dead member stays while its successor fails the preflight, and no try is counted", async () => {
   const w = refusing("n1 n2 n4", "n4");
   w.kill("n3");
   await ends(w, "refused", 0);
@@ -59,7 +59,7 @@ Deno.test("S12: a node that refuses is asked once a run, and others join without
   assert.deepEqual(refusals(w).map((r) => r.evidence), ["its key cannot be read"]);
 });
 
-Deno.test("S12: a node tries before members change, in any playbook", () => {
+Deno.test("S12: the preflight precedes the membership change in any playbook", () => {
   const t = target("n1 n2 n3 n4");
   const steps = fakeService.steps({ case: "add", node: host("n4") }, {
     seen: cluster(t, "n1 n2 n3"),
@@ -71,7 +71,7 @@ Deno.test("S12: a node tries before members change, in any playbook", () => {
   assert.equal(badOrder([...steps, trying("n4")], false)?.rule, "S12");
 });
 
-Deno.test("S12: a node that refuses does not stand before one that can take a dead member's seat", async () => {
+Deno.test("S12: a node that fails its preflight does not block another from replacing a dead member", async () => {
   const w = refusing("n1 n2 n4 n5", "n4");
   w.kill("n3");
   await ends(w, "unfinished");

@@ -78,7 +78,7 @@ function back({ world }: ReturnType<typeof lost>): void {
 }
 const deeds = (world: World): readonly string[] => world.log.filter((l) => !l.endsWith(": true"));
 
-Deno.test("all that can be reached are fenced, the most advanced last, and then it is decided on", async () => {
+Deno.test("all reachable nodes are fenced, the most advanced last, before the recovery is committed", async () => {
   let locked = -1;
   const { world, go, watched } = lost((p) => {
     locked = world.open.size;
@@ -94,7 +94,7 @@ Deno.test("all that can be reached are fenced, the most advanced last, and then 
   for (const session of world.open.values()) assert.equal(session.held, false);
 });
 
-Deno.test("it is shown without a lock and without a deed", async () => {
+Deno.test("a dry run takes no lock and changes nothing", async () => {
   const { world, given, how } = lost();
   const found = await proposeRecovery(given, how);
   assert.ok("begins" in found);
@@ -121,7 +121,7 @@ Deno.test("a damaged disk is not chosen in the moment in which systemd tries its
   assert.equal("begins" in found && found.begins.node.name, "n1");
 });
 
-Deno.test("a person who says no, another manager, and a state directory that is full: nothing is touched", async () => {
+Deno.test("nothing changes without confirmation, beside another manager, or with a full state directory", async () => {
   const no = lost(() => Promise.resolve(false));
   assert.equal((await no.go()).outcome, "failed");
   const busy = lost();
@@ -143,7 +143,7 @@ Deno.test("a person who says no, another manager, and a state directory that is 
   for (const { world } of [no, busy, local, full]) assert.deepEqual(deeds(world), []);
 });
 
-Deno.test("a quorum that comes back while it is watched for, or while a person thinks, ends it", async () => {
+Deno.test("a quorum that returns during the wait or the prompt ends the recovery", async () => {
   const soon = lost();
   soon.world.onLook = () => {
     if (soon.world.now > 3_000) back(soon);
@@ -159,7 +159,7 @@ Deno.test("a quorum that comes back while it is watched for, or while a person t
   }
 });
 
-Deno.test("a host that comes back after the fences, and before it is decided, ends it: it may serve with others", async () => {
+Deno.test("a host that returns between the fences and the commit ends the recovery", async () => {
   // Also one that the config does not want for a member, where nobody tells that it was one.
   for (const desired of ["n1 n2 n3 n4 n5", "n1 n2"]) {
     const { world, go } = lost(yes, desired);
@@ -196,17 +196,17 @@ async function rehearsed(meanwhile: (one: ReturnType<typeof lost>) => void, trou
   return { world, outcome: (await one.go()).outcome, deeds: deeds(world).slice(0, 4) };
 }
 
-Deno.test("what has to work is tried first, then all are fenced", async () => {
+Deno.test("the tests run before the first fence", async () => {
   const { deeds } = await rehearsed(() => {});
   assert.deepEqual(deeds, ["n2: rehearse", "n1: fence n1", "n2: fence n2", `n2: succeed n2 ${clusterId}`]);
 });
 
-Deno.test("where it does not work, nothing is fenced", async () => {
+Deno.test("after a failed test, no node is fenced", async () => {
   const { outcome, deeds } = await rehearsed(() => {}, "etcd cannot replay its log");
   assert.deepEqual([outcome, deeds], ["failed", ["n2: rehearse"]]);
 });
 
-Deno.test("a quorum that served meanwhile, and still does or is gone again, ends it before anything is fenced", async () => {
+Deno.test("a quorum that has served meanwhile ends the recovery before the first fence", async () => {
   const serves = await rehearsed(back);
   const served = await rehearsed(({ logs }) => logs.set("n2", 12n));
   const served2 = await rehearsed(({ logs }) => logs.set("n1", 12n));

@@ -25,7 +25,7 @@ function replacing(slowMs: number, options = {}): World {
 }
 const matter = (w: World) => w.log.filter((l) => /try|slow|remove|register/.test(l)).map((l) => l.slice(4));
 
-Deno.test("S12: a node proves anew that it can start, where much time has passed before a member gives its seat up", async () => {
+Deno.test("S12: an old preflight is repeated before a member is removed", async () => {
   const quick = replacing(1_000);
   await ends(quick, "converged");
   assert.deepEqual(matter(quick), ["try n4", "slow", "remove a3", "register n4"]);
@@ -63,7 +63,7 @@ Deno.test("S12: repeated preflights do not use up the deadline of a run whose ch
   assert.ok(matter(w).includes("remove a3"), matter(w).join(", "));
 });
 
-Deno.test("S12: a node that cannot start any more takes no seat", async () => {
+Deno.test("S12: a node that fails its repeated preflight does not join", async () => {
   const w = replacing(30_000);
   w.luck = (command, times) =>
     command === "try n4" && times > 1 ? { says: "quorate-refuses\nno key\ncorrect that" } : undefined;
@@ -121,7 +121,7 @@ Deno.test("S12: each of several repeated preflights can stop the removal", async
   }
 });
 
-Deno.test("S13: what is taken back is judged anew after a lock that had to be waited for", async () => {
+Deno.test("S13: the rules check an undo again after a wait for its lock", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command) => (command === "start n4" ? { says: "no disk" } : undefined);
   const { outside } = w.run;

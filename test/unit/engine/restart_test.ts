@@ -26,7 +26,7 @@ Deno.test("members that were started and find no leader are a lost quorum, and t
   await ends(w, "converged", 1);
 });
 
-Deno.test("members that were started and have ended again are a lost quorum, not a change that failed", async () => {
+Deno.test("members that exit again after their start are a lost quorum, not a failed change", async () => {
   const w = stopped();
   w.onRun = (command) => {
     if (command === "start n2" || command === "start n3") w.kill(command.slice(-2));

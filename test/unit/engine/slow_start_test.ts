@@ -7,7 +7,7 @@ import { ends, World, world } from "./world.ts";
 
 const goesOn = { says: "etcd.service is still starting", code: 75 } as const;
 
-Deno.test("a start that goes on is asked after until it is over, and the member joins", async () => {
+Deno.test("a slow start is polled until it is complete, and the member joins", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command, times) => (command === "start n4" && times < 50 ? goesOn : undefined);
   await ends(w, "converged");
@@ -15,7 +15,7 @@ Deno.test("a start that goes on is asked after until it is over, and the member 
   assert.equal(w.log.filter((line) => line.includes("remove")).length, 0);
 });
 
-Deno.test("a start that goes on at the run's deadline is left to the next run, with its learner", async () => {
+Deno.test("a start that outlasts the deadline is left to the next run, with its learner", async () => {
   const w = world("n1 n2 n3 n4", "n1 n2 n3", { deadlineMs: 30_000 });
   w.luck = (command) => (command === "start n4" ? goesOn : undefined);
   await ends(w, "unfinished");
@@ -25,7 +25,7 @@ Deno.test("a start that goes on at the run's deadline is left to the next run, w
   await ends(w, "converged");
 });
 
-Deno.test("another member that ends is repaired before a start that goes on is over", async () => {
+Deno.test("a member that exits during another's slow start is repaired at once", async () => {
   const w = world("n1 n2 n3 n4");
   w.luck = (command, times) => {
     if (command === "start n4" && times === 5) w.kill("n2");
@@ -37,7 +37,7 @@ Deno.test("another member that ends is repaired before a start that goes on is o
   assert.equal(w.log.filter((line) => line.includes("remove")).length, 0);
 });
 
-Deno.test("where any process counts as up, one that runs and loads its data is waited for as long", async () => {
+Deno.test("a member that loads its data is awaited, also if systemd counts any process as started", async () => {
   const policy = { deadlineMs: 3_600_000, joinTimeoutMs: 1_800_000 };
   const w = world("n1 n2 n3", "n1 n2 n3", policy);
   w.kill("n2");
@@ -52,7 +52,7 @@ Deno.test("where any process counts as up, one that runs and loads its data is w
   assert.match(JSON.stringify(slow.told("stepFailed")), /this did not become true in 1800 s/);
 });
 
-Deno.test("a restart that can be taken back goes on for joinTimeout, and is then taken back", async () => {
+Deno.test("a restart with an undo is rolled back after policy.joinTimeout", async () => {
   const steps: typeof fakeService.steps = (change, context) =>
     fakeService.steps(change, context).map((one) =>
       one.id !== "restart" ? one : {

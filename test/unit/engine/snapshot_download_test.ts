@@ -49,7 +49,7 @@ async function fetching(
 }
 const code = (reply: Reply) => (reply.kind === "exited" ? reply.code : reply.kind);
 
-Deno.test("a file that arrives as it was is kept, and taken away on the node", async () => {
+Deno.test("a verified download is kept, and deleted on the node", async () => {
   const { reply, did, removed } = await fetching("the data", "the data");
   assert.deepEqual([code(reply), did, removed], [0, ["keep 7"], true]);
 });
@@ -66,7 +66,7 @@ Deno.test("a large file is verified too", async () => {
   assert.deepEqual((await fetching("the data", "the date", undefined, 2 ** 30)).did, ["drop"]);
 });
 
-Deno.test("a connection that goes away, or a disk that is full here, leaves nothing behind", async () => {
+Deno.test("a lost connection or a full local disk leaves no partial file", async () => {
   const lost = await fetching("the data", { kind: "lost", detail: "gone" });
   assert.deepEqual([code(lost.reply), lost.did], ["lost", ["drop"]]);
   const full = await fetching("the data", "the data", () => Promise.reject(new Error("No space left")));
@@ -77,7 +77,7 @@ Deno.test("a connection that goes away, or a disk that is full here, leaves noth
   );
 });
 
-Deno.test("a change that this machine's disk stops says why in the one line that alerts have", async () => {
+Deno.test("an error of the local disk appears in the alert's text", async () => {
   const backup = step("backup", fetch("/s.db", "snapshot"), {
     on: node(host("n1")),
     effect: { does: "nothing" },

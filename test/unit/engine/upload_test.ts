@@ -31,7 +31,7 @@ Deno.test("a file with the hash of its step gets its name on the node", async ()
   assert.deepEqual([reply.code, named], [0, true]);
 });
 
-Deno.test("another file does not, and the operator is sent to this machine, not to the node", async () => {
+Deno.test("a file with another hash is not renamed, and the advice names the management node", async () => {
   const { reply, named } = await putting("1".repeat(64));
   assert.deepEqual([reply.code, named], [1, false]);
   const said = new TextDecoder().decode(reply.stderr);

@@ -52,7 +52,7 @@ Deno.test("a host that was left out can still be waited for after others have go
   assert.equal((await rest)?.nodes.n3?.reached, true, "what it said is old, but not that it answers");
 });
 
-Deno.test("a host is waited for where its member may be well, and by who asks for all there is to see", async () => {
+Deno.test("a host is awaited if its member may be healthy, or if the caller wants a full check", async () => {
   for (const [peers, hasty] of [["unknown", true], ["yes", true], ["no", false]] as const) {
     const { view, answer } = silentN3(peers);
     const look = view.observe(hasty);
@@ -62,7 +62,7 @@ Deno.test("a host is waited for where its member may be well, and by who asks fo
   }
 });
 
-Deno.test("a member that only the new leader names is asked about in the same look", async () => {
+Deno.test("the peers are asked in the same check about a member that only the new leader lists", async () => {
   const w = world("n1 n2 n4");
   w.silent.add("n3");
   w.kill("n3");
@@ -81,7 +81,7 @@ Deno.test("a member that only the new leader names is asked about in the same lo
   assert.equal(memberOn(await view.observe(), "n3")?.health, "unhealthy");
 });
 
-Deno.test("where the member that reads for all is on a silent host, one other reads", async () => {
+Deno.test("another member reads the member list if the usual reader's host is silent", async () => {
   const w = world("n1 n2 n3");
   const read: string[] = [];
   const checks: Partial<Checks> = {
@@ -107,7 +107,7 @@ Deno.test("where the member that reads for all is on a silent host, one other re
   assert.deepEqual(seen.members.map((m) => m.health), ["healthy", "healthy", "healthy"]);
 });
 
-Deno.test("whether a member is still dead is asked of its own host, unless that has just answered, and of all if it is silent", async () => {
+Deno.test("a dead member is checked again on its own host, or through all peers if that host is silent", async () => {
   for (
     const [isSilent, agoMs, others, own] of [[false, 0, 0, 0], [false, 500, 0, 1], [true, 0, 1, 1]] as const
   ) {
@@ -125,7 +125,7 @@ Deno.test("whether a member is still dead is asked of its own host, unless that 
   }
 });
 
-Deno.test("a host on which somebody has added a member is looked at also after the quorum was lost", async () => {
+Deno.test("the host of a member that an operator has added is checked after the quorum is lost", async () => {
   const w = world("n1 n2 n3");
   const view = viewOf(w.run);
   assert.equal((await view.observe()).state, "held");
@@ -161,7 +161,7 @@ Deno.test("a host that steps did not wait for is waited for before the quorum is
   assert.equal((await rest)?.nodes.n3?.reached, true);
 });
 
-Deno.test("a host that answers late while the others are looked at is seen before a run ends", async () => {
+Deno.test("a host that answers late is checked before the run ends", async () => {
   for (const hasty of [true, false]) {
     const w = world("n1 n2 n3");
     const slow = Promise.withResolvers<void>();
@@ -188,7 +188,7 @@ Deno.test("a host that answers late while the others are looked at is seen befor
   }
 });
 
-Deno.test("what the others said is not old when a silent host has been waited for", async () => {
+Deno.test("the other nodes are checked again after a wait for a silent host", async () => {
   const { view, answer, w } = silentN3("no");
   assert.equal((await view.observe(true)).state, "held");
   w.kill("n2");
@@ -222,7 +222,7 @@ Deno.test("the others are asked again about a host that still cannot be reached 
   assert.equal(memberOn(await rest ?? assert.fail(), "n3")?.health, "healthy");
 });
 
-Deno.test("a host that is no member yet is waited for as long as any other one before a run's last word", async () => {
+Deno.test("a host without a member gets the full timeout before the run ends", async () => {
   const w = world("n1 n2 n3 n4");
   w.silent.add("n4");
   const checks: Partial<Checks> = {
@@ -236,7 +236,7 @@ Deno.test("a host that is no member yet is waited for as long as any other one b
   assert.equal((await view.awaited(true))?.nodes.n4?.reached, true);
 });
 
-Deno.test("a host that was given up is waited for before a run's last word, although it is just being asked", async () => {
+Deno.test("a host that steps no longer wait for gets the full timeout before the run ends", async () => {
   const w = world("n1 n2 n3");
   w.kill("n3");
   const checks: Partial<Checks> = {
@@ -256,7 +256,7 @@ Deno.test("a host that was given up is waited for before a run's last word, alth
   assert.equal((await view.awaited(true))?.nodes.n3?.reached, true);
 });
 
-Deno.test("a dead member's silent host is asked anew before the removal, and not before that", async () => {
+Deno.test("a dead member's silent host is checked again right before the removal, and no earlier", async () => {
   const w = world("n1 n2 n3");
   w.kill("n3");
   w.silent.add("n3");

@@ -1,0 +1,68 @@
+/**
+ * Describes a command that has failed: where it ran, what it printed, and what to do next.
+ *
+ * @module
+ */
+import { findCause } from "../../model/diagnosis.ts";
+import type { Failure } from "../../model/event.ts";
+import type { Reply } from "../../model/fleet.ts";
+import { shortened } from "../../node/last_error.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Source } from "./piped_input.ts";
+import { lastLines } from "./step_context.ts";
+
+/** The failure of `command`, unless the reply names another one, such as the command that supplies its input. */
+export function failureOf(command: Source, reply: Reply, output: string): Failure {
+  const { on, text } = reply.of ?? command;
+  const origin = { on, command: text, cause: reply.kind };
+  // An error of the management node's own disk is the whole reason, and alerts have no room for further output.
+  if (reply.kind === "exited" && reply.here !== undefined && output !== "") {
+    return { ...origin, what: output, next: reply.here };
+  }
+  return { ...origin, what: whatHappened(reply), ...output !== "" && { output }, next: adviceFor(reply, on) };
+}
+
+function whatHappened(reply: Reply): string {
+  switch (reply.kind) {
+    case "exited":
+      return `it ended with exit code ${reply.code}`;
+    case "timedOut":
+      return "it did not end in time";
+    case "lost":
+      return "the connection was lost, so it is unknown whether the command finished";
+    case "unreachable":
+      return "the node cannot be reached";
+  }
+}
+
+function adviceFor(reply: Reply, on: string): string {
+  if (reply.kind === "unreachable") return reply.trouble.unblock;
+  const action = on === "management"
+    ? "fix the error on the management node, where this step ran"
+    : findCause(on);
+  return `${action}; the next run continues from the current state`;
+}
+
+/** The last lines of the command's output, or the error of its connection. */
+export function outputOf(reply: Reply): string {
+  if (reply.kind === "unreachable") return reply.trouble.detail;
+  if (reply.kind === "lost") return reply.detail;
+  return lastLines(reply.stdout, reply.stderr);
+}
+
+/** A failed start prints the end of the service's log. Its fatal line is enough, and long lines are shortened. */
+export function excerptOf(service: Service, effect: Effect, output: string): string {
+  if (effect.does !== "starts" && effect.does !== "restarts") return output;
+  const fatal = service.fatalLine?.(output)?.line;
+  return (fatal ?? output).split("\n").map(shortened).join("\n");
+}
+
+/** Shows the provision command as the config has it, without the script around it. */
+export function provisionFailure({ provision }: Service, failure: Failure): Failure {
+  if (provision === undefined) return failure;
+  const log = provision.log === undefined ? "" : `its whole output is in ${provision.log}; `;
+  const next = `${log}correct the provision command, and run \`quorate apply --retry\``;
+  return { ...failure, command: provision.command.map(quote).join(" "), next };
+}

@@ -175,6 +175,9 @@ async function unattended(
 
 function writtenText({ plan: { seen }, unconfirmed }: Adopted, file: string): string {
   const written = file === "-" ? "the config" : `${file} is written: it`;
+  if (unconfirmed === undefined && seen.state !== "held") {
+    return `${written} lists ${Object.keys(seen.nodes).join(", ")}`;
+  }
   if (unconfirmed === undefined) {
     return `${written} lists the ${count(seen.members.length, "member")} of cluster ${seen.clusterId ?? ""}`;
   }

@@ -35,6 +35,11 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/alerts/message.ts": ["Message", "Kind"],
 };
 
+/** The modules from which the types of a printed module inherit fields. */
+const BASES: Readonly<Record<string, readonly string[]>> = {
+  "src/model/refusal.ts": ["src/model/problem.ts"],
+};
+
 /** The records of releases name a module by the path that it had then. Users never see these paths. */
 const RECORDED_AS: Readonly<Record<string, string>> = {
   "src/authoring/testing/mod.ts": "src/testing/mod.ts",
@@ -82,22 +87,32 @@ interface Documented {
   }[];
 }
 
+interface TypeReference {
+  readonly repr?: string;
+  readonly value?: { readonly typeParams?: readonly TypeReference[] };
+}
+
 /** The exports of a module, each with the fields and the words of its type, and of the types that it extends or renames. */
 async function typesOf(
   module: string,
   names?: readonly string[],
 ): Promise<readonly (readonly [string, readonly string[]])[]> {
-  const args = ["doc", "--json", module];
+  const modules = [module, ...BASES[module] ?? []], args = ["doc", "--json", ...modules];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
   const { nodes } = JSON.parse(new TextDecoder().decode(stdout));
-  const symbols: readonly Documented[] = nodes[new URL(module, root).href].symbols;
+  const symbols: readonly Documented[] = modules.flatMap((one) => nodes[new URL(one, root).href].symbols);
   const wordsOf = (name: string | undefined): readonly string[] =>
     (symbols.find((one) => one.name === name)?.declarations ?? []).flatMap((declaration) => {
       const { extends: bases, tsType } = declaration.def ?? {};
       const parts = tsType?.kind === "intersection" && Array.isArray(tsType.value) ? tsType.value : [tsType];
       const named = [...Array.isArray(bases) ? bases : [], ...parts.filter((one) => one?.kind === "typeRef")];
-      return [...found(declaration, ""), ...named.flatMap(({ repr }) => wordsOf(repr))];
+      return [...found(declaration, ""), ...named.flatMap(inherited)];
     });
+  const inherited = ({ repr, value }: TypeReference): readonly string[] => {
+    if (repr !== "Omit") return wordsOf(repr);
+    const [base, keys] = value?.typeParams ?? [], omitted = [...found(keys, "")].map((word) => word.slice(1));
+    return wordsOf(base?.repr).filter((word) => !omitted.includes(word.replace(/[.=].*/, "")));
+  };
   return symbols.filter(({ name }) => names?.includes(name) ?? true)
     .map(({ name }) => [`${RECORDED_AS[module] ?? module} ${name}`, [...new Set(wordsOf(name))]]);
 }

@@ -76,8 +76,6 @@ export const cephMon = definePlugin({
         ? electionOf(seen)
         : undefined,
     membership: {
-      // `forbids` compares the release with the one that the monitor map requires.
-      admitsOlder: () => "yes",
       joinsAs: "voter",
       namesMembers: true,
       compareClusterIds,

@@ -108,8 +108,6 @@ export const etcd = definePlugin({
       key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired, options),
     certificates: etcdCertificates(options),
     membership: {
-      // A join may install another version first, and `forbids` judges the one that will run.
-      admitsOlder: () => "yes",
       askPeers: (members, from) => etcdAskPeers(options, members, from),
       readPeers,
       caughtUp,

@@ -24,7 +24,8 @@ export function releaseNeeds(service: Service, node: HostNode, seen: Observation
     .map((member) => member.version ?? seen.nodes[member.node ?? ""]?.installed);
   const [oldest] = versionsIn(running).toSorted(compareVersions);
   if (installed === undefined || oldest === undefined || minorOf(installed) >= minorOf(oldest)) return [];
-  const admitted = service.admitsOlder?.(installed, seen) ?? "unknown";
+  // A plugin without this function leaves versions to its `forbids`, as plugins of 0.4.0 do.
+  const admitted = service.admitsOlder?.(installed, seen) ?? "yes";
   if (admitted === "yes") return [];
   const versions = `it has version ${versionText(installed)}, and the members have ${versionText(oldest)}`;
   const evidence = admitted === "no"

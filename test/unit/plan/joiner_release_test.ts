@@ -7,7 +7,8 @@ import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { cluster } from "../core_samples.ts";
 
 const { service: kafka, target } = bound({ plugin: kafkaKraft });
-const { admitsOlder: _, ...custom } = kafka;
+const { admitsOlder: _, ...released } = kafka;
+const custom: Service = { ...released, admitsOlder: () => "unknown" };
 
 /** The kinds of join that n4 is refused, with `installed` on it and `running` on the three members. */
 function refused(
@@ -29,6 +30,10 @@ Deno.test("with any plugin, a new member is refused only if its minor version is
   assert.deepEqual(refused(custom, "1.10.0", ["1.10.4"]), []);
   assert.deepEqual(refused(custom, "2.0.0", ["1.10.0"]), []);
   assert.deepEqual(refused(custom, "1.9.0", ["1.10.0", "1.9.1"]), []);
+});
+
+Deno.test("a plugin of an earlier release still admits an older node", () => {
+  assert.deepEqual(refused(released, "1.9.0", ["1.10.0"]), []);
 });
 
 Deno.test("an older Kafka joins only if it supports the metadata.version in force", () => {

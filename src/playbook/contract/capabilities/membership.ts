@@ -8,7 +8,7 @@ import type { Version } from "../../formats/version.ts";
 export interface MembershipCapability {
   /**
    * Whether a node may join with this release, whose minor version is older than that of every member. "no" refuses every join.
-   * "unknown" refuses a new member, but not a repair. Left out: "unknown".
+   * "unknown" refuses a new member, but not a repair. Left out: only `forbids` judges versions.
    */
   admitsOlder?(installed: Version, seen: Observation): Tri;
   /** A learner is in sync with the leader, both seen in this observation. Needed unless members join as voters. */

@@ -20,17 +20,19 @@ import {
 import type { Way } from "../model/way.ts";
 import { alarms, refusesWrites, standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { failedBefore } from "../rules/retry_backoff.ts";
+import { joinBlocked } from "../rules/s28_network.ts";
 import { classify } from "./classify.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
-import { afterLatches } from "./future.ts";
+import { afterFailedRestart, afterLatches, restartOfFrozen } from "./future.ts";
 import type { Input } from "./input.ts";
 import { objectionsTo } from "./objections.ts";
 import { outageOf } from "./outage.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
 import { withSpares } from "./spares/desired.ts";
 import { warningsOf } from "./warnings.ts";
-import type { Copies } from "./way_out/new_cluster.ts";
-import { ownErrorOf } from "./way_out/own_errors.ts";
+import type { Copies } from "./way_out/copies.ts";
+import { blockedPathsOf } from "./way_out/member.ts";
+import { failedAmong } from "./way_out/own_errors.ts";
 import { wayOut } from "./way_out/way_out.ts";
 
 export type { Copies };
@@ -48,14 +50,16 @@ export const assessChange = (input: Input, change: Change): readonly Objection[]
 /** Assesses a state whose verdict is known. A run can end with refusals that only a step or a lock has raised. */
 export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {}): Assessment {
   const { seen, target } = input;
-  const next = afterLatches(input, verdict);
+  // If the pending change is known to solve nothing, the operator needs the verdict that follows it.
+  const retried = afterFailedRestart(input, verdict);
+  const next = retried === undefined ? afterLatches(input, verdict) : classify(retried);
   const problems = problemsOf(input, next);
   return {
     availability: availabilityOf(input),
     verdict,
     problems,
     warnings: warningsOf(seen, target.policy, problems),
-    ways: waysOf(input, next, problems, copies),
+    ways: waysOf(retried ?? input, next, problems, copies),
     outage: outageOf(seen, verdict),
     standing: standing(seen),
     lastFailure: lastFailureOf(input, verdict),
@@ -82,7 +86,7 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const others = unhealthyMembers(input).filter((problem) =>
     !nodesOf(problem).some((node) => covered.includes(node))
   );
-  const all = [...decisive, ...others, ...standing(input.seen)];
+  const all = [...decisive, ...others, ...blockedVoters(input), ...standing(input.seen)];
   return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
 }
 
@@ -117,12 +121,17 @@ function unhealthyMembers(input: Input): readonly Problem[] {
   );
 }
 
+/** A blocked path is a warning, unless it lowers the number of failures that the cluster tolerates. */
+function blockedVoters({ seen: { state, blocked = [], quorum }, target }: Input): readonly Refusal[] {
+  if (state !== "held" || quorum.margin >= quorum.healthy - quorum.needed) return [];
+  const nodes = target.desired.map(({ name }) => name);
+  return distinct([joinBlocked(blocked, nodes, nodes)]);
+}
+
 /** S1 says why Quorate does not start the members, but not that they have failed. */
 function failedBeforeFirstQuorum({ target, seen }: Input, refusals: readonly Refusal[]): readonly Problem[] {
   if (!refusals.some(({ rule }) => rule === "S1")) return [];
-  const nodes = target.desired.map(({ name }) => name).filter((node) =>
-    ownErrorOf(seen.nodes[node]) !== undefined
-  );
+  const nodes = failedAmong(seen, target.desired.map(({ name }) => name));
   return nodes.length === 0 ? [] : [{ nodes, evidence: `the service has failed on ${nodes.join(", ")}` }];
 }
 
@@ -141,6 +150,16 @@ function waysOf(
   if (failure !== undefined && input.seen.state === "held") return waysPast([failure]);
 
   const { ways } = wayOut(input, verdict, copies);
+  const reason = problems[0]?.reason;
+  if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
+
   const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
   return canWait ? [...waysPast(problems.filter(isRefusal)), ...ways] : ways;
+}
+
+/** A running member that does not serve may be frozen or cut off. The operator then need not search for the cause. */
+function waysForKnownCause(input: Input, node: string): readonly Way[] {
+  const restart = restartOfFrozen(input, node);
+  if (restart !== undefined) return wayOut(input, restart).ways;
+  return wayOut(input, { kind: "refused", refusals: distinct([blockedPathsOf(input, node)]) }).ways;
 }

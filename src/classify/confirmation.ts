@@ -6,14 +6,14 @@
  */
 import type { Input } from "./input.ts";
 
-export function withConfirmation(i: Input): Input {
-  const { request, judge } = i;
-  if (request?.do !== "rebuild" || !request.confirmed) return i;
+export function withConfirmation(input: Input): Input {
+  const { request, judge } = input;
+  if (request?.do !== "rebuild" || !request.confirmed) return input;
   const forbids: Input["judge"]["forbids"] = (change, seen) => {
     const objection = judge.forbids(change, seen);
     return objection?.untilConfirmed && "node" in change && change.node?.name === request.node
       ? undefined
       : objection;
   };
-  return { ...i, judge: { ...judge, forbids } };
+  return { ...input, judge: { ...judge, forbids } };
 }

@@ -1,6 +1,6 @@
 /**
- * A join that this run did not begin, of a service that lists a new member only once it has the data. Quorate cannot finish such a
- * join, and does not interrupt it. It waits while there is progress, and then asks for an operator.
+ * Handles a join that this run did not begin. Some services list a new member only once it has the data. Quorate cannot finish
+ * such a join, and does not interrupt it. It waits while there is progress, and then asks for an operator.
  *
  * @module
  */
@@ -15,14 +15,21 @@ import { runsOutside, stallOf } from "./stalled.ts";
 const DEFAULT_LIMIT_MS = 60_000;
 
 /** Undefined unless the node runs outside the member list, and the plugin expects that to pass. */
-export function foreignJoin(i: Input, node: HostNode): Exclude<Finding, { kind: "change" }> | undefined {
-  const { name } = node, f = i.seen.nodes[name];
-  if (f === undefined || !runsOutside(i.seen, f) || typeof f.data.identity === "string") return undefined;
-  const objection = i.judge.forbids({ case: "retire", node, staleId: f.data.identity.memberId }, i.seen);
+export function foreignJoin(input: Input, node: HostNode): Exclude<Finding, { kind: "change" }> | undefined {
+  const { name } = node;
+  const facts = input.seen.nodes[name];
+  if (facts === undefined || !runsOutside(input.seen, facts) || typeof facts.data.identity === "string") {
+    return undefined;
+  }
+  const objection = input.judge.forbids(
+    { case: "retire", node, staleId: facts.data.identity.memberId },
+    input.seen,
+  );
   if (!objection?.passes || objection.reason?.kind !== "notServing") return undefined;
-  const limitMs = i.target.policy.restartAfterMs ?? DEFAULT_LIMIT_MS;
-  const idleMs = i.wallMs - (stallOf(i, name)?.sinceMs ?? i.wallMs), ageMs = f.activity?.ageMs;
-  const found = (state: string, unblock: string): Refusal => ({
+  const limitMs = input.target.policy.restartAfterMs ?? DEFAULT_LIMIT_MS;
+  const idleMs = input.wallMs - (stallOf(input, name)?.sinceMs ?? input.wallMs);
+  const ageMs = facts.activity?.ageMs;
+  const refusalWith = (state: string, unblock: string): Refusal => ({
     rule: objection.rule,
     evidence: `${objection.evidence}, and is not a member yet${state}`,
     unblock,
@@ -32,7 +39,7 @@ export function foreignJoin(i: Input, node: HostNode): Exclude<Finding, { kind: 
     return {
       kind: "wait",
       why: `${name} is joining`,
-      refusal: found(
+      refusal: refusalWith(
         ageMs === undefined ? "" : `. It was started ${duration(ageMs)} ago`,
         `wait if it has much data to copy: \`quorate apply\` reports the join as stuck after ${
           durationText(limitMs)
@@ -42,12 +49,12 @@ export function foreignJoin(i: Input, node: HostNode): Exclude<Finding, { kind: 
   }
   return {
     kind: "refusal",
-    refusal: found(
+    refusal: refusalWith(
       `. The join is stuck: it has made no progress for ${duration(idleMs)}`,
       `${
         findCause(name)
       }, and fix it; the join then continues. To give the join up, stop the service on ${name}, and run ` +
-        `\`quorate apply\`, which sets its data aside${isDesired(i, name) ? " and adds it again" : ""}`,
+        `\`quorate apply\`, which sets its data aside${isDesired(input, name) ? " and adds it again" : ""}`,
     ),
   };
 }

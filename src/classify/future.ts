@@ -3,10 +3,15 @@
  *
  * @module
  */
+import { namedBy } from "../model/change_key.ts";
+import { hasFailed } from "../model/member_process.ts";
 import type { Verdict } from "../model/change.ts";
-import { project } from "../rules/project.ts";
+import { keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { project } from "../playbook/projection.ts";
+import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { classify } from "./classify.ts";
 import type { Input, Judge } from "./input.ts";
+import { stallOf } from "./stalled.ts";
 
 const writesLatch = (verdict: Verdict): boolean =>
   verdict.kind === "change" && verdict.change.case === "repairConfig" && verdict.change.latchOnly;
@@ -26,4 +31,48 @@ export function afterLatches(input: Input, verdict: Verdict): Verdict {
   const drift: Judge["drift"] = (...args) => ({ ...input.judge.drift(...args), firstStart: {} });
   const next = classify({ ...input, seen, judge: { ...input.judge, drift } });
   return next.kind === "steady" ? verdict : next;
+}
+
+/** The restart that `apply` makes after `policy.restartAfter`, if this node's process is frozen and the rules then permit it. */
+export function restartOfFrozen(input: Input, node: string): Verdict | undefined {
+  const facts = input.seen.nodes[node];
+  const stall = stallOf(input, node);
+  if (facts === undefined || !isFrozen(facts) || stall === undefined) return undefined;
+  const memory = { ...input.memory, stalled: { [node]: stall } };
+  const wallMs = input.wallMs + (input.target.policy.restartAfterMs ?? 0);
+  const future = { ...input, memory, wallMs, patient: false };
+  const verdict = afterLatches(future, classify(future));
+  const isRestart = verdict.kind === "change" && verdict.change.case === "repairCrashed" &&
+    verdict.change.node.name === node;
+  return isRestart ? verdict : undefined;
+}
+
+/** What would refuse the replacement of a dead member. `future` has the spare in its place. Refusals that exist anyway do not count. */
+export function replacementObjection(present: Input, future: Input): Refusal | undefined {
+  const refusalsIn = (input: Input): readonly Refusal[] => {
+    const verdict = classify({ ...input, request: undefined, patient: false });
+    return verdict.kind === "refused" ? verdict.refusals : [];
+  };
+  const later = refusalsIn(future).filter((refusal) =>
+    needsPerson(refusal) || refusal.reason?.kind === "paused"
+  );
+  if (later.length === 0) return undefined;
+  const known = refusalsIn(present).map(keyOf);
+  return later.find((refusal) => refusal.reason?.kind === "paused" || !known.includes(keyOf(refusal)));
+}
+
+/** An older failure may belong to an earlier outage. */
+const RECENT_FAILURE_MS = 15 * 60_000;
+
+/** The state after the pending restart, if a recent run has started the same members and they have failed again. */
+export function afterFailedRestart(input: Input, verdict: Verdict): Input | undefined {
+  if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
+  const started = Object.entries(input.memory.attempts)
+    .filter(([, { count, lastMs }]) => count > 0 && Math.abs(input.wallMs - lastMs) < RECENT_FAILURE_MS)
+    .map(([key]) => namedBy(key))
+    .flatMap((failed) => failed.case === "restart" ? failed.nodes : []);
+  // A member that is merely stopped may have been fixed since.
+  const startedInVain = started.flatMap((node) => input.seen.nodes[node] ?? [])
+    .filter((facts) => facts.process === "yes" || hasFailed(facts)).map(({ node }) => node);
+  return startedInVain.length === 0 ? undefined : { ...input, startedInVain, patient: false };
 }

@@ -5,17 +5,17 @@
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
-import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, type Input, refusal } from "./input.ts";
+import { dueUnless, type Finding, type Input } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
 
-/** Without a quorum, only one that began empty: other data may be an operator's restore, and all that is left. */
+/** Without a quorum, only an impostor that began empty is fenced. Other data may be an operator's restore, and the last copy. */
 export const findImpostors = ({ target, seen, memory, wallMs }: Input): readonly Finding[] =>
   target.nodes.flatMap((node) => {
-    const f = seen.nodes[node.name];
-    if (f?.impostor === undefined || (f.impostor !== "empty" && seen.state !== "held")) return [];
-    if (f.process === "no" && f.unit.enabled === "disabled") return [];
-    const not = unfit(node, f) ??
+    const facts = seen.nodes[node.name];
+    if (facts?.impostor === undefined || (facts.impostor !== "empty" && seen.state !== "held")) return [];
+    if (facts.process === "no" && facts.unit.enabled === "disabled") return [];
+    const refusal = nodeObjection(node, facts) ??
       triedEnough(memory, caseKey("retire", node.name), target.policy.repairTries, wallMs);
-    return [not === undefined ? change({ case: "retire", node, impostor: true }) : refusal(not)];
+    return [dueUnless(refusal, { case: "retire", node, impostor: true })];
   });

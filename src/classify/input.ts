@@ -1,27 +1,30 @@
 /**
- * What classify looks at, and how it speaks of what it found.
+ * The input of `classify`, and the findings from which it chooses a verdict.
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
+import type { Case, Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation, Removals, Target } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
+import type { Request } from "../model/request.ts";
 import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
-import type { Request } from "../model/request.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 
-/** What of a plugin's service classifying needs. */
-export interface Judge
-  extends
-    Pick<Service, "writes" | "certificates" | "placeOn" | "withoutData" | "provision" | "installerIds"> {
+/** The part of a plugin's service that `classify` needs. */
+export interface Judge extends
+  Pick<
+    Service,
+    "writes" | "certificates" | "placeOn" | "withoutData" | "provision" | "installerIds" | "consequences"
+  > {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   outdated?(facts: NodeFacts): boolean;
   exchanged?(facts: NodeFacts): boolean;
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
   forbids(change: Change, seen: Observation): Objection | undefined;
   readonly joinsAs?: "learner" | "voter";
-  /** Why a node has refused this very change in this run (S12). */
+  /** Why a node has refused this change in this run (S12). */
   refused?(change: Change): Refusal | undefined;
   /** Why a node has refused to join in this run (S12). */
   unable?(node: HostNode): Refusal | undefined;
@@ -51,21 +54,39 @@ export interface Input {
   readonly startedInVain?: readonly string[] | undefined;
 }
 
-/** Something that is not as desired: a change to make, a reason not to make it, or a reason to look again. */
+/** Something that is not as desired: a change to make, a reason not to make it, or a reason to check again. */
 export type Finding =
   | { readonly kind: "change"; readonly change: Change }
   | { readonly kind: "refusal"; readonly refusal: Refusal }
   | { readonly kind: "wait"; readonly why: string; readonly refusal: Refusal };
 
-export const change = (c: Change): Finding => ({ kind: "change", change: c });
-export const refusal = (r: Refusal): Finding => ({ kind: "refusal", refusal: r });
-export const wait = (why: string, r: Refusal): Finding => ({ kind: "wait", why, refusal: r });
+export const due = (change: Change): Finding => ({ kind: "change", change });
+export const refused = (refusal: Refusal): Finding => ({ kind: "refusal", refusal });
+/** `refusal` applies once the wait is over. */
+export const wait = (why: string, refusal: Refusal): Finding => ({ kind: "wait", why, refusal });
+
+/** The change, unless there is a refusal. */
+export const dueUnless = (refusal: Refusal | undefined, change: Change): Finding =>
+  refusal === undefined ? due(change) : refused(refusal);
+
+export const isChangeOf = <Name extends Case>(
+  finding: Finding,
+  ...cases: readonly Name[]
+): finding is { readonly kind: "change"; readonly change: Extract<Change, { case: Name }> } =>
+  finding.kind === "change" && cases.some((name) => name === finding.change.case);
+
+/** The refusal while the change with this key has failed too recently to be tried again. */
+export const backoff = (
+  { memory, target, wallMs }: Input,
+  key: string,
+  lastError?: string,
+): Refusal | undefined => triedEnough(memory, key, target.policy.repairTries, wallMs, lastError);
 
 /** Whether the change with this key has used up `policy.repairTries`. */
 export const keepsFailing = ({ memory, target }: Input, key: string): boolean =>
   (memory.attempts[key]?.count ?? 0) >= target.policy.repairTries;
 
-export const isDesired = (i: Input, node: string | undefined): boolean =>
-  node !== undefined && i.target.desired.some((n) => n.name === node);
-export const hostNode = (i: Input, name: string | undefined): HostNode | undefined =>
-  name === undefined ? undefined : i.target.nodes.find((n) => n.name === name);
+export const isDesired = (input: Input, node: string | undefined): boolean =>
+  node !== undefined && input.target.desired.some((host) => host.name === node);
+export const hostNode = (input: Input, name: string | undefined): HostNode | undefined =>
+  name === undefined ? undefined : input.target.nodes.find((node) => node.name === name);

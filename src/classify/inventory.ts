@@ -9,8 +9,8 @@ import type { Service } from "../playbook/contract/plugin.ts";
 
 type Naming = Pick<Service, "installerIds">;
 
-export const installerId = ({ installerIds }: Naming, m: Member): string =>
-  installerIds?.of(m) ?? (m.name || m.id);
+export const installerId = ({ installerIds }: Naming, member: Member): string =>
+  installerIds?.of(member) ?? (member.name || member.id);
 
 /**
  * The inventory of these members and of a node that is `joining`, or why there is none. Learners are left out, because their
@@ -22,15 +22,15 @@ export function inventoryOf(
   members: readonly Member[],
   joining?: InventoryHost,
 ): ReturnType<typeof inventoryText> {
-  const present = members.filter((m) => m.role !== "learner" && !neverStarted(m));
-  const stranger = present.find((m) => m.node === undefined && m.role === "voter");
+  const present = members.filter((member) => member.role !== "learner" && !neverStarted(member));
+  const stranger = present.find((member) => member.node === undefined && member.role === "voter");
   if (stranger !== undefined) {
     return {
       flaw: `the member ${memberText(stranger)} is on no node of the config; add its host to \`nodes:\``,
     };
   }
   const hosts = target.nodes.filter(({ name }) => name !== joining?.node.name).flatMap((node) => {
-    const member = present.find((m) => m.node === node.name);
+    const member = present.find((member) => member.node === node.name);
     return member === undefined ? [] : [{ node, id: installerId(service, member) }];
   });
   return inventoryText(format, joining === undefined ? hosts : [...hosts, joining]);

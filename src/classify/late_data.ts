@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { type Finding, type Input, isDesired, wait } from "./input.ts";
 
 /** An older process without data has lost it, which no wait changes. */
 const STARTING_MS = 20_000;
+import { type Finding, type Input, isDesired, wait } from "./input.ts";
 
-export const findLateData = (i: Input): readonly Finding[] =>
-  i.seen.members.flatMap(({ node, health }) => {
-    if (!i.patient || node === undefined || health !== "healthy" || !isDesired(i, node)) return [];
-    const { data, activity } = i.seen.nodes[node] ?? {};
+export const findLateData = (input: Input): readonly Finding[] =>
+  input.seen.members.flatMap(({ node, health }) => {
+    if (!input.patient || node === undefined || health !== "healthy" || !isDesired(input, node)) return [];
+    const { data, activity } = input.seen.nodes[node] ?? {};
     const hasNoData = data?.state === "empty" || data?.state === "blank";
     if (!hasNoData || (activity?.ageMs ?? Infinity) >= STARTING_MS) return [];
     const evidence = `${node} has just started, and its data was not seen yet`;

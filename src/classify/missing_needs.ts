@@ -35,8 +35,9 @@ export const withLacking = (judge: Judge, lacking: Readonly<Record<string, Refus
 });
 
 /** Whether an operator has to do something about this node. */
-export const concerns = (r: Refusal, node: string): boolean =>
-  needsPerson(r) && r.reason !== undefined && "node" in r.reason && r.reason.node === node;
+export const concerns = (refusal: Refusal, node: string): boolean =>
+  needsPerson(refusal) && refusal.reason !== undefined && "node" in refusal.reason &&
+  refusal.reason.node === node;
 
 /** Adds the refusals that are not among them yet. */
 export const withMore = (refusals: readonly Refusal[], more: readonly Refusal[]): readonly Refusal[] => [

@@ -12,33 +12,37 @@ import type { Refusal } from "../model/refusal.ts";
 /** The report of a lost quorum. Undefined if the quorum is held, or if its loss is not proven (S24). */
 export function outageOf(seen: Observation, verdict: Verdict): Refusal | undefined {
   if (verdict.kind === "quorumLost") return verdict.refusal;
-  if (verdict.kind === "wait") return verdict.refusals.find((r) => r.reason?.kind === "quorumLost");
+  if (verdict.kind === "wait") {
+    return verdict.refusals.find((refusal) => refusal.reason?.kind === "quorumLost");
+  }
   if (seen.state !== "lost" || verdict.kind === "steady") return undefined;
-  const facts = Object.values(seen.nodes);
+  const nodes = Object.values(seen.nodes);
   const starts = verdict.kind === "change" && verdict.change.case === "restart"
     ? stoppedIn(verdict.change)
     : [];
-  const latched = facts.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  const latched = nodes.flatMap(({ latch }) => typeof latch === "string" ? [] : latch.voters);
+  // Data that is not proven to be this service's says nothing about its quorum.
   const mayBeForeign = seen.conflicts.length > 0 || (latched.length === 0 && starts.length === 0) ||
     (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S1"));
   if (mayBeForeign) return undefined;
   const names = new Set([
     ...latched,
     ...starts,
-    ...seen.members.flatMap((m) => m.node ?? []),
+    ...seen.members.flatMap((member) => member.node ?? []),
   ]);
-  const members = facts.filter((f) => names.has(f.node) || f.process === "yes");
-  const voters = seen.quorum.voters || Math.max(names.size, members.length), { needed } = quorumOf(voters, 0);
-  const missing = members.filter((f) => f.process !== "yes" && f.unit.active !== "activating");
-  const starting = members.filter((f) => f.unit.active === "activating");
+  const members = nodes.filter((facts) => names.has(facts.node) || facts.process === "yes");
+  const voters = seen.quorum.voters || Math.max(names.size, members.length);
+  const { needed } = quorumOf(voters, 0);
+  const missing = members.filter((facts) => facts.process !== "yes" && facts.unit.active !== "activating");
+  const starting = members.filter((facts) => facts.unit.active === "activating");
   return {
     rule: "S19",
     evidence: [
       "the cluster serves neither reads nor writes",
-      ...missing.map((f) => `${f.node} ${f.reached ? "is not running" : "cannot be reached"}`),
-      ...starting.map((f) => `${f.node} is still starting`),
+      ...missing.map((facts) => `${facts.node} ${facts.reached ? "is not running" : "cannot be reached"}`),
+      ...starting.map((facts) => `${facts.node} is still starting`),
     ].join("; "),
     unblock: starts.length === 0 ? "see `quorate status`" : `\`quorate apply\` starts ${starts.join(", ")}`,
-    reason: { kind: "quorumLost", missing: missing.map((f) => f.node), needed, voters },
+    reason: { kind: "quorumLost", missing: missing.map((facts) => facts.node), needed, voters },
   };
 }

@@ -7,6 +7,7 @@ import { type Change, type Changes, stoppedIn } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
 import type { Problem } from "../model/problem.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
+import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { type Input, isDesired } from "./input.ts";
 import { ownErrorOf } from "./way_out/own_errors.ts";
 
@@ -87,6 +88,7 @@ function stoppedMembers({ seen, target }: Input, restart: Changes["restart"]): s
   const others = target.desired.filter(({ name }) => !started.includes(name));
   return [
     ...[...Map.groupBy(started, stateOf)].map(([state, nodes]) => `${state} on ${nodes.join(", ")}`),
+    ...Object.values(seen.nodes).filter(isFrozen).map(({ node }) => `the process on ${node} is frozen`),
     ...others.flatMap((node) => cannotRun(seen, node) ?? []),
   ].join("; ");
 }

@@ -1,7 +1,7 @@
 /**
- * Decides whether a process that does not serve makes progress. Only data on disk that grows beyond its former size is progress. To
- * load data, or to receive it into memory, earns patience, but a limited amount: so a member that repeats a transfer reaches its restart.
- * What a member logs never counts.
+ * Decides whether a process that does not serve makes progress. Data on disk that grows beyond its former size always counts.
+ * Reading data, or receiving it into memory, counts only for a limited time, so that a member which repeats a transfer forever is
+ * restarted. Log output never counts.
  *
  * @module
  */
@@ -20,18 +20,13 @@ const MOST_READINGS = 5;
 /** `known` if the member has made no progress since, and otherwise a new mark. Undefined if its progress cannot be measured. */
 export function progressMark(
   known: Stall | undefined,
-  f: NodeFacts,
-  m: Member | undefined,
+  facts: NodeFacts,
+  member: Member | undefined,
   nowMs: number,
   { joinTimeoutMs }: Pick<Policy, "joinTimeoutMs">,
 ): Stall | undefined {
-  // Until its process exists, a start shows no work at all.
-  const idle = !f.reached
-    ? "unreachable"
-    : f.unit.active === "activating"
-    ? `start ${f.unit.restarts}`
-    : undefined;
-  const { run = idle, workBytes = 0, memoryBytes = 0, storedBytes } = f.activity ?? {};
+  const { run = runWithoutProcess(facts), workBytes = 0, memoryBytes = 0, storedBytes } = facts.activity ??
+    {};
   if (run === undefined) return undefined;
   const last = known?.run === run && known.sinceMs <= nowMs ? known : undefined;
   const mark = {
@@ -43,17 +38,25 @@ export function progressMark(
   };
   if (last === undefined) return mark;
   // A member that cannot store what it receives is busy, but gets nowhere: a learner on a full disk fetches snapshots without end.
-  if (m?.writeFault !== undefined || full({ name: f.node }, f) !== undefined) return last;
+  if (member?.writeFault !== undefined || full({ name: facts.node }, facts) !== undefined) return last;
   if (mark.storedBytes > (last.storedBytes ?? 0)) return mark;
-  const ms = nowMs - last.sinceMs, read = Math.max(0, workBytes - last.workBytes);
-  const busyMs = (last.busyMs ?? 0) + ms, busyBytes = (last.busyBytes ?? 0) + read;
+  const elapsedMs = nowMs - last.sinceMs;
+  const readBytes = Math.max(0, workBytes - last.workBytes);
+  const busyMs = (last.busyMs ?? 0) + elapsedMs;
+  const busyBytes = (last.busyBytes ?? 0) + readBytes;
   const mostBytes = storedBytes === undefined
     ? Infinity
     : MOST_READINGS * (mark.storedBytes + mark.memoryBytes);
   const isBusy = mark.memoryBytes > (last.memoryBytes ?? 0) ||
-    (read >= Math.max(STEP_BYTES, ms * READ_BYTES_PER_MS) && busyBytes <= mostBytes);
+    (readBytes >= Math.max(STEP_BYTES, elapsedMs * READ_BYTES_PER_MS) && busyBytes <= mostBytes);
   return isBusy && busyMs <= joinTimeoutMs ? { ...mark, busyMs, busyBytes } : last;
 }
 
 /** The largest size so far, which rises only in whole steps. */
 const mostOf = (before = 0, now = 0): number => now - before >= STEP_BYTES ? now : before;
+
+/** Names a start that has no process yet, so that its lack of progress is measured too. */
+function runWithoutProcess({ reached, unit }: NodeFacts): string | undefined {
+  if (!reached) return "unreachable";
+  return unit.active === "activating" ? `start ${unit.restarts}` : undefined;
+}

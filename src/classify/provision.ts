@@ -12,90 +12,109 @@ import { type Member, memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { PROVISION } from "../model/request.ts";
 import { full, heldByPerson } from "../rules/node_fit.ts";
+import { RETRY } from "../rules/retry_backoff.ts";
 import { dead } from "../rules/s05_health.ts";
-import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";
+import { backoff, due, type Finding, hostNode, type Input, refused } from "./input.ts";
 import { installerId, inventoryOf } from "./inventory.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
 
 /** A command that has succeeded without supplying what the node lacks would otherwise run with every run of the timer. */
 const PAUSE_MS = 3_600_000;
 
-const keyOf = (n: HostNode): string => caseKey("task", `${PROVISION} on ${n.name}`);
+const keyOf = (node: HostNode): string => caseKey("task", `${PROVISION} on ${node.name}`);
 
 /** The command has prepared the node a moment ago. A host that was reinstalled since has no fence. */
-export function wasProvisioned({ memory, seen, wallMs }: Input, n: HostNode): boolean {
-  const facts = seen.nodes[n.name];
+export function wasProvisioned({ memory, seen, wallMs }: Input, node: HostNode): boolean {
+  const facts = seen.nodes[node.name];
   return facts?.fenced === "yes" && !facts.provisioning &&
-    Math.abs(wallMs - (memory.done?.[keyOf(n)] ?? -Infinity)) < PAUSE_MS;
+    Math.abs(wallMs - (memory.done?.[keyOf(node)] ?? -Infinity)) < PAUSE_MS;
 }
 
 /**
  * Why the command is due on a node that is to join; undefined if it is not. It never runs on a node that has data or a process of
- * the service, except a package's default. `refused`: what the node's tests have found in this run.
+ * the service, except a package's default. `failedTest`: what the node's tests have found in this run.
  */
-export function provisionReason(i: Input, n: HostNode, refused = i.judge.unable?.(n)): string | undefined {
-  const f = i.seen.nodes[n.name];
-  if (i.judge.provision === undefined || !f?.reached || f.notRoot || f.disk?.readOnly) return undefined;
-  const isUnused = f.data.state === "pristine" ||
-    (f.process === "no" && (f.data.state === "empty" || (f.provisioning && f.data.state === "blank")));
-  if (!isUnused || (heldByPerson(n, f, "masked") ?? full(n, f)) || wasProvisioned(i, n)) return undefined;
-  if (f.provisioning) return `the last provision command for ${n.name} did not finish`;
-  if (f.missing.length > 0) return `${n.name} lacks ${f.missing.join(", ")}`;
-  if (f.unit.load === "not-found" && f.fenced !== "yes") return `${n.name} lacks the service's unit`;
-  return refused?.evidence;
+export function provisionReason(
+  input: Input,
+  node: HostNode,
+  failedTest = input.judge.unable?.(node),
+): string | undefined {
+  const facts = input.seen.nodes[node.name];
+  if (input.judge.provision === undefined || !facts?.reached || facts.notRoot || facts.disk?.readOnly) {
+    return undefined;
+  }
+  const isUnused = facts.data.state === "pristine" ||
+    (facts.process === "no" &&
+      (facts.data.state === "empty" || (facts.provisioning && facts.data.state === "blank")));
+  if (
+    !isUnused || (heldByPerson(node, facts, "masked") ?? full(node, facts)) || wasProvisioned(input, node)
+  ) return undefined;
+  if (facts.provisioning) return `the last provision command for ${node.name} did not finish`;
+  if (facts.missing.length > 0) return `${node.name} lacks ${facts.missing.join(", ")}`;
+  if (facts.unit.load === "not-found" && facts.fenced !== "yes") {
+    return `${node.name} lacks the service's unit`;
+  }
+  return failedTest?.evidence;
 }
 
 /** The command has failed too recently to be tried again. */
-export const provisionFailed = (i: Input, n: HostNode): Refusal | undefined =>
-  triedEnough(i.memory, keyOf(n), i.target.policy.repairTries, i.wallMs);
+export const provisionFailed = (input: Input, node: HostNode): Refusal | undefined =>
+  backoff(input, keyOf(node));
 
 /** Adds to the refusal of a node that the command has not helped. */
-export const despiteProvision = (i: Input, n: HostNode, r: Refusal | undefined): Refusal | undefined =>
-  r === undefined || i.judge.provision === undefined || !wasProvisioned(i, n) ? r : {
-    ...r,
-    evidence: `${r.evidence}, although the provision command has succeeded`,
-    unblock: `${r.unblock}. Or correct the provision command, and run \`quorate apply --retry\``,
-    remedies: [r.remedies?.[0] ?? RETRY, ...r.remedies?.slice(1) ?? []],
+export const despiteProvision = (
+  input: Input,
+  node: HostNode,
+  refusal: Refusal | undefined,
+): Refusal | undefined =>
+  refusal === undefined || input.judge.provision === undefined || !wasProvisioned(input, node) ? refusal : {
+    ...refusal,
+    evidence: `${refusal.evidence}, although the provision command has succeeded`,
+    unblock: `${refusal.unblock}. Or correct the provision command, and run \`quorate apply --retry\``,
+    remedies: [refusal.remedies?.[0] ?? RETRY, ...refusal.remedies?.slice(1) ?? []],
   };
 
 /** The change that provisions this node, if it is due. `replaced`: the member whose place the node is going to take. */
 export function findProvision(
-  i: Input,
+  input: Input,
   node: HostNode,
   replaced?: Member,
-  refused?: Refusal,
+  failedTest?: Refusal,
 ): Finding | undefined {
-  const { judge, seen, target } = i, why = provisionReason(i, node, refused);
+  const { judge, seen, target } = input;
+  const why = provisionReason(input, node, failedTest);
   if (why === undefined || judge.provision === undefined) return undefined;
-  const failed = provisionFailed(i, node);
-  if (failed !== undefined) return refusal(failed);
-  const own = memberOn(seen, node.name), format = judge.provision.inventory;
-  const oldNode = hostNode(i, replaced?.node);
+  const failed = provisionFailed(input, node);
+  if (failed !== undefined) return refused(failed);
+  const own = memberOn(seen, node.name);
+  const format = judge.provision.inventory;
+  const oldNode = hostNode(input, replaced?.node);
   const join: Change = replaced === undefined
     ? { case: "add", node }
     : { case: "replace", member: replaced, node, dead: dead(replaced), ...oldNode && { oldNode } };
   const objection = own === undefined ? judge.forbids(join, seen) : undefined;
   // No software on the new node changes what the quorum can spare.
-  if (objection?.rule === "S6") return refusal(objection);
-  const id = own !== undefined
-    ? installerId(judge, own)
-    : judge.installerIds === undefined
-    ? node.name
-    : judge.installerIds.toJoin(node, seen, replaced);
+  if (objection?.rule === "S6") return refused(objection);
+  const id = own === undefined ? idToJoin(input, node, replaced) : installerId(judge, own);
   if (id === undefined) {
-    return refusal(
-      objection ?? cannot(node, "its id is not known yet; see `quorate status`"),
+    return refused(
+      objection ?? noInventory(node, "its id is not known yet; see `quorate status`"),
     );
   }
-  const staying = seen.members.filter((m) => m !== replaced);
+  const staying = seen.members.filter((member) => member !== replaced);
   const inventory = inventoryOf({ service: judge, target, format }, staying, { node, id });
-  if (typeof inventory !== "string") return refusal(cannot(node, inventory.flaw));
+  if (typeof inventory !== "string") return refused(noInventory(node, inventory.flaw));
   const work = { id, hostname: hostnameOf(format, { node, id }), replaces: replaced?.node, inventory };
-  return change(requestedTask(PROVISION, memberOrNone(seen, node), node, why, { do: PROVISION, ...work }));
+  return due(requestedTask(PROVISION, memberOrNone(seen, node), node, why, { do: PROVISION, ...work }));
 }
 
-const cannot = ({ name }: HostNode, why: string): Refusal => ({
+const idToJoin = (
+  { judge: { installerIds }, seen }: Input,
+  node: HostNode,
+  replaced: Member | undefined,
+): string | undefined => installerIds === undefined ? node.name : installerIds.toJoin(node, seen, replaced);
+
+const noInventory = ({ name }: HostNode, why: string): Refusal => ({
   rule: "config",
   evidence: `the provision command cannot run for ${name}, because Quorate cannot write its inventory`,
   unblock: why,

@@ -5,46 +5,46 @@
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
+import { damageError } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
-import { allObjections, type Refusal } from "../model/refusal.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
-import { damageError, dataStays } from "../rules/s15_unproven_damage.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
-import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
+import { dataStays } from "../rules/s15_unproven_damage.ts";
+import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
 import { provisionReason } from "./provision.ts";
 
-/** The refusal while the last tests of this member's data count, if they have not allowed its rebuild. */
-export function unprovenDamage(i: Input, member: Member, node: HostNode): Refusal | undefined {
-  const key = caseKey("rebuild", node.name), { unproven, error = "" } = i.memory.attempts[key] ?? {};
+/** The refusal if recent tests of this member's data have not proven any damage. */
+export function unprovenDamage(input: Input, member: Member, node: HostNode): Refusal | undefined {
+  const key = caseKey("rebuild", node.name);
+  const { unproven, error = "" } = input.memory.attempts[key] ?? {};
   if (!unproven) return undefined;
-  const isRecent = i.judge.refused?.({ case: "rebuild", member, node }) ??
-    triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs);
-  return isRecent && dataStays(i.target.service, node.name, error, damageError(i.seen.nodes[node.name]));
+  const isRecent = input.judge.refused?.({ case: "rebuild", member, node }) ??
+    backoff(input, key);
+  return isRecent &&
+    dataStays(input.target.service, node.name, error, damageError(input.seen.nodes[node.name]));
 }
 
 /** The repair of a member whose data seems damaged. Without proof that the data is this member's, an operator decides. */
-export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
-  const { identity, why } = f.data;
+export function damaged(input: Input, member: Member, node: HostNode, facts: NodeFacts): Finding {
+  const { identity, why } = facts.data;
   const isOwn = typeof identity !== "string" && identity.memberId === member.id;
-  const unproven = isOwn ? unprovenDamage(i, member, node) : undefined;
+  const unproven = isOwn ? unprovenDamage(input, member, node) : undefined;
   if (unproven !== undefined) {
     // The error may be that of a host fault which has ended since. Only a start shows that.
     const key = caseKey("repairCrashed", node.name);
-    const mayStart = f.data.suspected &&
-      triedEnough(i.memory, key, i.target.policy.repairTries, i.wallMs) === undefined;
-    return mayStart ? change({ case: "repairCrashed", member, node }) : refusal(unproven);
+    const mayStart = facts.data.suspected &&
+      backoff(input, key) === undefined;
+    return mayStart ? due({ case: "repairCrashed", member, node }) : refused(unproven);
   }
-  const stop = isOwn
-    ? triedEnough(i.memory, caseKey("rebuild", node.name), i.target.policy.repairTries, i.wallMs)
-    : undefined;
-  if (isOwn && stop === undefined) return change({ case: "rebuild", member, node });
-  if (stop?.actionable === false) return refusal(stop);
-  return refusal({
+  const refusal = isOwn ? backoff(input, caseKey("rebuild", node.name)) : undefined;
+  if (isOwn && refusal === undefined) return due({ case: "rebuild", member, node });
+  if (refusal?.actionable === false) return refused(refusal);
+  return refused({
     rule: "S15",
     evidence: `the data on ${node.name} is damaged, and ${
-      stop?.evidence ?? `nothing proves that the data belongs to member ${member.id}`
+      refusal?.evidence ?? `nothing proves that the data belongs to member ${member.id}`
     }: ${why}`,
     unblock: `check that the right disk is mounted on ${node.name}`,
     reason: { kind: "dataDamaged", node: node.name },
@@ -52,24 +52,26 @@ export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts):
 }
 
 /** Nothing runs on the node, and it has no data that a member could start on. */
-export const holdsNothing = (f: NodeFacts): boolean =>
-  f.process === "no" && (f.data.state === "empty" || f.data.state === "blank");
+export const holdsNothing = (facts: NodeFacts): boolean =>
+  facts.process === "no" && (facts.data.state === "empty" || facts.data.state === "blank");
 
-/** What `quorate rebuild` comes to while the quorum is held; undefined if there is no data to set aside. */
-export function requestedRebuild(i: Input): Finding | undefined {
-  const node = hostNode(i, toRebuild(i.request));
-  const f = node === undefined ? undefined : i.seen.nodes[node.name];
-  if (node === undefined || f === undefined) return undefined;
+/** The finding for `quorate rebuild` while the quorum is held; undefined if there is no data to set aside. */
+export function requestedRebuild(input: Input): Finding | undefined {
+  const node = hostNode(input, toRebuild(input.request));
+  const facts = node === undefined ? undefined : input.seen.nodes[node.name];
+  if (node === undefined || facts === undefined) return undefined;
   // A reinstalled host gets what it lacks before its repair.
-  if (holdsNothing(f) && isDesired(i, node.name) && provisionReason(i, node) !== undefined) return undefined;
-  const member = memberOn(i.seen, node.name);
-  const not = allObjections([unfit(node, f), heldByPerson(node, f, "masked"), full(node, f)]);
-  if (not !== undefined) return refusal(not);
-  if (holdsNothing(f) && isDesired(i, node.name)) return undefined;
+  if (holdsNothing(facts) && isDesired(input, node.name) && provisionReason(input, node) !== undefined) {
+    return undefined;
+  }
+  const member = memberOn(input.seen, node.name);
+  const refusal = nodeObjection(node, facts, "start");
+  if (refusal !== undefined) return refused(refusal);
+  if (holdsNothing(facts) && isDesired(input, node.name)) return undefined;
   // Diverged data holds up all other changes, so it may go even if its member is to leave.
-  const isWanted = isDesired(i, node.name) || member?.diverged === true;
+  const isWanted = isDesired(input, node.name) || member?.diverged === true;
   if (member === undefined || !isWanted || member.role === "observer") {
-    return refusal({
+    return refused({
       rule: "S15",
       evidence: member === undefined
         ? `${node.name} is not a member, so there is nothing to rebuild`
@@ -79,10 +81,10 @@ export function requestedRebuild(i: Input): Finding | undefined {
     });
   }
   // A learner has no vote and no data that counts: it is removed, and joins again.
-  if (member.role === "learner") return change({ case: "remove", member, node });
+  if (member.role === "learner") return due({ case: "remove", member, node });
   // A member that may still work gives up its data only if the plugin would let it join again.
   const rejoin = member.health !== "unhealthy"
-    ? i.judge.forbids({ case: "repairWiped", member, node }, i.seen)
+    ? input.judge.forbids({ case: "repairWiped", member, node }, input.seen)
     : undefined;
-  return rejoin === undefined ? change({ case: "rebuild", member, node, requested: true }) : refusal(rejoin);
+  return rejoin === undefined ? due({ case: "rebuild", member, node, requested: true }) : refused(rejoin);
 }

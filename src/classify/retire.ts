@@ -1,65 +1,69 @@
 /**
- * `retire`: what a crash between a removal and its fencing left. The node holds data, or the latch, of a member id
- * that is no longer recorded (S17), or of a cluster that was given up for this one (S19).
+ * Finds former members that could still start. Such a node has the data or the latch of a member that was removed (S17), or of a
+ * cluster that a recovery has replaced (S19). `retire` fences the node, and sets its data aside.
  *
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
-import type { Identity, NodeFacts } from "../model/node.ts";
+import type { HostNode, Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
-import { inMaintenance, unfit } from "../rules/node_fit.ts";
+import { inMaintenance } from "../rules/node_fit.ts";
 import { notACurrentMember } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
 import { foreignJoin } from "./foreign_join.ts";
-import { change, type Finding, type Input, refusal } from "./input.ts";
+import { backoff, dueUnless, type Finding, type Input } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
 
-/** Former members whose node still could come back. */
-export function findRetirees(i: Input): readonly Finding[] {
-  const current = new Set(i.seen.members.map((m) => m.id));
-  const former = formerClusters(i.seen.nodes);
-  return i.target.nodes.flatMap((node): readonly Finding[] => {
-    const f = i.seen.nodes[node.name];
-    // What lies on a current member's node is for its own playbook, or for a person, to judge.
-    if (f === undefined || !f.reached || memberOn(i.seen, node.name) !== undefined) return [];
-    const staleId = identities(f).find((id) =>
-      former.has(id.clusterId) || (id.clusterId === i.seen.clusterId && !current.has(id.memberId))
-    )?.memberId;
-    // A current member's node may still carry the latch of its former id: its own playbook writes it anew.
-    const own = (id: Identity) => current.has(id.memberId) && !former.has(id.clusterId);
-    if (staleId === undefined || identities(f).some(own)) return [];
-    // What is left of a replaced cluster could serve beside this one, so it is fenced in any case.
-    const isReplaced = identities(f).some((id) => former.has(id.clusterId));
-    // A process that does other work keeps running, so only its latch has to go.
-    if (f.sharesProcess && f.latch === "none" && !isReplaced) return [];
-    const joining = isReplaced ? undefined : foreignJoin(i, node);
-    if (joining !== undefined) return [joining];
-    const not = unfit(node, f) ??
-      (isReplaced ? undefined : inMaintenance(node.name, f) ?? stopsForGood(i.target, i.seen, node.name)) ??
-      // What is fenced does no harm, and what of it cannot be put away now must not hold back what else there is to do.
-      (f.fenced === "yes" ? notACurrentMember(i.seen, node.name) : undefined) ??
-      // One that cannot be put away must not hold back for ever what else there is to do.
-      triedEnough(i.memory, caseKey("retire", node.name), i.target.policy.repairTries, i.wallMs);
-    return [not === undefined ? change({ case: "retire", node, staleId }) : refusal(not)];
+export const findRetirees = (input: Input): readonly Finding[] =>
+  input.target.nodes.flatMap((node) => retirementOf(input, node) ?? []);
+
+/** The running members of a replaced cluster. A majority of them would serve clients beside the current cluster. */
+export function findReplacedClusters(input: Input): readonly Finding[] {
+  const running = input.target.nodes.filter(({ name }) => {
+    const facts = input.seen.nodes[name];
+    return facts !== undefined && facts.process !== "no" && isOfReplacedCluster(input, facts);
   });
+  return running.flatMap((node) => retirementOf(input, node) ?? []).filter(({ kind }) => kind === "change");
 }
 
-/**
- * Those of a cluster that was given up and that run: a majority of them serves clients beside this one. So nothing else is
- * done before they are fenced.
- */
-export function findRisen(i: Input): readonly Finding[] {
-  const former = formerClusters(i.seen.nodes);
-  const runs = (f: NodeFacts | undefined): boolean =>
-    f !== undefined && f.process !== "no" && identities(f).some((id) => former.has(id.clusterId));
-  return former.size === 0
-    ? []
-    : findRetirees(i).filter((r) =>
-      r.kind === "change" && r.change.case === "retire" && runs(i.seen.nodes[r.change.node.name])
-    );
+function retirementOf(input: Input, node: HostNode): Finding | undefined {
+  const { seen, target } = input;
+  const facts = seen.nodes[node.name];
+  // The node of a current member is repaired, not retired.
+  if (!facts?.reached || memberOn(seen, node.name) !== undefined) return undefined;
+  const staleId = formerMemberId(input, facts);
+  if (staleId === undefined) return undefined;
+
+  let refusal = nodeObjection(node, facts);
+  // A replaced cluster could serve beside this one, so these exceptions do not apply to it.
+  if (!isOfReplacedCluster(input, facts)) {
+    // A process that does other work keeps running, so only its latch has to go.
+    if (facts.sharesProcess && facts.latch === "none") return undefined;
+    const joining = foreignJoin(input, node);
+    if (joining !== undefined) return joining;
+    refusal ??= inMaintenance(node.name, facts) ?? stopsForGood(target, seen, node.name);
+  }
+  // A fenced node does no harm. If its data cannot be set aside, an early refusal lets other changes continue.
+  if (facts.fenced === "yes") refusal ??= notACurrentMember(seen, node.name);
+  refusal ??= backoff(input, caseKey("retire", node.name));
+  return dueUnless(refusal, { case: "retire", node, staleId });
 }
 
-const identities = (f: NodeFacts): readonly Identity[] =>
-  [f.view?.identity, f.data.identity, f.latch].filter((i): i is Identity =>
-    i !== undefined && typeof i !== "string"
-  );
+/** Undefined if anything on the node names a current member: a member that has joined again may still have its old latch. */
+function formerMemberId({ seen }: Input, facts: NodeFacts): string | undefined {
+  const replaced = formerClusters(seen.nodes);
+  const identities = identitiesOn(facts);
+  const isCurrent = ({ clusterId, memberId }: Identity): boolean =>
+    !replaced.has(clusterId) && seen.members.some(({ id }) => id === memberId);
+  if (identities.some(isCurrent)) return undefined;
+  return identities.find(({ clusterId }) => replaced.has(clusterId) || clusterId === seen.clusterId)
+    ?.memberId;
+}
+
+function isOfReplacedCluster({ seen }: Input, facts: NodeFacts): boolean {
+  const replaced = formerClusters(seen.nodes);
+  return identitiesOn(facts).some(({ clusterId }) => replaced.has(clusterId));
+}
+
+const identitiesOn = ({ view, data, latch }: NodeFacts): readonly Identity[] =>
+  [view?.identity, data.identity, latch].filter((identity) => typeof identity === "object");

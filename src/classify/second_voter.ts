@@ -5,38 +5,40 @@
  * @module
  */
 import type { Verdict } from "../model/change.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { NodeFacts } from "../model/node.ts";
 import { type Member, voters } from "../model/observation.ts";
 import { plain } from "../model/refusal.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { hostNode, type Input } from "./input.ts";
+import { cannotStartAgain } from "./start_objection.ts";
 
-/** Starts the second of two members that ended while it joined, or says what keeps the service from that. */
-export function secondOrLost(i: Input): Verdict | undefined {
-  const [first, second, ...more] = voters(i.seen).map((m) => ({ m, n: hostNode(i, m.node) }))
-    .sort((a, b) => Number(isJoiner(i, a.n)) - Number(isJoiner(i, b.n)));
-  const n = second?.n;
-  if (first === undefined || n === undefined || more.length > 0) return undefined;
-  const f = i.seen.nodes[n.name];
-  if (!isJoiner(i, n) || f === undefined || !servedWith(i, first.m, f)) return undefined;
-  if ((unfit(n, f) ?? heldByPerson(n, f, "stopped") ?? full(n, f)) !== undefined) return undefined;
-  const change = { case: "restart", nodes: [n] } as const;
-  const stop = i.judge.forbids(change, i.seen);
-  return stop === undefined
-    ? { kind: "change", change }
-    : { kind: "quorumLost", lost: [n.name], refusal: plain(stop) };
+/** Starts the second of two voters, or says why the plugin cannot. Undefined if the cluster is not in this state. */
+export function secondOrLost(input: Input): Verdict | undefined {
+  const { seen } = input;
+  const factsOf = (member: Member | undefined) => seen.nodes[member?.node ?? ""];
+  const all = voters(seen);
+  const second = all.find((member) => exitedWhileJoining(factsOf(member)));
+  const first = all.find((member) => member !== second);
+  const node = hostNode(input, second?.node);
+  const facts = factsOf(second);
+  if (all.length !== 2 || first === undefined || node === undefined || facts === undefined) return undefined;
+  if (!awaitsJoiner(first, factsOf(first), facts) || cannotStartAgain(node, facts) !== undefined) {
+    return undefined;
+  }
+
+  const change = { case: "restart", nodes: [node] } as const;
+  const objection = input.judge.forbids(change, seen);
+  if (objection === undefined) return { kind: "change", change };
+  return { kind: "quorumLost", lost: [node.name], refusal: plain(objection) };
 }
 
-/** It was to join, has never served, and does not run. */
-function isJoiner({ seen }: Input, n: HostNode | undefined): boolean {
-  const f = n === undefined ? undefined : seen.nodes[n.name];
-  return f?.joining === true && f.data.state === "blank" && f.process === "no";
-}
+const exitedWhileJoining = (facts: NodeFacts | undefined): boolean =>
+  facts?.joining === true && facts.data.state === "blank" && facts.process === "no";
 
-/** The first one runs on its own data, and the store of the joiner was made for the same cluster. */
-function servedWith({ seen }: Input, first: Member, joiner: NodeFacts): boolean {
-  const own = first.node === undefined ? undefined : seen.nodes[first.node];
-  const id = own?.view?.identity;
-  return own?.process === "yes" && own.data.state === "present" && id?.memberId === first.id &&
-    typeof joiner.data.identity === "object" && joiner.data.identity.clusterId === id.clusterId;
+/** Whether the first voter runs on its own data, and the joiner's store was created for the same cluster. */
+function awaitsJoiner(first: Member, facts: NodeFacts | undefined, joiner: NodeFacts): boolean {
+  const identity = facts?.view?.identity;
+  if (facts?.process !== "yes" || facts.data.state !== "present" || identity?.memberId !== first.id) {
+    return false;
+  }
+  return typeof joiner.data.identity === "object" && joiner.data.identity.clusterId === identity.clusterId;
 }

@@ -3,86 +3,112 @@
  *
  * @module
  */
+import type { Changes } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
-import type { NodeFacts } from "../model/node.ts";
 import { latchHolds, type Member } from "../model/observation.ts";
-import { allObjections } from "../model/refusal.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
+import { isInBootstrap } from "./bootstrap.ts";
+import { backoff, dueUnless, type Finding, hostNode, type Input, isChangeOf, isDesired } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+import { findBegunUpgrade } from "./upgrades.ts";
 
-/** An unfinished bootstrap goes on with this node, unless an operator has started its member by hand since. */
-export const isInBootstrap = (f: NodeFacts): boolean =>
-  typeof f.intent !== "string" &&
-  (f.started !== "none" ||
-    (f.data.state !== "present" && f.data.state !== "damaged" && typeof f.latch === "string"));
+type MemberDrift = Changes["repairConfig"];
 
 /**
- * Configuration that differs on healthy members that stay, and latches that are missing; the leader comes last (S11). A
- * member that runs and does not get well although it was waited for may be ill of its configuration: a restart of one that
- * serves nothing costs nothing. `of`: which members are asked about.
+ * Latches come first, because writing one restarts nothing. An upgrade that lacks only its restart is next, and comes before the
+ * latch of its own node too. Settings that need a restart are last.
  */
-export function findDrift(i: Input, of: (m: Member) => boolean): readonly Finding[] {
-  return i.seen.members
-    .filter((m) => m.role === "voter" && !m.diverged && !m.writeFault && !m.maintenance && of(m))
-    .filter((m) => m.health === "healthy" || (m.health === "unhealthy" && !i.patient))
-    .flatMap((m) => drifted(i, m))
-    .filter((d) => d.member.health === "healthy" || (!d.latchOnly && d.facts.process === "yes"))
-    .sort((a, b) =>
-      Number(b.latchOnly) - Number(a.latchOnly) || Number(a.member.leader) - Number(b.member.leader)
-    )
-    .map((d) => configured(i, d));
-}
-
-export function configured(i: Input, { facts, ...drift }: ReturnType<typeof drifted>[number]): Finding {
-  const { node, latchOnly } = drift;
-  const stop = allObjections([
-    ...latchOnly ? [] : [heldByPerson(node, facts, "masked"), full(node, facts)],
-    unfit(node, facts),
-  ]) ??
-    triedEnough(i.memory, caseKey("repairConfig", node.name), i.target.policy.repairTries, i.wallMs);
-  return stop === undefined ? change({ case: "repairConfig", ...drift }) : refusal(stop);
-}
-
-/**
- * A cluster that somebody built is latched before anything else is done to it: if its quorum is lost half-way, no latch would
- * say that it was ever this service's (S1).
- */
-export function findFirstLatches(i: Input): readonly Finding[] {
-  if (Object.values(i.seen.nodes).some((f) => typeof f.latch !== "string")) return [];
-  return findDrift(i, (m) => isDesired(i, m.node)).filter((d) =>
-    d.kind === "change" && d.change.case === "repairConfig" && d.change.latchOnly
-  );
-}
-
-export function drifted(i: Input, member: Member) {
-  const node = hostNode(i, member.node);
-  const facts = node === undefined ? undefined : i.seen.nodes[node.name];
-  // An unfinished bootstrap latches by itself; a node that cannot be asked has nothing that could be compared.
-  if (node === undefined || facts === undefined || !facts.reached || isInBootstrap(facts)) {
-    return [];
-  }
-  const drift = i.judge.drift(facts, node, member, i.seen);
-  const stays = isDesired(i, member.node);
-  const { firstStart = {} } = drift;
-  const owed = Object.keys(firstStart).length > 0;
-  const shared = stays || drift.shared === true;
-  const differs = shared && (Object.keys(drift.settings).length > 0 || drift.peerUrl !== undefined);
-  // A latch that names other voters than the record would give a wrong size to a cluster that does not answer.
-  const latched = typeof facts.latch !== "string" && latchHolds(facts.latch, member, i.seen);
-  // Where its data is not seen there is no place to write down (S3).
-  const placed = facts.data.state === "present";
-  const atRest = stays ? !latched || owed : owed && drift.awaited === true;
-  const about = { member, node, facts, settings: firstStart };
+export function findLatchesAndSettings(input: Input): readonly Finding[] {
+  const findings = findDrift(input, (member) => !isUnhealthyAndLeaving(input, member));
+  const latches = findings.filter(writesLatch);
+  const upgrades = findBegunUpgrade(input);
+  const isUpgrading = (latch: Finding): boolean => upgrades.map(nodeOf).includes(nodeOf(latch));
   return [
-    // The latch goes first: a restart that is refused must not leave the node without it.
-    ...(atRest && placed ? [{ ...about, latchOnly: true }] : []),
-    ...(!differs ? [] : [{
-      ...about,
-      settings: drift.settings,
-      ...(drift.peerUrl === undefined ? {} : { peerUrl: drift.peerUrl }),
-      ...(drift.mayStop === undefined ? {} : { mayStop: drift.mayStop }),
-      latchOnly: false,
-    }]),
+    ...latches.filter((latch) => !isUpgrading(latch)),
+    ...upgrades,
+    ...latches.filter(isUpgrading),
+    ...findings.filter((finding) => !writesLatch(finding)),
   ];
+}
+
+/** An unhealthy member that is to leave is replaced rather than reconfigured. If that is refused, its settings may be the cause. */
+export const findDriftOfLeavingMembers = (input: Input): readonly Finding[] =>
+  findDrift(input, (member) => isUnhealthyAndLeaving(input, member));
+
+/** The latches of a cluster that has none, because another tool has built it (S1). */
+export function findFirstLatches(input: Input): readonly Finding[] {
+  if (Object.values(input.seen.nodes).some(({ latch }) => typeof latch === "object")) return [];
+  return findDrift(input, ({ node }) => isDesired(input, node)).filter(writesLatch);
+}
+
+const isUnhealthyAndLeaving = (input: Input, { node, health }: Member): boolean =>
+  health !== "healthy" && !isDesired(input, node);
+const writesLatch = (finding: Finding): boolean =>
+  isChangeOf(finding, "repairConfig") && finding.change.latchOnly;
+const nodeOf = (finding: Finding): string | undefined =>
+  isChangeOf(finding, "repairConfig", "upgrade", "downgrade") ? finding.change.node.name : undefined;
+
+/** The corrections for the selected voters. The leader comes last (S11). */
+function findDrift(input: Input, isSelected: (member: Member) => boolean): readonly Finding[] {
+  return input.seen.members.filter(isSelected)
+    .flatMap((member) => correctableDrift(input, member))
+    .sort((one, other) =>
+      Number(other.latchOnly) - Number(one.latchOnly) ||
+      Number(one.member.leader) - Number(other.member.leader)
+    )
+    .map((drift) => correction(input, drift));
+}
+
+function correctableDrift(input: Input, member: Member): readonly MemberDrift[] {
+  if (member.role !== "voter" || member.diverged || member.writeFault || member.maintenance) return [];
+  if (member.health === "healthy") return driftOf(input, member);
+  // Wrong settings may be why a running member stays unhealthy. It does not serve, so its restart costs nothing.
+  const isRunning = input.seen.nodes[member.node ?? ""]?.process === "yes";
+  if (member.health !== "unhealthy" || input.patient || !isRunning) return [];
+  return driftOf(input, member).filter(({ latchOnly }) => !latchOnly);
+}
+
+export function correction(input: Input, drift: MemberDrift): Finding {
+  const { node, latchOnly } = drift;
+  const refusal = nodeObjection(node, input.seen.nodes[node.name], latchOnly ? undefined : "start") ??
+    backoff(input, caseKey("repairConfig", node.name));
+  return dueUnless(refusal, { case: "repairConfig", ...drift });
+}
+
+/** What differs on the node of a member. The latch is a change of its own, so that a refused restart does not block it. */
+export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
+  const node = hostNode(input, member.node);
+  const facts = node && input.seen.nodes[node.name];
+  // An unfinished bootstrap writes its own latches.
+  if (node === undefined || !facts?.reached || isInBootstrap(facts)) return [];
+  const { settings, peerUrl, mayStop, firstStart = {}, shared, awaited } = input.judge.drift(
+    facts,
+    node,
+    member,
+    input.seen,
+  );
+  const isStaying = isDesired(input, node.name);
+  const found: MemberDrift[] = [];
+
+  // During an outage, a latch with outdated voters would give the cluster a wrong size.
+  const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen);
+  const firstStartDiffers = Object.keys(firstStart).length > 0;
+  const needsLatch = isStaying ? !isLatched || firstStartDiffers : firstStartDiffers && awaited;
+  // A latch records where the data is, so the data has to be there (S3).
+  if (needsLatch && facts.data.state === "present") {
+    found.push({ member, node, settings: firstStart, latchOnly: true });
+  }
+
+  // A leaving member is restarted only for settings that all members must share.
+  const needsRestart = Object.keys(settings).length > 0 || peerUrl !== undefined;
+  if (needsRestart && (isStaying || shared)) {
+    found.push({
+      member,
+      node,
+      settings,
+      ...peerUrl !== undefined && { peerUrl },
+      ...mayStop && { mayStop },
+      latchOnly: false,
+    });
+  }
+  return found;
 }

@@ -4,164 +4,189 @@
  *
  * @module
  */
+import { expiredOn } from "../model/certificate_expiry.ts";
 import { caseKey } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { durationText } from "../model/duration.ts";
+import { isStarting } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Policy } from "../model/observation.ts";
 import type { Stall } from "../model/proof.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { full, heldByPerson, isStarting, unfit } from "../rules/node_fit.ts";
-import { expiredOn } from "../rules/reports/certificate_expiry.ts";
+import { full, heldByPerson } from "../rules/node_fit.ts";
 import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, type Input, refusal, wait } from "./input.ts";
+import { dataOwner } from "./data_fault.ts";
+import { backoff, due, dueUnless, type Finding, type Input, refused, wait } from "./input.ts";
+import { nodeObjection, objectionsToRunning } from "./objections.ts";
 import { progressMark } from "./progress.ts";
 import { unprovenDamage } from "./rebuild.ts";
 
 /** This member runs or starts, and may hang. One that has diverged or has a full disk needs something else. */
-const mayBeStalled = (m: Member, f: NodeFacts | undefined): boolean =>
-  m.role === "voter" && m.health === "unhealthy" && !m.maintenance && !m.diverged &&
-  m.writeFault?.fix === undefined && f?.process === "yes" && (f.unit.active === "active" || isStarting(f)) &&
-  f.data.state === "present" && typeof f.data.identity === "object" && f.data.identity.memberId === m.id;
+function mayBeStalled(member: Member, facts: NodeFacts): boolean {
+  if (member.role !== "voter" || member.health !== "unhealthy") return false;
+  if (member.maintenance || member.diverged || member.writeFault?.fix !== undefined) return false;
+  const isRunning = facts.process === "yes" && (facts.unit.active === "active" || isStarting(facts));
+  return isRunning && dataOwner(facts) === member.id;
+}
 
 /** It doubles with each restart that has not helped, so a member that only needs long to load its data finishes in the end. */
 const loadingLimitMs = ({ attempts }: Memory, node: string, { joinTimeoutMs }: Policy): number =>
   joinTimeoutMs * 2 ** (attempts[caseKey("repairCrashed", node)]?.count ?? 0);
 
 /** The process on this node belongs to the cluster, and is not in its member list. */
-export const runsOutside = (seen: Observation, f: NodeFacts): boolean =>
-  f.process === "yes" && !f.sharesProcess && memberOn(seen, f.node) === undefined &&
-  typeof f.data.identity === "object" && f.data.identity.clusterId === seen.clusterId;
+export const runsOutside = (seen: Observation, facts: NodeFacts): boolean =>
+  facts.process === "yes" && !facts.sharesProcess && memberOn(seen, facts.node) === undefined &&
+  typeof facts.data.identity === "object" && facts.data.identity.clusterId === seen.clusterId;
 
-/** Notes since when each such member, and each node that is joining, has made no progress: the same object if nothing changed. */
+/** Records since when each watched node has made no progress. Returns the same object if nothing has changed. */
 export function countStalls(memory: Memory, seen: Observation, wallMs: number, policy: Policy): Memory {
   const { stalled: before = {}, ...rest } = memory;
-  const ofMembers = seen.members.flatMap((m) => {
-    const f = seen.nodes[m.node ?? ""];
-    const isJoining = m.role === "learner" && m.caughtUp !== "yes" && f?.process === "yes";
-    const awaitsProcess = f?.process === "no" && f.unit.active === "activating";
-    // A member that goes from election to election may give no answer to one check. That is no progress.
-    const isUndecided = m.health === "unknown" && f?.process === "yes" && f.node in before;
-    return f !== undefined && (isJoining || awaitsProcess || isUndecided || mayBeStalled(m, f))
-      ? [{ f, m }]
-      : [];
-  });
-  const outside = Object.values(seen.nodes).filter((f) => runsOutside(seen, f)).map((f) => ({
-    f,
-    m: undefined,
-  }));
-  const stalled = seen.state !== "held" ? [] : [...ofMembers, ...outside].flatMap(({ f, m }) => {
-    const joinTimeoutMs = loadingLimitMs(memory, f.node, policy);
-    const mark = progressMark(before[f.node], f, m, wallMs, { joinTimeoutMs });
-    return mark === undefined ? [] : [[f.node, mark] as const];
-  });
-  const isUnchanged = stalled.length === Object.keys(before).length &&
-    stalled.every(([node, one]) => before[node] === one);
-  return isUnchanged
-    ? memory
-    : { ...rest, ...(stalled.length > 0 && { stalled: Object.fromEntries(stalled) }) };
+  const stalled: Record<string, Stall> = {};
+  for (const facts of Object.values(seen.nodes)) {
+    const { node } = facts;
+    if (!isWatched(seen, facts, node in before)) continue;
+    const joinTimeoutMs = loadingLimitMs(memory, node, policy);
+    const mark = progressMark(before[node], facts, memberOn(seen, node), wallMs, { joinTimeoutMs });
+    if (mark !== undefined) stalled[node] = mark;
+  }
+  if (Object.keys({ ...before, ...stalled }).every((node) => before[node] === stalled[node])) return memory;
+  return Object.keys(stalled).length === 0 ? rest : { ...rest, stalled };
 }
 
-export const stallOf = (i: Input, node: string): Stall | undefined =>
-  countStalls(i.memory, i.seen, i.wallMs, i.target.policy).stalled?.[node];
+/** Whether the node starts, joins or may hang. Without a quorum no member can make progress, so none is watched. */
+function isWatched(seen: Observation, facts: NodeFacts, wasWatched: boolean): boolean {
+  if (seen.state !== "held") return false;
+  const member = memberOn(seen, facts.node);
+  if (member === undefined) return runsOutside(seen, facts);
+  if (facts.process !== "yes") return facts.process === "no" && facts.unit.active === "activating";
+  if (member.role === "learner" && member.caughtUp !== "yes") return true;
+  // A member that goes from election to election may give no answer to one check. That is no progress.
+  if (member.health === "unknown") return wasWatched;
+  return mayBeStalled(member, facts);
+}
+
+export const stallOf = (input: Input, node: string): Stall | undefined =>
+  countStalls(input.memory, input.seen, input.wallMs, input.target.policy).stalled?.[node];
 
 /** Whether the process on this node has made no progress for `policy.restartAfter`. */
-export function isStalled(i: Input, node: string): boolean {
-  const sinceMs = stallOf(i, node)?.sinceMs;
-  return sinceMs !== undefined && i.wallMs - sinceMs >= (i.target.policy.restartAfterMs ?? Infinity);
+export function isStalled(input: Input, node: string): boolean {
+  const sinceMs = stallOf(input, node)?.sinceMs;
+  return sinceMs !== undefined && input.wallMs - sinceMs >= (input.target.policy.restartAfterMs ?? Infinity);
 }
 
 /** The next step for a desired member whose process runs, and which is not healthy. */
-export function notServing(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
-  const { restartAfterMs, repairTries, readOnly } = i.target.policy;
-  const diagnosis = diagnosisOf(node, f, member);
-  if (member.writeFault?.fix !== undefined) return refusal(diagnosis);
+export function notServing(input: Input, member: Member, node: HostNode, facts: NodeFacts): Finding {
+  const { restartAfterMs, readOnly } = input.target.policy;
+  const diagnosis = diagnosisOf(node, facts, member);
+  if (member.writeFault?.fix !== undefined) return refused(diagnosis);
   // A member that crashes on its disk gets the same advice whether or not the check finds a process.
-  const badDisk = f.disk?.readOnly ? unfit(node, f) : f.activity?.crashLoop && full(node, f);
-  if (badDisk !== undefined) return refusal(badDisk);
+  const badDisk = facts.disk?.readOnly
+    ? nodeObjection(node, facts)
+    : facts.activity?.crashLoop && full(node, facts);
+  if (badDisk !== undefined) return refused(badDisk);
   // Neither a wait nor a restart helps a member whose certificate has expired.
-  const paths = f.activity?.stopped ? [] : expiredOn(f);
+  const paths = facts.activity?.stopped ? [] : expiredOn(facts);
   if (paths.length > 0) {
-    return refusal({
+    return refused({
       ...diagnosis,
       unblock: `renew what has expired on ${node.name}: ${paths.join(", ")}. ` +
-        `\`quorate certs ${i.target.service}\` lists all certificates`,
+        `\`quorate certs ${input.target.service}\` lists all certificates`,
       preconditions: [{ kind: "certificateValid", node: node.name, paths }],
     });
   }
-  const later = (r: Refusal): Finding => wait(`${node.name} is running but is not healthy yet`, r);
-  const advised = (text: string): Refusal => ({ ...diagnosis, unblock: `${diagnosis.unblock}. ${text}` });
-  const rebuild = (): Finding => {
-    const stop = unprovenDamage(i, member, node) ??
-      triedEnough(i.memory, caseKey("rebuild", node.name), repairTries, i.wallMs);
-    return stop === undefined ? change({ case: "rebuild", member, node }) : refusal(stop);
-  };
+  if (facts.activity === undefined || isStarting(facts) || !mayBeStalled(member, facts)) {
+    return awaitHealth(node, diagnosis);
+  }
+
+  const toHost = nodeObjection(node, facts) ?? heldByPerson(node, facts, "masked");
   // With Restart=always, a check almost never finds a crashing member without a process. One more restart would not help.
-  if (f.activity?.crashLoop !== undefined && !isStarting(f)) {
-    if (!f.activity.crashLoop.damaged || !mayBeStalled(member, f)) {
-      return later(diagnosis);
+  if (facts.activity.crashLoop !== undefined) {
+    if (!facts.activity.crashLoop.damaged) return awaitHealth(node, diagnosis);
+    return toHost === undefined ? rebuild(input, member, node) : refused(toHost);
+  }
+  if (restartAfterMs === undefined || readOnly !== undefined) return awaitHealth(node, diagnosis);
+
+  const restart = { case: "repairCrashed", member, node, stalled: true } as const;
+  const key = caseKey("repairCrashed", node.name);
+  const isDue = isStalled(input, node.name);
+  if (isDue && toHost !== undefined) return refused(toHost);
+  if (isDue && !input.patient) {
+    if (key in input.memory.attempts && facts.activity.damage !== undefined) {
+      return rebuild(input, member, node);
     }
-    const not = unfit(node, f) ?? heldByPerson(node, f, "masked");
-    return not === undefined ? rebuild() : refusal(not);
+    // A limit of one try delays the second restart by minutes, because the first one has not helped.
+    if (triedEnough(input.memory, key, 1, input.wallMs) === undefined) return due(restart);
   }
-  if (
-    restartAfterMs === undefined || readOnly !== undefined || !mayBeStalled(member, f) ||
-    f.activity === undefined || isStarting(f)
-  ) {
-    return later(diagnosis);
+  const objection = toHost ?? objectionsToRunning(input, restart)[0];
+  return awaitHealth(node, withRestartOutlook(input, node.name, diagnosis, objection));
+}
+
+const awaitHealth = (node: HostNode, refusal: Refusal): Finding =>
+  wait(`${node.name} is running but is not healthy yet`, refusal);
+
+function rebuild(input: Input, member: Member, node: HostNode): Finding {
+  const refusal = unprovenDamage(input, member, node) ?? backoff(input, caseKey("rebuild", node.name));
+  return dueUnless(refusal, { case: "rebuild", member, node });
+}
+
+/** Adds whether Quorate is going to restart the member. `objection` is what the rules would say to that restart. */
+function withRestartOutlook(
+  input: Input,
+  node: string,
+  diagnosis: Refusal,
+  objection: Refusal | undefined,
+): Refusal {
+  const { memory, target: { policy } } = input;
+  const { restartAfterMs = 0 } = policy;
+  const sentences = [diagnosis.unblock];
+  const mayRetry = objection === undefined && caseKey("repairCrashed", node) in memory.attempts;
+  if (objection !== undefined) {
+    sentences.push(`Quorate will not restart the member, because ${objection.evidence}`);
+  } else if (mayRetry) {
+    sentences.push("A restart has not helped so far; `quorate apply --retry` tries one more");
+  } else {sentences.push(
+      `Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s`,
+    );}
+
+  // The memory of any young process grows for a moment, so only longer work suggests that it loads data.
+  if ((stallOf(input, node)?.busyMs ?? 0) >= restartAfterMs) {
+    const limit = durationText(loadingLimitMs(memory, node, policy));
+    sentences.push(
+      `It may be loading its data, which is allowed to take ${limit}; if it needs longer, raise policy.joinTimeout`,
+    );
   }
-  const key = caseKey("repairCrashed", node.name), hasFailed = i.memory.attempts[key] !== undefined;
-  const isDue = isStalled(i, node.name);
-  const not = unfit(node, f) ?? heldByPerson(node, f, "masked");
-  if (isDue && not !== undefined) return refusal(not);
-  if (isDue && hasFailed && f.activity.damage !== undefined && !i.patient) return rebuild();
-  // The second restart comes much later, because the first one has not helped.
-  if (isDue && !i.patient && triedEnough(i.memory, key, 1, i.wallMs) === undefined) {
-    return change({ case: "repairCrashed", member, node, stalled: true });
-  }
-  // The memory of any young process grows for a moment.
-  const loading = (stallOf(i, node.name)?.busyMs ?? 0) < restartAfterMs
-    ? ""
-    : `. It may be loading its data, which is allowed to take ${
-      durationText(loadingLimitMs(i.memory, node.name, i.target.policy))
-    }; if it needs longer, raise policy.joinTimeout`;
-  return later(
-    hasFailed
-      ? {
-        ...advised(`A restart has not helped so far; \`quorate apply --retry\` tries one more${loading}`),
-        remedies: [RETRY],
-      }
-      : advised(
-        `Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s${loading}`,
-      ),
-  );
+  const refusal = { ...diagnosis, unblock: sentences.join(". ") };
+  return mayRetry ? { ...refusal, remedies: [RETRY] } : refusal;
 }
 
 /** What is wrong with a member whose process runs, in its own words if it has any. */
-export function diagnosisOf(n: HostNode, f: NodeFacts, { writeFault }: Pick<Member, "writeFault">): Refusal {
-  const reason = { kind: "notServing", node: n.name } as const;
-  const check = findCause(n.name);
-  const { stopped, error, crashLoop } = f.activity ?? {};
+export function diagnosisOf(
+  node: HostNode,
+  facts: NodeFacts,
+  { writeFault }: Pick<Member, "writeFault">,
+): Refusal {
+  const reason = { kind: "notServing", node: node.name } as const;
+  const check = findCause(node.name);
+  const { stopped, error, crashLoop } = facts.activity ?? {};
   const logged = error === undefined || stopped ? "" : `; its log repeats: ${error}`;
   if (writeFault !== undefined) {
-    const evidence = `${n.name} is running but does not count as a voter: ${writeFault.why}${logged}`;
+    const evidence = `${node.name} is running but does not count as a voter: ${writeFault.why}${logged}`;
     return { rule: "S5", evidence, unblock: writeFault.fix ?? check, reason };
   }
   if (crashLoop !== undefined) {
     const why = crashLoop.line === undefined ? logged : `; its last error: ${crashLoop.line}`;
-    const evidence = `${n.name} keeps crashing, and has been restarted ${f.unit.restarts} times${why}`;
+    const evidence = `${node.name} keeps crashing, and has been restarted ${facts.unit.restarts} times${why}`;
     return { rule: "S5", evidence, unblock: check, reason };
   }
-  const starts = f.unit.active === "activating";
-  const trouble = stopped ? "a signal has stopped its process" : f.view?.trouble ?? "it serves no reads";
+  const trouble = stopped ? "a signal has stopped its process" : facts.view?.trouble ?? "it serves no reads";
+  if (facts.unit.active === "activating") {
+    const unblock = `nothing to do while the member loads its data; if loading does not finish, ${check}`;
+    return { rule: "S5", evidence: `${node.name} is still starting: ${trouble}${logged}`, unblock, reason };
+  }
   return {
     rule: "S5",
-    evidence: `${n.name} ${
-      starts ? "is still starting" : "is running but is unhealthy"
-    }: ${trouble}${logged}`,
-    unblock: starts
-      ? `nothing to do while the member loads its data; if loading does not finish, ${check}`
-      : check,
+    evidence: `${node.name} is running but is unhealthy: ${trouble}${logged}`,
+    unblock: check,
     reason,
   };
 }

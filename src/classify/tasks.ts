@@ -4,16 +4,17 @@
  *
  * @module
  */
-import type { Change, Changes } from "../model/change.ts";
+import type { Change } from "../model/change.ts";
 import { completionsOf, tryKey } from "../model/change_key.ts";
-import type { Memory } from "../model/observation.ts";
+import type { Member, Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import { quiet } from "../playbook/dsl/effect_traits.ts";
+import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
-import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";
+import { dueUnless, type Finding, hostNode, type Input, refused } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
 
 const checkFailed = (task: string, node: string, error: string): Refusal => ({
   rule: "playbook",
@@ -27,49 +28,78 @@ export const tasksBeside = (request: Request | undefined, { tasks }: Pick<Input,
   request?.do === "rebuild" || request?.do === "failback" ? [] : tasks;
 
 /** `isSettled`: nothing else differs from the config. The leader comes last (S11). */
-export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
-  const { seen, memory, wallMs, target: { policy, desired } } = i;
-  const raised = i.tasks?.length ? alarms(seen).map(({ reason }) => reason) : [];
-  const healthy = seen.members.filter((m) => m.health === "healthy");
-  const members = healthy.toSorted((a, b) => Number(a.leader) - Number(b.leader));
-  const completedMs = (task: string): number => Math.max(...completionsOf(memory, task));
-  const times = { nowMs: wallMs, completedMs, isPlanned: (task: string) => completedMs(task) === wallMs };
-  return (i.tasks ?? []).flatMap((task) => {
-    const { name, cures, requestedMs } = task;
-    const isRequested = requestedMs !== undefined;
-    const isOnlyAlarm = raised.length === 1 && raised[0]?.kind === "refusesWrites" &&
-      raised[0].alarm === cures;
-    if ((policy.paused && !isRequested) || (cures !== undefined && !isOnlyAlarm)) return [];
-    const isUrgent = isOnlyAlarm || (isRequested && raised.every((one) => one?.kind === "refusesWrites"));
-    const mayDisturb = healthy.length === seen.members.length &&
-      (isUrgent || (isSettled && raised.length === 0));
-    return members.flatMap((member): readonly Finding[] => {
-      const node = hostNode(i, member.node), host = seen.nodes[member.node ?? ""];
-      if (node === undefined || host === undefined) return [];
-      const not = unfit(node, host);
-      if (not !== undefined) return isRequested ? [refusal(not)] : [];
-      const unsure = { case: "task", task: name, member, node, why: "", disturbs: false } as const;
-      const lastMs = task.once ? completedMs(name) : memory.done?.[tryKey(unsure)] ?? -Infinity;
-      // A clock that was set back must not suspend the task for longer than its interval.
-      const isDone = isRequested
-        ? requestedMs <= lastMs && lastMs <= wallMs
-        : Math.abs(wallMs - lastMs) < task.everyMs;
-      if (isDone) return [];
-      const error = host.taskErrors?.[name];
-      if (error !== undefined) return [refusal(checkFailed(name, node.name, error))];
-      const why = task.due({ seen, member, node, host, output: host.tasks?.[name], ...times });
-      if (typeof why !== "string") return why ? [refusal(why)] : [];
-      const steps = task.steps({ member, node, why }, { seen, desired, backup: false, joinTimeoutMs: 0 });
-      const disturbs = steps.some(({ effect }) => !quiet(effect));
-      if (disturbs && !mayDisturb) return isRequested ? [refusal(notNow(name, seen.service))] : [];
-      // A failure on one member stops the task for those after it.
-      const limit = disturbs ? policy.repairTries : Infinity;
-      const tried = isRequested ? undefined : triedEnough(memory, tryKey(unsure), limit, wallMs);
-      return [
-        tried === undefined ? change({ ...unsure, why, disturbs, ...cures && { cures } }) : refusal(tried),
-      ];
-    }).slice(0, 1);
+export function findTasks(input: Input, isSettled: boolean): readonly Finding[] {
+  const members = input.seen.members.filter(({ health }) => health === "healthy")
+    .sort((one, other) => Number(one.leader) - Number(other.leader));
+  // Only the first member counts, so a failure on one member stops the task for the members after it.
+  return (input.tasks ?? []).filter((task) => isEnabled(input, task))
+    .flatMap((task) => members.flatMap((member) => taskOn(input, task, member, isSettled) ?? []).slice(0, 1));
+}
+
+function isEnabled(input: Input, task: ServiceTask): boolean {
+  if (input.target.policy.paused && task.requestedMs === undefined) return false;
+  return task.cures === undefined || curesOnlyAlarm(input, task);
+}
+
+function curesOnlyAlarm({ seen }: Input, { cures }: ServiceTask): boolean {
+  const [alarm, ...others] = alarms(seen);
+  return others.length === 0 && alarm?.reason?.kind === "refusesWrites" && alarm.reason.alarm === cures;
+}
+
+/** A scheduled task that cannot run now is skipped. A requested one is refused, so that the operator learns why. */
+function taskOn(input: Input, task: ServiceTask, member: Member, isSettled: boolean): Finding | undefined {
+  const { seen, memory, wallMs, target: { policy, desired } } = input;
+  const { name, cures } = task;
+  const isRequested = task.requestedMs !== undefined;
+  const node = hostNode(input, member.node);
+  const host = node && seen.nodes[node.name];
+  if (node === undefined || host === undefined) return undefined;
+  const objection = nodeObjection(node, host);
+  if (objection !== undefined) return isRequested ? refused(objection) : undefined;
+
+  const change = { case: "task", task: name, member, node, why: "", disturbs: false } as const;
+  const completedMs = (taskName: string): number => Math.max(...completionsOf(memory, taskName));
+  const lastMs = task.once ? completedMs(name) : memory.done?.[tryKey(change)] ?? -Infinity;
+  if (isDone(task, lastMs, wallMs)) return undefined;
+  const error = host.taskErrors?.[name];
+  if (error !== undefined) return refused(checkFailed(name, node.name, error));
+
+  const isPlanned = (taskName: string): boolean => completedMs(taskName) === wallMs;
+  const why = task.due({
+    seen,
+    member,
+    node,
+    host,
+    output: host.tasks?.[name],
+    nowMs: wallMs,
+    completedMs,
+    isPlanned,
   });
+  if (typeof why !== "string") return why ? refused(why) : undefined;
+
+  const steps = task.steps({ member, node, why }, { seen, desired, backup: false, joinTimeoutMs: 0 });
+  const disturbs = steps.some(({ effect }) => !quiet(effect));
+  if (disturbs && !mayDisturb(input, task, isSettled)) {
+    return isRequested ? refused(notNow(name, seen.service)) : undefined;
+  }
+  const limit = disturbs ? policy.repairTries : Infinity;
+  const refusal = isRequested ? undefined : triedEnough(memory, tryKey(change), limit, wallMs);
+  return dueUnless(refusal, { ...change, why, disturbs, ...cures && { cures } });
+}
+
+function isDone({ requestedMs, everyMs }: ServiceTask, lastMs: number, wallMs: number): boolean {
+  if (requestedMs !== undefined) return requestedMs <= lastMs && lastMs <= wallMs;
+  // A clock that was set back must not suspend the task for longer than its interval.
+  return Math.abs(wallMs - lastMs) < everyMs;
+}
+
+/** Interrupting a member takes its vote away for a while, so all members must be healthy. */
+function mayDisturb(input: Input, task: ServiceTask, isSettled: boolean): boolean {
+  if (input.seen.members.some(({ health }) => health !== "healthy")) return false;
+  if (curesOnlyAlarm(input, task)) return true;
+  const raised = alarms(input.seen);
+  if (task.requestedMs !== undefined) return raised.every(({ reason }) => reason?.kind === "refusesWrites");
+  return isSettled && raised.length === 0;
 }
 
 const notNow = (task: string, service: string): Refusal => ({
@@ -79,10 +109,6 @@ const notNow = (task: string, service: string): Refusal => ({
     `repair the members that \`quorate status ${service}\` names, or wait until their maintenance has ended`,
   reason: { kind: "stepForbids", step: task },
 });
-
-/** Plugins have rules for restarts, and need none for tasks: a task that disturbs a member is judged as a restart. */
-export const asRestart = ({ member, node, disturbs }: Changes["task"]): Change | undefined =>
-  disturbs ? { case: "repairConfig", member, node, settings: {}, latchOnly: false } : undefined;
 
 /** Records that a change is complete, if it is a task. */
 export function afterTask(memory: Memory, done: Change, wallMs: number): Memory {

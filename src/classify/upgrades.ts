@@ -6,56 +6,59 @@
 import type { Change } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import { allObjections, allPlain } from "../model/refusal.ts";
-import { forbidsChange } from "../rules/changes.ts";
-import { cannotRestart } from "../rules/node_fit.ts";
+import type { Upgrade } from "../playbook/contract/plugin.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { pausedBefore } from "../rules/s23_paused.ts";
-import type { Upgrade } from "../playbook/contract/plugin.ts";
 import { othersWell } from "../rules/s26_upgrade.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
-import { change, type Finding, type Input, refusal, wait } from "./input.ts";
+import { backoff, dueUnless, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
+import { nodeObjection, objectionsTo } from "./objections.ts";
 
 /**
- * A member whose node has another program installed than it runs comes first, also if it leads: its next start upgrades it, and no
- * second node may come to that (S26). Otherwise the leader comes last (S11). If the upgrade of one member is forbidden, none begins:
- * no member gets a version that another one cannot run.
+ * A member whose new binary is already installed comes first, even if it leads. Its next start upgrades it, and only one node may be
+ * in that state (S26). Otherwise the leader comes last (S11). If the upgrade of any member is refused, none begins, so that no
+ * member gets a version that another one cannot run.
  */
-export function findUpgrades(i: Input): readonly Finding[] {
-  const { version } = i.target;
+export function findUpgrades(input: Input): readonly Finding[] {
+  const { version } = input.target;
   if (version === undefined) return [];
-  const due = i.judge.upgrades?.(version, i.seen, i.target.policy.upgrade?.downgrade === true) ?? [];
-  if ("rule" in due) return [refusal(due)];
-  const [first] = due;
-  const ill = first && othersWell(i.seen, first);
-  if (ill !== undefined) return [wait("not all members are healthy", ill)];
-  const begun = due.filter((one) => isBegun(i, one));
-  const rest = due.filter((one) => !begun.includes(one));
+  const upgrades =
+    input.judge.upgrades?.(version, input.seen, input.target.policy.upgrade?.downgrade === true) ?? [];
+  if ("rule" in upgrades) return [refused(upgrades)];
+  const [first] = upgrades;
+  const unhealthy = first && othersWell(input.seen, first);
+  if (unhealthy !== undefined) return [wait("not all members are healthy", unhealthy)];
+  const begun = upgrades.filter((one) => isBegun(input, one));
+  const rest = upgrades.filter((one) => !begun.includes(one));
   const found = [...leaderToTheEnd(begun), ...leaderToTheEnd(rest)].map(({ down, ...one }) =>
-    judged(i, { case: down ? "downgrade" : "upgrade", ...one })
+    askRules(input, { case: down ? "downgrade" : "upgrade", ...one })
   );
-  const against = found.filter((f) => f.kind !== "change");
-  return against.length > 0 ? against : found.slice(0, 1);
+  const refusals = found.filter((finding) => finding.kind !== "change");
+  return refusals.length > 0 ? refusals : found.slice(0, 1);
 }
 
 /**
  * An upgrade of which only the restart is missing. It comes before any other change that restarts a member: that would upgrade
  * this one without a way back, or take a vote while the next start of this one may fail.
  */
-export const findBegunUpgrade = (i: Input): readonly Finding[] =>
-  findUpgrades(i).filter((f) =>
-    f.kind === "change" && (f.change.case === "upgrade" || f.change.case === "downgrade") &&
-    isBegun(i, f.change)
+export const findBegunUpgrade = (input: Input): readonly Finding[] =>
+  findUpgrades(input).filter((finding) =>
+    isChangeOf(finding, "upgrade", "downgrade") &&
+    isBegun(input, finding.change)
   );
 
 const isBegun = ({ seen }: Input, { node, from }: Pick<Upgrade, "node" | "from">): boolean =>
   (seen.nodes[node.name]?.installed ?? from) !== from;
 
-function judged(i: Input, c: Extract<Change, { readonly case: "upgrade" | "downgrade" }>): Finding {
-  const { member, node } = c;
-  const not = cannotRestart(node, i.seen.nodes[node.name]) ?? pausedBefore(i.target, c) ??
-    triedEnough(i.memory, tryKey(c), i.target.policy.repairTries, i.wallMs);
-  if (not !== undefined) return refusal(not);
-  const stop = allObjections([forbidsChange(i.seen, c, i.judge.joinsAs), i.judge.forbids(c, i.seen)]);
-  if (stop === undefined) return change({ ...c, member });
-  return stop.passes ? wait(stop.evidence, allPlain(stop)) : refusal(stop);
+function askRules(
+  input: Input,
+  change: Extract<Change, { readonly case: "upgrade" | "downgrade" }>,
+): Finding {
+  const { node } = change;
+  const refusal = nodeObjection(node, input.seen.nodes[node.name], "start") ??
+    pausedBefore(input.target, change) ??
+    backoff(input, tryKey(change));
+  if (refusal !== undefined) return refused(refusal);
+  const objection = allObjections(objectionsTo(input, change));
+  if (objection?.passes) return wait(objection.evidence, allPlain(objection));
+  return dueUnless(objection, change);
 }

@@ -6,13 +6,13 @@
 import type { Warning } from "../model/assessment.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
-import { pathText } from "../model/network.ts";
+import { pathAdvice, pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { memberOn, type Observation, type Policy } from "../model/observation.ts";
+import { surplus } from "../model/old_data.ts";
 import type { Problem } from "../model/problem.ts";
 import { systemctl } from "../model/unit_command.ts";
 import { fromNotice } from "../released/notices.ts";
-import { surplus } from "../rules/s14_prune.ts";
 
 /** All warnings that `problems` do not already state. */
 export function warningsOf(
@@ -21,19 +21,36 @@ export function warningsOf(
   problems: readonly Problem[] = [],
 ): readonly Warning[] {
   const nodes = Object.values(seen.nodes);
-  return [
+  const all = [
     ...nodes.flatMap((facts) => nodeWarnings(facts, problems)),
     ...nodes.flatMap((facts) => oldData(facts, policy)),
     ...disabledUnits(seen),
     ...nodes.flatMap((facts) => recentRestart(facts, seen)),
     ...serviceWarnings(seen),
     ...mixedVersions(seen),
-  ].filter((warning) => !problems.some((problem) => isAboutSameHost(warning, problem)));
+  ];
+  return merged(all.filter((warning) => !problems.some((problem) => isAboutSameHost(warning, problem))));
+}
+
+/** Nodes with the same warning share one. */
+function merged(warnings: readonly Warning[]): readonly Warning[] {
+  const byContent = new Map<string, Warning>();
+  for (const { nodes, ...content } of warnings) {
+    // A protection may report one unreachable host, and its warning is then left out.
+    const key = JSON.stringify(content.code === "reach" ? [content, nodes] : content);
+    byContent.set(key, { ...content, nodes: [...byContent.get(key)?.nodes ?? [], ...nodes] });
+  }
+  return [...byContent.values()];
 }
 
 /** Blocked network paths, and the other warnings that concern no single node. */
 export const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly Warning[] => [
-  ...blocked.map((path): Warning => ({ code: "network", nodes: [], evidence: pathText(path) })),
+  ...blocked.map((path): Warning => ({
+    code: "network",
+    nodes: [],
+    evidence: pathText(path),
+    unblock: pathAdvice([path]),
+  })),
   ...notices.map((notice) => fromNotice(notice)),
 ];
 

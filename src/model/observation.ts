@@ -5,8 +5,9 @@
  */
 import type { WorkKind } from "./allowed_work.ts";
 import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
-import type { DrillPolicy } from "./drill.ts";
 import type { DefragPolicy } from "./defrag_thresholds.ts";
+import type { DrillPolicy } from "./drill.ts";
+import type { Maintenance } from "./maintenance.ts";
 import type { BlockedPath, Path } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Stall, Unproven } from "./proof.ts";
@@ -15,7 +16,6 @@ import type { Refusal } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
 import type { SettingsRecord, WrittenSetting } from "./settings.ts";
 import type { Tri } from "./tri.ts";
-import type { Maintenance } from "./maintenance.ts";
 
 /** A member of the record, joined with what is known of it. */
 export interface Member {
@@ -222,26 +222,27 @@ export interface Removals {
 
 // ---- questions that many ask -------------------------------------------------------------------------------------
 
-export const voters = (o: Observation): readonly Member[] => o.members.filter((m) => m.role === "voter");
-export const memberOn = (o: Observation, node: string): Member | undefined =>
-  o.members.find((m) => m.node === node);
-export const memberById = (o: Observation, id: string): Member | undefined =>
-  o.members.find((m) => m.id === id);
+export const voters = (seen: Observation): readonly Member[] =>
+  seen.members.filter((member) => member.role === "voter");
+export const memberOn = (seen: Observation, node: string): Member | undefined =>
+  seen.members.find((member) => member.node === node);
+export const memberById = (seen: Observation, id: string): Member | undefined =>
+  seen.members.find((member) => member.id === id);
 /** It answers, and takes part in elections, whether or not it counts as healthy. */
-export const takesPart = (m: Member): boolean =>
-  m.health === "healthy" || m.diverged === true || m.writeFault !== undefined;
+export const takesPart = (member: Member): boolean =>
+  member.health === "healthy" || member.diverged === true || member.writeFault !== undefined;
 /** Registered and never started (S25). */
-export const neverStarted = (m: Member): boolean => m.name === "";
+export const neverStarted = (member: Member): boolean => member.name === "";
 /**
  * A latch says where the data lies, who this member is, and who all the voters are now. A voter that matches no node may be
  * on one that the latch still names, as where the config has a wrong host for it.
  */
-export function latchHolds(l: Latch, m: Member, o: Observation): boolean {
-  const all = voters(o);
-  const named = all.flatMap((v) => v.node === undefined ? [] : [v.node]);
-  return l.outdated !== true && l.memberId === m.id && l.clusterId === o.clusterId &&
-    l.voters.length <= all.length &&
-    named.every((n) => l.voters.includes(n));
+export function latchHolds(latch: Latch, member: Member, seen: Observation): boolean {
+  const all = voters(seen);
+  const named = all.flatMap((member) => member.node === undefined ? [] : [member.node]);
+  return latch.outdated !== true && latch.memberId === member.id && latch.clusterId === seen.clusterId &&
+    latch.voters.length <= all.length &&
+    named.every((name) => latch.voters.includes(name));
 }
 /** Clusters that were given up for another one, as the latches of that one say (S19). */
 export const formerClusters = (nodes: Observation["nodes"]): ReadonlySet<string> =>
@@ -249,8 +250,8 @@ export const formerClusters = (nodes: Observation["nodes"]): ReadonlySet<string>
     Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.former ?? []),
   );
 /** How a person calls it: its node, else its name, else its id. */
-export const memberText = (m: Member): string =>
-  m.node ?? (m.name === "" ? `member ${m.id}` : `${m.name} (${m.id})`);
+export const memberText = (member: Member): string =>
+  member.node ?? (member.name === "" ? `member ${member.id}` : `${member.name} (${member.id})`);
 /** What a playbook gets to write the steps of a change. */
 export const stepContext = ({ desired, policy }: Target, seen: Observation) =>
   ({ seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs }) as const;

@@ -23,6 +23,8 @@ export interface Problem {
   readonly certainty?: Certainty;
   /** What an operator can do about it. */
   readonly unblock?: string;
+  /** The recommended part of `unblock`, if that goes on to name alternatives. */
+  readonly firstStep?: string;
   /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
   readonly remedies?: readonly Remedy[];
   /** What an operator has to make true. That comes before `remedies`. Left out: those that `reason` implies. */

@@ -88,17 +88,17 @@ export const keyOf = ({ rule, reason, evidence }: Refusal): string =>
 /** These objections and those that they combine, each once. */
 export function distinct(all: readonly (Objection | undefined)[]): readonly Objection[] {
   const found = all.flatMap(eachOf);
-  return found.filter((r, at) => found.findIndex((one) => keyOf(one) === keyOf(r)) === at);
+  return found.filter((refusal, at) => found.findIndex((one) => keyOf(one) === keyOf(refusal)) === at);
 }
 
 /** What an operator has to make true, whether the refusal says it or its reason implies it. */
-export const preconditionsOf = (r: Refusal): readonly Precondition[] =>
-  needsPerson(r) ? r.preconditions ?? impliedBy(r.reason) : [];
+export const preconditionsOf = (refusal: Refusal): readonly Precondition[] =>
+  needsPerson(refusal) ? refusal.preconditions ?? impliedBy(refusal.reason) : [];
 
 /** The refusal as programs read it, with its preconditions written out. */
-export function withPreconditions(r: Refusal): Refusal {
-  const [first, ...others] = preconditionsOf(r);
-  return first === undefined ? r : { ...r, preconditions: [first, ...others] };
+export function withPreconditions(refusal: Refusal): Refusal {
+  const [first, ...others] = preconditionsOf(refusal);
+  return first === undefined ? refusal : { ...refusal, preconditions: [first, ...others] };
 }
 
 /** These remedies and preconditions as the advice of a refusal; undefined if there are none. */
@@ -120,7 +120,7 @@ export const needsPerson = (problem: Problem): boolean => problem.actionable !==
  * a change.
  */
 export function gistOf(refusals: readonly Refusal[]): string {
-  const kinds = refusals.map((r) => r.reason?.kind);
+  const kinds = refusals.map((refusal) => refusal.reason?.kind);
   const all = (kind: ReasonKind): boolean => kinds.length > 0 && kinds.every((k) => k === kind);
   if (kinds.includes("refusesWrites")) return "refuses writes";
   if (kinds.includes("diverged")) return "its members hold different data";

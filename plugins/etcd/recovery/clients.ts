@@ -45,6 +45,7 @@ export function etcdConsequences(source: RecoverySource): Consequences {
   const { behind } = source;
   return {
     drops: [{ what: "the keys of etcd's v2 API", present: hasV2Keys(source) }],
+    revokes: behind === undefined ? [] : ["short leases with their keys"],
     clients: [
       "their watches fail as compacted. Each client must read its keys again, or needs a restart",
       ...behind === undefined ? [] : [

@@ -5,13 +5,14 @@
  * @module
  */
 import { caseKey } from "../../model/change_key.ts";
-import type { Input } from "../input.ts";
-import { cannotJoin } from "../add_remove_replace.ts";
-import { isStalled } from "../stalled.ts";
+import { isStarting, startsInVain } from "../../model/member_process.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../../model/observation.ts";
-import { heldByPerson, isStarting, startsInVain } from "../../rules/node_fit.ts";
+import { heldByPerson } from "../../rules/node_fit.ts";
 import { dead } from "../../rules/s05_health.ts";
+import type { Input } from "../input.ts";
+import { cannotJoin } from "../join_objection.ts";
+import { isStalled } from "../stalled.ts";
 
 type Policy = Target["policy"];
 type Downtime = NonNullable<Memory["down"]>[string];
@@ -20,8 +21,10 @@ type Downtime = NonNullable<Memory["down"]>[string];
 const RESOLUTION_MS = 1_000;
 /** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
 const SHORT_GAP_MS = 75_000;
-/** Under a slow timer every gap is long. Each adds at most the first time to a second count, which ends at the second. */
-const [PAUSE_MS, PAUSES_MS] = [240_000, 720_000];
+/** Under a slow timer every gap is long. Long gaps have a count of tsuccessor own, to which each adds at most this much. */
+const MOST_PER_LONG_GAP_MS = 240_000;
+/** The replacement is due when that count reaches this sum. */
+const LONG_GAPS_LIMIT_MS = 720_000;
 
 /** A longer gap between two checks restarts the count. It exceeds half of the wait, so that a timer of that interval may be late. */
 const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceAfterMs, SHORT_GAP_MS);
@@ -30,11 +33,12 @@ const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceA
  * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
  * an operator has stopped is not down, nor is a member that still loads its data, joins, or has diverged.
  */
-export function isDown(i: Input, node: HostNode): boolean {
-  const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
-  if (facts === undefined || !mayCount(i, node)) return false;
-  if (member === undefined) return cannotJoin(i, node) !== undefined;
-  const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(i, node.name);
+export function isDown(input: Input, node: HostNode): boolean {
+  const member = memberOn(input.seen, node.name);
+  const facts = input.seen.nodes[node.name];
+  if (facts === undefined || !mayCount(input, node)) return false;
+  if (member === undefined) return cannotJoin(input, node) !== undefined;
+  const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(input, node.name);
   return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
 }
 
@@ -53,34 +57,38 @@ function mayCount({ seen }: Input, node: HostNode): boolean {
  * Adds the time since the last check to each node that is still down; the same object if nothing has changed. A node whose health
  * is unknown keeps its time and gains none. So does a member that is still starting after a repair has failed.
  */
-export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
-  const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
-  const before = memory.down ?? {};
-  const entries = nodes.flatMap((node) => {
-    const known = before[node.name];
-    const gap = wallMs - (known?.seenMs ?? wallMs);
-    if (
-      known !== undefined && gap >= 0 && gap < RESOLUTION_MS &&
-      memberOn(seen, node.name)?.health !== "healthy"
-    ) {
-      return [[node.name, known] as const];
-    }
-    const counted = isDown(i, node);
-    // Each run tries a vacant place again, and only its preflight shows that the node still cannot join.
-    if (!counted && known !== undefined && memberOn(seen, node.name) === undefined && mayCount(i, node)) {
-      return [[node.name, known] as const];
-    }
-    const facts = seen.nodes[node.name], hasFailed = caseKey("repairCrashed", node.name) in memory.attempts;
-    const isOpen = seen.state === "held" &&
-      (memberOn(seen, node.name)?.health === "unknown" ||
-        (hasFailed && facts !== undefined && isStarting(facts)));
-    if (!counted && !(isOpen && known !== undefined)) return [];
-    const first = known ?? { forMs: 0, sinceMs: wallMs, seenMs: wallMs };
-    return [[node.name, advanced(first, wallMs, counted, replaceAfterMs)] as const];
-  });
-  const isSame = entries.length === Object.keys(before).length &&
-    entries.every(([n, one]) => before[n] === one);
-  return isSame ? memory : { ...memory, down: Object.fromEntries(entries) };
+export function withDowntime(input: Input, nodes: readonly HostNode[]): Memory {
+  const { memory } = input;
+  const down: Record<string, Downtime> = {};
+  for (const node of nodes) {
+    const downtime = downtimeOf(input, node);
+    if (downtime !== undefined) down[node.name] = downtime;
+  }
+  const isUnchanged = Object.keys({ ...memory.down, ...down }).every((name) =>
+    memory.down?.[name] === down[name]
+  );
+  return isUnchanged ? memory : { ...memory, down };
+}
+
+function downtimeOf(input: Input, node: HostNode): Downtime | undefined {
+  const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = input;
+  const known = memory.down?.[node.name];
+  if (known === undefined) {
+    return isDown(input, node) ? { forMs: 0, sinceMs: wallMs, seenMs: wallMs } : undefined;
+  }
+
+  const member = memberOn(seen, node.name);
+  const gapMs = wallMs - known.seenMs;
+  if (gapMs >= 0 && gapMs < RESOLUTION_MS && member?.health !== "healthy") return known;
+  if (isDown(input, node)) return advanced(known, wallMs, true, replaceAfterMs);
+  // Each run tries a vacant place again, and only its preflight shows that the node still cannot join.
+  if (member === undefined && mayCount(input, node)) return known;
+
+  const facts = seen.nodes[node.name];
+  const startsAfterFailure = caseKey("repairCrashed", node.name) in memory.attempts && facts !== undefined &&
+    isStarting(facts);
+  const isUndecided = seen.state === "held" && (member?.health === "unknown" || startsAfterFailure);
+  return isUndecided ? advanced(known, wallMs, false, replaceAfterMs) : undefined;
 }
 
 /**
@@ -89,13 +97,19 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
  */
 function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
   const { forMs, sinceMs = wallMs, seenMs, pausesMs = 0 } = known;
-  const gap = Math.max(wallMs - seenMs, 0), counted = counts ? gap : 0;
+  const gap = Math.max(wallMs - seenMs, 0);
+  const counted = counts ? gap : 0;
   if (gap <= longestGapMs(replaceAfterMs)) {
     const added = Math.min(counted, Math.ceil(replaceAfterMs / 2));
     return { forMs: forMs + added, sinceMs, seenMs: wallMs, ...pausesMs > 0 && { pausesMs } };
   }
-  const total = pausesMs + Math.min(counted, PAUSE_MS);
-  return { forMs: total >= PAUSES_MS ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, pausesMs: total };
+  const total = pausesMs + Math.min(counted, MOST_PER_LONG_GAP_MS);
+  return {
+    forMs: total >= LONG_GAPS_LIMIT_MS ? replaceAfterMs : 0,
+    sinceMs: wallMs,
+    seenMs: wallMs,
+    pausesMs: total,
+  };
 }
 
 /** The preparation of a replacement has kept the run from checking. If that took long, the time neither counts nor restarts the count. */
@@ -139,16 +153,20 @@ export function withReplacements(
   { memory, target, seen, wallMs }: Input,
   members: readonly HostNode[],
 ): Memory {
-  const down = { ...memory.down }, { desired, spares = [] } = target;
+  const down = { ...memory.down };
+  const { desired, spares = [] } = target;
   const isOut = ({ name }: HostNode): boolean => memberOn(seen, name) === undefined;
-  const gone = [...desired, ...spares].filter((n) => down[n.name] && isOut(n) && !members.includes(n));
+  const gone = [...desired, ...spares].filter((node) =>
+    down[node.name] && isOut(node) && !members.includes(node)
+  );
   if (seen.state !== "held" || gone.length === 0) return memory;
-  const vacant = members.filter((n) => isOut(n) && !down[n.name]);
+  const vacant = members.filter((node) => isOut(node) && !down[node.name]);
   const replaced = [...recentReplacements(memory, wallMs)];
   for (const node of gone) {
-    const heir = spares.includes(node) ? vacant.shift() : undefined, downtime = down[node.name];
-    if (heir !== undefined && downtime !== undefined) down[heir.name] = downtime;
-    else if (members.some((n) => spares.includes(n))) replaced.push(wallMs);
+    const successor = spares.includes(node) ? vacant.shift() : undefined;
+    const downtime = down[node.name];
+    if (successor !== undefined && downtime !== undefined) down[successor.name] = downtime;
+    else if (members.some((node) => spares.includes(node))) replaced.push(wallMs);
   }
   return { ...memory, down, replaced };
 }

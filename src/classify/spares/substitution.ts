@@ -6,7 +6,7 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
-import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
+import { votersOf } from "../../model/voters.ts";
 
 export interface Substitution {
   readonly spare: HostNode;
@@ -15,7 +15,7 @@ export interface Substitution {
 
 /** The nodes in the member list; without a quorum, those that the latches name. */
 export const recordedNodes = (seen: Observation): ReadonlySet<string> =>
-  new Set(seen.state === "held" ? seen.members.flatMap((m) => m.node ?? []) : votersOf(seen));
+  new Set(seen.state === "held" ? seen.members.flatMap((member) => member.node ?? []) : votersOf(seen));
 
 /**
  * Each spare in the member list stands in for a configured member that is not in it. If more members are missing, the
@@ -26,11 +26,11 @@ export function substitutionsIn(
   seen: Observation,
 ): readonly Substitution[] {
   const recorded = recordedNodes(seen);
-  const isReached = (n: HostNode): number => Number(seen.nodes[n.name]?.reached === true);
-  const missing = desired.filter((n) => !recorded.has(n.name)).toSorted((a, b) =>
-    isReached(a) - isReached(b)
+  const isReached = (node: HostNode): number => Number(seen.nodes[node.name]?.reached === true);
+  const missing = desired.filter((node) => !recorded.has(node.name)).toSorted((one, other) =>
+    isReached(one) - isReached(other)
   );
-  return spares.filter((n) => recorded.has(n.name)).flatMap((spare, at) => {
+  return spares.filter((node) => recorded.has(node.name)).flatMap((spare, at) => {
     const member = missing[at];
     return member === undefined ? [] : [{ spare, member }];
   });
@@ -40,4 +40,5 @@ export function substitutionsIn(
 export const substituted = (
   members: readonly HostNode[],
   all: readonly Substitution[],
-): readonly HostNode[] => members.map((n) => all.find(({ member }) => member.name === n.name)?.spare ?? n);
+): readonly HostNode[] =>
+  members.map((node) => all.find(({ member }) => member.name === node.name)?.spare ?? node);

@@ -1,82 +1,78 @@
 /**
- * Writes the way out into the refusals of a verdict, as text and as data.
+ * Adds the ways out to the refusals of a verdict, so that an alert or a journal entry has complete advice.
  *
  * @module
  */
 import type { Verdict } from "../../model/change.ts";
-import { adviceOf, needsPerson, type Refusal } from "../../model/refusal.ts";
-import type { ClosedWay, Way } from "../../model/way.ts";
+import { adviceOf, keyOf, needsPerson, type Refusal } from "../../model/refusal.ts";
+import type { Remedy } from "../../model/remedy.ts";
+import type { ClosedWay } from "../../model/way.ts";
 import type { Input } from "../input.ts";
-import { wayOut } from "./way_out.ts";
+import type { Candidate } from "./candidate.ts";
+import { tryRungs } from "./way_out.ts";
+import { type Advice, adviceText } from "./wording.ts";
 
-export function withAdvice(i: Input, verdict: Verdict): Verdict {
-  if (verdict.kind === "quorumLost") return { ...verdict, refusal: advised(i, verdict.refusal) };
-  return "refusals" in verdict
-    ? { ...verdict, refusals: verdict.refusals.map((r) => advised(i, r)) }
-    : verdict;
+export function withAdvice(input: Input, verdict: Verdict): Verdict {
+  if (verdict.kind === "steady" || verdict.kind === "change") return verdict;
+  if (verdict.kind === "quorumLost") return { ...verdict, refusal: advised(input, verdict.refusal) };
+  return { ...verdict, refusals: verdict.refusals.map((refusal) => advised(input, refusal)) };
 }
 
-/** The text names the recommended way and the one after it, and one more for each that waits for a copy. The data has the others too. */
-export function advised(i: Input, r: Refusal): Refusal {
-  if (!needsPerson(r)) return r;
-  const { ways: all, closed } = wayOut(i, { kind: "refused", refusals: [r] });
+/** The refusal with the remedies of all ways, and with a text that names the best of them. */
+export function advised(input: Input, refusal: Refusal): Refusal {
+  if (!needsPerson(refusal)) return refusal;
+  const { open, closed } = tryRungs(input, { kind: "refused", refusals: [refusal] });
   // If a disk turns out to be unusable, `recover` itself refers to `restore`.
-  const ways = all.filter(({ rung }) =>
-    rung !== "restore" || all.every((way) => way.rung !== "recover" || way.source === "awaited")
+  const canRecover = open.some(({ rung, source }) => rung === "recover" && source !== "awaited");
+  const [first, ...others] = open.filter(({ rung }) => rung !== "restore" || !canRecover);
+  if (first === undefined) return refusal;
+  if (first.isOwnAdvice && others.length === 0 && closed.length === 0) return refusal;
+
+  const preconditions = [...first.preconditions];
+  // A second way without remedies consists only of its preconditions.
+  const [second] = others;
+  if (second?.remedies.length === 0) preconditions.push(...second.preconditions);
+  const advice = adviceOf(remediesOf([first, ...others]), preconditions);
+  if (advice === undefined) return refusal;
+
+  const ways = [first, ...alternativesToName(others)] as const;
+  const hasNoUsableData = closed.some(({ objections }) =>
+    objections.some(({ reason }) => reason?.kind === "noData")
   );
-  const [first, next] = ways;
-  if (first === undefined || (next === undefined && closed.length === 0 && first.text === r.unblock)) {
-    return r;
-  }
-  const remedies = [
-    ...new Map(ways.flatMap((way) => way.remedies).map((x) => [JSON.stringify(x), x])).values(),
-  ];
-  const { remedies: _, ...rest } = r;
-  const isClosed = next !== undefined && next.rung !== "replace" && next.remedies.length === 0;
-  const preconditions = [...first.preconditions, ...isClosed ? next.preconditions : []];
-  const advice = adviceOf(remedies, preconditions);
-  return advice === undefined ? r : {
+  const { remedies: _remedies, ...rest } = refusal;
+  return {
     ...rest,
-    unblock: [...without(i, first, closed), textOf(first)].join("") + following(ways) +
-      limitIn(closed, `${first.text} ${next?.text}`),
+    // Only the operator knows whose data it is, so the advice to claim the data is never split off.
+    ...first.isOwnAdvice && second?.action.kind !== "claimData" &&
+      { firstStep: refusal.firstStep ?? refusal.unblock },
+    unblock: adviceText(input, { ways, hasNoUsableData, limit: unmentionedLimit(closed, ways) }),
     preconditions,
     ...advice,
   };
 }
 
-const textOf = ({ text, loses, source }: Way): string =>
-  loses === null || source === undefined ? text : `${text}. That loses ${loses}`;
-
-function following([way, next, ...rest]: readonly Way[]): string {
-  if (way === undefined || next === undefined) return "";
-  return after(way, next) + (next.source === "awaited" ? following([next, ...rest]) : "");
+function remediesOf(ways: readonly Candidate[]): readonly Remedy[] {
+  const remedies = ways.flatMap((way) => way.remedies);
+  return [...new Map(remedies.map((remedy) => [JSON.stringify(remedy), remedy])).values()];
 }
 
-function after(first: Way, next: Way): string {
-  if (next.rung === "correct") return `. But ${next.text}`;
-  if (next.rung === "rebuild") return `; ${next.text}`;
-  if (next.rung === "replace" && first.preconditions.length === 0) return `: ${next.text}`;
-  if (next.rung !== "replace") return `. If that is impossible for good, ${textOf(next)}`;
-  return `${first.preconditions[0]?.kind === "hostUp" ? ", or" : "; if that is impossible,"} ${next.text}`;
+/** A disk that is awaited may never return, so the list continues to the first way that does not depend on one. */
+function alternativesToName(ways: readonly Candidate[]): readonly Candidate[] {
+  const last = ways.findIndex(({ source }) => source !== "awaited");
+  return last < 0 ? ways : ways.slice(0, last + 1);
 }
 
-/** Why the advice begins with a new cluster. */
-function without({ judge }: Input, first: Way, closed: readonly ClosedWay[]): readonly string[] {
-  if (first.loses === null || first.source === undefined || first.source === "awaited") return [];
-  const hasNoData = closed.some(({ objections }) => objections.some((r) => r.reason?.kind === "noData"));
-  if (!hasNoData) return ["too many disks are gone or damaged, so "];
-  return ["no member has usable data", judge.withoutData ? `. ${judge.withoutData}. Otherwise ` : ", so "];
-}
-
-/** Quorate cannot take the next rung for this service, so the plugin's steps by hand take its place. */
-function limitIn(closed: readonly ClosedWay[], said: string): string {
-  const [found] = closed.flatMap(({ rung, objections }) =>
-    objections.filter((r) => r.reason?.kind === "unsupported" && !said.includes(r.evidence)).map((r) => ({
-      rung,
-      ...r,
-    }))
-  );
-  if (found === undefined) return "";
-  const lead = found.rung === "rebuild" ? "If the data is unusable, " : "";
-  return `. ${lead}Quorate cannot ${found.rung} it: ${found.evidence}. What helps: ${found.unblock}`;
+/** The first rung that the plugin does not support, unless one of the ways already states that. */
+function unmentionedLimit(closed: readonly ClosedWay[], ways: readonly Candidate[]): Advice["limit"] {
+  const mentioned = ways.flatMap(({ action }) => {
+    if (action.kind === "liftObjections") return action.objections;
+    return "toLift" in action ? action.toLift : [];
+  }).map(keyOf);
+  for (const { rung, objections } of closed) {
+    const objection = objections.find((one) =>
+      one.reason?.kind === "unsupported" && !mentioned.includes(keyOf(one))
+    );
+    if (objection !== undefined) return { rung, objection };
+  }
+  return undefined;
 }

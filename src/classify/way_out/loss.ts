@@ -5,14 +5,28 @@
  */
 import { causesIn } from "../../model/causes.ts";
 import { quorumOf } from "../../model/quorum.ts";
+import type { ReasonKind } from "../../model/reason.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Remedy } from "../../model/remedy.ts";
+import { votersOf } from "../../model/voters.ts";
 import type { Way } from "../../model/way.ts";
-import { votersOf } from "../../rules/recovery/s19_split_brain.ts";
+import type { Consequences } from "../../playbook/contract/plugin.ts";
+import { droppedData } from "../../playbook/survey/lost_writes.ts";
+import { mayBeBehind } from "../../playbook/survey/newer_snapshot.ts";
+import { isAhead } from "../../playbook/survey/survivors.ts";
+import type { MemberDatabase } from "../../rules/recovery/s19_member_database.ts";
+import type { Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { divergedOnDisk } from "../../rules/s27_stored_histories.ts";
 import type { Input } from "../input.ts";
-import { ownErrorOf } from "./own_errors.ts";
+import type { Copies } from "./copies.ts";
+import { failedAmong, ownErrorOf } from "./own_errors.ts";
 
 export const UNKNOWN_LOSS = "unknown";
-export const OTHER_HISTORIES = "the writes of each history that is not kept";
+export const FORMER_CLUSTER = "all data of the former cluster, if there was one";
+export const NOT_ON_DISK = "any write that this disk lacks";
+export const SINCE_SNAPSHOT = "all writes since that snapshot";
+const MOVED_DATA = "the writes in any data that you move aside";
+const OTHER_HISTORIES = "the writes of each history that is not kept";
 
 /**
  * The loss of a way that keeps the cluster. Each acknowledged write is on a majority of the voters, and any two majorities share a
@@ -27,7 +41,8 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
   // A plugin's cure is free text, and may discard data.
   const causes = causesIn(seen);
   if (seen.state !== "lost" || causes !== undefined) return causes?.loses ?? UNKNOWN_LOSS;
-  const listed = votersOf(seen), voters = listed.length > 0 ? listed : target.desired.map(({ name }) => name);
+  const listed = votersOf(seen);
+  const voters = listed.length > 0 ? listed : target.desired.map(({ name }) => name);
   const intact = voters.filter((node) => {
     const facts = seen.nodes[node];
     if (facts?.data.state !== "present" || ownErrorOf(facts) !== undefined) return false;
@@ -37,7 +52,77 @@ export function lossInSameCluster({ seen, target }: Pick<Input, "seen" | "target
   });
   if (intact.length >= quorumOf(voters.length, 0).needed) return null;
   const unread = voters.filter((node) => (seen.nodes[node]?.data.state ?? "unknown") === "unknown");
-  return unread.length === 0
+  if (unread.length > 0) return `${UNKNOWN_LOSS} until the data on ${unread.join(", ")} can be read`;
+  const failed = failedAmong(seen, voters).filter((node) => seen.nodes[node]?.data.state === "present");
+  return failed.length === 0
     ? UNKNOWN_LOSS
-    : `${UNKNOWN_LOSS} until the data on ${unread.join(", ")} can be read`;
+    : `${UNKNOWN_LOSS} until the service has loaded the data on ${failed.join(", ")}`;
 }
+
+/** By command: what it may lose if nothing more is known about its source. */
+const COMMAND_LOSSES: ReadonlyMap<string | undefined, string> = new Map([
+  ["recover", "any write that the chosen disk lacks"],
+  ["restore", "any write that the restored file lacks"],
+  ["forget", "all data of the forgotten cluster"],
+]);
+
+/** The loss of the first remedy that gives up data. */
+export const lossOfCommands = (remedies: readonly Remedy[]): string | undefined =>
+  remedies.flatMap((remedy) => remedy.do === "quorate" ? COMMAND_LOSSES.get(remedy.args[0]) ?? [] : [])[0];
+
+/** By reason: what the advice of its refusal may lose. */
+const REASON_LOSSES: Readonly<Partial<Record<ReasonKind, string>>> = {
+  holdsData: MOVED_DATA,
+  runs: MOVED_DATA,
+  vanished: FORMER_CLUSTER,
+  diverged: OTHER_HISTORIES,
+  twoClusters: OTHER_HISTORIES,
+  twoLeaders: OTHER_HISTORIES,
+};
+
+/** The advice for these reasons touches no data. */
+const HARMLESS: ReadonlySet<ReasonKind | undefined> = new Set([
+  "memberSilent",
+  "unreachable",
+  "heldByPerson",
+  "pathBlocked",
+]);
+
+/** The loss of following the advice of a refusal. */
+export function lossOfAdvice(input: Input, { loses, reason, remedies = [] }: Refusal): Way["loses"] {
+  if (loses !== undefined) return loses;
+  if (input.seen.state === "held" && HARMLESS.has(reason?.kind)) return lossInSameCluster(input);
+  return lossOfCommands(remedies) ?? (reason && REASON_LOSSES[reason.kind]) ?? UNKNOWN_LOSS;
+}
+
+export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery): string {
+  if (recovery.kind === "decided") return "any write that the disk of the interrupted recovery lacked";
+  const diskOf = (name: string) => recovery.survivors.find(({ node }) => node.name === name);
+  const chosen = diskOf(recovery.node.name);
+  const voters = recovery.voters.length > 0 ? recovery.voters : input.target.desired.map(({ name }) => name);
+  const mayHaveMore = voters.filter((voter) => {
+    const disk = diskOf(voter);
+    if (disk === undefined) return true;
+    return copies.surveyed !== undefined && chosen !== undefined && isAhead(disk.log, chosen.log);
+  });
+  const losses: string[] = [];
+  if (recovery.later) losses.push("all writes since the earlier recovery");
+  if (recovery.diverged) losses.push(OTHER_HISTORIES);
+  if (mayHaveMore.length > 0) losses.push(`any write that reached only ${mayHaveMore.join(" or ")}`);
+  losses.push(...onlyInSnapshot(input, copies, recovery.node.name));
+  if (chosen?.gap) losses.push(`the damaged end of the log (${chosen.gap})`);
+  // The ends of the logs are estimates until the service has loaded the data, so a loss is never ruled out.
+  return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
+}
+
+export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>
+  [`all writes after revision ${revision}`, ...onlyInSnapshot(input, copies, node)].join(", and ");
+
+function onlyInSnapshot({ seen }: Input, { snapshot, surveyed }: Copies, node: string): readonly string[] {
+  if (snapshot === undefined || !mayBeBehind(snapshot, seen.nodes[node], surveyed?.[node])) return [];
+  return [`possibly the later writes in snapshot ${snapshot.name}`];
+}
+
+/** Adds what the plugin says that a new cluster drops or revokes. */
+export const withDroppedData = (loss: string, consequences: Consequences): string =>
+  [loss, ...droppedData(consequences), ...consequences.revokes ?? []].join(", and ");

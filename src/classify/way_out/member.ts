@@ -1,8 +1,9 @@
 /**
- * The rungs `rebuild` and `replace`, for a member that is out of order while the others hold the quorum.
+ * The rungs `rebuild` and `replace`, for a member that is unhealthy while the others hold the quorum.
  *
  * @module
  */
+import type { Change } from "../../model/change.ts";
 import { caseKey, namedBy } from "../../model/change_key.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, memberById, memberOn } from "../../model/observation.ts";
@@ -15,146 +16,183 @@ import {
   type Refusal,
 } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
-import type { ClosedWay, Way } from "../../model/way.ts";
-import { full, heldByPerson, unfit } from "../../rules/node_fit.ts";
 import { dead } from "../../rules/s05_health.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
-import { heldFromStart, neverRan } from "../crashed_or_wiped.ts";
+import { neverRan } from "../bootstrap.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
-import { objectionsTo } from "../objections.ts";
+import { nodeObjection, objectionsTo, pauseObjections } from "../objections.ts";
 import { holdsNothing } from "../rebuild.ts";
+import { cannotRepair } from "../start_objection.ts";
+import { type Attempt, type Candidate, isClosed } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 
-/** The ways for the members that a refusal is about, if waiting and starting them have not helped. */
-export function memberWays(i: Input, { rule, reason, preconditions }: Refusal): readonly (Way | ClosedWay)[] {
+/** The ways for the members that a refusal is about, if neither waiting nor a start has helped. */
+export function memberWays(input: Input, { rule, reason, preconditions }: Refusal): readonly Attempt[] {
   // The cause is known, and new data would not remove it.
   if (preconditions?.some(({ kind }) => kind === "configured" || kind === "certificateValid")) return [];
-  const on = (node: string | undefined): readonly (Way | ClosedWay)[] => {
-    const member = node === undefined ? undefined : memberOn(i.seen, node), host = hostNode(i, node);
-    if (member === undefined || host === undefined || !isDesired(i, node)) return [];
-    const paths = i.seen.blocked?.filter((p) => p.from === node || p.to === node) ?? [];
-    const cut = joinBlocked(paths, [host.name], i.target.desired.map((n) => n.name));
-    // That may be the whole cause, and new data would not get there either.
-    if (cut !== undefined) {
-      return [
-        {
-          rung: "correct",
-          node: host.name,
-          loses: lossInSameCluster(i),
-          preconditions: preconditionsOf(cut),
-          remedies: [],
-          text: `${cut.evidence}: ${cut.unblock}`,
-        },
-        { rung: "rebuild", node: host.name, objections: [cut] },
-      ];
-    }
-    const f = i.seen.nodes[host.name];
-    // A rebuild fences a member with data, and so takes a disabled unit over.
-    const held = f && (holdsNothing(f) ? heldFromStart(host, f) : heldByPerson(host, f, "masked"));
-    const ofHost = distinct([unfit(host, f), held, full(host, f)]);
-    const rebuilt = rebuild(i, member, host, ofHost);
-    if (!dead(member) || ("text" in rebuilt && ofHost.length === 0)) return [rebuilt];
-    // What keeps the host from a rebuild would also keep it from joining again.
-    return [rebuilt, ..."text" in rebuilt ? [] : [removal(i, member, host)], replacement(i, member, host)];
-  };
-  const without = (id: string, mayShrink: boolean): readonly (Way | ClosedWay)[] => {
-    const member = memberById(i.seen, id), host = hostNode(i, member?.node);
-    if (!member || !host || !dead(member) || member.maintenance || !isDesired(i, host.name)) return [];
-    return [...mayShrink ? [removal(i, member, host)] : [], replacement(i, member, host)];
-  };
+  const { seen } = input;
   switch (reason?.kind) {
     case "memberSilent":
-      return without(reason.member, false);
-    case "unsupported": {
-      // The service cannot start on the member's own host, but may on another.
-      const member = reason.what === "start" ? memberOn(i.seen, reason.node ?? "") : undefined;
-      return member === undefined ? [] : without(member.id, false);
-    }
+      return forDeadMember(input, memberById(seen, reason.member), [replacement]);
+    case "unsupported":
+      // The service cannot start on the member's own host, but it may start on another.
+      if (reason.what !== "start") return [];
+      return forDeadMember(input, memberOn(seen, reason.node ?? ""), [replacement]);
     case "marginAtRisk":
-      return rule === "S7" ? reason.members.flatMap((id) => without(id, true)) : [];
+      if (rule !== "S7") return [];
+      return reason.members.flatMap((id) =>
+        forDeadMember(input, memberById(seen, id), [rejoin, replacement])
+      );
     case "dataMissing":
     case "wrongData":
     case "dataDamaged":
     case "damageUnproven":
-      return on(reason.node);
+      return withNewData(input, reason.node);
     case "unreadable":
-      return reason.what === "data" ? on(reason.node) : [];
+      return reason.what === "data" ? withNewData(input, reason.node) : [];
     case "notServing":
-      return wasRestarted(i, reason.node) ? on(reason.node) : [];
+      return restartHasFailed(input, reason.node) ? withNewData(input, reason.node) : [];
     case "triedInVain": {
-      const { case: kind, subject } = namedBy(reason.change);
-      return kind === "repairCrashed" ? on(subject) : [];
+      const failed = namedBy(reason.change);
+      return failed.case === "repairCrashed" ? withNewData(input, failed.subject) : [];
     }
     default:
       return [];
   }
 }
 
-/** Quorate or the supervisor has restarted the member, and no known fault of its host explains why that has not helped. */
-const wasRestarted = ({ seen, memory }: Input, node: string): boolean =>
-  memberOn(seen, node)?.health !== "healthy" && memberOn(seen, node)?.writeFault?.fix === undefined &&
-  (seen.nodes[node]?.activity?.crashLoop !== undefined || caseKey("repairCrashed", node) in memory.attempts);
+function forDeadMember(
+  input: Input,
+  member: Member | undefined,
+  ways: readonly (typeof replacement)[],
+): readonly Attempt[] {
+  const node = hostNode(input, member?.node);
+  if (member === undefined || node === undefined) return [];
+  if (!dead(member) || member.maintenance || !isDesired(input, node.name)) return [];
+  return ways.map((tryWay) => tryWay(input, member, node));
+}
 
-/** `ofHost`: the objections to the host. An operator can lift them, so they only come first. */
-function rebuild(i: Input, member: Member, node: HostNode, ofHost: readonly Refusal[]): Way | ClosedWay {
-  const { name } = node, f = i.seen.nodes[name], { service } = i.target;
-  const isEmpty = f !== undefined && holdsNothing(f);
-  const ofChange = objectionsTo(
-    i,
-    isEmpty ? { case: "repairWiped", member, node } : { case: "rebuild", member, node, requested: true },
-  ).filter((r) => ofHost.every((one) => keyOf(one) !== keyOf(r)));
-  // A member that has never run joins only as a new one.
-  if (ofChange.some((r) => !r.untilConfirmed) || !f?.reached || neverRan(f) || !ofHost.every(needsPerson)) {
-    return { rung: "rebuild", node: name, objections: [...ofHost, ...ofChange] };
+/** Whether the member has been restarted without success, and no known fault of its host explains that. */
+function restartHasFailed({ seen, memory }: Input, node: string): boolean {
+  const member = memberOn(seen, node);
+  if (member?.health === "healthy" || member?.writeFault?.fix !== undefined) return false;
+  return seen.nodes[node]?.activity?.crashLoop !== undefined ||
+    caseKey("repairCrashed", node) in memory.attempts;
+}
+
+/** The ways on which the member of this node gets a new copy of the data. */
+function withNewData(input: Input, name: string): readonly Attempt[] {
+  const member = memberOn(input.seen, name);
+  const node = hostNode(input, name);
+  if (member === undefined || node === undefined || !isDesired(input, name)) return [];
+
+  // A blocked path may be the whole cause, and new data would not reach the node either.
+  const blocked = blockedPathsOf(input, name);
+  if (blocked !== undefined) {
+    const objections = [blocked];
+    const openPaths = wayFor(input, node, "correct", { kind: "liftObjections", objections });
+    return [{ ...openPaths, preconditions: preconditionsOf(blocked) }, {
+      rung: "rebuild",
+      node: name,
+      objections,
+    }];
   }
-  const [unconfirmed] = ofChange, command = `run \`quorate rebuild ${service} ${name}\``;
-  const text = unconfirmed?.unblock ??
-    (isEmpty
-      ? `if the data is gone for good, ${command}`
-      : `if the data is unusable, ${command}, which renames the data directory and copies the data from the other members`);
-  if (ofHost.length === 0) {
-    const remedies = unconfirmed ? unconfirmed.remedies ?? [] : [quorate("rebuild", service, name)];
-    return { rung: "rebuild", node: name, loses: lossInSameCluster(i), preconditions: [], remedies, text };
+
+  const toLift = hostObjections(input, node);
+  const rebuilt = rebuild(input, member, node, toLift);
+  if (!dead(member)) return [rebuilt];
+  if (isClosed(rebuilt)) return [rebuilt, rejoin(input, member, node), replacement(input, member, node)];
+  // An objection to the host would also keep it from joining again, so only another host is an alternative.
+  return toLift.length === 0 ? [rebuilt] : [rebuilt, replacement(input, member, node)];
+}
+
+/** S28: the objection to the blocked paths from and to this node. */
+export function blockedPathsOf({ seen, target }: Input, node: string): Refusal | undefined {
+  const paths = seen.blocked?.filter(({ from, to }) => from === node || to === node) ?? [];
+  return joinBlocked(paths, [node], target.desired.map(({ name }) => name));
+}
+
+function hostObjections({ seen }: Input, node: HostNode): readonly Refusal[] {
+  const facts = seen.nodes[node.name];
+  // A rebuild fences a member that has data, so a disabled unit matters only on a node without data.
+  if (facts !== undefined && holdsNothing(facts)) return distinct([cannotRepair(node, facts)]);
+  return distinct([nodeObjection(node, facts, "start")]);
+}
+
+const wayFor = (
+  input: Input,
+  node: HostNode,
+  rung: Candidate["rung"],
+  action: Candidate["action"],
+): Candidate => ({
+  rung,
+  action,
+  node: node.name,
+  loses: lossInSameCluster(input),
+  preconditions: [],
+  remedies: [],
+});
+
+/** An operator can lift the objections to the host, so they do not close the way. */
+function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly Refusal[]): Attempt {
+  const facts = input.seen.nodes[node.name];
+  const isEmpty = facts !== undefined && holdsNothing(facts);
+  const change: Change = isEmpty
+    ? { case: "repairWiped", member, node }
+    : { case: "rebuild", member, node, requested: true };
+  const toChange = objectionsTo(input, change).filter((objection) =>
+    !toHost.map(keyOf).includes(keyOf(objection))
+  );
+  const canBeLifted = toHost.every(needsPerson) && toChange.every(({ untilConfirmed }) => untilConfirmed);
+  // A member that has never run can only join as a new one.
+  if (!canBeLifted || !facts?.reached || neverRan(facts)) {
+    return { rung: "rebuild", node: node.name, objections: [...toHost, ...toChange] };
   }
+  const [toConfirm] = toChange;
+  const toLift = [...toHost, ...pauseObjections(input)];
+  const way = wayFor(input, node, "rebuild", {
+    kind: "rebuild",
+    node: node.name,
+    isEmpty,
+    toConfirm,
+    toLift,
+  });
+  if (toLift.length > 0) {
+    return {
+      ...way,
+      preconditions: toLift.flatMap(preconditionsOf),
+      remedies: toLift.flatMap(({ remedies }) => remedies ?? []),
+    };
+  }
+  if (toConfirm !== undefined) return { ...way, remedies: toConfirm.remedies ?? [] };
+  const command = ["rebuild", input.target.service, node.name];
+  return { ...way, remedies: [quorate(...command)], command };
+}
+
+function rejoin(input: Input, member: Member, node: HostNode): Attempt {
+  const { name } = node;
+  const objections = objectionsTo(input, { case: "remove", member, node });
+  if (objections.length > 0) return { rung: "replace", node: name, objections };
   return {
-    rung: "rebuild",
-    node: name,
-    loses: lossInSameCluster(i),
-    preconditions: ofHost.flatMap(preconditionsOf),
-    remedies: ofHost.flatMap((r) => r.remedies ?? []),
-    text: `${text}. That is refused while ${ofHost.map((r) => r.evidence).join("; and while ")}`,
-  };
-}
-
-function removal(i: Input, member: Member, node: HostNode): Way | ClosedWay {
-  const objections = objectionsTo(i, { case: "remove", member, node }), { name } = node;
-  return objections.length > 0 ? { rung: "replace", node: name, objections } : {
-    rung: "replace",
-    node: name,
-    loses: lossInSameCluster(i),
-    preconditions: [],
+    ...wayFor(input, node, "replace", { kind: "rejoin", node: name }),
     remedies: [{ do: "removeMember", node: name }],
-    text: `remove ${name} from \`members:\`, apply, and add it again`,
   };
 }
 
-function replacement(i: Input, member: Member, oldNode: HostNode): Way | ClosedWay {
-  const { name } = oldNode, free = i.target.nodes.filter((n) => memberOn(i.seen, n.name) === undefined);
-  // What is wrong with one host does not count against another that the operator may add.
-  const isOf = ({ reason }: Objection, host: HostNode): boolean =>
-    reason !== undefined && "node" in reason && reason.node === host.name;
-  const host = free[0] ?? oldNode;
-  const objections = objectionsTo(i, { case: "replace", member, node: host, oldNode, dead: true })
-    .filter((r) => !r.untilConfirmed && (r.isLimit || !isOf(r, host)));
-  return objections.length > 0 ? { rung: "replace", node: name, objections } : {
-    rung: "replace",
-    node: name,
-    loses: lossInSameCluster(i),
-    preconditions: free.length > 0 ? [] : [{ kind: "freeNode" }],
+function replacement(input: Input, member: Member, oldNode: HostNode): Attempt {
+  const { name } = oldNode;
+  const freeNode = input.target.nodes.find((node) => memberOn(input.seen, node.name) === undefined);
+  // The operator may choose any host, so an objection to this example does not count.
+  const example = freeNode ?? oldNode;
+  const isAboutExample = ({ reason, isLimit }: Objection): boolean =>
+    !isLimit && reason !== undefined && "node" in reason && reason.node === example.name;
+  const objections = objectionsTo(input, { case: "replace", member, node: example, oldNode, dead: true })
+    .filter((objection) => !objection.untilConfirmed && !isAboutExample(objection));
+  if (objections.length > 0) return { rung: "replace", node: name, objections };
+  return {
+    ...wayFor(input, oldNode, "replace", { kind: "replace", node: name }),
+    preconditions: freeNode === undefined ? [{ kind: "freeNode" }] : [],
     remedies: [{ do: "removeMember", node: name, replace: true }],
-    text: `put another node in ${
-      i.seen.nodes[name]?.reached ? `the place of ${name}` : "its place"
-    } under \`members:\``,
   };
 }
 

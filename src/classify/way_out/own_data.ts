@@ -5,29 +5,31 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { Way } from "../../model/way.ts";
-import { restartOrLost } from "../bootstrap_or_lost_quorum.ts";
 import { type Input, isDesired } from "../input.ts";
+import { restartOrLost } from "../lost_quorum.ts";
+import type { Candidate } from "./candidate.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 
-const holdersIn = ({ target, seen }: Input): readonly HostNode[] =>
+const nodesWithData = ({ target, seen }: Input): readonly HostNode[] =>
   target.nodes.filter(({ name }) => seen.nodes[name]?.data.state === "present");
 
 /** S1 objects to a node that has data, and no cluster serves. */
-export const isAboutOwnData = (i: Input, { rule, reason }: Refusal): boolean =>
-  rule === "S1" && i.seen.state === "lost" && reason !== undefined && "node" in reason &&
-  holdersIn(i).some(({ name }) => name === reason.node);
+export const isAboutOwnData = (input: Input, { rule, reason }: Refusal): boolean =>
+  rule === "S1" && input.seen.state === "lost" && reason !== undefined && "node" in reason &&
+  nodesWithData(input).some(({ name }) => name === reason.node);
 
 /** The edit of the config after which S1 no longer objects, if there is one. */
-export function claimData(i: Input): Way | undefined {
-  const { target } = i, { service } = target, holders = holdersIn(i);
-  const names = holders.map(({ name }) => name), policy = { ...target.policy, existing: true } as const;
+export function claimData(input: Input): Candidate | undefined {
+  const { target } = input;
+  const holders = nodesWithData(input);
+  const names = holders.map(({ name }) => name);
+  const policy = { ...target.policy, existing: true } as const;
   const isAcceptedWith = (desired: readonly HostNode[]): boolean => {
-    const then = restartOrLost({ ...i, target: { ...target, policy, desired } });
-    return then.kind !== "refused" || then.refusals.every((r) => r.rule !== "S1");
+    const verdict = restartOrLost({ ...input, target: { ...target, policy, desired } });
+    return verdict.kind !== "refused" || verdict.refusals.every((refusal) => refusal.rule !== "S1");
   };
   // A listed node may have data without a vote, as after an unfinished join. Then the voters must be listed too.
-  const isListed = names.some((name) => isDesired(i, name)) && isAcceptedWith(target.desired);
+  const isListed = names.some((name) => isDesired(input, name)) && isAcceptedWith(target.desired);
   if (!isListed && !isAcceptedWith(holders)) return undefined;
   return {
     rung: "correct",
@@ -36,8 +38,6 @@ export function claimData(i: Input): Way | undefined {
     remedies: [
       isListed ? { do: "set", key: "existing", value: true } : { do: "set", key: "members", value: names },
     ],
-    text: `if this is the data of ${service}, ${
-      isListed ? "set `existing: true` for the service" : `list ${names.join(", ")} under \`members:\``
-    }, and run \`quorate apply\``,
+    action: { kind: "claimData", members: isListed ? undefined : names },
   };
 }

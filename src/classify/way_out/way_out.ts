@@ -1,95 +1,78 @@
 /**
- * Computes the way out of a state. The rules only object; this tries the rungs in order against all of them, so that no advice
- * names a command that Quorate would then refuse.
+ * Computes the ways out of a state. The verdict decides which rungs could help, and each of those is tried against the rules. So
+ * no advice names a command that Quorate would refuse.
  *
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
-import { type Case, changeTitle, namedChange, type Verdict } from "../../model/change.ts";
-import type { NodeFacts } from "../../model/node.ts";
-import type { ReasonKind } from "../../model/reason.ts";
-import { needsPerson, preconditionsOf, type Refusal } from "../../model/refusal.ts";
-import { quorate, type Remedy } from "../../model/remedy.ts";
-import { type ClosedWay, type Rung, rungs, type Way, type WayOut } from "../../model/way.ts";
-import { toRenew } from "../../rules/reports/certificate_expiry.ts";
-import { stopText, unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
+import { toRenew } from "../../model/certificate_expiry.ts";
+import type { Case, Change, Verdict } from "../../model/change.ts";
+import { hasFailed, hasMoved } from "../../model/member_process.ts";
+import type { Reason } from "../../model/reason.ts";
+import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { quorate } from "../../model/remedy.ts";
+import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
+import { type Attempt, type Candidate, isClosed, isOpen } from "./candidate.ts";
+import type { Copies } from "./copies.ts";
+import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { memberWays } from "./member.ts";
-import {
-  awaitedCopy,
-  type Copies,
-  isRecoveryNeedless,
-  recoveries,
-  restores,
-  suspectedCopy,
-} from "./new_cluster.ts";
+import { isRecoveryNeedless, newClusters } from "./new_cluster.ts";
+import { ownAdvice, sharedAdvice } from "./own_advice.ts";
 import { claimData, isAboutOwnData } from "./own_data.ts";
-import { afterFormerAddresses, afterOwnErrors, fixOwnErrors, startedBy } from "./own_errors.ts";
+import { failedAmong, startedBy, toWork } from "./own_errors.ts";
+import { restores } from "./restore.ts";
 import { startAgain } from "./start.ts";
-import { FORMER_CLUSTER, startByHand } from "./start_by_hand.ts";
-import { lossInSameCluster, OTHER_HISTORIES, UNKNOWN_LOSS } from "./loss.ts";
+import { startByHand } from "./start_by_hand.ts";
+import { worded } from "./wording.ts";
 
-/** The ways out of the state for which `classify(i)` has given `verdict`, the recommended one first. Pure. */
-export function wayOut(i: Input, verdict: Verdict, copies: Copies = {}): WayOut {
-  const tried = attempts(i, verdict, copies);
-  const ways = tried.filter((one) => "text" in one), closed = tried.filter((one) => "objections" in one);
-  const unique = [
-    ...new Map(
-      ways.map((way) => [way.text, {
-        ...way,
-        instruction: way.text,
-        command: way.remedies.find((one) => one.do === "quorate")?.args,
-      }]),
-    ).values(),
-  ];
-  return { ways: unique.toSorted((a, b) => rungs.indexOf(a.rung) - rungs.indexOf(b.rung)), closed };
+/** The ways out of the state that has this verdict, the recommended one first. Pure. */
+export function wayOut(input: Input, verdict: Verdict, copies: Copies = {}): WayOut {
+  const { open, closed } = tryRungs(input, verdict, copies);
+  return { ways: open.map((way) => worded(input, way)), closed };
 }
 
-function attempts(i: Input, verdict: Verdict, copies: Copies): readonly (Way | ClosedWay)[] {
+/** The same as data: each way once, the cheapest rung first. */
+export function tryRungs(
+  input: Input,
+  verdict: Verdict,
+  copies: Copies = {},
+): { readonly open: readonly Candidate[]; readonly closed: readonly ClosedWay[] } {
+  const attempts = attemptsFor(input, verdict, copies);
+  const unique = new Map(attempts.filter(isOpen).map((way) => [actionKey(way), way]));
+  return {
+    open: [...unique.values()].sort((one, other) => rungs.indexOf(one.rung) - rungs.indexOf(other.rung)),
+    closed: attempts.filter(isClosed),
+  };
+}
+
+const actionKey = ({ action }: Candidate): string =>
+  JSON.stringify(action, (_key, value) => typeof value === "bigint" ? String(value) : value);
+
+function attemptsFor(input: Input, verdict: Verdict, copies: Copies): readonly Attempt[] {
   switch (verdict.kind) {
     case "steady":
       return [];
-    case "change": {
-      const { service } = i.target, { change } = verdict;
-      const apply: Way = {
-        rung: RUNG_OF[change.case] ?? "correct",
-        loses: lossInSameCluster(i),
+    case "change":
+      return forPendingChange(input, verdict.change, copies);
+    case "wait": {
+      const action = { kind: "wait", why: verdict.why } as const;
+      const wait: Candidate = {
+        rung: "wait",
+        action,
+        loses: lossInSameCluster(input),
         preconditions: [],
-        remedies: [quorate("apply", service)],
-        text: `run \`quorate apply ${service}\` to ${changeTitle(namedChange(change))}`,
+        remedies: [],
       };
-      // The survey has shown that these members cannot start, and that `recover` can rebuild their data.
-      if (
-        change.case === "restart" && change.nodes.every(({ name }) => copies.surveyed?.[name]?.replayable)
-      ) {
-        const recovered = newClusters(i, copies, true);
-        if (recovered.some((way) => "text" in way)) return recovered;
-      }
-      const returned = change.case === "restart"
-        ? afterFormerAddresses(i.seen, startedBy(change), apply)
-        : undefined;
-      return returned === undefined
-        ? [afterOwnErrors(i.seen, startedBy(change), apply)]
-        : [returned, ...newClusters(i, copies, true)];
+      return [wait, ...forRefusals(input, verdict.refusals, copies)];
     }
-    case "wait":
-      return [
-        {
-          rung: "wait",
-          loses: lossInSameCluster(i),
-          preconditions: [],
-          remedies: [],
-          text: `wait: ${verdict.why}`,
-        },
-        ...verdict.refusals.flatMap((r) => past(i, r, copies)),
-      ];
     case "refused": {
       const urgent = verdict.refusals.filter(needsPerson);
-      return (urgent.length > 0 ? urgent : verdict.refusals).flatMap((r) => past(i, r, copies));
+      return forRefusals(input, urgent.length > 0 ? urgent : verdict.refusals, copies);
     }
     case "quorumLost":
-      return past(i, verdict.refusal, copies);
+      return forRefusals(input, [verdict.refusal], copies);
   }
 }
 
@@ -104,124 +87,118 @@ const RUNG_OF: Readonly<Partial<Record<Case, Rung>>> = {
   replace: "replace",
 };
 
-/** The rungs that lead past one refusal. */
-function past(i: Input, r: Refusal, copies: Copies): readonly (Way | ClosedWay)[] {
-  const { reason } = r;
-  if (i.seen.state === "held") return [own(r), ...memberWays(i, r)];
-  if (reason?.kind === "quorumUnknown") return [toSee(i, r, reason.nodes)];
-  if (isAboutOwnData(i, r)) {
-    const claim = claimData(i);
-    return [own(r), ...claim ? [claim] : newClusters(i, copies)];
+function forPendingChange(input: Input, change: Change, copies: Copies): readonly Attempt[] {
+  const { seen, target } = input;
+  const started = startedBy(change);
+  const action = {
+    kind: "apply",
+    change,
+    failed: failedAmong(seen, started),
+    frozen: [],
+    moved: [],
+  } as const;
+  const command = ["apply", target.service];
+  const apply: Candidate = {
+    rung: RUNG_OF[change.case] ?? "correct",
+    action,
+    loses: lossInSameCluster(input),
+    preconditions: toWork(action.failed),
+    remedies: [quorate(...command)],
+    command,
+  };
+  if (change.case !== "restart") return [apply];
+
+  // The survey has shown that these members cannot start, and that `recover` can rebuild their data.
+  if (started.every((node) => copies.surveyed?.[node]?.replayable)) {
+    const attempts = newClusters(input, copies, true);
+    if (attempts.some(isOpen)) return attempts;
   }
-  const byHand = startByHand(i, r);
-  if (byHand !== undefined) return [byHand, ...restores(i, copies).filter((one) => "text" in one)];
-  if (reason?.kind !== "quorumLost") return [own(r)];
-  // A plugin that knows why the quorum is lost has said what helps.
-  const start = r.rule === "S19" ? startAgain(i, reason) : own(r);
-  // Members with expired certificates may still serve their clients.
-  const renewal = toRenew(i.seen, reason.voters - reason.missing.length - reason.needed, reason.missing);
-  if (renewal !== undefined) {
-    return [{ rung: "correct", loses: lossInSameCluster(i), remedies: [], ...renewal }];
-  }
-  // A new cluster would have the same fault.
-  if (start && causesIn(i.seen) !== undefined && isRecoveryNeedless(afterStops(i), copies)) return [start];
-  return [...start ? [start] : [], ...newClusters(i, copies, start !== undefined)];
-}
-
-/** While the quorum is unknown, the only way is to let Quorate see these nodes. */
-function toSee({ seen }: Input, refusal: Refusal, nodes: readonly string[]): Way {
-  const renewal = toRenew(seen, Math.floor((nodes.length - 1) / 2));
-  if (renewal !== undefined) return { ...own(refusal), ...renewal };
-  const causes = causesIn(seen), errors = causes === undefined ? fixOwnErrors(seen, nodes) : {};
-  return { ...own(refusal), ...errors, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
-}
-
-/** The state once the operator has stopped the members that Quorate cannot query. */
-function afterStops(i: Input): Input {
-  const stopped = unqueriedIn(i.seen).filter(({ process }) => process === "yes").map((facts): NodeFacts => ({
-    ...facts,
-    process: "no",
-    view: undefined,
-    unit: { ...facts.unit, active: "inactive", enabled: "disabled" },
-  }));
-  const nodes = { ...i.seen.nodes, ...Object.fromEntries(stopped.map((facts) => [facts.node, facts])) };
-  return { ...i, seen: { ...i.seen, nodes } };
-}
-
-/** The ways that replace the cluster. `mayStart`: there is a way on which the members start again. */
-function newClusters(i: Input, copies: Copies, mayStart = false): readonly (Way | ClosedWay)[] {
-  const running = unqueriedIn(i.seen).filter(({ process }) => process === "yes");
-  if (i.seen.state !== "lost" || (mayStart && running.some(isFrozen))) return [];
-  const stops = running.map(({ node }) => ({ kind: "serviceStopped", node } as const));
-  return recoverOrRestore(afterStops(i), copies, mayStart).map((way) =>
-    "objections" in way || stops.length === 0 ? way : {
-      ...way,
-      preconditions: [...stops, ...way.preconditions],
-      text: `${stopText(running)}. Then ${way.text}`,
-    }
+  const moved = started.flatMap((node) => seen.nodes[node] ?? []).filter((facts) =>
+    hasMoved(facts) && hasFailed(facts)
   );
+  // Without a quorum, `apply` does not restart a frozen member, and the election may need its vote.
+  const frozen = Object.values(seen.nodes).filter(isFrozen).map(({ node }) => node);
+  if (moved.length === 0) {
+    return [{
+      ...apply,
+      action: { ...action, frozen },
+      preconditions: toWork([...action.failed, ...frozen]),
+    }];
+  }
+  // The former addresses may be gone for good, so a new cluster is the alternative.
+  const preconditions = moved.map((
+    { node, staleAddress: address = "" },
+  ) => ({ kind: "hasAddress", node, address } as const));
+  return [{ ...apply, action: { ...action, moved }, preconditions }, ...newClusters(input, copies, true)];
 }
 
-function recoverOrRestore(i: Input, copies: Copies, mayStart: boolean): readonly (Way | ClosedWay)[] {
-  const recovered = recoveries(i, copies);
-  const objections = recovered.flatMap((one) => "objections" in one ? one.objections : []);
-  if (mayStart && objections.some(({ reason }) => reason?.kind === "enoughData")) return recovered;
-  // The rules allow a restore as a rollback. But it is no way out while a disk can still be used, which loses less.
-  const isFinal = (r: Refusal): boolean =>
-    r.reason?.kind === "noData" || r.reason?.kind === "newerDatabase" ||
-    preconditionsOf(r).some(({ kind }) => kind === "changedByHand");
-  const isOnlyHindered = objections.length > 0 && !objections.some(isFinal) &&
-    recovered.every((one) => "objections" in one);
-  const tried = isOnlyHindered ? recovered : [...recovered, ...restores(i, copies)];
-  return [...awaitedCopy(i, copies), ...suspectedCopy(i, copies), ...tried, ...lacking(tried)];
+function forRefusals(input: Input, refusals: readonly Refusal[], copies: Copies): readonly Attempt[] {
+  if (input.seen.state !== "held") {
+    return refusals.flatMap((refusal) => withoutQuorum(input, refusal, copies));
+  }
+  return refusals.flatMap((
+    refusal,
+  ) => [sharedAdvice(input, refusal, refusals), ...memberWays(input, refusal)]);
 }
 
-/** If none of these rungs is permitted, the first one that has data to start from names all that it lacks. */
-function lacking(tried: readonly (Way | ClosedWay)[]): readonly Way[] {
-  const closed = tried.filter((one) => "objections" in one);
-  const hasData = ({ objections }: ClosedWay) => objections.every(({ reason }) => reason?.kind !== "noData");
-  const { rung, objections } = closed.find(hasData) ?? closed[0] ?? {};
-  if (rung === undefined || objections === undefined || closed.length < tried.length) return [];
-  // `again` is about a command that nobody has run.
-  const remedies = objections.flatMap((r) => r.remedies ?? []).filter((remedy) => remedy.do !== "again");
-  return [{
-    rung,
-    loses: lossOf([...remedies, quorate(rung)]) ?? UNKNOWN_LOSS,
-    preconditions: objections.flatMap(preconditionsOf),
-    remedies,
-    text: `\`quorate ${rung}\` is refused so far, because ${
-      objections.map((r) => `${r.evidence}: ${r.unblock}`).join("; and ")
-    }`,
-  }];
+function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly Attempt[] {
+  const { reason } = refusal;
+  const own = ownAdvice(input, refusal);
+  if (reason?.kind === "quorumUnknown") return [restoreView(input, own, reason.nodes)];
+  if (reason?.kind === "quorumLost") {
+    // A rule other than S19 knows why the quorum is lost, and has said what helps.
+    return forLostQuorum(input, reason, refusal.rule === "S19" ? startAgain(input, reason) : own, copies);
+  }
+  if (reason?.kind === "vanished" && reason.cluster === undefined) {
+    const failed = failedAmong(input.seen, input.target.desired.map(({ name }) => name));
+    if (failed.length > 0) {
+      return [{
+        ...own,
+        action: { kind: "fixBeforeFirstStart", failed, advice: refusal.unblock },
+        loses: FORMER_CLUSTER,
+      }];
+    }
+  }
+  if (isAboutOwnData(input, refusal)) {
+    const claim = claimData(input);
+    return claim === undefined ? [own, ...newClusters(input, copies, false)] : [own, claim];
+  }
+  const manualStart = startByHand(input, refusal);
+  return manualStart === undefined ? [own] : [manualStart, ...restores(input, copies).filter(isOpen)];
 }
 
-/** By command: what it may lose if no more is known about its source. */
-const LOSSES: ReadonlyMap<string | undefined, string> = new Map([
-  ["recover", "any write that the chosen disk lacks"],
-  ["restore", "any write that the restored file lacks"],
-  ["forget", "all data of the forgotten cluster"],
-]);
+/** `start` is the way on which the members start again, if there is one. */
+function forLostQuorum(
+  input: Input,
+  { voters, missing, needed }: Reason<"quorumLost">,
+  start: Candidate | undefined,
+  copies: Copies,
+): readonly Attempt[] {
+  // Members with expired certificates may still serve their clients, so nothing that stops them is advised.
+  const renewal = renewalOf(toRenew(input.seen, voters - missing.length - needed, missing));
+  if (renewal !== undefined) {
+    return [{ rung: "correct", loses: lossInSameCluster(input), remedies: [], ...renewal }];
+  }
+  if (start === undefined) return newClusters(input, copies, false);
+  // The plugin knows the cause, and a new cluster would have the same fault.
+  if (causesIn(input.seen) !== undefined && isRecoveryNeedless(input, copies)) return [start];
+  return [start, ...newClusters(input, copies, true)];
+}
 
-const lossOf = (remedies: readonly Remedy[]): string | undefined =>
-  remedies.flatMap((remedy) => remedy.do === "quorate" ? LOSSES.get(remedy.args[0]) ?? [] : [])[0];
+/** While the quorum is unknown, the cluster may be serving. So the only way is to let Quorate see these nodes. */
+function restoreView({ seen }: Input, own: Candidate, nodes: readonly string[]): Candidate {
+  const renewal = renewalOf(toRenew(seen, Math.floor((nodes.length - 1) / 2)));
+  if (renewal !== undefined) return { ...own, ...renewal, isOwnAdvice: false };
+  const causes = causesIn(seen);
+  const way: Candidate = { ...own, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
+  const failed = failedAmong(seen, nodes);
+  if (causes !== undefined || failed.length === 0) return way;
+  return { ...way, action: { kind: "fixErrors", failed }, preconditions: toWork(failed), isOwnAdvice: false };
+}
 
-const MOVED_DATA = "the writes in any data that you move aside";
-
-/** By reason: what the advice of its refusal may lose. */
-const REASON_LOSSES: Readonly<Partial<Record<ReasonKind, string>>> = {
-  holdsData: MOVED_DATA,
-  runs: MOVED_DATA,
-  vanished: FORMER_CLUSTER,
-  diverged: OTHER_HISTORIES,
-  twoClusters: OTHER_HISTORIES,
-  twoLeaders: OTHER_HISTORIES,
-};
-
-/** What the refusal itself asks for. */
-const own = (r: Refusal): Way => ({
-  rung: needsPerson(r) ? "correct" : "wait",
-  loses: lossOf(r.remedies ?? []) ?? (r.reason && REASON_LOSSES[r.reason.kind]) ?? UNKNOWN_LOSS,
-  preconditions: preconditionsOf(r),
-  remedies: r.remedies ?? [],
-  text: r.unblock,
-});
+function renewalOf(
+  renewal: ReturnType<typeof toRenew>,
+): Pick<Candidate, "action" | "preconditions"> | undefined {
+  return renewal &&
+    { action: { kind: "follow", advice: renewal.text }, preconditions: renewal.preconditions };
+}

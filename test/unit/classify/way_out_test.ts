@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input, Judge } from "../../../src/classify/input.ts";
-import type { Copies } from "../../../src/classify/way_out/new_cluster.ts";
+import type { Copies } from "../../../src/classify/way_out/copies.ts";
 import { wayOut } from "../../../src/classify/way_out/way_out.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
@@ -136,7 +136,7 @@ Deno.test("a mask is named beside missing data, and is lifted before the rebuild
   assert.match(mask?.unblock ?? "", /`systemctl unmask etcd-main\.service`/);
   assert.match(
     data?.unblock ?? "",
-    /`quorate rebuild kv n3`\. That is refused while the unit on n3 is masked/,
+    /`quorate rebuild kv n3`\. Before that, .*`systemctl unmask/,
   );
   assert.deepEqual(data?.remedies?.[0], { do: "unit", node: "n3", verb: "unmask" });
 });
@@ -163,7 +163,7 @@ Deno.test("all that keeps a node from joining is named at once", () => {
   const seen = cluster(t, THREE, { nodes: { n4 } }), verdict = classify(input(t, seen));
   assert.deepEqual(
     verdict.kind === "refused" && verdict.refusals.map((r) => [r.reason?.kind, "also" in r]),
-    ["diskReadOnly", "heldByPerson", "diskFull", "holdsData"].map((kind) => [kind, false]),
+    ["diskReadOnly", "diskFull", "heldByPerson", "holdsData"].map((kind) => [kind, false]),
   );
   const bare = unfit({ name: "n4" }, { ...seen.nodes.n4 ?? assert.fail(), missing: ["etcd"] });
   assert.deepEqual(eachOf(bare).map((r) => r.reason?.kind), ["lacksPrograms", "diskReadOnly"]);

@@ -65,8 +65,6 @@ Deno.test("data without its id is given the id, and the disk is not blamed", () 
     notices: [{ code: "identity", text: "myid is missing", cure: "write 2 into myid" }],
   };
   const i = input(t, cluster(t, "n1 n2 n3", { nodes: { n2 }, members: { n2: { health: "unhealthy" } } }));
-  assert.match(
-    wayOut(i, classify(i)).ways[0]?.text ?? "",
-    /^on n2: write 2 into myid; if the data is unusable/,
-  );
+  const [first, second] = wayOut(i, classify(i)).ways;
+  assert.deepEqual([first?.text, second?.rung], ["on n2: write 2 into myid", "rebuild"]);
 });

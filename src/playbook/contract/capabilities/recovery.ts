@@ -36,6 +36,8 @@ export interface RecoverySource extends Pick<Beginning, "node" | "behind"> {
 export interface Consequences {
   /** Kinds of data that the new cluster lacks, such as "the keys of the v2 API", and whether the old cluster has any. */
   readonly drops?: readonly { readonly what: string; readonly present: Tri }[];
+  /** What Quorate ends before a client can connect, such as "short leases". Advice lists it as a loss; `clients` has the details. */
+  readonly revokes?: readonly string[];
   /** What happens to clients, and what they must do: sentences without their full stop. */
   readonly clients?: readonly string[];
   /** Why this data must not be used, for example because a client has seen later data. */

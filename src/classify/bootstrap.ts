@@ -1,0 +1,78 @@
+/**
+ * Decides whether to form the first cluster of a service, or to finish a bootstrap that was interrupted.
+ *
+ * @module
+ */
+import type { Verdict } from "../model/change.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { type Member, neverStarted } from "../model/observation.ts";
+import { distinct, type Refusal } from "../model/refusal.ts";
+import { absentMeansProvenAbsent, resumeBootstrap, unlikeIntent } from "../rules/s01_bootstrap.ts";
+import { due, type Finding, hostNode, type Input, isDesired, lacks, refused } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+
+/** S1: every sign that the service has existed before. A bootstrap would then create a second, empty cluster. */
+export const signsOfEarlierCluster = ({ target, seen, memory, judge }: Input): readonly Refusal[] =>
+  absentMeansProvenAbsent(target, seen, memory, !lacks(judge, "cannotRestore"));
+
+/** The verdict for a service that is not known to have had a quorum. */
+export function bootstrapOrRefuse(input: Input): Verdict {
+  const { target, seen } = input;
+  const resumed = resumeBootstrap(target, seen);
+  const reached = target.desired.filter(({ name }) => seen.nodes[name]?.reached);
+  const refusals = [
+    ...signsOfEarlierCluster(input),
+    ...resumed.refusals,
+    ...distinct(reached.map((node) => nodeObjection(node, seen.nodes[node.name], "start"))),
+  ];
+  if (refusals.length > 0) return { kind: "refused", refusals };
+  return {
+    kind: "change",
+    change: { case: "bootstrap", nodes: resumed.startable, token: resumed.token ?? input.token },
+  };
+}
+
+/** The quorum is held, but nodes still have the intent of its bootstrap. The change starts the remaining members, and latches all. */
+export function findUnfinishedBootstrap(input: Input): readonly Finding[] {
+  const unfinished = input.seen.members.flatMap((member) => {
+    const node = hostNode(input, member.node);
+    const facts = node && input.seen.nodes[node.name];
+    if (node === undefined || facts === undefined || typeof facts.intent === "string") return [];
+    return canFinish(input, member, facts, facts.intent.members)
+      ? [{ node, member, facts, intent: facts.intent }]
+      : [];
+  });
+  const intent = unfinished[0]?.intent;
+  if (intent === undefined) return [];
+  const hasUnstarted = unfinished.some(({ facts }) => neverRan(facts));
+  // A member that has started and is unhealthy is repaired first.
+  if (!hasUnstarted && unfinished.some(({ member }) => member.health !== "healthy")) return [];
+  const refusal = hasUnstarted ? unlikeIntent(input.target, intent) : undefined;
+  if (refusal !== undefined) return [refused(refusal)];
+  return [due({ case: "bootstrap", nodes: unfinished.map(({ node }) => node), token: intent.token })];
+}
+
+function canFinish(input: Input, member: Member, facts: NodeFacts, founders: readonly string[]): boolean {
+  if (!isInBootstrap(facts) || !isDesired(input, facts.node)) return false;
+  // A bootstrap creates named voters. Any other member was registered later, and has to join.
+  if (member.role !== "voter" || neverStarted(member)) return false;
+  // This member has started and lost its data. As a new member it would forget its votes, so it needs a repair.
+  if (facts.started !== "none" && facts.data.state !== "present") return false;
+  if (!neverRan(facts)) return true;
+  // A first start uses the original member list, so that list must still be current.
+  const { members } = input.seen;
+  return members.length === founders.length &&
+    members.every(({ node }) => node !== undefined && founders.includes(node));
+}
+
+/** Whether an unfinished bootstrap continues with this node. It does not if an operator has started the member since. */
+export function isInBootstrap({ intent, started, data, latch }: NodeFacts): boolean {
+  if (typeof intent === "string") return false;
+  if (started !== "none") return true;
+  return data.state !== "present" && data.state !== "damaged" && typeof latch === "string";
+}
+
+/** Whether a bootstrap has prepared this node, and was interrupted before the first start. */
+export const neverRan = ({ intent, started, data, process, latch }: NodeFacts): boolean =>
+  typeof intent !== "string" && started === "none" && data.state === "empty" && process === "no" &&
+  typeof latch === "string";

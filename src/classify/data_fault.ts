@@ -1,0 +1,77 @@
+/**
+ * S3: reports a member whose node lacks its data, without proof that the data is gone. The disk may only be unmounted, so an
+ * operator decides.
+ *
+ * @module
+ */
+import { causesIn } from "../model/causes.ts";
+import type { NodeFacts } from "../model/node.ts";
+import type { Member } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { neverRan } from "./bootstrap.ts";
+import type { Input } from "./input.ts";
+
+export function dataFault(input: Input, member: Member, facts: NodeFacts): Refusal {
+  const { node, data } = facts;
+  if (!data.unreadable) return missingData(input, member, facts);
+  const known = identityFault(facts);
+  return {
+    rule: "S3",
+    evidence: known?.evidence ?? `the data on ${node} cannot be read: ${data.why}`,
+    unblock: known?.cure ?? `check the disk and the permissions of ${data.place?.dataPath} on ${node}`,
+    reason: { kind: "unreadable", node, what: "data" },
+  };
+}
+
+function missingData({ target }: Input, { id }: Member, facts: NodeFacts): Refusal {
+  const { node, data, volatile } = facts;
+  const refusal = {
+    rule: "S3",
+    evidence: `the data of member ${id} is not found on ${node}: ${
+      volatile?.what ?? data.why ?? "it may be wiped, or its disk may not be mounted"
+    }`,
+    unblock: identityFault(facts)?.cure ?? `mount the right disk on ${node}, or correct the path of its data`,
+    reason: { kind: "dataMissing", node, member: id },
+  } as const;
+  if (volatile !== undefined) {
+    return { ...refusal, unblock: volatile.now.replace("SERVICE NODE", `${target.service} ${node}`) };
+  }
+  if (neverRan(facts)) {
+    const evidence = `member ${id} was never started on ${node}: its bootstrap was interrupted`;
+    return { ...refusal, evidence, unblock: `${node} has to join as a new member`, preconditions: [] };
+  }
+  if (hasWrongPath(facts)) {
+    const unblock =
+      `correct the data directory under \`options:\`, or under \`nodeOptions:\` if only ${node} differs`;
+    return { ...refusal, unblock, preconditions: [{ kind: "configured", key: "options" }] };
+  }
+  if (data.state === "blank") {
+    const evidence = `the data of member ${id} on ${node} has no record of a vote: ` +
+      "the data was restored by hand, or the member was started on an empty disk";
+    return { ...refusal, evidence };
+  }
+  if (data.state !== "present") return refusal;
+
+  const holds = dataOwner(facts);
+  const evidence = holds === undefined
+    ? `${node} should hold the data of member ${id}, but holds data that cannot be read`
+    : `${node} should hold the data of member ${id}, but holds that of member ${holds}`;
+  return { ...refusal, evidence, reason: { kind: "wrongData", node, member: id, holds } };
+}
+
+/** The id of the member whose intact data the node has. */
+export const dataOwner = ({ data }: NodeFacts): string | undefined =>
+  data.state === "present" && typeof data.identity === "object" ? data.identity.memberId : undefined;
+
+/** Set if the plugin has found that only the id beside the data is missing or wrong. */
+function identityFault(facts: NodeFacts): ReturnType<typeof causesIn> {
+  const notices = facts.notices.filter(({ code }) => code === "identity");
+  return causesIn({ nodes: { [facts.node]: { ...facts, notices } } });
+}
+
+/** Whether the config names another directory than the node's marks do, or, without marks, than the service uses. */
+function hasWrongPath({ data, latch, started }: NodeFacts): boolean {
+  if (data.state !== "unknown" || data.identity === "unknown" || data.place === undefined) return false;
+  const mark = latch === "none" ? started : latch;
+  return mark === "none" || (mark !== "unknown" && mark.dataPath !== data.place.dataPath);
+}

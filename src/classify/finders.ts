@@ -1,0 +1,61 @@
+/**
+ * The ordered list of what Quorate looks for while the quorum is held. `choose.ts` takes the first change that the rules permit.
+ *
+ * @module
+ */
+import { isExclusive } from "../model/request.ts";
+import { findMembership } from "./add_remove_replace.ts";
+import { findUnfinishedBootstrap } from "./bootstrap.ts";
+import { findRepairs } from "./crashed_or_wiped.ts";
+import { findImpostors } from "./impostors.ts";
+import type { Finding, Input } from "./input.ts";
+import { findLateData } from "./late_data.ts";
+import { findExpired } from "./maintenance.ts";
+import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
+import { requestedRebuild } from "./rebuild.ts";
+import { findRequested } from "./requests.ts";
+import { findReplacedClusters, findRetirees } from "./retire.ts";
+import { findDriftOfLeavingMembers, findFirstLatches, findLatchesAndSettings } from "./settings_drift.ts";
+import { findTasks } from "./tasks.ts";
+import { findUnfinishedJoins } from "./unfinished_joins.ts";
+import { findUpgrades } from "./upgrades.ts";
+
+type Finder = (input: Input) => readonly Finding[];
+
+const FINDERS: readonly Finder[] = [
+  // A second cluster gives clients wrong data, so it is fenced first.
+  findImpostors,
+  findReplacedClusters,
+  // If a later change loses the quorum, only the latches prove that the data is this service's.
+  findUnfinishedBootstrap,
+  findFirstLatches,
+  // These give the cluster more healthy voters, so they come before any change that takes a vote away.
+  findExpired,
+  findRepairs,
+  findUnfinishedJoins,
+  // A node must be cleaned up before it can join again.
+  findRetirees,
+  findSurplusOfFailedJoins,
+  // The rest is what the config asks for.
+  findLatchesAndSettings,
+  findMembership,
+  findDriftOfLeavingMembers,
+  findUpgrades,
+];
+
+/** A read-only service has no latches and keeps its settings, so only its members count. */
+const READ_ONLY_FINDERS: readonly Finder[] = [findRepairs, findUnfinishedJoins, findMembership, findUpgrades];
+
+/** Everything that differs from the config or is due, the most urgent first. */
+export function findAll(input: Input): readonly Finding[] {
+  const findWith = (finders: readonly Finder[]) => finders.flatMap((find) => find(input));
+  if (input.target.policy.readOnly !== undefined) return findWith(READ_ONLY_FINDERS);
+
+  const rebuild = requestedRebuild(input);
+  if (rebuild !== undefined) return [...findWith([findReplacedClusters, findFirstLatches]), rebuild];
+  if (isExclusive(input.request)) return findRequested(input, input.request, findWith(FINDERS));
+
+  const differences = findWith([...FINDERS, findLateData]);
+  const isSettled = differences.length === 0;
+  return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled)];
+}

@@ -1,0 +1,120 @@
+/**
+ * Decides whether a node can become a member. A join must not replace data or a process that may still be needed (S3, S15).
+ *
+ * @module
+ */
+import { caseKey } from "../model/change_key.ts";
+import { movingDataAside } from "../model/manual_work.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { allObjections, needsPerson, type Refusal } from "../model/refusal.ts";
+import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
+import { foreignJoin } from "./foreign_join.ts";
+import { backoff, type Input } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
+
+/** Every reason why this node must not join now. */
+export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
+  if (provisionReason(input, node) !== undefined) return provisionFailed(input, node);
+  const facts = input.seen.nodes[node.name];
+  const toHost = allObjections([
+    nodeObjection(node, facts, "start"),
+    noRoomFor({ case: "add", node }, facts),
+  ]);
+  const refusal = despiteProvision(input, node, toHost ?? input.judge.unable?.(node)) ??
+    backoff(input, caseKey("add", node.name));
+  if (refusal === undefined) return facts && occupied(input, node, facts);
+  if (refusal.reason?.kind === "unreachable") {
+    return {
+      ...refusal,
+      unblock: `${refusal.unblock}; if ${node.name} is gone for good, remove it from \`members:\``,
+      remedies: [{ do: "removeMember", node: node.name, replace: true }],
+    };
+  }
+  if (facts === undefined || !isFullyChecked(facts) || !needsPerson(refusal)) return refusal;
+
+  // The operator learns of all obstacles at once. A former member's data is none, because Quorate sets it aside.
+  const occupation = occupied(input, node, facts);
+  const cluster = occupation?.reason?.kind === "holdsData" ? occupation.reason.cluster : undefined;
+  const isOwnData = cluster !== undefined && cluster === input.seen.clusterId;
+  return isOwnData ? refusal : allObjections([refusal, occupation]);
+}
+
+function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {
+  const { data } = facts;
+  if (data.state === "present" || data.state === "damaged") return hasData(input, node, facts);
+  if (data.state !== "unknown") return hasProcess(facts);
+  return {
+    rule: "S3",
+    evidence: `the data directory of ${node.name} cannot be checked: ${data.why ?? "it could not be read"}`,
+    unblock: toCheckData(input.target.service, facts),
+    reason: { kind: "unreadable", node: node.name, what: "data" },
+  };
+}
+
+function toCheckData(service: string, { node, data, latch, started }: NodeFacts): string {
+  // Each of these marks records where the data was.
+  const marks: string[] = [];
+  if (typeof latch === "object") marks.push("the latch");
+  if (typeof started === "object") marks.push("the file `started`");
+  if (data.identity === "none" && marks.length > 0) {
+    return "mount the data disk, or correct the service's options. If the data is gone for good, " +
+      `move ${marks.join(" and ")} out of /var/lib/quorate/${service} on ${node}`;
+  }
+  if (data.unreadable) {
+    return `make the files readable; or, if nobody needs them, move them out of ${data.place?.dataPath} on ${node}`;
+  }
+  return `make the data directory readable, mount its disk, or name the same directory in the options and in the service's own settings on ${node}`;
+}
+
+function hasData(input: Input, node: HostNode, { data, sharesProcess }: NodeFacts): Refusal | undefined {
+  const { seen } = input;
+  const { name } = node;
+  const { memberId: member, clusterId: cluster } = typeof data.identity === "object" ? data.identity : {};
+  const isFormerMember = cluster !== undefined && cluster === seen.clusterId &&
+    seen.members.every(({ id }) => id !== member);
+  // A process that does other work keeps its data when it leaves, and joins again with that data.
+  if (isFormerMember && sharesProcess && data.state === "present") return undefined;
+  const joining = foreignJoin(input, node);
+  if (joining !== undefined) return joining.refusal;
+
+  const reason = { kind: "holdsData", node: name, member, cluster } as const;
+  if (isFormerMember) {
+    return {
+      rule: "S15",
+      evidence: `${name} still holds the data of its former member ${member}`,
+      unblock: `Quorate sets that data aside first, once no other refusal keeps it from retiring ${name}`,
+      reason,
+    };
+  }
+  return {
+    rule: "S15",
+    evidence: `${name} holds data that is not from a former member of this cluster`,
+    unblock: `inspect that data; if nobody needs it, ${movingDataAside(name)}`,
+    reason,
+  };
+}
+
+function hasProcess({ node, process, view, lock }: NodeFacts): Refusal | undefined {
+  if (process === "no" && view === undefined) return undefined;
+  // A package's default instance has no data to lose.
+  if (view?.pristine === "yes") return undefined;
+  const stop = `identify that process, and stop it on ${node}`;
+  const unblock = lock === "held"
+    ? `wait, because another run may be adding this node. If nothing changes, ${stop}`
+    : stop;
+  if (process === "no") {
+    return {
+      rule: "S3",
+      evidence: `${node} is in use: ${view?.trouble}`,
+      unblock,
+      reason: { kind: "answers", node },
+    };
+  }
+  return {
+    rule: "S3",
+    evidence: `the service runs on ${node}, which is not a member`,
+    unblock,
+    reason: { kind: "runs", node },
+  };
+}

@@ -1,0 +1,151 @@
+/**
+ * Decides what to do about a cluster that was formed, and in which no member serves.
+ *
+ * A member that starts on its own data can only add a vote, so S6 and S7 do not apply. But the starts help only if a majority can
+ * run afterwards. Otherwise the quorum is lost, and an operator decides.
+ *
+ * @module
+ */
+import { causesIn } from "../model/causes.ts";
+import type { Verdict } from "../model/change.ts";
+import { failedChanges } from "../model/change_key.ts";
+import { findCause } from "../model/diagnosis.ts";
+import { serves } from "../model/member_lists.ts";
+import { hasMoved, isMute, movedText } from "../model/member_process.ts";
+import { formerClusters } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Reason } from "../model/reason.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
+import { startOrder } from "../rules/s27_start_order.ts";
+import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
+import { signsOfEarlierCluster } from "./bootstrap.ts";
+import { electorates } from "./electorates.ts";
+import type { Input } from "./input.ts";
+import { hasLatch, isRemembered, isThisService } from "./ownership.ts";
+import { secondOrLost } from "./second_voter.ts";
+import { countVoters, type VoterCount } from "./voter_count.ts";
+
+export function restartOrLost(input: Input): Verdict {
+  const verdict = restartOwnMembers(input);
+  const { unseen, nodes } = input.seen;
+  if (unseen === undefined || verdict.kind === "change") return verdict;
+  // S1 has found traces of a cluster whose members the config does not name. That cluster may not be this service at all.
+  if (verdict.kind === "refused" && unseen.every((node) => nodes[node] === undefined)) return verdict;
+  // S24: members that Quorate cannot see may hold the quorum, so it is not reported as lost.
+  const refusals = [unknownQuorum(input.seen, unseen)];
+  if (verdict.kind === "wait") {
+    return { kind: "wait", why: "no member has reported the state of the quorum", refusals };
+  }
+  return { kind: "refused", refusals };
+}
+
+function restartOwnMembers(input: Input): Verdict {
+  const verdict = secondOrLost(input) ?? startOrLost(input, countVoters(input));
+  if (isThisService(input, electorates(input)[0])) return verdict;
+  // The manager's memory is enough to report a loss, but not to start members (S4): the cluster may have been replaced since.
+  if (verdict.kind !== "change" && isRemembered(input)) return verdict;
+  const refusals = signsOfEarlierCluster(input);
+  return refusals.length === 0 ? verdict : { kind: "refused", refusals };
+}
+
+function startOrLost(input: Input, count: VoterCount): Verdict {
+  const { seen, memory, patient } = input;
+  const { electorate, running, startable, able, needed } = count;
+  const joiners = [...count.joiners.running, ...count.joiners.startable];
+  const reason = reasonOf(count);
+  const refusal = lostQuorumRefusal(input, count, reason);
+  const quorumLost = { kind: "quorumLost", lost: reason.missing, refusal } as const;
+
+  // S27: members with different histories must not run together. An operator may keep one out, so that a majority can start.
+  const returning = able < needed ? electorate.nodes : [...running, ...startable];
+  const diverged = divergedOnDisk(seen, namesOf([...returning, ...joiners]));
+  if (diverged !== undefined) return { ...quorumLost, refusal: diverged };
+  if (joiners.length === 0 && able < needed) return quorumLost;
+
+  // S27: some members may start only after the election, because they could win it with older data.
+  const stopped = [...startable, ...count.joiners.startable];
+  const order = startOrder(electorate.nodes.flatMap(({ name }) => seen.nodes[name] ?? []), needed, {
+    startable: namesOf(stopped),
+    tried: failedChanges(memory).flatMap((failed) => failed.case === "restart" ? failed.nodes : []),
+  });
+  const later = stopped.filter(({ name }) => order?.later.includes(name));
+  const nodes = stopped.filter((node) => !later.includes(node));
+  const cannotElect = able - later.length < needed || (nodes.length === 0 && !patient);
+  if (order !== undefined && cannotElect) {
+    const evidence = [order.refusal.evidence, ...count.unable.map(({ why }) => why)].join("; ");
+    return {
+      kind: "quorumLost",
+      lost: [...reason.missing, ...order.later],
+      refusal: { ...order.refusal, evidence },
+    };
+  }
+
+  if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes, ...order && { later } } };
+  if (running.length < needed || !patient) return quorumLost;
+  const refusals = [order === undefined ? refusal : { ...order.refusal, reason }];
+  return { kind: "wait", why: "the members are running and are electing a leader", refusals };
+}
+
+const namesOf = (nodes: readonly { readonly name: string }[]): readonly string[] =>
+  nodes.map(({ name }) => name);
+
+function reasonOf({ electorate, unable, further }: VoterCount): Reason<"quorumLost"> {
+  const voters = electorate.size + further.length;
+  return {
+    kind: "quorumLost",
+    missing: namesOf([...unable, ...further]),
+    needed: quorumOf(voters, 0).needed,
+    voters,
+  };
+}
+
+function lostQuorumRefusal(
+  { seen, startedInVain = [] }: Input,
+  count: VoterCount,
+  reason: Reason<"quorumLost">,
+): Refusal {
+  const { able } = count;
+  const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
+  const evidence = [
+    able < reason.needed
+      ? `${able} of ${reason.voters} members can run, but ${reason.needed} are needed`
+      : `the members have formed no quorum, although ${able} of ${reason.voters} members can run`,
+    ...[...count.unable, ...count.further].map(({ why }) => why),
+    ...running.filter(hasMoved).map(movedText),
+  ];
+  const mute = running.filter(isMute).map(({ node }) => node);
+  if (mute.length === 1) evidence.push(`${mute[0]} runs but does not answer`);
+  if (mute.length > 1) evidence.push(`${mute.join(", ")} run but do not answer`);
+  const started = namesOf(count.running).filter((name) => startedInVain.includes(name));
+  if (started.length > 0) {
+    evidence.push(`the service was started on ${started.join(", ")} but does not serve`);
+  }
+  const causes = causesIn(seen);
+  if (causes !== undefined && able >= count.needed) evidence.push(causes.evidence);
+  // `way_out` replaces this advice with what the rules permit.
+  return {
+    rule: "S19",
+    evidence: evidence.join("; "),
+    unblock: "bring members back with their data",
+    reason,
+  };
+}
+
+/** S24: the verdict for a cluster that serves linearizable reads, and so is not lost, but has not returned its member list. */
+export function unreadMemberList({ target, seen, patient }: Input): Verdict | undefined {
+  const former = formerClusters(seen.nodes);
+  const all = target.nodes.flatMap(({ name }) => seen.nodes[name] ?? []);
+  const serving = all.filter(({ view }) => serves(view) && !former.has(view?.identity?.clusterId ?? ""));
+  if (serving[0] === undefined || !all.some(hasLatch)) return undefined;
+  const answers = serving.map(({ node, view }) => `${node} (${view?.trouble ?? "it gave none"})`);
+  const refusals: readonly Refusal[] = [{
+    rule: "S24",
+    evidence: `the quorum is held, but the member list could not be read: ${answers.join(", ")}`,
+    unblock: findCause(serving[0].node),
+    reason: { kind: "membersUnread", nodes: serving.map(({ node }) => node) },
+  }];
+  return patient
+    ? { kind: "wait", why: "the member list could not be read", refusals }
+    : { kind: "refused", refusals };
+}

@@ -1,0 +1,201 @@
+/**
+ * Finds the changes that begin, end and expire the maintenance of a node. Its mark is stored on a majority of the nodes, so every
+ * manager sees it while the node itself is down.
+ *
+ * @module
+ */
+import type { Verdict } from "../model/change.ts";
+import { namedBy, tryKey } from "../model/change_key.ts";
+import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, voters } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Reason } from "../model/reason.ts";
+import { allObjections, type Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import type { Request } from "../model/request.ts";
+import { holdersIn } from "../observe/maintenance.ts";
+import { isFullyChecked } from "../rules/node_fit.ts";
+import { due, type Finding, hostNode, type Input, isChangeOf, isDesired, refused } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+import { memberOrNone, requestedTask, shutdownBeside } from "./requests.ts";
+
+/** The service does not need this node, whatever state it is in. */
+export function isBystander(input: Input, node: string): boolean {
+  const facts = input.seen.nodes[node];
+  const isListed = isDesired(input, node) || input.target.spares?.some(({ name }) => name === node) === true;
+  if (isListed || memberOn(input.seen, node) !== undefined || input.seen.maintenance?.[node]?.hold) {
+    return false;
+  }
+  // A process that does other work has no vote to lose, but that work may not allow a stop.
+  if (facts?.sharesProcess && facts.process !== "no") return false;
+  return input.seen.state === "held" || facts === undefined || facts.process === "no";
+}
+
+/** The member is stopped and marked, as this request asks. With an accepted outage, no quorum is left to confirm that. */
+export const isMaintained = (input: Input, { node, token }: Request<"maintain">): boolean =>
+  input.seen.nodes[node]?.hold?.token === token && input.seen.nodes[node].process === "no" &&
+  isStored(input, node);
+
+export function findMaintain(input: Input, request: Request<"maintain">): readonly Finding[] {
+  const { seen } = input;
+  const { token, by, why } = request;
+  const node = hostNode(input, request.node);
+  const facts = seen.nodes[request.node];
+  if (node === undefined || facts === undefined) return [];
+  const member = memberOn(seen, node.name);
+  const earlier = facts.hold;
+  if (earlier !== undefined && earlier.token !== token && !request.extend) {
+    return [refused(alreadyMarked(node.name, earlier))];
+  }
+  const isDown = facts.reached ? facts.process === "no" : member?.health === "unhealthy";
+  // A member that has started again keeps running if only the time is extended.
+  const stops = member !== undefined && !isDown && !(earlier !== undefined && request.extend);
+  if (earlier?.token === token && isStored(input, node.name) && !stops) return [];
+  const refusal = stops
+    ? allObjections([nodeObjection(node, facts), shutdownBeside(input, node.name)])
+    : undefined;
+  if (refusal !== undefined) return [refused(refusal)];
+  const hold = {
+    token,
+    by,
+    why,
+    cluster: seen.clusterId ?? "",
+    untilMs: Math.round(nodesTime(input) + request.forMs),
+  };
+  return [writeMark(input, node, "maintain", why || `requested by ${by}`, stops ? "stop" : "mark", hold)];
+}
+
+/** The change that ends the maintenance of a node, if one is needed. It needs no quorum. */
+export function findUnmark(input: Input, { node: name, token }: Request<"resume">): readonly Finding[] {
+  const hold = input.seen.nodes[name]?.hold;
+  if (hold !== undefined && hold.token !== (token ?? hold.token)) return [refused(alreadyMarked(name, hold))];
+  const node = hostNode(input, name);
+  const entry = input.seen.maintenance?.[name];
+  if (node === undefined || entry === undefined || (entry.hold === undefined && isStored(input, name))) {
+    return [];
+  }
+  const isStarting = input.seen.state === "held" && input.seen.nodes[name]?.process === "yes" &&
+    memberOn(input.seen, name)?.role === "voter";
+  return [writeMark(input, node, "end-maintenance", "requested", isStarting ? "await" : "mark")];
+}
+
+/** After the mark is gone, `maintain --done` makes the ordinary repairs of this node only. */
+export function findResume(
+  input: Input,
+  request: Request<"resume">,
+  ordinary: readonly Finding[],
+): readonly Finding[] {
+  const unmark = findUnmark(input, request);
+  const name = request.node;
+  if (unmark.length > 0) return unmark;
+  return ordinary.filter((finding) => nodeToRepair(finding) === name);
+}
+
+function nodeToRepair(finding: Finding): string | undefined {
+  if (finding.kind === "change") {
+    const { change } = finding;
+    // Writing the latch starts the dependent units again.
+    if (change.case === "repairConfig") return change.latchOnly ? change.node.name : undefined;
+    return isChangeOf(finding, "repairCrashed", "repairWiped", "rebuild")
+      ? finding.change.node.name
+      : undefined;
+  }
+  const { reason } = finding.refusal;
+  if (reason === undefined) return undefined;
+  if ("node" in reason) return reason.node;
+  return "change" in reason ? namedBy(reason.change).subject : undefined;
+}
+
+/** Ends the marks whose time is over. That is a change, so it is in the journal and sends an alert. */
+export const findExpired = (input: Input): readonly Finding[] =>
+  Object.entries(input.seen.maintenance ?? {}).flatMap(([name, { hold, expired }]) => {
+    const node = hostNode(input, name);
+    if (node === undefined || hold === undefined || !expired) return [];
+    const found = writeMark(
+      input,
+      node,
+      EXPIRY_TASK,
+      `the maintenance has expired: ${holdText(name, hold)}`,
+      "mark",
+    );
+    // A plan lists it once.
+    return found.kind === "change" && input.memory.done?.[tryKey(found.change)] === input.wallMs
+      ? []
+      : [found];
+  });
+
+/** The change that stores a new maintenance entry on the nodes. Without `hold`, the entry ends the maintenance. */
+function writeMark(
+  input: Input,
+  node: HostNode,
+  name: string,
+  why: string,
+  does: "stop" | "mark" | "await",
+  hold?: Hold,
+): Finding {
+  const holders = holdersIn(input.seen);
+  const on = holders.filter(isFullyChecked).map((facts) => facts.node);
+  const obstacle = allObjections(holders.map((facts) => nodeObjection({ name: facts.node }, facts)));
+  if (on.length < majority(input) && obstacle !== undefined) return refused(obstacle);
+  const { maintenance = {} } = input.seen;
+  const entry = { seq: (maintenance[node.name]?.seq ?? 0) + 1, ...(hold && { hold }) };
+  const requested = { do: does, on, entries: { ...maintenance, [node.name]: entry } };
+  return due(requestedTask(name, memberOrNone(input.seen, node), node, why, requested));
+}
+
+/** Explains the refusals that only the end of a maintenance can lift. They need no operator, unless the quorum is lost. */
+export function explainMaintenance({ seen }: Input, verdict: Verdict): Verdict {
+  const held = Object.values(seen.nodes).flatMap(({ node, hold }) => hold ? [{ node, hold }] : []);
+  if (held[0] === undefined) return verdict;
+  const text = held.map(({ node, hold }) => holdText(node, hold)).join("; ");
+  const end = `\`quorate maintain ${held[0].node} --done\``;
+  if (verdict.kind === "quorumLost") {
+    const unblock =
+      `${text}; if its member can run, start the member with ${end}. Otherwise: ${verdict.refusal.unblock}`;
+    return { ...verdict, refusal: { ...verdict.refusal, unblock } };
+  }
+  const isOnlyCause = voters(seen).every((member) => member.health === "healthy" || member.maintenance);
+  if (verdict.kind !== "refused" || !isOnlyCause || !voters(seen).some((member) => member.maintenance)) {
+    return verdict;
+  }
+  const refusals = verdict.refusals.map((refusal): Refusal =>
+    refusal.reason === undefined || !isAboutMargin(refusal.reason) ? refusal : {
+      rule: refusal.rule,
+      evidence: `${text}, and counts as down: ${refusal.evidence}`,
+      unblock: `wait until that maintenance has ended, or end it with ${end}`,
+      reason: refusal.reason,
+      ...refusal.risk && { risk: refusal.risk },
+      actionable: false,
+    }
+  );
+  return { ...verdict, refusals };
+}
+
+const isAboutMargin = (reason: Reason): boolean =>
+  reason.kind === "quorumAtRisk" || reason.kind === "marginAtRisk" ||
+  (reason.kind === "serverNeeded" && reason.without !== undefined);
+
+const majority = ({ seen, target }: Input): number =>
+  quorumOf(seen.state === "held" ? seen.quorum.voters : target.desired.length, 0).needed;
+
+/** Whether a majority of the nodes has the newest entry for this node. */
+const isStored = (input: Input, node: string): boolean =>
+  (input.seen.maintenance?.[node]?.copies ?? 0) >= majority(input);
+
+/** The nodes judge when a mark expires, so its time is by the median of their clocks. */
+function nodesTime({ seen, wallMs }: Input): number {
+  const offsets = holdersIn(seen).flatMap((facts) => facts.clockOffsetMs ?? []).sort((one, other) =>
+    one - other
+  );
+  return wallMs + (offsets[Math.floor(offsets.length / 2)] ?? 0);
+}
+
+const alreadyMarked = (node: string, hold: Hold): Refusal => ({
+  rule: "masked",
+  evidence: holdText(node, hold),
+  unblock:
+    `to end the maintenance: \`quorate maintain ${node} --done\`; to set a new end time: \`quorate maintain ${node} --extend\``,
+  reason: { kind: "inMaintenance", node },
+  remedies: [quorate("maintain", node, "--done"), quorate("maintain", node, "--extend")],
+});

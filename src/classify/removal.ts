@@ -1,0 +1,59 @@
+/**
+ * Builds the changes in which a member leaves the cluster, or the refusals that keep it there.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import { type Member, neverStarted } from "../model/observation.ts";
+import { allObjections, type Refusal } from "../model/refusal.ts";
+import { unlessAccepted } from "../rules/accepted_risks.ts";
+import { inMaintenance } from "../rules/node_fit.ts";
+import { dead } from "../rules/s05_health.ts";
+import { capped } from "../rules/s09_removal_limit.ts";
+import { cannotFence } from "../rules/s17_unfenced.ts";
+import { stopsForGood } from "../rules/s29_dependents.ts";
+import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
+
+/** `why` is given if the config still lists the node, which then joins again. */
+export function removal(input: Input, member: Member, why?: string): Finding {
+  const node = hostNode(input, member.node);
+  return dueUnless(cannotLeave(input, member), {
+    case: "remove",
+    member,
+    ...node && { node },
+    ...why !== undefined && { why },
+  });
+}
+
+export function replacement(input: Input, member: Member, node: HostNode): Finding {
+  const oldNode = hostNode(input, member.node);
+  return dueUnless(cannotLeave(input, member), {
+    case: "replace",
+    member,
+    node,
+    dead: dead(member),
+    ...oldNode && { oldNode },
+  });
+}
+
+function cannotLeave({ target, seen, removals }: Input, member: Member): Refusal | undefined {
+  const { node = "", role } = member;
+  // A learner may leave during maintenance: it has no vote, and it would block every other join (S8).
+  const maintenance = role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
+  if (maintenance !== undefined) return maintenance;
+
+  const refusal = allObjections([
+    cannotFence(member, target.policy.removeUnfenced),
+    stopsForGood(target, seen, member.node),
+  ]);
+  if (refusal !== undefined) return refusal;
+
+  // S9 limits only the removals that take a vote away.
+  if (role !== "voter" || neverStarted(member)) return undefined;
+  const subject = member.node ?? member.id;
+  return unlessAccepted(seen, capped(removals, subject), {
+    name: "quickRemoval",
+    step: "removes",
+    of: subject,
+  });
+}

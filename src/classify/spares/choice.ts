@@ -1,0 +1,124 @@
+/**
+ * Chooses the spare for a node that is down, and says when it will replace that node.
+ *
+ * @module
+ */
+import { allows } from "../../model/allowed_work.ts";
+import type { Change } from "../../model/change.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn } from "../../model/observation.ts";
+import { allObjections, type Refusal } from "../../model/refusal.ts";
+import { keepsNobody } from "../../rules/s10_move_all.ts";
+import { stopsForGood } from "../../rules/s29_dependents.ts";
+import { withConfirmation } from "../confirmation.ts";
+import { replacementObjection } from "../future.ts";
+import type { Input } from "../input.ts";
+import { cannotJoin } from "../join_objection.ts";
+import { concerns } from "../missing_needs.ts";
+import { objectionsTo } from "../objections.ts";
+import { provisionReason } from "../provision.ts";
+import { recentReplacements } from "./downtime.ts";
+import { recordedNodes, substituted } from "./substitution.ts";
+
+/** Whether and when a spare replaces a node that is down. */
+export interface SpareDecision {
+  readonly node: HostNode;
+  readonly text: string;
+  /** The spare that replaces it, now or later. */
+  readonly spare?: HostNode;
+  readonly isDue?: boolean;
+  /** `policy.allow` or another rule holds the replacement back until an operator acts. */
+  readonly needsOperator?: boolean;
+}
+
+export function decideSpare(input: Input, node: HostNode, free: readonly HostNode[]): SpareDecision {
+  const { seen, memory, wallMs, target } = input;
+  const { replaceLimit = Infinity } = target.policy;
+  // The limit holds back only removals: a vacant place is always filled.
+  const isAtLimit = recentReplacements(memory, wallMs).length >= replaceLimit;
+  if (isAtLimit && memberOn(seen, node.name) !== undefined) {
+    return {
+      node,
+      text: `no spare replaces this node, because policy.replaceLimit (${replaceLimit} a day) is reached`,
+    };
+  }
+  if (free.length === 0) return { node, text: "no spare is left" };
+
+  // A spare that has begun to join comes first, and then one in the same zone.
+  const rank = (spare: HostNode): number => {
+    if (recordedNodes(seen).has(spare.name)) return 0;
+    return spare.labels["zone"] === node.labels["zone"] ? 1 : 2;
+  };
+  const obstacles: string[] = [];
+  for (const spare of free.toSorted((one, other) => rank(one) - rank(other))) {
+    const future = {
+      ...input,
+      target: { ...target, desired: substituted(target.desired, [{ member: node, spare }]) },
+    };
+    // S10 would refuse every change if the spare replaced the last member that the config keeps.
+    const obstacle = spareObstacle(input, node, spare) ?? keepsNobody(future.target, seen);
+    if (obstacle === undefined) return schedule(input, node, spare, replacementObjection(input, future));
+    obstacles.push(`${spare.name}: ${obstacle.evidence}`);
+  }
+  return { node, text: `no spare can replace it (${obstacles.join("; ")})` };
+}
+
+/** `objection` is what `apply` would say once the replacement is due. */
+function schedule(
+  input: Input,
+  node: HostNode,
+  spare: HostNode,
+  objection: Refusal | undefined,
+): SpareDecision {
+  const { policy } = input.target;
+  const { forMs = 0, pausesMs = 0 } = input.memory.down?.[node.name] ?? {};
+  const leftMs = (policy.replaceAfterMs ?? 0) - forMs;
+  const decision = { node, spare, isDue: leftMs <= 0 };
+  const needsProvision = provisionReason(input, spare) !== undefined;
+  const mayReplace = allows(policy, "spare") || (allows(policy, "add") && allows(policy, "remove"));
+  if (!mayReplace || (needsProvision && !allows(policy, "provision"))) {
+    const text = `the spare ${spare.name} can replace it ${
+      whenText(leftMs)
+    }, with an operator's approval (policy.allow)`;
+    return { ...decision, needsOperator: true, text };
+  }
+  if (objection !== undefined) {
+    return {
+      ...decision,
+      needsOperator: true,
+      text: `the spare ${spare.name} cannot replace it, because ${objection.evidence}`,
+    };
+  }
+  if (decision.isDue) return { ...decision, text: `the spare ${spare.name} replaces it now` };
+  const when = pausesMs > 0 ? `${whenText(leftMs)} (later if Quorate runs rarely)` : whenText(leftMs);
+  if (needsProvision) {
+    return {
+      ...decision,
+      text: `the spare ${spare.name} is provisioned during the wait, and replaces it ${when}`,
+    };
+  }
+  return { ...decision, text: `the spare ${spare.name} replaces it ${when}` };
+}
+
+function whenText(leftMs: number): string {
+  if (leftMs <= 0) return "now";
+  return leftMs < 120_000 ? `in ${Math.ceil(leftMs / 1000)} s` : `in ${Math.ceil(leftMs / 60_000)} min`;
+}
+
+/** Why the spare `node` cannot replace `oldNode`. */
+export function spareObstacle(input: Input, oldNode: HostNode, node: HostNode): Refusal | undefined {
+  const { seen, target } = input;
+  if (recordedNodes(seen).has(node.name)) return undefined;
+  const member = memberOn(seen, oldNode.name);
+  const toNodes = cannotJoin(input, node) ??
+    (member && stopsForGood({ ...target, desired: [] }, seen, member.node));
+  if (toNodes !== undefined) return toNodes;
+
+  const change: Change = member === undefined
+    ? { case: "add", node }
+    : { case: "replace", member, oldNode, node, dead: true };
+  const objections = objectionsTo(withConfirmation(input), change);
+  if (provisionReason(input, node) === undefined) return allObjections(objections);
+  // The provision command may supply what the spare lacks.
+  return allObjections(objections.filter((objection) => !concerns(objection, node.name)));
+}

@@ -1,0 +1,68 @@
+/**
+ * Finds members that are registered but do not vote yet, or have never started (S8, S25). Each join is finished or undone.
+ *
+ * @module
+ */
+import { caseKey } from "../model/change_key.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { type Member, neverStarted } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { graceIsOver } from "../rules/s08_learner_first.ts";
+import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+import { removal } from "./removal.ts";
+import { cannotStartAgain } from "./start_objection.ts";
+
+export const isJoining = (member: Member): boolean => member.role === "learner" || neverStarted(member);
+
+export const findUnfinishedJoins = (input: Input): readonly Finding[] =>
+  input.seen.members.filter(isJoining).map((member) => finishOrUndo(input, member));
+
+function finishOrUndo(input: Input, member: Member): Finding {
+  const { seen, memory, target, wallMs } = input;
+  const node = hostNode(input, member.node);
+  if (node === undefined || !isDesired(input, node.name)) return removal(input, member);
+  const facts = seen.nodes[node.name];
+  // No write depends on a learner's data. So the learner is removed, its data is set aside, and it joins again.
+  const hasBadData = facts?.data.state === "damaged" || facts?.impostor || member.diverged;
+  if (member.role === "learner" && hasBadData) return removal(input, member);
+
+  const refusal = cannotContinue(node, facts) ?? unknownProcess(node, facts) ??
+    backoff(input, caseKey("add", node.name));
+  if (refusal !== undefined) {
+    return graceIsOver(member, memory, target.policy.joinTimeoutMs, wallMs)
+      ? removal(input, member)
+      : refused(refusal);
+  }
+  const removedId = removedMemberOn(input, facts);
+  if (removedId === undefined) return due({ case: "add", node });
+  const why = `${node.name} cannot join on the data of the removed member ${removedId}. ` +
+    `That data is set aside, and ${node.name} joins again`;
+  return removal(input, member, why);
+}
+
+function cannotContinue(node: HostNode, facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts?.process !== "no") return nodeObjection(node, facts);
+  // The first start enables the unit. If it is disabled after that, an operator has stopped the member.
+  const hasRun = facts.data.state === "present" || facts.data.state === "blank";
+  return hasRun ? cannotStartAgain(node, facts) : nodeObjection(node, facts, "start");
+}
+
+/** The id of the removed member whose data the node still has. On that data, the node would start as the removed member. */
+function removedMemberOn({ seen }: Input, facts: NodeFacts | undefined): string | undefined {
+  if (facts?.data.state !== "present" || facts.sharesProcess) return undefined;
+  const { identity } = facts.data;
+  if (typeof identity !== "object" || identity.clusterId !== seen.clusterId) return undefined;
+  return seen.members.some(({ id }) => id === identity.memberId) ? undefined : identity.memberId;
+}
+
+/** The remaining steps of a join depend on whether the member runs. */
+function unknownProcess(node: HostNode, facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts?.process !== "unknown") return undefined;
+  return {
+    rule: "S24",
+    evidence: `it is unknown whether the service runs on ${node.name}`,
+    unblock: `find out why its processes cannot be listed: \`quorate status\``,
+    reason: { kind: "unreadable", node: node.name, what: "processes" },
+  };
+}

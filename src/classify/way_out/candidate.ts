@@ -1,0 +1,109 @@
+/**
+ * A way out as data. `wording.ts` writes its sentences.
+ *
+ * @module
+ */
+import type { Change } from "../../model/change.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { Precondition } from "../../model/precondition.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Remedy } from "../../model/remedy.ts";
+import type { ClosedWay, Way } from "../../model/way.ts";
+
+/** What the operator does, by kind. */
+export interface Actions {
+  /** Run `apply`. First fix the members that have `failed`, are `frozen`, or whose hosts have `moved` to another address. */
+  readonly apply: {
+    readonly change: Change;
+    readonly failed: readonly string[];
+    readonly frozen: readonly string[];
+    readonly moved: readonly NodeFacts[];
+  };
+  readonly wait: { readonly why: string };
+  /** Follow the advice that a rule or a plugin has written. */
+  readonly follow: { readonly advice: string };
+  /** Fix the node on which a change has failed, and try that change again. */
+  readonly retry: { readonly advice: string; readonly node: string };
+  readonly liftObjections: { readonly objections: readonly Refusal[] };
+  readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
+  readonly fixErrors: { readonly failed: readonly string[] };
+  /** Fix the members of a cluster of which no host has any data. `advice` says how to continue. */
+  readonly fixBeforeFirstStart: { readonly failed: readonly string[]; readonly advice: string };
+  /** State in the config that the data is this service's, with these `members` or else with `existing: true`. */
+  readonly claimData: { readonly members: readonly string[] | undefined };
+  readonly startByHand: { readonly nodes: readonly string[] };
+  /** Bring `count` of these nodes back. `objection`: why `apply` would still not start their members. */
+  readonly bringBack: {
+    readonly count: number;
+    readonly nodes: readonly string[];
+    readonly obstacles: readonly Obstacle[];
+    readonly unlistedUrls: readonly string[];
+    readonly objection: Refusal | undefined;
+  };
+  /** Enough members run. `isExplained`: the obstacles, or a cause that the plugin knows, explain why they have no leader. */
+  readonly enableElection: {
+    readonly nodes: readonly string[];
+    readonly obstacles: readonly Obstacle[];
+    readonly isExplained: boolean;
+  };
+  readonly rebuild: {
+    readonly node: string;
+    readonly isEmpty: boolean;
+    readonly toConfirm: Refusal | undefined;
+    readonly toLift: readonly Refusal[];
+  };
+  readonly rejoin: { readonly node: string };
+  readonly replace: { readonly node: string };
+  /** Run `recover` or `restore` with these arguments. */
+  readonly newCluster: { readonly args: readonly string[]; readonly toLift: readonly Refusal[] };
+  readonly finishRecovery: Actions["newCluster"] & { readonly isSurveyed: boolean };
+  readonly awaitDisk: { readonly args: readonly string[]; readonly obstacles: readonly Obstacle[] };
+  readonly testDisks: { readonly args: readonly string[]; readonly suspects: readonly NodeFacts[] };
+  /** Find out whether `recover` can use the damaged data on these nodes, before the restore that `args` shows. */
+  readonly surveyDisks: { readonly args: readonly string[]; readonly nodes: readonly string[] };
+  readonly findSnapshot: Readonly<Record<never, never>>;
+}
+
+export type Action = {
+  readonly [Kind in keyof Actions]: { readonly kind: Kind } & Actions[Kind];
+}[keyof Actions];
+
+/** One thing that keeps a member from voting. */
+export type Obstacle =
+  & {
+    readonly node: string;
+    readonly preconditions?: readonly Precondition[];
+    readonly remedies?: readonly Remedy[] | undefined;
+  }
+  & (
+    | {
+      readonly kind:
+        | "hostDown"
+        | "notInConfig"
+        | "maintenance"
+        | "unreadable"
+        | "unmounted"
+        | "frozen"
+        | "mute"
+        | "failed";
+    }
+    | { readonly kind: "unit"; readonly verb: Extract<Remedy, { do: "unit" }>["verb"] }
+    | { readonly kind: "wrongData"; readonly member: string }
+    | { readonly kind: "moved"; readonly address: string }
+    | { readonly kind: "expired"; readonly paths: readonly string[] }
+    | { readonly kind: "other"; readonly advice: string }
+  );
+
+export interface Candidate extends Omit<Way, "text" | "instruction" | "effect"> {
+  readonly action: Action;
+  /** The way adds nothing to the advice of its refusal. */
+  readonly isOwnAdvice?: boolean;
+  /** The running members that the operator has to stop first. */
+  readonly toStop?: readonly NodeFacts[];
+}
+
+/** The result of trying one rung against the rules. */
+export type Attempt = Candidate | ClosedWay;
+
+export const isOpen = (attempt: Attempt): attempt is Candidate => "action" in attempt;
+export const isClosed = (attempt: Attempt): attempt is ClosedWay => "objections" in attempt;

@@ -1,0 +1,58 @@
+/**
+ * What `recover` and `restore` would find on the disks. Advice tries both as if every host that does not answer were gone.
+ *
+ * @module
+ */
+import type { Beginning, Change } from "../../model/change.ts";
+import { distinct, plain, type Refusal } from "../../model/refusal.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { NewestSnapshot } from "../../playbook/survey/newer_snapshot.ts";
+import { cannotBeginOn } from "../../rules/recovery/s19_new_cluster.ts";
+import { toDeclareGone, unaccounted } from "../../rules/recovery/s19_split_brain.ts";
+import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
+import type { Input } from "../input.ts";
+import { objectionsToRunning } from "../objections.ts";
+
+/** What is known about the copies of the data, beyond the node checks. */
+export interface Copies {
+  /** The survey of the disks. Left out: they are not ranked, and `recover` chooses among them. */
+  readonly surveyed?: Readonly<Record<string, Surveyed>>;
+  /** Whether a snapshot is stored. Left out: unknown. */
+  readonly hasSnapshot?: boolean;
+  /** The newest snapshot. Left out: it is not compared with the disks. */
+  readonly snapshot?: NewestSnapshot | undefined;
+}
+
+/** The survey of the disks. Without one, data that the node check has identified counts as readable. */
+export function surveyOf({ seen }: Input, copies: Copies): Readonly<Record<string, Surveyed>> {
+  if (copies.surveyed !== undefined) return copies.surveyed;
+  const presumed: Record<string, Surveyed> = {};
+  for (const { node, reached, data, logEnd = { term: 0n, index: 0n } } of Object.values(seen.nodes)) {
+    if (reached) presumed[node] = { log: data.state === "present" ? logEnd : "none", answering: [] };
+  }
+  return presumed;
+}
+
+/** The hosts whose data is unknown. The command runs only if the operator names them with `--gone`. */
+export function hostsToGiveUp(
+  input: Input,
+  copies: Copies,
+  command: "recover" | "restore",
+): readonly string[] {
+  const { target, seen, memory } = input;
+  const surveyed = surveyOf(input, copies);
+  const withMembers = withStoredMembers(target, seen, surveyed, memory);
+  return toDeclareGone(unaccounted(target, withMembers, surveyed, [], command === "recover"));
+}
+
+/** A missing certificate is no objection, because both commands first issue the certificates that Quorate manages. */
+export const objectionsToNewCluster = (
+  input: Input,
+  change: Extract<Change, Beginning>,
+): readonly Refusal[] =>
+  distinct([...objectionsToRunning(input, change), ...cannotBeginOn(change.node, input.seen)]).map(plain)
+    .filter(({ reason }) => reason?.kind !== "unsupported" || reason.what !== "certificate");
+
+/** Both commands ask before they change anything, so the command to paste needs no dry run. */
+export const withoutDryRun = (args: readonly string[]): readonly string[] =>
+  args.filter((word) => word !== "--dry-run");

@@ -1,0 +1,137 @@
+/**
+ * The rung `recover`: a new cluster starts from the disk of one member.
+ *
+ * @module
+ */
+import type { ReasonKind } from "../../model/reason.ts";
+import { eachOf, plain, preconditionsOf } from "../../model/refusal.ts";
+import { quorate } from "../../model/remedy.ts";
+import { votersOf } from "../../model/voters.ts";
+import type { Consequences } from "../../playbook/contract/plugin.ts";
+import { behindOf } from "../../playbook/survey/lost_writes.ts";
+import { survivorsOf } from "../../playbook/survey/survivors.ts";
+import { judgeRecovery, type Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
+import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
+import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
+import { startsOf, toTestByStart } from "../../rules/recovery/s19_suspected_damage.ts";
+import { type Input, isDesired, lacks } from "../input.ts";
+import { type Attempt, type Candidate, isOpen, type Obstacle } from "./candidate.ts";
+import { type Copies, hostsToGiveUp, objectionsToNewCluster, surveyOf, withoutDryRun } from "./copies.ts";
+import { lossOfRecovery, NOT_ON_DISK, withDroppedData } from "./loss.ts";
+import { dataObstacle, hostDown } from "./obstacles.ts";
+import { toWork } from "./own_errors.ts";
+
+/** Tries `recover` from each disk, the newest first. */
+export function recoveries(input: Input, copies: Copies): readonly Attempt[] {
+  if (lacks(input.judge, "survey")) return [];
+  const byDefault = tryRecovery(input, copies, undefined);
+  const { current, replaced } = survivorsOf(input.target, input.seen, surveyOf(input, copies), input.memory);
+  const others = (current.length > 0 ? current : replaced).filter(({ node }) => node.name !== byDefault.node);
+  const attempts = [byDefault, ...others.map(({ node }) => tryRecovery(input, copies, node.name))];
+  // Without a survey the disks cannot be ranked, so there is one way, and the command chooses the disk.
+  return copies.surveyed === undefined ? [attempts.find(isOpen) ?? byDefault] : attempts;
+}
+
+/** `from` is the value of `--from`. */
+function tryRecovery(input: Input, copies: Copies, from: string | undefined): Attempt {
+  const { target, seen, memory, judge } = input;
+  const options = {
+    gone: hostsToGiveUp(input, copies, "recover"),
+    known: memory,
+    ...from !== undefined && { from },
+  };
+  const recovery = judgeRecovery(target, seen, surveyOf(input, copies), options, judge.withoutData);
+  const closed = { rung: "recover", ...from !== undefined && { node: from } } as const;
+  if (!("kind" in recovery)) return { ...closed, objections: recovery };
+
+  const decided = recovery.kind === "decided";
+  const toLift = objectionsToNewCluster(input, { ...recovery, case: "recover", token: "", decided });
+  const preconditions = toLift.flatMap(preconditionsOf);
+  const consequences = consequencesOf(input, copies, recovery);
+  // Any other objection leaves the way open, because a missing setting is no reason to lose more data.
+  if (consequences.objection !== undefined || preconditions.some(({ kind }) => kind === "changedByHand")) {
+    return { ...closed, objections: [...eachOf(consequences.objection).map(plain), ...toLift] };
+  }
+
+  const isSurveyed = copies.surveyed !== undefined;
+  const args = recoverFrom(target.service, isSurveyed ? from : undefined, recovery.gone);
+  // The command needs `--from`, and only a survey shows which disk to name.
+  const lacksChoice = from !== undefined && !isSurveyed;
+  const way = {
+    rung: "recover",
+    loses: withDroppedData(lossOfRecovery(input, copies, recovery), consequences),
+    preconditions,
+    remedies: [...toLift.flatMap(({ remedies }) => remedies ?? []), quorate(...args)],
+    command: lacksChoice ? args : withoutDryRun(args),
+  } as const;
+  const node = recovery.node.name;
+  if (decided) return { ...way, node, action: { kind: "finishRecovery", args, toLift, isSurveyed } };
+  return { ...way, ...isSurveyed && { node }, source: "disk", action: { kind: "newCluster", args, toLift } };
+}
+
+function consequencesOf(input: Input, copies: Copies, recovery: Recovery): Consequences {
+  if (recovery.kind === "decided") return {};
+  const { judge, seen } = input;
+  const surveyed = surveyOf(input, copies);
+  const behind = behindOf(recovery, surveyed);
+  return judge.consequences?.({ case: "recover", node: recovery.node, behind, seen, surveyed }) ?? {};
+}
+
+export function isRecoveryRefusedFor(
+  kind: ReasonKind,
+  input: Input,
+  copies: Copies,
+  gone: readonly string[],
+): boolean {
+  const result = judgeRecovery(input.target, input.seen, surveyOf(input, copies), {
+    gone,
+    known: input.memory,
+  });
+  return !("kind" in result) && result.some(({ reason }) => reason?.kind === kind);
+}
+
+/** If no disk is usable now: the ways to make one usable. They offer no command, because that disk has not been read yet. */
+export function awaitedDisks(input: Input, copies: Copies): readonly Candidate[] {
+  if (lacks(input.judge, "survey") || input.target.policy.readOnly !== undefined) return [];
+  const gone = hostsToGiveUp(input, copies, "recover");
+  if (!isRecoveryRefusedFor("noData", input, copies, gone)) return [];
+  return [...unreadDisks(input, copies, gone), ...suspectedDisks(input, gone)];
+}
+
+const AWAITED = { rung: "recover", source: "awaited", loses: NOT_ON_DISK } as const;
+
+function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): readonly Candidate[] {
+  const { target, seen, memory } = input;
+  const voters = votersOf(withStoredMembers(target, seen, surveyOf(input, copies), memory));
+  const nodes = gone.filter((node) => voters.includes(node) || isDesired(input, node));
+  if (nodes.length === 0) return [];
+  const obstacles = nodes.map((node): Obstacle => {
+    const facts = seen.nodes[node];
+    if (facts === undefined) {
+      return { kind: "notInConfig", node, preconditions: [{ kind: "configured", key: `nodes.${node}` }] };
+    }
+    return facts.reached ? dataObstacle(facts) : hostDown(node);
+  });
+  const args = recoverFrom(target.service, undefined, gone.filter((node) => !nodes.includes(node)));
+  return [{
+    ...AWAITED,
+    action: { kind: "awaitDisk", args, obstacles },
+    preconditions: obstacles.flatMap(({ preconditions }) => preconditions ?? []),
+    remedies: [quorate(...args)],
+  }];
+}
+
+/** Disks whose damage is not proven, and which this run has not tested with a start. */
+function suspectedDisks(
+  { target, seen, memory, startedInVain = [] }: Input,
+  gone: readonly string[],
+): readonly Candidate[] {
+  const suspects = toTestByStart(seen, memory.former).filter(({ node }) => !startedInVain.includes(node));
+  if (suspects.length === 0) return [];
+  return [{
+    ...AWAITED,
+    action: { kind: "testDisks", args: recoverFrom(target.service, undefined, gone), suspects },
+    preconditions: toWork(suspects.map(({ node }) => node)),
+    remedies: startsOf(suspects),
+  }];
+}

@@ -1,0 +1,82 @@
+/**
+ * The rung `restore`: a new cluster starts from a snapshot, or from the database of a member that cannot start.
+ *
+ * @module
+ */
+import { eachOf, plain } from "../../model/refusal.ts";
+import { quorate } from "../../model/remedy.ts";
+import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
+import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
+import { type Input, lacks } from "../input.ts";
+import type { Attempt, Candidate } from "./candidate.ts";
+import { type Copies, hostsToGiveUp, objectionsToNewCluster, surveyOf, withoutDryRun } from "./copies.ts";
+import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";
+
+const ANY_SNAPSHOT = { path: "", sha256: "" } as const;
+
+/** Tries `restore` from each database, and then from the newest snapshot. */
+export function restores(input: Input, copies: Copies): readonly Attempt[] {
+  const { target, seen, memory, judge } = input;
+  if (lacks(judge, "cannotRestore")) return [];
+  const surveyed = surveyOf(input, copies);
+  const gone = hostsToGiveUp(input, copies, "restore");
+  const restore = judgeRestore(target, seen, surveyed, { gone, known: memory });
+  if (!("kind" in restore)) return [{ rung: "restore", objections: restore }];
+
+  const consequences =
+    judge.consequences?.({ case: "restore", node: restore.node, behind: { ageMs: 0 }, seen, surveyed }) ?? {};
+  const objections = [
+    ...objectionsToNewCluster(input, {
+      ...restore,
+      case: "restore",
+      token: "",
+      decided: false,
+      snapshot: ANY_SNAPSHOT,
+    }),
+    ...eachOf(consequences.objection).map(plain),
+  ];
+  if (objections.length > 0) return [{ rung: "restore", objections }];
+
+  const fromDatabases = memberDatabases(seen, surveyed, gone).map((database): Candidate => ({
+    ...restoreWith(restoreArgs(target.service, gone, database.file)),
+    node: database.node,
+    source: "database",
+    loses: withDroppedData(lossOfDatabase(input, copies, database), consequences),
+  }));
+  const fromSnapshot = snapshotWay(input, copies, restoreArgs(target.service, gone));
+  return [...fromDatabases, {
+    ...fromSnapshot,
+    source: "snapshot",
+    loses: withDroppedData(SINCE_SNAPSHOT, consequences),
+  }];
+}
+
+const restoreWith = (args: readonly string[]): Omit<Candidate, "loses"> => ({
+  rung: "restore",
+  action: { kind: "newCluster", args, toLift: [] },
+  preconditions: [],
+  remedies: [quorate(...args)],
+  command: withoutDryRun(args),
+});
+
+function snapshotWay(
+  { seen, judge }: Input,
+  copies: Copies,
+  args: readonly string[],
+): Omit<Candidate, "loses"> {
+  const way = restoreWith(args);
+  // Damaged data may have a usable log or database, and `restore` then refuses the snapshot. Only a survey shows that.
+  const nodes = Object.values(seen.nodes).filter(({ data }) => data.state === "damaged").map(({ node }) =>
+    node
+  );
+  if (nodes.length > 0 && copies.surveyed === undefined && !lacks(judge, "survey")) {
+    return { ...way, action: { kind: "surveyDisks", args, nodes }, command: ["audit"] };
+  }
+  if (copies.hasSnapshot !== false) return way;
+  return {
+    ...way,
+    action: { kind: "findSnapshot" },
+    preconditions: [{ kind: "snapshot" }],
+    command: undefined,
+  };
+}

@@ -1,0 +1,385 @@
+/**
+ * Writes the sentences of the ways out. Each way has a full text, and a short form for the first screen. No code reads either.
+ *
+ * @module
+ */
+import { causesIn } from "../../model/causes.ts";
+import { type Change, changeTitle, namedChange, stoppedIn } from "../../model/change.ts";
+import { findCause } from "../../model/diagnosis.ts";
+import { durationText } from "../../model/duration.ts";
+import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
+import { movedText } from "../../model/member_process.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { systemctl } from "../../model/unit_command.ts";
+import type { ClosedWay, Way } from "../../model/way.ts";
+import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
+import { stopText } from "../../rules/recovery/s19_unqueried.ts";
+import type { Input } from "../input.ts";
+import type { Actions, Candidate, Obstacle } from "./candidate.ts";
+import { failedAmong, ownErrorOf } from "./own_errors.ts";
+
+type Words = Pick<Way, "text" | "instruction" | "effect">;
+
+export function worded(input: Input, candidate: Candidate): Way {
+  const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], ...way } = candidate;
+  const words = wordsOf(input, candidate);
+  if (toStop.length === 0) return { ...way, ...words };
+  const stopFirst = (next: string | undefined): string =>
+    next === undefined ? stopText(toStop) : `${stopText(toStop)}. Then ${next}`;
+  return { ...way, ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
+}
+
+const byHand = (text: string): Words => ({ text, instruction: text });
+const quoted = (args: readonly string[]): string => `\`quorate ${args.join(" ")}\``;
+const listed = (nodes: readonly string[]): string => nodes.join(", ");
+const objectionsText = (objections: readonly Refusal[]): string =>
+  objections.map(({ evidence, unblock }) => `${evidence}: ${unblock}`).join("; and ");
+
+function wordsOf(input: Input, way: Candidate): Words {
+  const { seen, target: { service } } = input;
+  const { action } = way;
+  switch (action.kind) {
+    case "apply":
+      return applyWords(input, action);
+    case "wait":
+      return byHand(`wait: ${action.why}`);
+    case "follow":
+      return byHand(action.advice);
+    case "retry":
+      return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
+    case "liftObjections":
+      if (way.rung === "correct") return byHand(objectionsText(action.objections));
+      return byHand(`a new cluster is needed, but ${objectionsText(action.objections)}`);
+    case "removeObstacles":
+      return byHand(obstacleSteps(seen, action.obstacles).join("; "));
+    case "fixErrors":
+      return errorWords(seen, action.failed);
+    case "fixBeforeFirstStart":
+      return {
+        text: action.advice,
+        instruction: `${
+          errorWords(seen, action.failed).instruction
+        }. Start the members by hand only if the cluster has never had data`,
+      };
+    case "claimData": {
+      const instruction = action.members === undefined
+        ? `if this is the data of ${service}, set \`existing: true\` for the service`
+        : `if this is the data of ${service}, list ${listed(action.members)} under \`members:\``;
+      return { instruction, text: `${instruction}, and run \`quorate apply\`` };
+    }
+    case "startByHand":
+      return startByHandWords(seen, action.nodes);
+    case "bringBack":
+      return bringBackWords(seen, action);
+    case "enableElection":
+      return electionWords(seen, action);
+    case "rebuild":
+      return rebuildWords(service, action);
+    case "rejoin":
+      return byHand(`remove ${action.node} from \`members:\`, apply, and add it again`);
+    case "replace": {
+      const instruction = `put another node in the place of ${action.node} under \`members:\``;
+      if (seen.nodes[action.node]?.reached) return byHand(instruction);
+      return { instruction, text: "put another node in its place under `members:`" };
+    }
+    case "newCluster":
+      return afterLifting(action.toLift, {
+        text: `start a new cluster from ${sourceText(way)}: ${quoted(action.args)}`,
+        effect: `This waits ${outageWait(input)}, and then starts a new cluster from ${sourceText(way)}`,
+      });
+    case "finishRecovery":
+      return afterLifting(action.toLift, {
+        text: action.isSurveyed
+          ? `finish the interrupted recovery on ${way.node}: ${quoted(action.args)}`
+          : `a recovery on ${way.node} was interrupted, or that node lost its data after the recovery: see ${
+            quoted(action.args)
+          }`,
+        effect: action.isSurveyed ? `This finishes the interrupted recovery on ${way.node}` : undefined,
+      });
+    case "awaitDisk": {
+      const instruction = action.obstacles.map((obstacle) => obstacleStep(seen, obstacle, [obstacle.node]))
+        .join(" or ");
+      return {
+        instruction,
+        text: `${instruction}, and start a new cluster from that disk: ${quoted(action.args)}`,
+      };
+    }
+    case "testDisks": {
+      const instruction = testByStartText(action.suspects);
+      const text = `${instruction}. If its process keeps running, start a new cluster from that disk: ${
+        quoted(action.args)
+      }`;
+      return { instruction, text };
+    }
+    case "surveyDisks":
+      return {
+        text:
+          `first run \`quorate audit\`, which shows whether the damaged data on ${
+            listed(action.nodes)
+          } can be recovered. ` +
+          `If it cannot, start a new cluster from the newest snapshot: ${quoted(action.args)}`,
+        effect: `This shows whether the damaged data on ${listed(action.nodes)} can be recovered`,
+      };
+    case "findSnapshot":
+      return byHand(`find a snapshot, and pass it to \`quorate restore ${service}\` with --snapshot`);
+  }
+}
+
+const outageWait = ({ target }: Input): string =>
+  `${durationText(target.policy.deadAfterMs)} (policy.deadAfter)`;
+
+function sourceText({ source, node }: Candidate): string {
+  if (source === "snapshot") return "the newest snapshot";
+  if (source === "database") return `the database on ${node}`;
+  return node === undefined ? "the newest disk" : `the disk of ${node}`;
+}
+
+function afterLifting(objections: readonly Refusal[], words: Words): Words {
+  if (objections.length === 0) return words;
+  const instruction = objectionsText(objections);
+  return { ...words, instruction, text: `${words.text}. But ${instruction}` };
+}
+
+function applyWords({ seen, target }: Input, { change, failed, frozen, moved }: Actions["apply"]): Words {
+  const run = `run \`quorate apply ${target.service}\` to ${changeTitle(namedChange(change))}`;
+  if (moved.length > 0) {
+    const steps = moved.map(({ node, staleAddress }) =>
+      target.nodes.some(({ name, address }) => name === node && address === staleAddress)
+        ? `give ${node} its former address ${staleAddress}`
+        : `give ${node} its former address ${staleAddress}, also in the config`
+    );
+    const instruction = steps.join("; ");
+    return { instruction, text: `${moved.map(movedText).join("; ")}. First ${instruction}. Then ${run}` };
+  }
+  const steps = obstacleSteps(seen, frozen.map((node) => ({ kind: "frozen", node }))).map(byHand);
+  if (failed.length > 0) steps.unshift(errorWords(seen, failed));
+  if (steps.length === 0) return { text: run, effect: effectOf(change) };
+  return {
+    text: [...steps.map(({ text }) => text), run].join(". Then "),
+    instruction: steps.map(({ instruction }) => instruction).join("; "),
+  };
+}
+
+function effectOf(change: Change): string {
+  switch (change.case) {
+    case "restart":
+      return `This starts ${listed(stoppedIn(change))} with the existing data`;
+    case "repairCrashed":
+      if (change.stalled) {
+        return `This restarts ${change.node.name} once it has made no progress for policy.restartAfter`;
+      }
+      return `This starts ${change.node.name} with its existing data`;
+    case "repairWiped":
+      return `This gives ${change.node.name} a copy of the data from the other members`;
+    case "rebuild":
+      return `This tests the data. If it is damaged, ${change.node.name} gets a new copy`;
+    case "task":
+      return `This runs ${change.task} on ${change.node.name}`;
+    default:
+      return `This will ${changeTitle(namedChange(change))}`;
+  }
+}
+
+/** The short form does not quote the error, because the first screen shows it as the cause. */
+function errorWords({ nodes }: Observation, failed: readonly string[]): Words {
+  const [first = "", ...others] = failed;
+  // An error can mislead: Ceph reports an intact store as corrupt if it opens the store with the wrong backend.
+  const cure = causesIn({
+    nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => failed.includes(node))),
+  })?.cure;
+  const sentences = [
+    `first fix what made ${first} fail: "${
+      ownErrorOf(nodes[first])
+    }"; \`quorate explain ${first}\` shows the evidence`,
+  ];
+  if (others.length > 0) sentences.push(`Do the same on ${listed(others)}`);
+  if (cure !== undefined) sentences.push(`Probable fix ${cure}`);
+  return {
+    text: sentences.join(". "),
+    instruction: cure ?? `fix what made ${listed(failed)} fail (see \`quorate explain ${first}\`)`,
+  };
+}
+
+function startByHandWords(seen: Observation, nodes: readonly string[]): Words {
+  const cure = causesIn(seen)?.cure;
+  const failed = failedAmong(seen, nodes);
+  const first = cure === undefined && failed.length > 0
+    ? errorWords(seen, failed)
+    : byHand(cure ?? findCause(nodes[0] ?? "NODE"));
+  return {
+    text:
+      `${first.text}. Then start the members by hand, because Quorate starts none whose data has no history. ${ONLY_ON_OWN_DATA}`,
+    instruction: `${first.instruction}. Then start the members by hand. ${ONLY_ON_OWN_DATA}`,
+  };
+}
+
+function bringBackWords(
+  seen: Observation,
+  { count, nodes, obstacles, unlistedUrls, objection }: Actions["bringBack"],
+): Words {
+  const steps = stepsWithCures(
+    seen,
+    obstacles.filter(({ kind, node }) => kind !== "hostDown" || !nodes.includes(node)),
+  );
+  const bring = steps.length === 0
+    ? `bring ${someOf(count, nodes)} back`
+    : `bring ${someOf(count, nodes)} back (${steps.join("; ")})`;
+  const additions = unlistedUrls.map((url) =>
+    `Also add the host of ${url} under \`nodes:\`, so that Quorate can check it`
+  );
+  if (objection !== undefined) {
+    return byHand(
+      [bring, `Quorate does not start the members, because ${objection.evidence}`, ...additions].join(". "),
+    );
+  }
+  const areHostsUp = obstacles.every(({ kind }) => kind !== "hostDown");
+  return {
+    text: [`${bring}: \`quorate apply\` does the rest`, ...additions].join(". "),
+    instruction: [areHostsUp ? steps.join("; ") : bring, ...additions].join(". "),
+  };
+}
+
+/** "n2 and n3", "n2 or n3", or "2 of n2, n3, n4". */
+function someOf(count: number, nodes: readonly string[]): string {
+  if (count === nodes.length) return nodes.join(" and ");
+  return count === 1 ? nodes.join(" or ") : `${count} of ${listed(nodes)}`;
+}
+
+function electionWords(
+  seen: Observation,
+  { nodes, obstacles, isExplained }: Actions["enableElection"],
+): Words {
+  const steps = stepsWithCures(seen, obstacles.filter(({ kind }) => kind !== "hostDown"));
+  if (isExplained) return byHand(steps.join("; "));
+  const failed = failedAmong(seen, nodes);
+  const explain = findCause(nodes[0] ?? "NODE");
+  const { text, instruction } = failed.length > 0 ? errorWords(seen, failed) : {
+    text:
+      `the members run but have no leader. They may still be loading data. If they are not, ${explain}, which also tests the network between them`,
+    instruction: `unless the members are still loading data, ${explain}`,
+  };
+  return { text: [text, ...steps].join("; "), instruction };
+}
+
+function rebuildWords(service: string, { node, isEmpty, toConfirm, toLift }: Actions["rebuild"]): Words {
+  const command = quoted(["rebuild", service, node]);
+  const usual = isEmpty
+    ? `if the data is gone for good, run ${command}`
+    : `if the data is unusable, run ${command}, which renames the data directory and copies the data from the other members`;
+  const text = toConfirm?.unblock ?? usual;
+  if (toLift.length === 0) return byHand(text);
+  return byHand(`${text}. Before that, ${toLift.map(({ unblock }) => unblock).join("; and ")}`);
+}
+
+/** If the plugin knows the cause on a node, its cure replaces the general advice for that node. */
+function stepsWithCures(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
+  const hasCure = ({ kind, node }: Obstacle): boolean =>
+    (kind === "failed" || kind === "wrongData") &&
+    seen.nodes[node]?.notices.some(({ cure }) => cure !== undefined) === true;
+  const steps = obstacleSteps(seen, obstacles.filter((obstacle) => !hasCure(obstacle)));
+  const cure = causesIn(seen)?.cure;
+  return cure === undefined ? steps : [cure, ...steps];
+}
+
+/** Nodes with the same obstacle share one step. */
+function obstacleSteps(seen: Observation, obstacles: readonly Obstacle[]): readonly string[] {
+  const groups = Map.groupBy(
+    obstacles,
+    ({ node, preconditions: _preconditions, remedies: _remedies, ...obstacle }) =>
+      JSON.stringify([obstacle, seen.nodes[node]?.unit.name]),
+  );
+  return [...groups.values()].flatMap((group) =>
+    group[0] === undefined ? [] : obstacleStep(seen, group[0], [...new Set(group.map(({ node }) => node))])
+  );
+}
+
+function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly string[]): string {
+  const names = listed(nodes);
+  const units = nodes.flatMap((node) => seen.nodes[node]?.unit ?? []);
+  switch (obstacle.kind) {
+    case "hostDown":
+      return `bring ${names} back`;
+    case "notInConfig":
+      return `put ${names} under \`nodes:\` again`;
+    case "maintenance":
+      return `end the maintenance with ${
+        nodes.map((node) => quoted(["maintain", node, "--done"])).join(" and ")
+      }`;
+    case "unit":
+      return `${obstacle.verb} the unit on ${names} with ${systemctl(obstacle.verb, ...units)}`;
+    case "wrongData":
+      return `give ${names} the data of member ${obstacle.member} again`;
+    case "unreadable":
+      return `make the data on ${names} readable`;
+    case "unmounted":
+      return `mount the data disk of ${names}`;
+    case "moved":
+      return `give ${names} its former address ${obstacle.address}`;
+    case "expired":
+      return `renew the certificates that have expired on ${names}: ${listed(obstacle.paths)}`;
+    case "frozen":
+      return `restart the frozen process on ${names} with ${systemctl("restart", ...units)}`;
+    case "mute":
+      return `find out why the service on ${names} does not answer (\`quorate explain ${obstacle.node}\`), and restart it`;
+    case "failed":
+      if (nodes.length === 1) return `${findCause(obstacle.node)}, and fix it`;
+      return `${findCause(obstacle.node)}, and fix it on ${names}`;
+    case "other":
+      return obstacle.advice;
+  }
+}
+
+/** What the `unblock` of a refusal says. */
+export interface Advice {
+  /** The recommended way, and its alternatives. */
+  readonly ways: readonly [Candidate, ...Candidate[]];
+  readonly hasNoUsableData: boolean;
+  /** A rung that the plugin does not support, with the manual steps that replace it. */
+  readonly limit: { readonly rung: ClosedWay["rung"]; readonly objection: Refusal } | undefined;
+}
+
+export function adviceText(
+  input: Input,
+  { ways: [first, ...alternatives], hasNoUsableData, limit }: Advice,
+): string {
+  let text = recommendation(input, first, hasNoUsableData);
+  for (const way of alternatives) text = withAlternative(input, text, first, way);
+  if (limit === undefined) return text;
+  const { rung, objection: { evidence, unblock } } = limit;
+  if (rung === "rebuild") {
+    return `${text}. If the data is unusable, Quorate cannot rebuild it: ${evidence}. What helps: ${unblock}`;
+  }
+  return `${text}. Quorate cannot ${rung} it: ${evidence}. What helps: ${unblock}`;
+}
+
+function textWithCost(input: Input, way: Candidate): string {
+  const { text } = worded(input, way);
+  return way.loses === null || way.source === undefined ? text : `${text}. That loses ${way.loses}`;
+}
+
+/** Advice that begins with a new cluster says why no cheaper way is left. */
+function recommendation(input: Input, way: Candidate, hasNoUsableData: boolean): string {
+  const text = textWithCost(input, way);
+  const { withoutData } = input.judge;
+  if (way.source === undefined || way.source === "awaited") return text;
+  if (!hasNoUsableData) return `too many disks are gone or damaged, so ${text}`;
+  if (withoutData !== undefined) return `no member has usable data. ${withoutData}. Otherwise ${text}`;
+  return way.action.kind === "surveyDisks" ? text : `no member has usable data, so ${text}`;
+}
+
+function withAlternative(input: Input, advice: string, first: Candidate, alternative: Candidate): string {
+  const text = textWithCost(input, alternative);
+  switch (alternative.rung) {
+    case "correct":
+      return `${advice}. But ${text}`;
+    case "rebuild":
+      return `${advice}; ${text}`;
+    case "replace":
+      if (first.preconditions.length === 0) return `${advice}: ${text}`;
+      if (first.preconditions[0]?.kind === "hostUp") return `${advice}, or ${text}`;
+      return `${advice}; if that is impossible, ${text}`;
+    default:
+      return `${advice}. If that is impossible for good, ${text}`;
+  }
+}

@@ -18,7 +18,7 @@ import { assessmentJson } from "../../report/assessment_json.ts";
 import type { Invocation } from "../../report/next_action.ts";
 import { screenOptions } from "../screen_options.ts";
 import { auditAll } from "../auditor.ts";
-import { type Cli, errorLine, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
+import { type Cli, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { loadFiles, selectServices, withBroken } from "../config.ts";
 import { anyText, output, services } from "../flags.ts";
@@ -27,10 +27,12 @@ import {
   connectionsOf,
   type FromFlags,
   refusalCodes,
+  refusedScreen,
   remarkLines,
   searchFlags,
   searchOf,
 } from "../from_hosts.ts";
+import { defaultFile } from "./init.ts";
 
 type AuditFlags = FromFlags & { readonly output: "text" | "json" | "yaml" | "html" };
 
@@ -81,11 +83,6 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
   return withBroken(read, auditExitCode(audits));
 }
 
-const HEADLINES = {
-  unkeepable: "this cluster cannot be audited",
-  unreached: "not every host can be checked",
-} as const;
-
 async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[]): Promise<number> {
   if (name !== undefined) {
     throw new UsageError(
@@ -100,7 +97,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   const search = await searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
   const found = await adopt(search.outside, search.from, search.wishes);
   if (found.kind !== "config") {
-    say(cli, flags, [errorLine(HEADLINES[found.kind]), ...found.remarks.flatMap(remarkLines)]);
+    say(cli, flags, refusedScreen(cli, flags, found));
     return refusalCodes[found.kind];
   }
   const { run, checked, readiness } = search.checked(found.plan);
@@ -111,11 +108,11 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     hosts: await testHosts(run, checked.seen),
     management: undefined,
   };
-  const from = searchFlags(flags);
+  const from = searchFlags(flags), selected = cli.env["QUORATE_CONFIG"];
   const invocation: Invocation = {
     search: from,
-    // `init` writes quorate.yaml, but this variable would lead the next command to another config.
-    args: cli.env["QUORATE_CONFIG"] ? ["-c", "quorate.yaml"] : [],
+    // If the selected config exists, `init` writes quorate.yaml instead, and the next command must use that file.
+    args: selected && await defaultFile(cli, flags) !== selected ? ["-c", "quorate.yaml"] : [],
     widerSearch: checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS)
       ? [`quorate audit ${from} --from HOST`]
       : undefined,

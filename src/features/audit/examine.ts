@@ -5,6 +5,7 @@
  * @module
  */
 import { assessVerdict, type Copies } from "../../classify/assess.ts";
+import { copiesOf } from "../../classify/data_copies.ts";
 import { measurePaths } from "../../engine/facts/path_matrix.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
@@ -15,7 +16,6 @@ import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
 import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
-import { copiesOf } from "./outage.ts";
 
 export interface Examined {
   readonly seen: Observation;

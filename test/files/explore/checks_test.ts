@@ -8,7 +8,7 @@ import { Stage } from "../../explore/stage.ts";
 import type { Answer, Cluster } from "../../explore/types.ts";
 
 const THREE = ["n1", "n2", "n3"];
-const TOLERANT = "quorum held, 3 of 3 voters healthy, tolerates 1 failure";
+const TOLERANT = "kv: serving, with 3 of 3 voters healthy. It tolerates 1 failure.";
 
 const answer = (leads: boolean, hosts = THREE, cluster = "a"): Answer => ({
   cluster,

@@ -1,0 +1,67 @@
+/**
+ * Lists what each node has of the data of a cluster that is down.
+ *
+ * @module
+ */
+import type { DataCopy } from "../model/audit.ts";
+import type { LogEnd, NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Surveyed } from "../playbook/contract/plugin.ts";
+import { mayBeBehind, type NewestSnapshot } from "../playbook/survey/newer_snapshot.ts";
+import { isAhead, survivorsOf } from "../playbook/survey/survivors.ts";
+import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
+import type { Input } from "./input.ts";
+
+/** The usable copies first, the newest of them first. */
+export function copiesOf(
+  { target }: Pick<Input, "target">,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  snapshot?: NewestSnapshot,
+): readonly DataCopy[] {
+  const { current } = survivorsOf(target, seen, surveyed), [best] = current;
+  // Logs of different clusters cannot be compared.
+  const isOneCluster = current.every(({ clusterId }) => clusterId === best?.clusterId);
+  // Nor can different histories, or logs that may still be growing.
+  const isRanked = isOneCluster && divergedOnDisk(seen, Object.keys(seen.nodes)) === undefined &&
+    (seen.state !== "unknown" || seen.unseen?.every((node) => !seen.nodes[node]?.reached) === true);
+  const rankOf = (log: LogEnd): DataCopy["state"] => {
+    if (!isRanked || best === undefined) return "unknown";
+    return isAhead(best.log, log) ? "older" : "newest";
+  };
+  const newer = (node: string): readonly string[] =>
+    snapshot && mayBeBehind(snapshot, seen.nodes[node], surveyed[node])
+      ? [`may be behind snapshot ${snapshot.name}`]
+      : [];
+  const usable = current.map(({ node, log, gap, clusterId }): DataCopy => ({
+    node: node.name,
+    state: rankOf(log),
+    text: [
+      ...newer(node.name),
+      log.called ?? `term ${log.term}, index ${log.index}`,
+      ...isOneCluster ? [] : [`cluster ${clusterId}`],
+      ...gap ? [gap] : [],
+    ]
+      .join("; "),
+  }));
+  const others = Object.values(seen.nodes).filter(({ node }) => usable.every((copy) => copy.node !== node));
+  return [
+    ...usable,
+    ...others.map((facts) => ({ node: facts.node, ...unusable(facts, surveyed[facts.node]) })),
+  ];
+}
+
+function unusable({ reached, trouble, data }: NodeFacts, disk: Surveyed | undefined): Omit<DataCopy, "node"> {
+  if (!reached) return { state: "unknown", text: `unreachable: ${trouble?.detail ?? "no answer"}` };
+  switch (data.state) {
+    case "empty":
+    case "pristine":
+      return { state: "none", text: `no data in ${data.place?.dataPath ?? "its directory"}` };
+    case "blank":
+      return { state: "none", text: `only the member's ids in ${data.place?.dataPath ?? "its directory"}` };
+    case "damaged":
+      return { state: "damaged", text: data.why ?? "" };
+    default:
+      return { state: "unknown", text: data.why ?? disk?.why ?? "its log cannot be ranked" };
+  }
+}

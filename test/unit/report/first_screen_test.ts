@@ -1,0 +1,190 @@
+/** The first screen, from made-up disks without latches. */
+import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
+import { copiesOf } from "../../../src/classify/data_copies.ts";
+import { ASSESSED, type Happening } from "../../../src/model/event.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { isRefusal } from "../../../src/model/refusal.ts";
+import { type Assessed, firstScreen, type ScreenOptions } from "../../../src/report/first_screen.ts";
+import { firstScreenHtml } from "../../../src/report/first_screen_html.ts";
+import { ink } from "../../../src/report/lines.ts";
+import { wayBack } from "../../../src/report/next_action.ts";
+import { endingInScreen } from "../../../src/report/refused_run.ts";
+import { plain } from "../../../src/report/run_log_lines.ts";
+import { cluster, clusterId, empty, holds, input, masked, target, unreachable } from "../core_samples.ts";
+import { events, runs } from "./samples.ts";
+
+const INIT = "quorate init --from n1", NO_CONFIG = { search: "--from n1" };
+const unit = { ...masked.unit ?? assert.fail(), load: "loaded", enabled: "enabled" } as const;
+const data = (memberId: string, cluster = clusterId) => ({
+  ...holds({ clusterId: cluster, memberId }),
+  unit,
+});
+const at = (index: bigint) => ({ log: { term: 2n, index }, answering: [] });
+const surveyed = { n1: at(7n), n2: at(9n) };
+
+function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>) {
+  const names = Object.keys(nodes).join(" "), run = { target: target(names, names, { existing: true }) };
+  const seen = cluster(run.target, "", { nodes, state: "lost" }),
+    assessment = assess(input(run.target, seen), { surveyed });
+  return {
+    ...run,
+    seen,
+    assessment,
+    problems: assessment.problems.map(({ evidence }) => evidence),
+    copies: copiesOf(run, seen, surveyed),
+    ways: assessment.ways.map((way) => wayBack("kv", way, NO_CONFIG)),
+  };
+}
+
+const screen = (assessed: Assessed, options?: ScreenOptions): string =>
+  ink(firstScreen(assessed, options), false);
+const lost = outage({ n1: data("a1"), n2: data("a2"), n3: empty, n4: unreachable, n5: unreachable });
+
+Deno.test("a lost quorum has one next action, in at most 12 lines and 100 words", () => {
+  const text = screen(lost, { ...NO_CONFIG, columns: 80 }), lines = text.trimEnd().split("\n");
+  assert.match(
+    text,
+    /^kv: not serving[^]*\nNext +Bring n4 or n5 back.*\n +quorate init --from n1\n +quorate apply kv\n/,
+  );
+  assert.match(text, /Loses +Unknown until the data on n4, n5 can be read[^]*`quorate audit --from n1 -v`/);
+  assert.doesNotMatch(text, /quorate recover/);
+  assert.ok(lines.length <= 12 && lines.every(({ length }) => length <= 80), text);
+  assert.ok(text.trim().split(/\s+/).length <= 100, text);
+});
+
+Deno.test("-v and the page add the other ways, with what they lose", () => {
+  assert.match(
+    screen(lost, { verbose: true }),
+    /\nOther [^]*quorate recover kv --gone n4 --gone n5\n[^]*Loses +Any write that reached only .*n5/,
+  );
+  assert.match(
+    firstScreenHtml(lost),
+    /<code>quorate apply kv<.*<details>.*<code>quorate recover kv --gone n4/,
+  );
+});
+
+Deno.test("the copies are listed with the newest first", () => {
+  assert.deepEqual(lost.copies.map(({ node, state }) => `${node} ${state}`), [
+    "n2 newest",
+    "n1 older",
+    "n3 none",
+    "n4 unknown",
+    "n5 unknown",
+  ]);
+});
+
+Deno.test("no copy is called the newest among disks of different clusters", () => {
+  assert.deepEqual(outage({ n1: data("a1"), n2: data("a2", "other") }).copies.map((c) => c.state), [
+    "unknown",
+    "unknown",
+  ]);
+});
+
+Deno.test("an option that the way needs goes onto the command line of init, so that no editor is needed", () => {
+  const remedies = [
+    { do: "set", key: "options.unofficialRecovery", value: true },
+    { do: "quorate", args: ["recover", "kv", "--dry-run"] },
+  ] as const;
+  assert.deepEqual(
+    wayBack(
+      "kv",
+      { rung: "recover", loses: null, text: "", preconditions: [], remedies, command: ["recover", "kv"] },
+      NO_CONFIG,
+    )
+      .commands,
+    [
+      `${INIT} --option unofficialRecovery=true`,
+      "quorate recover kv",
+    ],
+  );
+});
+
+const failedWith = (lastError: string, result = "exit-code") =>
+  outage({
+    n1: { ...data("a1"), process: "yes" },
+    n2: empty,
+    n3: { ...data("a3"), unit: { ...unit, active: "failed", result }, lastError },
+  });
+
+Deno.test("the error of a member that has failed comes before its start", () => {
+  const { problems, ways: [way] } = failedWith("permission denied (exit code 1)");
+  assert.deepEqual(problems, ["the service has failed on n3; n2 has no data"]);
+  assert.equal(
+    way?.text,
+    'first fix what made n3 fail: "permission denied (exit code 1)"; `quorate explain n3 --from n1` shows the evidence. ' +
+      "Then run `quorate apply kv` to restart n3",
+  );
+  assert.deepEqual(way?.preconditions, [{ kind: "serviceWorks", node: "n3" }]);
+});
+
+// https://github.com/ceph/ceph-ansible/issues/1635
+Deno.test("the known fix for a member that has failed stands beside its error", () => {
+  const { ways: [way] } = outage({
+    n1: { ...data("a1"), process: "yes" },
+    n2: empty,
+    n3: {
+      ...data("a3"),
+      unit: { ...unit, active: "failed", result: "exit-code" },
+      lastError: "corruption (exit code 1)",
+      notices: [{ code: "disk", text: "the backend is wrong", cure: "correct the backend" }],
+    },
+  });
+  assert.match(
+    way?.text ?? "",
+    /"corruption .* fix on n3: correct the backend\. Then run `quorate apply kv`/,
+  );
+});
+
+Deno.test("a member that was stopped, was killed or has waited for a quorum only needs a start", () => {
+  for (
+    const { problems, ways: [way] } of [
+      failedWith("WARN the connection broke (exit code 143)"),
+      failedWith("killed with SIGKILL", "signal"),
+      failedWith("no leader", "timeout"),
+    ]
+  ) {
+    assert.deepEqual(problems, ["the service is stopped on n3; n2 has no data"]);
+    assert.deepEqual([way?.text, way?.preconditions], ["run `quorate apply kv` to restart n3", []]);
+  }
+});
+
+// https://github.com/etcd-io/etcd/issues/6292
+Deno.test("with a guessed member list, the next step is a wider search, and no new cluster", () => {
+  const widerSearch = ["rm q.yaml", `${INIT} --from HOST q.yaml`];
+  const text = screen(outage({ n1: empty }), { widerSearch });
+  assert.match(text, /Next +Look for the other members.*\n +rm q.yaml\n +quorate init .* HOST q.yaml\n/);
+  assert.doesNotMatch(text, /quorate restore/);
+  const start = outage({ n1: data("a1") });
+  assert.equal(screen(start, { widerSearch }), screen(start), "a start on its own data does no harm");
+});
+
+Deno.test("the advised commands name the config that was read", () => {
+  assert.match(screen(lost, { args: ["-c", "site b.yaml"] }), / quorate apply kv -c 'site b.yaml'\n/);
+});
+
+function logOf(all: readonly Happening[]): string {
+  const render = plain({ quiet: false, verbose: false }), filter = endingInScreen({});
+  return ink(events("kv", all).flatMap((event) => filter(event, render(event))), false);
+}
+
+Deno.test("a refused apply prints the first screen, and loses no refusal that the assessment lacks", () => {
+  const refusals = lost.assessment.problems.filter(isRefusal);
+  const other = { rule: "S20", evidence: "the lock is gone", unblock: "try again" } as const;
+  const end = { event: "runEnded", outcome: "refused", changed: 0, ms: 0 } as const,
+    assessed = { ...end, [ASSESSED]: lost };
+  assert.equal(logOf([{ event: "refused", refusals }, assessed]), `${screen(lost)}Nothing was changed.\n`);
+  assert.match(
+    logOf([{ event: "refused", refusals: [...refusals, other] }, assessed]),
+    /Next[^]*the lock is gone/,
+  );
+  assert.match(logOf([{ event: "refused", refusals: [other] }, end]), /the lock is gone\n.*try again/);
+});
+
+Deno.test("an apply that also takes a backup says converged once", () => {
+  const backup = runs.converged.map((event) =>
+    "subject" in event ? { ...event, case: "task", subject: "backup" } : event
+  );
+  assert.equal(logOf([...runs.converged, ...backup]).match(/converged/g)?.length, 1);
+  assert.equal(logOf([...runs.converged, ...runs.converged]).match(/converged/g)?.length, 2);
+});

@@ -22,7 +22,7 @@ import { wrapAroundCommands } from "./wrap.ts";
 
 /** What a command has found out about one service. */
 export interface Assessed {
-  readonly seen: Pick<Observation, "service" | "quorum">;
+  readonly seen: Pick<Observation, "service" | "quorum"> & { readonly state?: Observation["state"] };
   readonly assessment: Pick<Assessment, "availability" | "problems" | "ways">;
   readonly diagnoses?: readonly Diagnosis[] | undefined;
 }
@@ -59,7 +59,7 @@ export function screenBody(assessed: Assessed, options: ScreenOptions = {}): rea
 }
 
 /** Whether clients get service. */
-export function availabilityLine({ seen: { quorum }, assessment }: Assessed): Line {
+export function availabilityLine({ seen: { quorum, state }, assessment }: Assessed): Line {
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
   switch (assessment.availability) {
     case "serving":
@@ -70,7 +70,7 @@ export function availabilityLine({ seen: { quorum }, assessment }: Assessed): Li
     case "refusesWrites":
       return [["red", "refuses writes"], `, with ${voters}.`];
     case "notServing":
-      return [["red", "not serving"], ", because the quorum is lost."];
+      return [["red", "not serving"], state === "lost" ? ", because the quorum is lost." : "."];
     case "notCreated":
       return [["cyan", "no cluster yet"], "."];
     case "unknown":
@@ -122,22 +122,19 @@ function concernsData({ rung, loses }: Way, availability: Availability): boolean
 }
 
 const PURPOSES: Readonly<Partial<Record<Rung, string>>> = {
-  rebuild: "how to rebuild the member",
-  replace: "how to replace the member",
+  rebuild: "how to rebuild it",
+  replace: "how to replace it",
   recover: "how to recover from a disk",
   restore: "how to restore a snapshot",
 };
 
 function otherWaysLines({ assessment }: Assessed, options: ScreenOptions): readonly Line[] {
-  const [, other] = waysFor(assessment.ways, options);
-  if (other === undefined) return [];
+  const [purpose] = waysFor(assessment.ways, options).slice(1).flatMap(({ rung }) => PURPOSES[rung] ?? []);
+  if (purpose === undefined) return [];
   const command = options.search === undefined
-    ? commandLine(["status", "-v"], options)
+    ? commandLine(["audit", "-v"], options)
     : `quorate audit ${options.search} -v`;
-  const purpose = PURPOSES[other.rung];
-  const text = purpose === undefined
-    ? `\`${command}\` shows more advice.`
-    : `If that is not possible, \`${command}\` shows ${purpose}.`;
+  const text = `If that fails, \`${command}\` shows ${purpose}.`;
   return wrapAroundCommands(text, options.columns ?? Infinity).map((line) => [["dim", line]]);
 }
 

@@ -59,8 +59,7 @@ furtherTest("the output of a night with a dead host and a lost quorum", async (t
   await t.step("a dead host is named with the margin, and its replacement has a short plan", async () => {
     await lab.kill("n3");
     await site.serving("n1");
-    const down =
-      /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. .*quorate edit/;
+    const down = /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. Next: .*n3/;
     assert.match(
       await printed(3, three, "apply"),
       /2 of 3 voters healthy\. It tolerates no failure\.\s+Problem +n3 [^]*Next +Bring n3 back/,

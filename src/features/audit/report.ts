@@ -94,8 +94,8 @@ const isBroken = ({ assessment, quorum }: Audit): boolean =>
   assessment.availability !== "serving" || quorum.healthy < quorum.voters;
 
 /** An audit has a next command of its own, so routine work that is due is left out. */
-export const assessedIn = ({ name, quorum, assessment, diagnoses }: Audit): Assessed => ({
-  seen: { service: name, quorum },
+export const assessedIn = ({ name, state, quorum, assessment, diagnoses }: Audit): Assessed => ({
+  seen: { service: name, state, quorum },
   assessment: assessment.problems.length === 0 ? { ...assessment, ways: [] } : assessment,
   diagnoses,
 });
@@ -110,6 +110,11 @@ const COPY_STYLES: Readonly<Record<DataCopy["state"], Style>> = {
 
 function copyLines({ outage }: Audit, verbose: boolean): readonly Line[] {
   if (outage === undefined) return [];
+  // Equal copies do not bear on the next action.
+  if (
+    !verbose &&
+    outage.copies.every(({ state, text }, _, [first]) => state === "newest" && text === first?.text)
+  ) return [];
   const table = columns([
     [["dim", "NODE"], ["dim", "DATA"], ""],
     ...outage.copies.map(({ node, state, text }): Line => [node, [COPY_STYLES[state], state], text]),

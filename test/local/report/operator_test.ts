@@ -171,5 +171,5 @@ Deno.test("a quorum that survives the loss of any zone is no warning", () => {
   });
   assert.match(ink(statusText(one), false), /^ {2}it survives$/m);
   assert.match(statusPage({ ...hostilePage, services: [one] }), /^<p>it survives<\/p>$/m);
-  assert.doesNotMatch(ink(fleetText([one, one], false), false), /notice|survives/);
+  assert.doesNotMatch(ink(fleetText([one, one]), false), /notice|survives/);
 });

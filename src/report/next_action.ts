@@ -56,6 +56,7 @@ const optionFlags = ({ remedies }: Way): string =>
 function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
   if (way === WIDER_SEARCH) return invocation.widerSearch ?? [];
   const search = invocation.search && invocation.search + optionFlags(way);
+  if (search && way.command?.[0] === "audit") return [`quorate audit ${search}`];
   if (way.command === undefined) {
     return [search ? `quorate audit ${search}` : commandLine(["status", service], invocation)];
   }

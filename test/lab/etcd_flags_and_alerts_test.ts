@@ -167,7 +167,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     await measured(metric("writes_refused", 1), metric("quorum_held", 1));
     assert.deepEqual(await kinds(run(later, 3)), []);
     const [, host = "", cure = ""] =
-      /as root on (n\d)[^\n]*\n([^]*)\nif it fills/.exec(message?.refusals[0]?.unblock ?? "") ?? [];
+      /as root on (n\d)[^\n]*\n([^]*)/.exec(message?.refusals[0]?.unblock ?? "") ?? [];
     await lab.must(host, cure);
     await site.put("n1", "room", "yes");
     assert.deepEqual(await kinds(run(later)), ["recovery"]);

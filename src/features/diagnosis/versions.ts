@@ -37,7 +37,7 @@ function mixedVersions(node: string, members: readonly string[], seen: Observati
   if (seen.members.some((member) => member.health === "healthy" && versionOn(member.node) === own)) {
     return undefined;
   }
-  const listed = byVersion.map(([version, nodes]) => `${version} on ${nodes.join(", ")}`).join("; ");
+  const listed = byVersion.map(([version, nodes]) => `${nodes.join(", ")}: ${version}`).join("; ");
   return {
     kind: "differs",
     topic: "version",

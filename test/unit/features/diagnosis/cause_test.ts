@@ -59,7 +59,7 @@ Deno.test("mixed versions are named once for the cluster, and before a checksum"
     nodes: ["n1", "n2", "n3"],
     certainty: "probable",
     evidence:
-      'Probably: the installed versions differ (3.6.1 on n1; 3.4.2 on n2, n3). Error: "panic: not implemented".',
+      'Probably: the installed versions differ (n1: 3.6.1; n2, n3: 3.4.2). Error: "panic: not implemented".',
   });
 });
 

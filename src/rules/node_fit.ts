@@ -169,10 +169,6 @@ function disabledUnit(node: string, { unit, latch }: NodeFacts): Refusal {
   };
 }
 
-/** Every reason why the member on this node cannot be restarted. */
-export const cannotRestart = (node: HostNode, facts: NodeFacts | undefined): Refusal | undefined =>
-  allObjections([unfit(node, facts), full(node, facts), facts && heldByPerson(node, facts, "masked")]);
-
 /** The operator works on this node. Its member counts as down, which is no proof that it is dead, or that its data may go. */
 export const inMaintenance = (node: string, facts: NodeFacts | undefined): Refusal | undefined =>
   facts?.hold && {

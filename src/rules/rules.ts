@@ -19,11 +19,11 @@ import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
 import { notAllowed } from "./s23_allowed_work.ts";
 import { paused, readOnly } from "./s23_paused.ts";
 import { noAgreedData } from "./s27_diverged.ts";
-import { unclearClusterRule } from "./unclear_cluster.ts";
+import { unclearCluster } from "./unclear_cluster.ts";
 
 export const rules: Rule[] = [
   // `recover` and `forget` resolve such doubts, and have their own proofs. Work on a host touches no data.
-  { about: "cluster", check: unclearClusterRule, except: ["recovery", "forget", "hostWork"] },
+  { about: "cluster", check: unclearCluster, except: ["recovery", "forget", "hostWork"] },
   // For the loop, `endangersQuorum` includes S27, and permits the changes that discard diverged data.
   { about: "cluster", check: noAgreedData, only: ["backup"] },
 

@@ -161,3 +161,30 @@ Deno.test("src has at most 21 top folders, and a pass names no feature", () => {
   assert.deepEqual(listed(imports.filter((i) => i.from === pass && /^src\/features\/\w+\//.test(i.to))), []);
   assert.doesNotMatch(codeOf(pass), /backup|drill|readiness|reboot|certificate/i);
 });
+
+Deno.test("no feature, report or command imports a rule", () => {
+  // `authoring` validates the order of a custom playbook's steps.
+  const core = /^src\/(rules|observe|classify|plan|engine|authoring)\//;
+  assert.deepEqual(
+    listed(imports.filter(({ from, to }) => to.startsWith("src/rules/") && !core.test(from))),
+    [],
+  );
+  const outside = files.filter((file) => folderOf(file) !== "src/rules");
+  assert.deepEqual(outside.filter((file) => /^export [^;=]* from "[./]*\/rules\//m.test(codeOf(file))), []);
+});
+
+/** Listed rules that the core also calls for another purpose, such as to refuse before any host is checked. */
+const alsoCalledDirectly = ["full", "heldByPerson", "paused", "readOnly"];
+
+Deno.test("one module evaluates the list of rules, and the others do not pick rules from it", () => {
+  const list = "src/rules/rules.ts";
+  assert.deepEqual(imports.filter(({ to }) => to === list).map(({ from }) => from), [
+    "src/classify/objections.ts",
+  ]);
+  const importedNames = (file: string, lines: RegExp): readonly string[] =>
+    [...codeOf(file).matchAll(lines)].flatMap(([, names = ""]) => names.match(/\w+/g) ?? []);
+  const inList = importedNames(list, /^import \{([^}]*)\}/gm);
+  const elsewhere = files.filter((file) => folderOf(file) !== "src/rules")
+    .flatMap((file) => importedNames(file, /^import \{([^}]*)\} from "[./]*\/rules\//gm));
+  assert.deepEqual(inList.filter((name) => elsewhere.includes(name)).sort(), alsoCalledDirectly);
+});

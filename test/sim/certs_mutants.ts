@@ -32,8 +32,8 @@ export const certificateMutants: readonly Mutant[] = [
   bug(
     "members with expired files are restarted only one at a time",
     "one apply ends an expiry",
-    "expired_restart.ts",
-    "if (isNeeded && stop === undefined)",
+    "../../classify/expired_restart.ts",
+    "if (needsJointRestart && jointObjection === undefined)",
     "if (false)",
   ),
 ];

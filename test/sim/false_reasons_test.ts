@@ -10,31 +10,31 @@ const lies: readonly Mutant[] = [
     name: "a latch of another member",
     edits: [{
       file: "src/rules/s01_bootstrap.ts",
-      find: 'kind: "latched", node: n.name, member: f.latch.memberId',
-      plant: 'kind: "latched", node: n.name, member: "another"',
+      find: 'kind: "latched", node: node.name, member: facts.latch.memberId',
+      plant: 'kind: "latched", node: node.name, member: "another"',
     }],
   },
   {
     name: "the data of another member is not found",
     edits: [{
-      file: "src/classify/crashed_or_wiped.ts",
-      find: '? { kind: "dataMissing", node: n.name, member: m.id',
-      plant: '? { kind: "dataMissing", node: n.name, member: "another"',
+      file: "src/classify/data_fault.ts",
+      find: '{ kind: "dataMissing", node, member: id',
+      plant: '{ kind: "dataMissing", node, member: "another"',
     }],
   },
   {
     name: "more tries than there were",
     edits: [{
       file: "src/rules/retry_backoff.ts",
-      find: 'kind: "triedInVain", change: key, tries: tried.count',
-      plant: 'kind: "triedInVain", change: key, tries: tried.count + 1',
+      find: 'kind: "triedInVain", change: key, tries: failures.count',
+      plant: 'kind: "triedInVain", change: key, tries: failures.count + 1',
     }],
   },
   {
     name: "a reason of another kind",
     edits: [{
       file: "src/rules/s10_move_all.ts",
-      find: 'kind: "keepsNobody", members: recorded.map((m) => m.id)',
+      find: 'kind: "keepsNobody", members: recorded.map((member) => member.id)',
       plant: 'kind: "paused"',
     }],
   },

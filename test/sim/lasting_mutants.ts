@@ -14,7 +14,7 @@ const everywhere: readonly Mutant[] = [
   {
     name: "a member is rebuilt for an error in its log, without a test of its data",
     invariant: "intact data is never set aside unattended",
-    edits: [edit("src/plan/damage_tests.ts", "sh`quorate_prove_damage ${words} ${tests.data}`", "sh`true`")],
+    edits: [edit("src/plan/damage_tests.ts", "sh`quorate_prove_damage ${words} ${data}`", "sh`true`")],
   },
   {
     name: "only the paths from a new node are tested, not those to it",
@@ -34,7 +34,7 @@ const etcdOnly: readonly Mutant[] = [
     edits: [
       edit(
         "src/plan/damage_tests.ts",
-        "sh`quorate_prove_empty_start ${words} ${tests.emptyStart}`",
+        "sh`quorate_prove_empty_start ${words} ${emptyStart}`",
         "sh`true`",
       ),
     ],
@@ -65,8 +65,8 @@ const etcdOnly: readonly Mutant[] = [
     invariant: "an intact newest disk leads back to a cluster",
     edits: [edit(
       "src/classify/way_out/way_out.ts",
-      ", ...newClusters(i, copies, start !== undefined)]",
-      "]",
+      "if (start === undefined) return newClusters(input, copies, false);",
+      "return start === undefined ? [] : [start];",
     )],
   },
 ];

@@ -102,7 +102,7 @@ const stopsBeforeRemoval = (plugin: string, before: string): readonly Edit[] => 
     `remove: [${before}, leave, decommission,`,
     `remove: [${before}, decommission, leave,`,
   ),
-  edit("src/rules/order.ts", "if (leaves && comesLater(", "if (false && comesLater("),
+  edit("src/rules/order.ts", "if (!isStillMember)", "if (true)"),
 ];
 
 const zk = (file: string) => (find: string, plant: string): Edit =>
@@ -122,9 +122,9 @@ const zookeeperBugs: readonly Mutant[] = [
     edits: [
       emptyOnesVote,
       edit(
-        "src/classify/bootstrap_or_lost_quorum.ts",
-        "  const why = cannotRun(givenAStart(i, n), n);",
-        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(givenAStart(i, n), n);',
+        "src/classify/voter_count.ts",
+        "  const why = cannotRun(",
+        '  if (facts?.data.state === "empty" && typeof facts.latch !== "string") return "startable";\n  const why = cannotRun(',
       ),
       zkPlaybook("{ configure, stage }", "{ configure, configureCommand, stage }"),
       zkPlaybook("{ isStatic }", "{ isStatic, serverSpec }"),
@@ -180,8 +180,8 @@ const zookeeperBugs: readonly Mutant[] = [
     edits: [
       edit(
         "src/classify/crashed_or_wiped.ts",
-        'const isOwnData = (f: NodeFacts, m: Member): boolean =>\n  f.data.state === "present" &&',
-        'const isOwnData = (f: NodeFacts, m: Member): boolean =>\n  (f.data.state === "present" || f.data.state === "blank") &&',
+        "const owner = dataOwner(facts);",
+        'const owner = facts.data.state === "blank" && facts.data.identity.memberId === member.id ? member.id : dataOwner(facts);',
       ),
       // Its node looks once more.
       zk("shared_steps")(
@@ -291,9 +291,9 @@ export const cephMutants: readonly SeededMutant[] = [
     seed: 23,
     edits: [
       edit(
-        "src/classify/bootstrap_or_lost_quorum.ts",
-        "  const why = cannotRun(givenAStart(i, n), n);",
-        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(givenAStart(i, n), n);',
+        "src/classify/voter_count.ts",
+        "  const why = cannotRun(",
+        '  if (facts?.data.state === "empty" && typeof facts.latch !== "string") return "startable";\n  const why = cannotRun(',
       ),
       cephPlaybook(
         "  ...standard,\n",
@@ -301,7 +301,7 @@ export const cephMutants: readonly SeededMutant[] = [
   start: (f, c) => f.case !== "restart" ? standard.start(f, c) : [
     ...f.nodes.flatMap((n) => {
       const other = f.options.nodes.find((o) => f.seen.nodes[o.name]?.data.state === "present");
-      if (other === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
+      if (foreign[0] === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
       const options = f.options.ceph;
       const of = sh\`ceph-mon -i \${monitorOn(other, options)} --extract-monmap /dev/stdout\`;
       const made = sh\`ceph_make \${monitorOn(n, options)} \${addressesOf(n, options)}\`;

@@ -55,8 +55,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "absence needs no proof: a host that cannot be asked or holds data forbids no bootstrap",
     seeing,
     s01(
-      "  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",
-      "  if (target.desired.length > 0) return [];\n  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",
+      "  const wanted = new Set(",
+      "  if (target.desired.length > 0) return [];\n  const wanted = new Set(",
     ),
   ),
   mutant(
@@ -73,8 +73,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a node that was started as new and is empty now is started as new again",
     seeing,
     s01(
-      'f !== undefined && intentOf(f).length > 0 && (f.started === "none" || f.data.state === "present")',
-      "f !== undefined",
+      'facts !== undefined && intentOf(facts).length > 0 &&\n    (facts.started === "none" || facts.data.state === "present")',
+      "facts !== undefined",
     ),
     phases('c.seen.nodes[n.name]?.started === "none");', 'c.seen.nodes[n.name]?.data.state === "empty");'),
     playbook(
@@ -100,28 +100,35 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S2",
     "a member list counts without a linearizable read",
     seeing,
-    rules("s02_member_list")('v.linearizable === "yes" && v.identity', "v.identity"),
+    edit("src/model/member_lists.ts", 'view.linearizable === "yes" && view.identity', "view.identity"),
   ),
   beyond(
     "S2",
     "lists that differ are no reason to look again",
     seeing,
-    rules("s02_member_list")(
-      "  const [first, ...rest] = truths;",
-      "  const [first, ...rest] = truths.slice(0, 1);",
+    edit(
+      "src/model/member_lists.ts",
+      "  const [first, ...rest] = views;",
+      "  const [first, ...rest] = views.slice(0, 1);",
     ),
   ),
   beyond(
     "S3",
     "a node that contradicts itself is believed",
     seeing,
-    s03("  const found: Refusal[] = [];", "  if (f.reached) return [];\n  const found: Refusal[] = [];"),
+    s03(
+      "  const conflicts: Refusal[] = [];",
+      "  if (facts.reached) return [];\n  const conflicts: Refusal[] = [];",
+    ),
   ),
   beyond(
     "S3",
     "data and latches of another cluster are nobody's business",
     seeing,
-    s03("  if (other === undefined) return [];", '  if (other === undefined || own !== "") return [];'),
+    s03(
+      "  if (foreign[0] === undefined) return [];",
+      '  if (foreign[0] === undefined || own !== "") return [];',
+    ),
   ),
   beyond(
     "S3",
@@ -135,8 +142,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     [...seeing, "test/property/core_test.ts"],
     edit(
       "src/classify/crashed_or_wiped.ts",
-      '  (f.data.state === "empty" || f.data.state === "blank") &&\n  (typeof f.latch !== "string" || typeof f.started !== "string" ||\n    (f.joining === true && f.data.state === "blank"));',
-      '  f.data.state !== "present" && f.reached;',
+      "  if (!hasNoData(facts)) return false;",
+      '  return facts.data.state !== "present" && facts.reached;',
     ),
     standard(
       "isBlank ? dataBlank(n) : dataEmpty(n)",
@@ -158,15 +165,15 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S4",
     "who cannot be reached over SSH is dead",
     seeing,
-    s05("  return word(peers);\n}", '  return node?.reached ? word(peers) : "unhealthy";\n}'),
+    s05("  return asHealth(peers);\n}", '  return facts?.reached ? asHealth(peers) : "unhealthy";\n}'),
   ),
   mutant(
     "S4",
     "of whom nothing is known is dead",
     seeing,
     s05(
-      'export const dead = (m: Member): boolean => m.health === "unhealthy";',
-      'export const dead = (m: Member): boolean => m.health !== "healthy";',
+      'export const dead = (member: Member): boolean => member.health === "unhealthy";',
+      'export const dead = (member: Member): boolean => member.health !== "healthy";',
     ),
   ),
   mutant(
@@ -189,8 +196,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "safety is spent while another member is out of order",
     changing,
     rules("quorum/s06_s07_quorum_margin")(
-      "if (hurt.length === 0 || had",
-      "if (hurt.length < 99 || had",
+      "if (unhealthy.length === 0) return",
+      "if (unhealthy.length < 99) return",
     ),
   ),
   beyond(
@@ -211,7 +218,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (waiting === undefined) return undefined;",
       'if (waiting === undefined || node !== "") return undefined;',
     ),
-    edit("src/classify/classify.ts", "        ...findUnfinishedJoins(i),\n", ""),
+    edit("src/classify/finders.ts", "  findUnfinishedJoins,\n", ""),
   ),
   mutant(
     "S8",
@@ -246,8 +253,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "one run removes as many as it likes",
     [...changing, ...engine],
     rules("s09_removal_limit")(
-      "if (removals.done < cap) return undefined;",
-      "if (removals.done < cap + 99) return undefined;",
+      "if (removals.done < limit) return undefined;",
+      "if (removals.done < limit + 99) return undefined;",
     ),
   ),
   mutant(
@@ -260,7 +267,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S11",
     "a leader is removed and restarted without handing over",
     changing,
-    rules("s11_leader_last")("if (!member.leader || heir", 'if (member.id !== "" || heir'),
+    rules("s11_leader_last")("if (!member.leader || successor", 'if (member.id !== "" || successor'),
     membership("given(seen.quorum.healthy > 1,", "given(seen.quorum.healthy > 99,"),
   ),
   mutant(
@@ -268,8 +275,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a node is registered before it is made ready",
     changing,
     order(
-      "if (joins && !earlier",
-      'if (e.does === "nothing" && e.does !== e.does && !earlier',
+      "unpreparedJoin, ",
+      "",
     ),
     phases(": op.stage(f.node, c, f),", ": [],"),
     phases("...op.start(f.node, c, f),", "...op.stage(f.node, c, f), ...op.start(f.node, c, f),"),
@@ -290,8 +297,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/steps/runner.ts",
-      "const all = [...tried, ...failed];",
-      "const all = failed.slice(0, 0);",
+      "const all = [...this.#completed, ...stage.inFailedLanes];",
+      "const all = stage.inFailedLanes.slice(0, 0);",
     ),
   ),
   beyond(
@@ -300,8 +307,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/steps/command_step.ts",
-      "      if (lost >= LOST_TRIES) {",
-      "      if (lost >= 0) return failed;\n      if (lost >= LOST_TRIES) {",
+      "    if (this.#lostReplies >= LOST_TRIES) {",
+      "    if (this.#lostReplies >= 0) return failed;\n    if (this.#lostReplies >= LOST_TRIES) {",
     ),
   ),
   mutant(
@@ -337,8 +344,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "data is set aside before its process is stopped",
     changing,
     order(
-      'if ((e.does === "setsAside" || e.does === "succeeds") && !earlier',
-      'if (e.does === "succeeds" && !earlier',
+      'if (effect.does !== "setsAside" && effect.does !== "succeeds")',
+      'if (effect.does !== "succeeds")',
     ),
     rules("s15_set_aside")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
     shared(
@@ -350,8 +357,8 @@ export const ruleMutants: readonly RuleMutant[] = [
       "sh`mv ${k.dataDir} ${k.dataDir}.old && quorate_unmark",
     ),
     rules("s15_set_aside")(
-      "if (seen.members.some((m) => m.id === memberId)) {",
-      'if (seen.members.some((m) => m.id === memberId + "?")) {',
+      "if (seen.members.some((member) => member.id === memberId)) {",
+      'if (seen.members.some((member) => member.id === memberId + "?")) {',
     ),
   ),
   mutant(
@@ -359,7 +366,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "who was removed is not put away",
     ["test/golden/plan_test.ts", ...engine],
     shared("fenceForGood(at, seen, k), ...given(isOwn, () => [setAside(at, m.id, k)])", ""),
-    edit("src/classify/classify.ts", "        ...findRetirees(i),\n", ""),
+    edit("src/classify/finders.ts", "  findRetirees,\n", ""),
   ),
   beyond(
     "S17",
@@ -375,8 +382,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "the members are changed without a snapshot",
     [...changing, "test/golden/plan_test.ts"],
     order(
-      "if (changesMembership(e) && backup && !fetched) {",
-      'if (changesMembership(e) && backup && !fetched && step.id === "") {',
+      "if (backup) checks.push(missingSnapshot);",
+      "",
     ),
     standard("return given(s.backup && from !== undefined", "return given(!s.backup && from !== undefined"),
   ),
@@ -384,7 +391,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S18",
     "the snapshot is postponed although a member with data is removed",
     ["test/unit/rules/snapshot_test.ts"],
-    rules("s18_snapshot")("if (!restores || removesData || separatesLanes", "if (separatesLanes"),
+    rules("s18_snapshot")("if (!restoresRedundancy || removesData || separatesLanes", "if (separatesLanes"),
   ),
   beyond(
     "S18",
@@ -403,19 +410,23 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a lost quorum is restarted as if it could come back",
     ["test/unit/classify", "test/golden/plan_test.ts"],
     edit(
-      "src/classify/bootstrap_or_lost_quorum.ts",
-      "  const { needed } = quorumOf(size, 0);\n  const found",
-      "  const needed = Math.min(1, size);\n  const found",
+      "src/classify/voter_count.ts",
+      "  const { needed } = quorumOf(size, 0);",
+      "  const needed = Math.min(1, size);",
     ),
   ),
   mutant(
     "S19",
     "a lost quorum is bootstrapped anew",
     ["test/unit/classify", "test/golden/plan_test.ts"],
-    edit("src/classify/classify.ts", "verdict = restartOrLost(i);", "verdict = bootstrapOr(i);"),
+    edit(
+      "src/classify/classify.ts",
+      "verdict = restartOrLost(input);",
+      "verdict = bootstrapOrRefuse(input);",
+    ),
     s01(
-      "  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",
-      "  if (target.desired.length > 0) return [];\n  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",
+      "  const wanted = new Set(",
+      "  if (target.desired.length > 0) return [];\n  const wanted = new Set(",
     ),
   ),
   beyond(
@@ -424,8 +435,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/run_state.ts",
-      "    const busy = await this.locks.majority(this.run.target, seen);",
-      "    const busy = seen.at < 0 ? await this.locks.majority(this.run.target, seen) : undefined;",
+      "    const obstacle = await this.locks.majority(this.run.target, seen);",
+      "    const obstacle = seen.at < 0 ? await this.locks.majority(this.run.target, seen) : undefined;",
     ),
     edit(
       "src/engine/steps/guard_and_rules.ts",
@@ -457,7 +468,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S23",
     "a paused service is changed",
     [...changing, "test/golden/plan_test.ts"],
-    rules("s23_paused")("(target.policy.paused\n", '(target.policy.paused && target.service === ""\n'),
+    rules("s23_paused")("if (!target.policy.paused)", "if (true)"),
   ),
   beyond(
     "S24",
@@ -465,8 +476,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     engine,
     edit(
       "src/engine/steps/guard_and_rules.ts",
-      'if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };',
-      'if (said === "unknown") return { kind: "go" };',
+      'if (answer === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };',
+      'if (answer === "unknown") return { kind: "go" };',
     ),
   ),
   mutant(
@@ -475,8 +486,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     changing,
     edit(
       "src/rules/effects.ts",
-      'if (seen.state === "held" || !counts) return undefined;',
-      'if (seen.state !== "never-formed" || !counts) return undefined;',
+      'if (seen.state === "held" || !affectsVotes) return undefined;',
+      'if (seen.state !== "never-formed" || !affectsVotes) return undefined;',
     ),
   ),
   mutant(
@@ -491,8 +502,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     [...changing, ...seeing],
     edit(
       "src/model/observation.ts",
-      'export const neverStarted = (m: Member): boolean => m.name === "";',
-      'export const neverStarted = (m: Member): boolean => m.name === "?";',
+      'export const neverStarted = (member: Member): boolean => member.name === "";',
+      'export const neverStarted = (member: Member): boolean => member.name === "?";',
     ),
   ),
   beyond(
@@ -501,8 +512,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/unit/classify"],
     edit(
       "src/rules/s26_upgrade.ts",
-      "  if (ill.length === 0) return undefined;",
-      "  if (ill.length < 99) return undefined;",
+      "  if (unhealthy.length === 0) return undefined;",
+      "  if (unhealthy.length < 99) return undefined;",
     ),
   ),
   beyond(

@@ -67,7 +67,7 @@ export const blindMutants: readonly Mutant[] = [
     "recover advises a restore while the unreachable hosts may serve",
     invariants.advice,
     "rules/recovery/s19_recover_newest_disk",
-    'if (seen.state === "unknown") return open;',
+    'if (seen.state === "unknown") return unknownHosts;',
     "",
   ),
   bug(
@@ -80,15 +80,15 @@ export const blindMutants: readonly Mutant[] = [
   bug(
     "a way loses nothing by default",
     invariants.loss,
-    "classify/way_out/way_out",
-    "REASON_LOSSES[r.reason.kind]) ?? UNKNOWN_LOSS",
-    "REASON_LOSSES[r.reason.kind]) ?? null",
+    "classify/way_out/loss",
+    "REASON_LOSSES[reason.kind]) ?? UNKNOWN_LOSS",
+    "REASON_LOSSES[reason.kind]) ?? null",
   ),
   bug(
     "a member of unknown health is restarted as stalled",
     invariants.stop,
     "rules/s05_health",
-    "return word(peers);",
+    "return asHealth(peers);",
     'return "unhealthy";',
   ),
 ];

@@ -6,7 +6,10 @@ import type { ServiceRun } from "../../src/engine/outside.ts";
 import { checkReadOnly } from "../../src/engine/read_only_check.ts";
 import { proposeRecovery, restoreBy } from "../../src/engine/recovery_proposal.ts";
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
+import { examine } from "../../src/features/audit/examine.ts";
 import { takeBackup } from "../../src/features/backup/take.ts";
+// The audit loads this on demand, and simulated time would run out meanwhile.
+import "../../src/features/diagnosis/diagnose.ts";
 import { checkReadiness } from "../../src/features/readiness/readiness.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
@@ -78,6 +81,7 @@ const majorityOff: Fault = (world) => ["n2", "n3"].forEach((node) => switchOff(w
 const apply = (request?: Request): Command => (run, emit) => applyService({ ...run, request }, emit, signal);
 const maintain = apply({ do: "maintain", node: "n2", forMs: 60_000, token: "a", by: "operator", why: "" });
 const status: Command = async (run) => (await checkReadOnly(run)).assessment?.problems;
+const audit: Command = async (run) => (await examine(run, await checkReadOnly(run), {})).assessment.problems;
 const plan: Command = async (run) => planService(run.service, run.target, await checkReadOnly(run)).refusals;
 const readiness: Command = async (run) => await checkReadiness(run, (await checkReadOnly(run)).seen);
 const reboot: Command = (run, emit) =>
@@ -120,6 +124,7 @@ const commands: Readonly<Record<string, readonly [Command, Fault?]>> = {
   apply: [apply(), wiped("n2")],
   plan: [plan, wiped("n2")],
   status: [status, wiped("n2")],
+  audit: [audit, wiped("n2")],
   restart: [apply({ do: "restart", sinceMs: 0 })],
   rebuild: [apply({ do: "rebuild", node: "n2" })],
   "move-leader": [apply({ do: "moveLeader", sinceMs: 0 })],

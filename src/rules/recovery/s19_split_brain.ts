@@ -162,6 +162,16 @@ function unreachableHost(
   surveyed: Readonly<Record<string, Surveyed>>,
   isDeclaredGone: boolean,
 ): Refusal | undefined {
+  const trouble = facts?.trouble;
+  if (facts?.heard) {
+    return {
+      rule: "S19",
+      evidence: `${node} is not gone: SSH reaches it, although the check failed: ${trouble?.detail}`,
+      unblock: trouble?.unblock ?? "run the command again",
+      reason: { kind: "notGone", node },
+      preconditions: [{ kind: "hostUp", node }],
+    };
+  }
   const witnesses = Object.keys(surveyed).filter((other) => surveyed[other]?.answering.includes(node));
   if (witnesses.length > 0) {
     return {
@@ -172,24 +182,14 @@ function unreachableHost(
       reason: { kind: "reachedByOthers", node, by: witnesses },
     };
   }
-  const trouble = facts?.trouble;
-  if (!isDeclaredGone) {
-    const repair = trouble?.unblock ?? `make ${node} reachable`;
-    return withGoneRemedy(node, {
-      rule: "S19",
-      evidence: `${node} cannot be asked: ${trouble?.detail ?? "it was not checked"}`,
-      unblock: `${repair}; or, if it is gone for good with its disk, add --gone ${node}`,
-      reason: { kind: "unreachable", node, trouble: trouble?.code },
-    });
-  }
-  if (!facts?.heard) return undefined;
-  return {
+  if (isDeclaredGone) return undefined;
+  const repair = trouble?.unblock ?? `make ${node} reachable`;
+  return withGoneRemedy(node, {
     rule: "S19",
-    evidence: `${node} is not gone: SSH reaches it, although the check failed: ${trouble?.detail}`,
-    unblock: "run the command again",
-    reason: { kind: "notGone", node },
-    preconditions: [{ kind: "hostUp", node }],
-  };
+    evidence: `${node} cannot be asked: ${trouble?.detail ?? "it was not checked"}`,
+    unblock: `${repair}; or, if it is gone for good with its disk, add --gone ${node}`,
+    reason: { kind: "unreachable", node, trouble: trouble?.code },
+  });
 }
 
 /** A reachable host may be declared gone only if it has neither usable data nor a running member. */

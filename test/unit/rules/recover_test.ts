@@ -115,6 +115,7 @@ Deno.test("--gone is refused for a host that another node can reach", () => {
 Deno.test("--gone is refused for a host that accepts the login, although its check fails", () => {
   const nodes = { n2: { ...unreachable, heard: true } } as const;
   assert.deepEqual(reasons({ nodes }), notGone("n2"));
+  assert.deepEqual(reasons({ nodes, gone: "n3" }), notGone("n2"), "--gone is not advised either");
   const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
   assert.equal(forbidsEffect(look({ n2: { ...unreachable, heard: true } }), effect)?.rule, "S19");
 });

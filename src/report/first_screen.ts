@@ -45,7 +45,7 @@ export interface Section {
 
 /** The whole screen. A healthy service has only its title. */
 export const firstScreen = (assessed: Assessed, options: ScreenOptions = {}): readonly Line[] => [
-  [["bold", `${assessed.seen.service}: `], ...availabilityLine(assessed)],
+  [["bold", `${assessed.seen.service}: `], ...availabilityLine(assessed, options)],
   ...screenBody(assessed, options),
 ];
 
@@ -59,7 +59,10 @@ export function screenBody(assessed: Assessed, options: ScreenOptions = {}): rea
 }
 
 /** Whether clients get service. */
-export function availabilityLine({ seen: { quorum, state }, assessment }: Assessed): Line {
+export function availabilityLine(
+  { seen: { quorum, state }, assessment }: Assessed,
+  { widerSearch }: Invocation = {},
+): Line {
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
   switch (assessment.availability) {
     case "serving":
@@ -70,6 +73,7 @@ export function availabilityLine({ seen: { quorum, state }, assessment }: Assess
     case "refusesWrites":
       return [["red", "refuses writes"], `, with ${voters}.`];
     case "notServing":
+      if (widerSearch !== undefined) return [["red", "not serving"], " on the hosts that were checked."];
       return [["red", "not serving"], state === "lost" ? ", because the quorum is lost." : "."];
     case "notCreated":
       return [["cyan", "no cluster yet"], "."];

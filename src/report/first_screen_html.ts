@@ -18,7 +18,7 @@ function sectionHtml({ label, paragraphs, commands = [], effect }: Section): str
 
 /** A page has no `-v`, so the other ways are folded. */
 export function firstScreenHtml(assessed: Assessed, invocation: Invocation = {}): string {
-  const title = `<p class="quorum">${lineHtml(availabilityLine(assessed))}</p>\n`;
+  const title = `<p class="quorum">${lineHtml(availabilityLine(assessed, invocation))}</p>\n`;
   const { problems } = assessed.assessment;
   if (problems.length === 0) return title;
   const shown = sectionsOf(assessed, { ...invocation, verbose: false });

@@ -65,7 +65,12 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
     case "refused":
       return [
         ["yellow", `${service}: ${problem ?? "the change is blocked"}${why}.`],
-        sentences(marginOf(seen), remedy, "Nothing was changed.", rules),
+        sentences(
+          marginOf(seen),
+          remedy,
+          changed === 0 ? "Nothing was changed." : `Stopped ${after}.`,
+          rules,
+        ),
       ];
     case "quorumLost":
       return [

@@ -54,7 +54,7 @@ function refusedRunLines(
     ...risks.size === 0 ? [] : [[`To accept the risk instead, add \`${[...risks].join(" ")}\`.`]],
     // A run that has no finished change may still have run some steps.
     [
-      event.outcome === "refused"
+      event.outcome === "refused" && changed === 0
         ? "Nothing was changed."
         : `Stopped after ${changed === 0 ? "" : `${count(changed, "change")} in `}${duration(ms)}.`,
     ],

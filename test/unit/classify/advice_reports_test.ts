@@ -210,9 +210,9 @@ Deno.test("a stray cluster that serves does not make the data of the other nodes
   const facts = cluster(t, "", { nodes: { n1, n2: stopped("n2"), n3: stopped("n3") } }).nodes;
   const [conflict] = observe(reader, t.nodes, { facts, peers: {}, at: 0 }).conflicts;
   assert.match(conflict?.evidence ?? "", /two clusters: stray on n1; \w+ on n2, n3$/);
-  assert.match(conflict?.unblock ?? "", /^check .* which cluster has your data/);
+  assert.match(conflict?.unblock ?? "", /^find out which cluster has your data/);
   const [tie] = foreignData("stray", [facts.n1!, { ...facts.n2!, latch: "none" }]);
-  assert.match(tie?.unblock ?? "", /^check .* which cluster has your data/);
+  assert.match(tie?.unblock ?? "", /^find out which cluster has your data/);
 });
 
 Deno.test("the last copy is tested by a start before a restore, if its damage is only suspected", () => {

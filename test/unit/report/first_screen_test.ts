@@ -5,7 +5,12 @@ import { copiesOf } from "../../../src/classify/data_copies.ts";
 import { ASSESSED, type Happening } from "../../../src/model/event.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { isRefusal } from "../../../src/model/refusal.ts";
-import { type Assessed, firstScreen, type ScreenOptions } from "../../../src/report/first_screen.ts";
+import {
+  type Assessed,
+  firstScreen,
+  screenBody,
+  type ScreenOptions,
+} from "../../../src/report/first_screen.ts";
 import { firstScreenHtml } from "../../../src/report/first_screen_html.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { wayBack } from "../../../src/report/next_action.ts";
@@ -154,9 +159,13 @@ Deno.test("with a guessed member list, the next step is a wider search, and no n
   const widerSearch = ["rm q.yaml", `${INIT} --from HOST q.yaml`];
   const text = screen(outage({ n1: empty }), { widerSearch });
   assert.match(text, /Next +Look for the other members.*\n +rm q.yaml\n +quorate init .* HOST q.yaml\n/);
-  assert.doesNotMatch(text, /quorate restore/);
+  assert.doesNotMatch(text, /quorate restore|quorum is lost/);
   const start = outage({ n1: data("a1") });
-  assert.equal(screen(start, { widerSearch }), screen(start), "a start on its own data does no harm");
+  assert.deepEqual(
+    screenBody(start, { widerSearch }),
+    screenBody(start),
+    "a start on its own data does no harm",
+  );
 });
 
 Deno.test("the advised commands name the config that was read", () => {

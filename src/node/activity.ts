@@ -59,9 +59,12 @@ export const LEVELS: readonly RegExp[] = [
   /"level":"warn"|\bWARN(ING)?\b| W \| |\[WRN\]/,
 ];
 
+/** Each start repeats such a warning, and it explains no fault. */
+const DEPRECATION = /warn.*\bdeprecated\b/i;
+
 /** The most frequent error of a log, or else its most frequent warning. Lines that differ only in numbers count as the same. */
 export function repeatedError(log: string): string | undefined {
-  const lines = log.split("\n").map((line) => line.slice(0, 1000));
+  const lines = log.split("\n").map((line) => line.slice(0, 1000)).filter((line) => !DEPRECATION.test(line));
   for (const level of LEVELS) {
     const groups = Map.groupBy(
       lines.filter((line) => level.test(line)).map(withoutPrefix),
@@ -69,7 +72,7 @@ export function repeatedError(log: string): string | undefined {
     );
     // Of equally frequent lines, the one that appeared last.
     const most = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0] ?? [];
-    // A single warning is usually one of the start, such as that about a deprecated flag.
+    // A single warning is usually one of the start.
     const least = level === LEVELS[0] ? 1 : 2;
     if (most.length >= least) return shortened(most.at(-1) ?? "");
   }

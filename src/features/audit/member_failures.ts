@@ -4,7 +4,6 @@
  * @module
  */
 import type { Problem } from "../../model/problem.ts";
-import { replacementLimit } from "../../classify/way_out/member.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { preflightSubject } from "../../model/drill.ts";
 import { durationText } from "../../model/duration.ts";
@@ -13,7 +12,7 @@ import { problemsIn } from "../../model/readiness.ts";
 import type { EmptyStart } from "../../playbook/contract/node_tests.ts";
 import { afterFailure, lostHost, stopped, wiped } from "../readiness/failures.ts";
 import { recentReplacements } from "../../classify/spares/downtime.ts";
-import { lacks, planAfter } from "./prediction.ts";
+import { lacks, limitOf, planAfter } from "./prediction.ts";
 import {
   adviceOf,
   type Audited,
@@ -170,7 +169,7 @@ export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
     if (after.state !== "held") return [withoutMargin(seen)];
     const otherwise = "the quorum holds, but no spare takes over";
     const member = memberOn(seen, node.name);
-    const limit = member && replacementLimit({ seen, judge: situation.run.service }, member, node);
+    const limit = member && limitOf(situation, { case: "replace", member, node, oldNode: node, dead: true });
     if (limit !== undefined) {
       return needsOperator(situation, `${otherwise}; ${limit.evidence}`, limit.unblock);
     }

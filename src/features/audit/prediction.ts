@@ -5,7 +5,8 @@
  * @module
  */
 import type { Problem } from "../../model/problem.ts";
-import { assess } from "../../classify/assess.ts";
+import type { Input } from "../../classify/input.ts";
+import { assess, assessChange } from "../../classify/assess.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { approving } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
@@ -23,11 +24,11 @@ interface Assumed {
 }
 
 /** The policy's switches are left out, because `cannotAct` reports them. So is other pending work, which comes after repairs. */
-export function planAfter(
+function imagine(
   { run, checked }: Situation,
   seen: Observation,
   { spares, tasks = [] }: Assumed = {},
-): ServicePlan {
+): Input {
   const { version: _version, policy: { readOnly: _readOnly, ...policy }, ...rest } = run.target;
   const target: Target = {
     ...rest,
@@ -35,9 +36,19 @@ export function planAfter(
     policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
   };
   const service = { ...run.service, tasks }, { replaced = [] } = checked.memory;
-  const imagined = inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
+  return inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
+}
+
+/** The limit of the service that rules this change out on any host. */
+export const limitOf = (situation: Situation, change: Change): Problem | undefined =>
+  assessChange(imagine(situation, situation.checked.seen), change).find(({ isLimit }) => isLimit);
+
+/** The plan for an imagined observation. */
+export function planAfter(situation: Situation, seen: Observation, assumed: Assumed = {}): ServicePlan {
+  const imagined = imagine(situation, seen, assumed);
+  const service = { ...situation.run.service, tasks: assumed.tasks ?? [] };
   const assessment = assess(imagined);
-  return planService(service, target, {
+  return planService(service, imagined.target, {
     ...withSpares(imagined).input,
     verdict: assessment.verdict,
     assessment,

@@ -18,7 +18,10 @@ export function afterFailure(seen: Observation, failed: readonly NodeFacts[]): O
       ? { ...m, health: "unhealthy", leader: false, version: undefined }
       : { ...m, leader: m === leader }
   );
-  const nodes = { ...seen.nodes, ...Object.fromEntries(failed.map((facts) => [facts.node, facts])) };
+  // A reboot that is pending now only delays a repair, and is over before a later failure.
+  const nodes = Object.fromEntries(
+    [...Object.values(seen.nodes), ...failed].map(({ rebootPending: _, ...facts }) => [facts.node, facts]),
+  );
   const quorum = quorumOver(members, seen.blocked);
   return { ...seen, members, nodes, quorum, state: quorum.margin < 0 ? "lost" : seen.state };
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Input } from "../../classify/input.ts";
+import { approving } from "../../model/allowed_work.ts";
 import type { Change } from "../../model/change.ts";
 import { quorumOver } from "../../model/network.ts";
 import type { HostNode } from "../../model/node.ts";
@@ -12,8 +13,8 @@ import type { Member, Observation } from "../../model/observation.ts";
 import type { Emergency, ReadinessResult } from "../../model/readiness.ts";
 import type { Objection } from "../../model/refusal.ts";
 import { assessChange } from "../../classify/assess.ts";
-import { nodeObjection } from "../../classify/objections.ts";
-import { spareObstacle } from "../../classify/spares/desired.ts";
+import { clusterObjections, nodeObjection, policyObjections } from "../../classify/objections.ts";
+import { spareObstacle } from "../../classify/spares/choice.ts";
 import { afterFailure, lostHost, stopped, wiped } from "./failures.ts";
 
 /** A voter on a node of the config. */
@@ -50,6 +51,15 @@ export function ruled(
   }];
 }
 
+/** Whether a policy rule would hold the change back. `policy.allow` does not count: it only asks for an approval. */
+function heldBack(input: Input, change: Change): Objection | undefined {
+  const target = { ...input.target, policy: approving(input.target.policy) };
+  return policyObjections({ ...input, target }, change)[0];
+}
+
+const firstObjection = (input: Input, change: Change): Objection | undefined =>
+  assessChange(input, change)[0] ?? heldBack(input, change);
+
 /** Whether the member would be repaired after it has lost its data. */
 export function repairResult(input: Input, { member, node }: Voter): readonly ReadinessResult[] {
   const { seen } = input;
@@ -60,7 +70,7 @@ export function repairResult(input: Input, { member, node }: Voter): readonly Re
   const ofNode = nodeObjection(node, facts);
   // A present fault, such as a blocked path, has used up the margin. The assessment reports that once, and not for each node.
   if (ofNode === undefined && after.state !== "held") return [];
-  return ruled(node, "repair", ofNode ?? assessChange({ ...input, seen: after }, change)[0]);
+  return ruled(node, "repair", ofNode ?? firstObjection({ ...input, seen: after }, change));
 }
 
 /** A voter that cannot write its data is unlikely to survive the election that another member's failure causes. */
@@ -90,7 +100,7 @@ export function recoveryResults(input: Input, { member, node }: Voter): readonly
     ruled(
       node,
       change.case,
-      nodeObjection(node, seen.nodes[node.name]) ?? assessChange({ ...input, seen: after }, change)[0],
+      nodeObjection(node, seen.nodes[node.name]) ?? firstObjection({ ...input, seen: after }, change),
     )
   );
 }
@@ -98,11 +108,14 @@ export function recoveryResults(input: Input, { member, node }: Voter): readonly
 /** Whether the spare would replace the member after its host is lost. */
 export function replaceResult(
   input: Input,
-  { node }: Voter,
+  { member, node }: Voter,
   spare: HostNode,
 ): readonly ReadinessResult[] {
   const seen = { ...afterFailure(input.seen, [lostHost(node)]), state: input.seen.state };
-  const refusal = spareObstacle({ ...input, seen }, node, spare);
+  const after = { ...input, seen };
+  const dead: Member = { ...member, health: "unhealthy" };
+  const refusal = clusterObjections(input)[0] ?? spareObstacle(after, node, spare) ??
+    heldBack(after, { case: "replace", member: dead, oldNode: node, node: spare, dead: true });
   const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
   const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;
   // The advice of the quorum rules is meant for the time after the failure, but a setting can be made now.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { cannotJoin } from "../../classify/add_remove_replace.ts";
+import { cannotJoin } from "../../classify/join_objection.ts";
 import { provisionReason } from "../../classify/provision.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { HostNode } from "../../model/node.ts";

@@ -4,12 +4,21 @@ import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 import type { Outside } from "../../../../src/engine/outside.ts";
 import { inputOf } from "../../../../src/engine/read_only_check.ts";
+import { auditOf } from "../../../../src/features/audit/audit.ts";
+import { auditText } from "../../../../src/features/audit/report.ts";
+import { pathAdvice, quorumOver } from "../../../../src/model/network.ts";
+import { ink } from "../../../../src/report/lines.ts";
+import type { Rule } from "../../../../src/rules/rule.ts";
 import { patchDay } from "../../../../src/features/audit/host_restarts.ts";
 import type { HostTests } from "../../../../src/features/audit/host_tests.ts";
 import { diskLoss, hostLoss, processCrash } from "../../../../src/features/audit/member_failures.ts";
 import { type Situation, votersOf } from "../../../../src/features/audit/situation.ts";
 import { afterFailure, stopped } from "../../../../src/features/readiness/failures.ts";
-import { recoveryResults, repairResult } from "../../../../src/features/readiness/rule_checks.ts";
+import {
+  recoveryResults,
+  repairResult,
+  replaceResult,
+} from "../../../../src/features/readiness/rule_checks.ts";
 import { clock } from "../../../../src/manager/compose.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
@@ -93,4 +102,48 @@ Deno.test("a new rule changes the readiness results and the predictions", () => 
   } finally {
     rules.pop();
   }
+});
+
+const FREEZE = { rule: "S23", evidence: "a freeze", unblock: "end it" } as const;
+
+function listed(rule: Rule): Disposable {
+  rules.push(rule);
+  return { [Symbol.dispose]: () => void rules.pop() };
+}
+
+for (const about of ["cluster", "node", "start", "change", "policy"] as const) {
+  Deno.test(`the predictions for a lost host and its spare obey a new ${about} rule`, () => {
+    const spare = target.nodes.at(-1) ?? assert.fail();
+    const base = situationOf(healthy);
+    const run = { ...base.run, target: { ...target, spares: [spare] } };
+    const input = inputOf(run, healthy, { attempts: {} }, false);
+    const answers = () => [
+      hostLoss({ ...base, run })[0]?.outcome,
+      replaceResult(input, votersOf(base)[0] ?? assert.fail(), spare)[0]?.result,
+    ];
+    assert.deepEqual(answers(), ["handled", "ok"]);
+    using _rule = listed({ about, check: () => FREEZE });
+    assert.deepEqual(answers(), ["alertOnly", "fails"]);
+  });
+}
+
+Deno.test("no spare is recommended if a new rule excludes every replacement", () => {
+  const advice = () => hostLoss(situationOf(healthy))[0]?.unblock;
+  assert.equal(advice(), "spares: [NODE]");
+  using _rule = listed({ about: "change", check: () => ({ ...FREEZE, isLimit: true }) });
+  assert.equal(advice(), FREEZE.unblock);
+});
+
+Deno.test("a pending reboot does not make the repair of another member fail", () => {
+  const n2 = { ...healthy.nodes.n2 ?? assert.fail(), rebootPending: true } as const;
+  assert.deepEqual(readinessIn({ ...healthy, nodes: { ...healthy.nodes, n2 } }), readinessIn(healthy));
+});
+
+Deno.test("an audit says once how to open a blocked path between voters", () => {
+  const path = { address: "10.0.0.3", port: 2380, use: "peer", why: "timed out" } as const;
+  const blocked = [{ ...path, from: "n2", to: "n3" }, { ...path, from: "n3", to: "n2" }];
+  const seen = { ...healthy, blocked, quorum: quorumOver(healthy.members, blocked) };
+  const text = ink(auditText([auditOf(situationOf(seen), { kind: "steady" })], false), false);
+  const parts = text.replace(/\s+/g, " ").toLowerCase().split(pathAdvice(blocked).toLowerCase());
+  assert.equal(parts.length, 2, text);
 });

@@ -9,6 +9,7 @@ import type { Input } from "../classify/input.ts";
 import { outageOf } from "../classify/outage.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { countStalls } from "../classify/stalled.ts";
+import { wayOut } from "../classify/way_out/way_out.ts";
 import type { Verdict } from "../model/change.ts";
 import type { Assessed } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
@@ -66,7 +67,10 @@ export class Observer {
     const newest = verdict.kind === "change" ? view.newest : input.seen;
     const final: Input = { ...input, seen: newest, memory: stored.now };
     const assessment = assessVerdict(final, end.verdict ?? verdict);
-    return { seen: withFlapping(final), target: input.target, assessment };
+    // What has kept the certificates from being renewed may be the cause of the outage, so its fix comes first.
+    const refusals = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
+    const ways = [...wayOut(final, { kind: "refused", refusals }).ways, ...assessment.ways];
+    return { seen: withFlapping(final), target: input.target, assessment: { ...assessment, ways } };
   }
 
   /**

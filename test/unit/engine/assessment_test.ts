@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { messageOf } from "../../../src/alerts/message.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
+import { loopOver } from "../../../src/engine/apply.ts";
+import { begin } from "../../../src/engine/run_lock.ts";
 import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { sectionsOf } from "../../../src/report/first_screen.ts";
 import { target } from "../core_samples.ts";
@@ -66,4 +68,21 @@ Deno.test("an alert has the first problem and the next action of the first scree
     assert.ok(text.includes(`${label}: ${paragraph}`), text);
   }
   assert.match(text, /Also: .*db-n5/);
+});
+
+Deno.test("in a lost quorum, the next action removes what has blocked the renewal of certificates", async () => {
+  const world = new World(target("n1 n2 n3"), "n1 n2 n3");
+  for (const node of ["n2", "n3"]) {
+    world.kill(node);
+    world.data.delete(node);
+  }
+  const emit = (event: World["events"][number]) => void world.events.push(event);
+  await begin(world.run, emit, (held) =>
+    loopOver(world.run, held, emit, new AbortController().signal, {
+      isDue: () => false,
+      carryOut: () => assert.fail(),
+      refusals: [{ rule: "node", evidence: "the CA has no key", unblock: "restore the key of the CA" }],
+    }));
+  const { text } = messageOf("quorumLost", summaryOf(world), { host: "mg", fingerprint: "1" });
+  assert.match(text, /Next: Restore the key of the CA/);
 });

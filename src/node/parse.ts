@@ -73,6 +73,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...(process === "yes" && readActivity(asks, service, document)),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
+    ...sight.startsAtNewAddress && { startsAtNewAddress: true },
     ...readHostAddresses(asks),
     ...sight.impostor && { impostor: sight.impostor },
     ...sight.volatile && { volatile: sight.volatile },

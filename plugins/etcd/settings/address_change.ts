@@ -123,6 +123,11 @@ export const lastingAddress = (
 ): string | undefined =>
   stale.recorded ?? (!o.configureMembers || manual(told, n, o).length > 0 ? stale.all[0] : undefined);
 
+/** The member listens on an address that its host has lost, and Quorate replaces all such settings before it starts the member. */
+export const correctsAtStart = (settings: EtcdSettings, host: HostNode, options: EtcdOptions): boolean =>
+  options.configureMembers && manual(settings, host, options).length === 0 &&
+  correctionsOf(settings, host, options).some(({ key }) => LISTEN.includes(key));
+
 /** Writes the node's address in place of those that its host no longer has. No steps if there are none. */
 export function readdress(n: HostNode, seen: Observation, o: EtcdOptions) {
   const told = seen.nodes[n.name]?.settings ?? {};

@@ -81,6 +81,8 @@ export interface NodeReading {
   readonly lastError?: string | undefined;
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string | undefined;
+  /** Despite `staleAddress`, the member serves at the node's address once the playbook has started it. */
+  readonly startsAtNewAddress?: boolean | undefined;
   /**
    * The playbook enables the unit only after the join. Until then, a disabled unit does not mean that an operator stopped
    * it.

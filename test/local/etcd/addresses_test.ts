@@ -1,6 +1,7 @@
 /** A host that no longer has the address of its member. n1's new address is 10.9.0.11. */
 import assert from "node:assert/strict";
 import {
+  correctsAtStart,
   lastingAddress,
   readdress,
   readStale,
@@ -128,4 +129,11 @@ Deno.test("a member is not moved to an address that its host lacks, except behin
   assert.equal(refusalWith(OLD)?.rule, "S12");
   assert.equal(refusalWith(OLD, "10.9.0.11"), undefined);
   assert.equal(refusalWith("192.168.0.5"), undefined);
+});
+
+Deno.test("a start corrects an address only if Quorate may write every setting that has it", () => {
+  assert.ok(correctsAtStart(moved, n1, options));
+  assert.ok(!correctsAtStart(moved, n1, { ...options, configureMembers: false }));
+  assert.ok(!correctsAtStart({ ...moved, "--listen-peer-urls": `http://${OLD}:2380` }, n1, options));
+  assert.ok(!correctsAtStart(listens("0.0.0.0"), n1, options));
 });

@@ -19,7 +19,7 @@ import type { Input } from "../input.ts";
 import { decideSpare, type SpareDecision } from "./choice.ts";
 import { isDown, snapshotLeadMs, withDowntime, withReplacements } from "./downtime.ts";
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
-import { substituted, substitutionsIn } from "./substitution.ts";
+import { substituted, type Substitution, substitutionsIn } from "./substitution.ts";
 
 interface WithSpares {
   /** Its target has the nodes that are desired now, and its memory the new downtimes. */
@@ -31,56 +31,73 @@ interface WithSpares {
 
 /** Puts spares in the place of the members that they replace, or are due to replace now. Pure. */
 export function withSpares(configured: Input): WithSpares {
+  const { target, seen, request } = configured;
+  const { spares = [] } = target;
   // S1: only the configured members can show that a cluster without latches is this service's.
-  if (!configured.target.spares?.length || serviceOfAnother(configured.target, configured.seen).length > 0) {
+  if (spares.length === 0 || serviceOfAnother(target, seen).length > 0) {
     return { input: configured, notices: [], explained: (verdict) => verdict };
   }
-  const current = substitutionsIn(configured.target, configured.seen);
-  if (configured.request?.do === "failback") {
+  const current = substitutionsIn(target, seen);
+  if (request?.do === "failback") {
     const input = { ...configured, memory: withoutFormerSpares(configured) };
     return { input, notices: [], explained: (verdict) => failbackVerdict(configured, verdict, current) };
   }
-  const members = substituted(configured.target.desired, current);
+
+  const members = substituted(target.desired, current);
   const memory = withDowntime({ ...configured, memory: withReplacements(configured, members) }, members);
-  const timed = { ...configured, memory, target: { ...configured.target, desired: members } };
-  const free = [...configured.target.spares, ...current.map(({ member }) => member)].filter((node) =>
-    !members.includes(node)
-  );
-  const decisions: SpareDecision[] = [];
-  for (const node of members.filter((node) => isDown(timed, node))) {
-    decisions.push(
-      decideSpare(timed, node, free.filter((node) => decisions.every(({ spare }) => spare !== node))),
-    );
-  }
-  // One at a time: a join that has begun is finished first.
-  const isJoining = configured.seen.members.some((member) => member.role === "learner");
-  // A member that an operator asks to rebuild keeps its place.
-  const next = isJoining
-    ? undefined
-    : decisions.find(({ isDue, node }) => isDue && node.name !== toRebuild(configured.request));
-  const desired = members.map((node) => node === next?.node ? next.spare ?? node : node);
-  const notices = [
-    ...current.map(({ spare, member }) => ({
-      about: member.name,
-      text:
-        `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${configured.target.service}`,
-    })),
-    ...decisions.map(({ node, text }) => ({ about: node.name, text: `${node.name} is down; ${text}` })),
-  ];
+  const input = { ...configured, memory, target: { ...target, desired: members } };
+  // A configured member that a spare has replaced can serve as a spare itself.
+  const decisions = decideSpares(input, [...spares, ...current.map(({ member }) => member)]);
   return {
-    input: { ...timed, target: { ...configured.target, desired } },
-    notices: notices.map((one) => ({ code: "spare", ...one })),
-    explained: (verdict) =>
-      verdict.kind === "refused"
-        ? {
-          ...verdict,
-          refusals: verdict.refusals.map((refusal) =>
-            explained(refusal, decisions, configured.target.spares ?? [])
-          ),
-        }
-        : verdict,
+    input: { ...input, target: { ...target, desired: substituted(members, dueNow(input, decisions)) } },
+    notices: noticesOf(target.service, current, decisions),
+    explained(verdict) {
+      if (verdict.kind !== "refused") return verdict;
+      return {
+        ...verdict,
+        refusals: verdict.refusals.map((refusal) => explained(refusal, decisions, spares)),
+      };
+    },
   };
 }
+
+/** One decision for each member that is down. No spare is chosen twice. */
+function decideSpares(input: Input, candidates: readonly HostNode[]): readonly SpareDecision[] {
+  const members = input.target.desired;
+  const decisions: SpareDecision[] = [];
+  for (const member of members.filter((node) => isDown(input, node))) {
+    const free = candidates.filter((node) =>
+      !members.includes(node) && decisions.every(({ spare }) => spare !== node)
+    );
+    decisions.push(decideSpare(input, member, free));
+  }
+  return decisions;
+}
+
+/** At most one replacement is due at a time, and none before a join that has begun is finished. */
+function dueNow({ seen, request }: Input, decisions: readonly SpareDecision[]): readonly Substitution[] {
+  if (seen.members.some(({ role }) => role === "learner")) return [];
+  // A member that an operator asks to rebuild keeps its place.
+  const next = decisions.find(({ isDue, node }) => isDue && node.name !== toRebuild(request));
+  return next?.spare === undefined ? [] : [{ member: next.node, spare: next.spare }];
+}
+
+const noticesOf = (
+  service: string,
+  current: readonly Substitution[],
+  decisions: readonly SpareDecision[],
+): readonly Notice[] => [
+  ...current.map(({ spare, member }): Notice => ({
+    code: "spare",
+    about: member.name,
+    text: `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${service}`,
+  })),
+  ...decisions.map(({ node, text }): Notice => ({
+    code: "spare",
+    about: node.name,
+    text: `${node.name} is down; ${text}`,
+  })),
+];
 
 /** The change that will be due soon if the member stays down. */
 function upcoming(input: Input): Change | undefined {

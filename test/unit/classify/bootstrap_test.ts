@@ -30,7 +30,7 @@ const ran = { intent, started: place, latch: "none" } as const;
 const begun = (n3: NonNullable<Over["nodes"]>[string], health: Member["health"], desired = three): string =>
   judge(desired, three, { members: { n3: { health } }, nodes: { n1: ran, n2: ran, n3 } });
 
-Deno.test("a bootstrap that holds its quorum starts who never started, and is finished when all are well", () => {
+Deno.test("a bootstrap with a quorum starts the remaining members, and finishes when all are healthy", () => {
   assert.equal(begun({ ...empty, intent, latch: "none" }, "unhealthy"), "bootstrap n1,n2,n3");
   assert.equal(begun(ran, "healthy"), "bootstrap n1,n2,n3");
   const t = target(three, hosts);
@@ -53,7 +53,7 @@ Deno.test("a node that was started by the bootstrap and is empty is repaired, ne
   assert.equal(v, "bootstrap n1,n2,n3,n5");
 });
 
-Deno.test("who was made a learner during the bootstrap joins once the others are finished", () => {
+Deno.test("a learner that was added during the bootstrap joins after it", () => {
   const learner = { n3: { role: "learner", caughtUp: "yes" } } as const;
   assert.equal(
     judge(three, three, { members: learner, nodes: { n1: ran, n2: ran, n3: ran } }),
@@ -62,7 +62,7 @@ Deno.test("who was made a learner during the bootstrap joins once the others are
   assert.equal(judge(three, three, { members: learner, nodes: { n3: ran } }), "add n3");
 });
 
-Deno.test("a bootstrap that has still to start somebody is not finished with another list of members", () => {
+Deno.test("a bootstrap with an unstarted member refuses another member list", () => {
   assert.match(
     begun({ ...empty, intent, latch: "none" }, "unhealthy", "n1 n2 n3 n4"),
     /^(refused S1|add n4)/,
@@ -70,7 +70,7 @@ Deno.test("a bootstrap that has still to start somebody is not finished with ano
   assert.doesNotMatch(begun({ ...empty, intent, latch: "none" }, "unhealthy", "n1 n2 n3 n4"), /bootstrap/);
 });
 
-Deno.test("who never started is a member to repair, once the members of the bootstrap have changed", () => {
+Deno.test("an unstarted member needs a repair once the member list has changed", () => {
   const moved = "n2 n3 n4";
   const unstarted = { ...empty, intent, latch: "none" } as const;
   const seen = (n2: NonNullable<Over["nodes"]>[string]) =>
@@ -89,7 +89,7 @@ Deno.test("who never started is a member to repair, once the members of the boot
   );
 });
 
-Deno.test("who was removed and added again by hand is not started as new, though the bootstrap named it", () => {
+Deno.test("a member that an operator removed and added again is not bootstrapped", () => {
   const added = { name: "", health: "unhealthy", clientUrls: [] } as const;
   const unstarted = { ...empty, intent, latch: "none" } as const;
   assert.equal(
@@ -113,7 +113,7 @@ const lost = (
   more: Partial<Input> = {},
 ) => judge(desired, recorded, { state: "lost", nodes }, more);
 
-Deno.test("a cluster that was stopped is started, all that can be at once", () => {
+Deno.test("all startable members of a stopped cluster are started at once", () => {
   assert.equal(lost(three, three, Object.fromEntries(three.split(" ").map(stopped))), "restart n1,n2,n3");
   assert.equal(lost(three, three, { n1: down, n2: down, n3: unreachable }), "restart n1,n2");
   assert.equal(lost(three, three, { n1: down }), "restart n1", "the others run");
@@ -143,7 +143,7 @@ Deno.test("members that run without a leader are waited for, then the quorum is 
   assert.equal(lost(three, three, {}), "lost ");
 });
 
-Deno.test("who serves reads and tells no members is neither lost nor never formed", () => {
+Deno.test("a cluster that serves reads without a member list is neither lost nor new", () => {
   const unread = { view: view("a1", { local: "no", trouble: "it serves without /quorate" }) };
   const seen: Over = { state: "unknown", nodes: { n1: unread, n2: unread, n3: down } };
   assert.equal(judge(three, three, seen, { patient: true }), "wait S24");
@@ -153,7 +153,7 @@ Deno.test("who serves reads and tells no members is neither lost nor never forme
   assert.deepEqual(v.refusals[0]?.reason, { kind: "membersUnread", nodes: ["n1", "n2"] });
 });
 
-Deno.test("one member that is down while the config asks for three is started, not bootstrapped anew", () => {
+Deno.test("a stopped sole member is started, not bootstrapped, although the config lists three", () => {
   const alone = { ...down, ...latch({ clusterId, memberId: idOf(cluster(target("n1"), "n1"), "n1") }, "n1") };
   assert.equal(lost("n1", three, { n1: alone }), "restart n1");
 });
@@ -200,7 +200,7 @@ Deno.test("a latch of a former member, whose data is gone, does not make a stopp
   assert.equal(judge("n1 n2 n3", "", { state: "lost", nodes: there }), "restart n1,n2");
 });
 
-Deno.test("of latches that differ, one is enough that names a majority of those who can start", () => {
+Deno.test("if the latches differ, a startable majority of any one of them is enough", () => {
   const seen = cluster(target("n1 n2 n3 n4", "n1 n2 n3 n4"), "n1 n2 n3 n4");
   const at = latched(seen);
   const gone = { ...empty, latch: "none" } as const;
@@ -230,7 +230,7 @@ Deno.test("the old list of a member that was cut off does not make a cluster loo
   );
 });
 
-Deno.test("a member that runs alone misses those whose hosts were installed anew, and is not taken for the whole cluster", () => {
+Deno.test("a running member beside reinstalled hosts is not taken for the whole cluster", () => {
   const seen = cluster(target(three, three), three);
   const own = { clusterId, memberId: idOf(seen, "n1") };
   const n1 = {
@@ -248,14 +248,14 @@ Deno.test("a member that runs alone misses those whose hosts were installed anew
   }
 });
 
-Deno.test("who was removed and put away counts no more, although the others' latches still name it", () => {
+Deno.test("a retired member does not count, although other latches still name it", () => {
   const seen = cluster(target("n1", "n1 n2"), "n1 n2");
   const nodes = {
     n1: latched(seen)("n1", "n1 n2"),
     n2: { ...seen.nodes["n2"], ...empty, latch: "none", fenced: "yes" },
   } as const;
   assert.equal(judge("n1", "", { state: "lost", nodes }), "restart n1");
-  // It may be about to join as another; or its host was installed anew, and then n1 starts and finds no leader.
+  // It may be about to join with a new id. If its host was reinstalled instead, n1 starts and finds no leader.
   const left = { ...nodes, n2: { ...nodes.n2, fenced: "no" } } as const;
   assert.equal(judge("n1", "", { state: "lost", nodes: left }), "restart n1");
   // A monitor of Ceph knows from its own data that it was removed.
@@ -274,7 +274,7 @@ const notMounted: Partial<NodeFacts> = {
   data: { state: "unknown", identity: "none", place, why: "it is not mounted" },
 };
 
-Deno.test("who may be running counts, so that the others are started; not where it may be given up (S19)", () => {
+Deno.test("a member that may be running counts towards a restart, unless a recovery may have replaced it (S19)", () => {
   const seen = cluster(target("n1 n2", "n1 n2"), "n1 n2");
   const crashed = latched(seen)("n2", "n1 n2", { view: undefined });
   const unknown = latched(seen)("n1", "n1 n2", { process: "unknown", view: undefined });
@@ -283,7 +283,7 @@ Deno.test("who may be running counts, so that the others are started; not where 
   assert.match(judge("n1 n2", "", { state: "lost", nodes: { n1: undecided, n2: crashed } }), /^lost/);
 });
 
-Deno.test("a service that runs says whose data it has where its disk cannot be read; a package's default does not", () => {
+Deno.test("a running member identifies unreadable data, but a package's default instance does not", () => {
   const seen = cluster(target("n1 n4", "n1 n2 n4"), "n1 n2");
   const own = (name: string) => ({ clusterId, memberId: idOf(seen, name) });
   const n2 = latched(seen)("n2", "n1 n2");
@@ -300,12 +300,12 @@ Deno.test("a service that runs says whose data it has where its disk cannot be r
   assert.match(judged("yes"), /^refused S1/);
 });
 
-Deno.test("data on one desired node of three is no service of ours: S1", () => {
+Deno.test("data on one of three desired nodes is not proven to be this service's (S1)", () => {
   const v = judge(three, "", { state: "lost", nodes: { n3: holds({ clusterId: "aa", memberId: "bb" }) } });
   assert.equal(v, "refused S1");
 });
 
-Deno.test("never formed: bootstrap with a fresh token, unless a person holds a node or a host cannot be asked", () => {
+Deno.test("a new service is bootstrapped with a fresh token, unless a unit is masked or a host is unreachable", () => {
   const t = target(three, hosts);
   const v = classify(input(t, cluster(t, "")));
   assert.ok(v.kind === "change" && v.change.case === "bootstrap");
@@ -315,7 +315,7 @@ Deno.test("never formed: bootstrap with a fresh token, unless a person holds a n
   assert.equal(judge(three, "", { nodes: { n2: { missing: ["etcdctl"] } } }), "refused node");
 });
 
-Deno.test("a member that runs counts by its own word where its disk cannot be read", () => {
+Deno.test("a running member counts by its reported id if its disk is unreadable", () => {
   const seen = cluster(target("n1 n2", "n1 n2"), "n1 n2");
   const unread: Partial<NodeFacts> = {
     data: { state: "unknown", identity: "unknown", place, why: "it cannot be read" },
@@ -334,7 +334,7 @@ Deno.test("a member that runs counts by its own word where its disk cannot be re
   assert.match(at(says("somebody else")), /^lost/);
 });
 
-Deno.test("who was joining when it ended is not said to have lost its data", () => {
+Deno.test("a member that exited during its join is not reported as wiped", () => {
   const t = target("n1 n2", hosts);
   const data = { state: "blank", identity: { clusterId, memberId: "a200000000000000" }, place } as const;
   const n2 = { process: "no", latch: "none", joining: true, data } as const;
@@ -343,7 +343,7 @@ Deno.test("who was joining when it ended is not said to have lost its data", () 
   assert.match(v.refusal.evidence, /; the member on n2 exited before it had joined$/);
 });
 
-Deno.test("the second of two members that ended while it joined is started, if its data is of the same cluster", () => {
+Deno.test("a second voter that exited during its join is started if its data is of the same cluster", () => {
   const t = target("n1 n2", hosts);
   const seen = cluster(t, "n1 n2");
   const own = { clusterId, memberId: idOf(seen, "n1") };

@@ -57,7 +57,7 @@ Deno.test("nothing differs: steady", () => {
   assert.equal(judge("n3 n1 n2", three), "steady", "in any order");
 });
 
-Deno.test("a member that runs on another one's data is told as that", () => {
+Deno.test("a member that runs on another member's data is reported", () => {
   const data = { state: "present", identity: { clusterId: "c", memberId: "another" }, place } as const;
   assert.equal(judge(three, three, onN2({ process: "yes", data })), "refused S3");
 });
@@ -73,7 +73,7 @@ Deno.test("a cluster that nobody has latched yet is latched before anything else
   );
 });
 
-Deno.test("no SSH to a member that its peers call well is no reason to do anything (S4)", () => {
+Deno.test("an unreachable host causes no change while its peers report its member as healthy (S4)", () => {
   assert.equal(judge(three, three, { nodes: { n3: unreachable } }), "steady");
 });
 
@@ -238,7 +238,7 @@ for (const [what, desired, recorded, seen, verdict] of [...cases, ...refusals]) 
   Deno.test(`${what}: ${verdict}`, () => assert.equal(judge(desired, recorded, seen), verdict));
 }
 
-Deno.test("what the others go by, too, is brought also to one that is to leave, which is not latched any more", () => {
+Deno.test("a leaving member gets shared settings, but no new latch", () => {
   const of = (shared: { readonly shared?: true }): Input["judge"] => ({
     drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, ...shared } : { settings: {} },
     forbids: () => undefined,
@@ -247,7 +247,7 @@ Deno.test("what the others go by, too, is brought also to one that is to leave, 
   assert.equal(judge("n1 n2 n4", three, {}, { judge: of({ shared: true }) }), "repairConfig n3");
 });
 
-Deno.test("what the others wait for is put in order also on one that is to leave, while it runs on", () => {
+Deno.test("a leaving member gets the settings that its peers wait for, without a restart", () => {
   const of = (more: { readonly awaited?: true }): Input["judge"] => ({
     drift: (f) =>
       f.node === "n3" ? { settings: { OWN: "new" }, firstStart: { A: "b" }, ...more } : { settings: {} },
@@ -257,7 +257,7 @@ Deno.test("what the others wait for is put in order also on one that is to leave
   assert.equal(judge("n1 n2 n4", three, {}, { judge: of({ awaited: true }) }), "repairConfig n3 latch");
 });
 
-Deno.test("a member that ended is told what the config corrects, where its address or a start in vain suggest it", () => {
+Deno.test("a stopped member is reconfigured if its address has changed or a start has failed", () => {
   const seen: Over = { members: { n3: sick }, nodes: { n3: down } };
   const on = (drift: ReturnType<Input["judge"]["drift"]>): Input["judge"] => ({
     drift: (f) => f.node === "n3" ? drift : { settings: {} },
@@ -283,7 +283,7 @@ Deno.test("S23: a paused service changes nothing, and says that something differ
   assert.equal(text(classify(input(same, cluster(same, three)))), "steady");
 });
 
-Deno.test("S22: what the service's version forbids gives way to what it does not", () => {
+Deno.test("S22: a change that the version forbids does not block other changes", () => {
   const reason = { kind: "unsupported", what: "peerUrlOfLearner" } as const;
   const stop = {
     rule: "S22",
@@ -329,7 +329,7 @@ Deno.test("failed tries delay a repair, a join and a retirement", () => {
   assert.equal(judge("n1 n2 n3 n5", three, stale, memory("retire:n4", 1, 1_000)), "add n5");
 });
 
-Deno.test("a setting of a member that cannot be spared for a restart is told with what to do, and not changed", () => {
+Deno.test("a setting whose restart would cost the quorum is refused with advice", () => {
   const differs: Input["judge"] = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined };
   const told = (members: string) => {
     const t = target(members);
@@ -347,7 +347,7 @@ Deno.test("a setting of a member that cannot be spared for a restart is told wit
   assert.equal(text(beside), "repairCrashed n3");
 });
 
-Deno.test("too much that lies aside is pruned when nothing else differs, all are well and the policy has a bound", () => {
+Deno.test("surplus old data is pruned only if the cluster is healthy and in sync, and the policy has a limit", () => {
   const aside = ["1", "2", "3"].map((month) => {
     const at = `20260${month}01T120000Z`;
     return { path: `/data.quorate-${at}-c-m${month}`, at, clusterId: "c", memberId: `m${month}` };
@@ -373,7 +373,7 @@ Deno.test("a node that still carries the latch of its member's former id is not 
   assert.equal(judge(three, three, seen), "repairConfig n3 latch");
 });
 
-Deno.test("a fenced node whose disk is not mounted does not hold back what else there is to do", () => {
+Deno.test("a fenced node with an unmounted disk does not block other changes", () => {
   const data = { ...notMounted, identity: "none" } as const;
   const former = { ...oldLatch, process: "no", data } as const;
   // What could come back is fenced first.
@@ -391,12 +391,12 @@ Deno.test("a learner that a person stopped is not started by its join; a first s
   assert.equal(judge(four, four, { members: { n4: unstarted }, nodes: { n4: staged } }), "add n4");
 });
 
-Deno.test("who was started on the disk that it lost is repaired as wiped, never started as itself (S3)", () => {
+Deno.test("a member that was started on an empty disk is repaired as wiped (S3)", () => {
   const seen = (n2: Partial<NodeFacts>) => ({ members: { n2: sick }, nodes: { n2 } });
   assert.equal(judge(three, three, seen({ ...latch(own), ...blank })), "repairWiped n2");
-  // Nothing tells that its data was there: a disk that is not mounted looks the same.
+  // No mark proves that its data was there, and an unmounted disk looks the same.
   assert.equal(judge(three, three, seen({ ...blank, latch: "none" })), "refused S3");
-  // What was made for its join lies there.
+  // The files that were prepared for its join are there.
   assert.equal(judge(three, three, seen({ ...blank, latch: "none", joining: true })), "repairWiped n2");
   // It cannot help to form a quorum.
   const nodes = { n1: { process: "no" }, n2: { ...latch(own), ...blank }, n3: unreachable } as const;
@@ -412,7 +412,7 @@ Deno.test("a unit that is enabled only after the join was not disabled by a pers
   assert.equal(on({ ...holds(own), joining: true }), "repairCrashed n2");
 });
 
-Deno.test("who ended right after the others had recorded it, and had no latch yet, joins again (S3)", () => {
+Deno.test("a member that exited between its registration and its latch joins again (S3)", () => {
   const on = (state: "blank" | "empty") => {
     const data = { state, identity: state === "blank" ? own : "none", place } as const;
     const n2 = { process: "no", latch: "none", joining: true, data } as const;
@@ -422,7 +422,7 @@ Deno.test("who ended right after the others had recorded it, and had no latch ye
   assert.equal(on("empty"), "refused S3", "its disk may not be mounted");
 });
 
-Deno.test("who has joined and may run or not waits (S24), and keeps no dead one", () => {
+Deno.test("a joiner with an unknown process waits (S24), and does not block the removal of a dead member", () => {
   const unknown = { ...holds(id(4)), process: "unknown" } as const;
   const nodes = { ...latches, n4: unknown };
   assert.equal(judge(four, four, { members: { n4: inSync }, nodes }), "refused S24");

@@ -1,4 +1,4 @@
-/** What is left of a cluster that was given up for this one is fenced first of all, and is no conflict (S19). */
+/** The remains of a replaced cluster are fenced first, and are no conflict (S19). */
 import assert from "node:assert/strict";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
@@ -38,7 +38,7 @@ const latched = { n1: successor("n1"), n2: successor("n2"), n3: successor("n3") 
 const verdict = (nodes: Readonly<Record<string, Partial<NodeFacts>>>, members = {}) =>
   text(classify(input(t, cluster(t, "n1 n2 n3", { nodes: { ...latched, ...nodes }, members }))));
 
-Deno.test("its data, and its latch alone, are put away; who runs of it goes before every repair", () => {
+Deno.test("the data or latch of a replaced cluster is retired, and its running members come before any repair", () => {
   assert.equal(verdict({ n4: former("n4") }), "retire n4");
   assert.equal(verdict({ n4: { ...empty, ...latch(old("n4")) } }), "retire n4");
   const crashed = { n3: { ...successor("n3"), process: "no" } } as const;
@@ -47,7 +47,7 @@ Deno.test("its data, and its latch alone, are put away; who runs of it goes befo
   assert.equal(verdict({ ...crashed, n4: runs }, { n3: sick }), "retire n4");
 });
 
-Deno.test("it is no conflict, and no member of this one, even if it serves with a majority of its own", () => {
+Deno.test("a replaced cluster is no conflict, even if it serves with its own majority", () => {
   const members = ["n4", "n5"].map((n) => recorded(`o${n.slice(1)}`, n));
   const own = [recorded("a1", "n1")];
   const facts = (n: string): NodeFacts => base.nodes[n] ?? assert.fail(n);
@@ -91,13 +91,13 @@ Deno.test("the only voter after a recovery loses its disk: the service is lost, 
     found.refusal.unblock,
     /recovery on n1 was interrupted, or .* lost its data after the recovery: .*quorate recover kv/,
   );
-  // Broken off before the old data was set aside: to bring n1 back would be no advice.
+  // The recovery was interrupted before the old data was set aside, so bringing n1 back would not help.
   const early = { ...nodes, n1: { ...former("n1"), view: undefined, latch: alone } };
   const begun = classify(input(t, cluster(t, "", { nodes: early, state: "lost" })));
   assert.ok(begun.kind === "quorumLost" && begun.refusal.unblock === found.refusal.unblock, text(begun));
 });
 
-Deno.test("while the new cluster is lost, what was given up for it is not started, also where its latch is gone", () => {
+Deno.test("a replaced cluster is not started while its successor is lost, even without its latch", () => {
   const unit = { ...base.nodes.n1?.unit ?? assert.fail(), enabled: "enabled" };
   const unlatched = (node: string) => former(node, { latch: "none", fenced: "no", view: undefined, unit });
   const nodes = {
@@ -109,7 +109,7 @@ Deno.test("while the new cluster is lost, what was given up for it is not starte
   assert.match(text(found), /^lost/);
 });
 
-Deno.test("its data may be set aside while this one holds its quorum, and another cluster's may not", () => {
+Deno.test("a replaced cluster's data may be set aside under a quorum, but a foreign cluster's may not", () => {
   const seen = cluster(t, "n1 n2 n3", { nodes: { ...latched, n4: former("n4") } });
   assert.equal(notACurrentMember(seen, "n4"), undefined);
   assert.equal(notACurrentMember({ ...seen, state: "lost" }, "n4")?.rule, "S15");
@@ -120,14 +120,14 @@ Deno.test("its data may be set aside while this one holds its quorum, and anothe
   assert.deepEqual(foreignData(clusterId, facts, new Set(["c0"])), []);
 });
 
-Deno.test("a manager that knows it to be given up never takes it for the service again", () => {
+Deno.test("a manager never takes a cluster that it remembers as replaced for the service", () => {
   const seen = cluster(t, "n1 n2 n3");
   const memory = { clusterId: "c2", former: [clusterId], attempts: {} };
   assert.equal(text(classify(input(t, seen, { memory }))), "refused S19");
   assert.equal(text(classify(input(t, seen, { memory: { ...memory, former: ["c9"] } }))), "steady");
 });
 
-Deno.test("a manager that knows it does not start what lies on disks of it either, while nobody else can tell", () => {
+Deno.test("a manager does not start a cluster that only its memory shows as replaced", () => {
   const memory = { clusterId, former: ["c0"], attempts: {} };
   const lost = (nodes: Readonly<Record<string, Partial<NodeFacts>>>) => {
     const seen = cluster(t, "", { nodes, state: "lost" });
@@ -139,7 +139,7 @@ Deno.test("a manager that knows it does not start what lies on disks of it eithe
   assert.match(told, /^lost|^refused S1/, "a latch tells of it");
 });
 
-Deno.test("who was fenced for another to begin again is started when that one is there to tell, and has not", () => {
+Deno.test("a node that was fenced for a recovery is started once that recovery is known not to have begun", () => {
   const lost = (n1: Partial<NodeFacts>) => {
     const fenced = { fenced: "yes", decider: "n1" } as const;
     const nodes = { n1, n2: former("n2", fenced), n3: former("n3", { fenced: "yes" }) };

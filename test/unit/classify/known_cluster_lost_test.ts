@@ -19,7 +19,7 @@ Deno.test("a known cluster is lost, and not to be forgotten, whatever nodes the 
   assert.equal(judge("n4 n2 n3", three, joins, { memory }), "lost n1");
 });
 
-Deno.test("a known cluster may have been given up for one that is out of reach: it is not started beside that", () => {
+Deno.test("a known cluster is not started while an unreachable one may have replaced it", () => {
   const stopped = (memberId: string): NonNullable<Over["nodes"]>[string] => ({
     ...holds({ clusterId, memberId }),
     ...latch({ clusterId, memberId }, three),

@@ -8,7 +8,7 @@ import { hosts, judge, over, text, three } from "./judge.ts";
 const gone = over(["n3"], unreachable);
 const four = "n1 n2 n3 n4";
 
-Deno.test("what cannot be repaired does not hold back the replacement of it", () => {
+Deno.test("a refused repair does not block the replacement of that member", () => {
   assert.equal(judge("n1 n2 n4", three, gone), "replace n3→n4 dead");
   assert.equal(judge(four, three, gone), "add n4");
 });

@@ -26,7 +26,7 @@ Deno.test("a member whose data is not where the config says is no reason to moun
   );
 });
 
-Deno.test("a node that is to join, with the latch of data that is gone, tells the way out", () => {
+Deno.test("a joining node with a latch and no data gets advice", () => {
   const joins = target("n1 n2 n3 n4", "n1 n2 n3 n4");
   const other = cluster(t, "n1 n2 n3").nodes.n3 ?? assert.fail();
   const n4 = {
@@ -41,7 +41,7 @@ Deno.test("a node that is to join, with the latch of data that is gone, tells th
   );
 });
 
-Deno.test("nobody is told to stop a member that another run is just adding", () => {
+Deno.test("the advice is to wait if another run may be adding the member", () => {
   const joins = target("n1 n2 n3 n4", "n1 n2 n3 n4");
   const advised = (lock: NodeFacts["lock"]) => {
     const data = { state: "empty", identity: "none", place } as const;

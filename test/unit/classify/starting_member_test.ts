@@ -1,4 +1,4 @@
-/** A member that starts is given a moment, then joined, so that its unit does not end it before it has loaded its data. */
+/** Quorate takes over a slow start, so that the unit's timeout does not kill a member that loads its data. */
 import assert from "node:assert/strict";
 import type { Input } from "../../../src/classify/input.ts";
 import type { UnitFacts } from "../../../src/model/node.ts";
@@ -10,7 +10,7 @@ const starting = (restarts: number, active: UnitFacts["active"] = "activating") 
     unit: { load: "loaded", active, enabled: "enabled", restarts, result: "success", mainPid: 7 },
   });
 
-Deno.test("a start that takes long is joined, whoever began it", () => {
+Deno.test("Quorate takes over a slow start that it did not begin", () => {
   for (const restarts of [0, 1]) {
     assert.equal(judge(three, three, starting(restarts), { patient: true }), "wait S5", "a moment first");
     assert.equal(judge(three, three, starting(restarts)), "repairCrashed n2");
@@ -22,7 +22,7 @@ Deno.test("a start that takes long is joined, whoever began it", () => {
   );
 });
 
-Deno.test("who has ended is started before a start that takes long is joined", () => {
+Deno.test("a stopped member is started before a slow start is taken over", () => {
   const { nodes = {}, members = {} } = starting(0);
   const ended = crashed("n3");
   const both = { nodes: { ...nodes, ...ended.nodes }, members: { ...members, ...ended.members } };

@@ -22,7 +22,7 @@ function judged(desired: string, names: string[], over: Over = {}, more: Partial
 }
 const three = "n1 n2 n3";
 
-Deno.test("one after the other, the leader last", () => {
+Deno.test("members are upgraded one at a time, the leader last", () => {
   assert.equal(judged(three, ["n1", "n2", "n3"]), "upgrade n2 to 1.1");
   assert.equal(judged(three, ["n1"]), "upgrade n1 to 1.1");
   assert.equal(judged(three, []), "steady");
@@ -32,7 +32,7 @@ Deno.test("members change before their version does", () => {
   assert.equal(judged(`${three} n4`, ["n2"]), "add n4");
 });
 
-Deno.test("S26: nobody is upgraded while another member is not healthy, or joins", () => {
+Deno.test("S26: no member is upgraded while another is unhealthy or joining", () => {
   const said = judged(three, ["n1", "n2"], { members: { n3: sick } });
   assert.match(said, /^refused .*S26/);
   assert.equal(said.split("S26").length, 2, "once, not for each member");
@@ -40,7 +40,7 @@ Deno.test("S26: nobody is upgraded while another member is not healthy, or joins
   assert.match(judged("n1 n2 n3", ["n2"], joins), /S26|add n3/);
 });
 
-Deno.test("what forbids the upgrade of one member forbids that of all", () => {
+Deno.test("an objection to one member's upgrade blocks all upgrades", () => {
   const forbids: Judge["forbids"] = (change) =>
     change.case === "upgrade" && change.node.name === "n3"
       ? { rule: "S22", evidence: "e", unblock: "u", reason: { kind: "unsupported", what: "setting" } }
@@ -49,7 +49,7 @@ Deno.test("what forbids the upgrade of one member forbids that of all", () => {
   assert.equal(judged(three, ["n2", "n3"], {}, { judge }), "refused S22");
 });
 
-Deno.test("tries of one version say nothing of another one", () => {
+Deno.test("failed upgrades to one version do not delay another version", () => {
   const tried = (to: string) =>
     judged(three, ["n2", "n3"], {}, {
       memory: { attempts: { [`upgrade:n2 to ${to}`]: { count: 9, lastMs: 0 } } },
@@ -84,7 +84,7 @@ Deno.test("S23: where the config asks for it, a person decides about the last me
   assert.equal(verdict(true, false), "upgrade n2 to 1.1");
 });
 
-Deno.test("a new program that hangs where systemd does not see it is repaired like one that has ended", () => {
+Deno.test("a new binary that hangs unnoticed by systemd is repaired like a crash", () => {
   const t = target(three);
   const hangs = (exchanged: boolean, patient: boolean) => {
     const judge = { drift: () => ({ settings: {} }), forbids: () => undefined, exchanged: () => exchanged };

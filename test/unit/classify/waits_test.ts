@@ -1,4 +1,4 @@
-/** What may come right by itself is waited for while there is patience, and told once there is none. */
+/** A passing fault is waited for, and reported when the wait is over. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
@@ -6,7 +6,7 @@ import type { Refusal } from "../../../src/model/refusal.ts";
 import { cluster, input, type Over, target, unreachable } from "../core_samples.ts";
 import { crashed, judge, over, text, three } from "./judge.ts";
 
-Deno.test("what may yet come right is waited for, and refused once that was in vain", () => {
+Deno.test("a passing fault is waited for, and refused when the wait is over", () => {
   const unknown: Over = { members: { n3: { health: "unknown" } }, nodes: { n3: unreachable } };
   assert.equal(judge(three, three, unknown, { patient: true }), "wait S24");
   assert.equal(judge(three, three, unknown), "refused S24");
@@ -19,7 +19,7 @@ Deno.test("what may yet come right is waited for, and refused once that was in v
   assert.equal(judge("n1 n2 n3 n4", three, starting), "add n4");
 });
 
-Deno.test("who is to go and runs is not taken for dead because it was ill for a moment", () => {
+Deno.test("a running member that is to leave is not taken for dead after a brief fault", () => {
   const ill = over(["n3"], { process: "yes" });
   assert.equal(judge("n1 n2 n4", three, ill, { patient: true }), "wait S5");
   assert.equal(judge("n1 n2", three, ill, { patient: true }), "wait S5");
@@ -28,7 +28,7 @@ Deno.test("who is to go and runs is not taken for dead because it was ill for a 
   assert.equal(judge("n1 n2 n4", three, over(["n3"], unreachable), { patient: true }), "replace n3→n4 dead");
 });
 
-Deno.test("what a plugin forbids and what passes by itself is looked at again", () => {
+Deno.test("a plugin's passing objection leads to another check", () => {
   const reason = { kind: "notServing", node: "n2" } as const;
   const stop = { rule: "S24", evidence: "n2 did not serve yet", unblock: "wait", reason } as const;
   const of = (passes: boolean): Input["judge"] => ({
@@ -42,7 +42,7 @@ Deno.test("what a plugin forbids and what passes by itself is looked at again", 
   assert.equal(verdict(false, true), "refused S24");
 });
 
-Deno.test("any conflict stops everything; only lists that differ are worth a second look", () => {
+Deno.test("any conflict stops all changes, and only differing member lists are checked again", () => {
   const t = target("n1 n2 n3 n4");
   const about = { evidence: "e", unblock: "u", reason: { kind: "listsDiffer", nodes: [] } } as const;
   const with_ = (rule: Refusal["rule"], patient: boolean) =>

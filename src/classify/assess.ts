@@ -100,8 +100,12 @@ function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
     case "quorumLost":
       return [verdict.refusal];
     case "change": {
-      const pending = isRoutine(verdict.change) ? [] : [problemBehind(input, verdict.change)];
-      return [...alarms(input.seen), ...pending, ...distinct([lastFailureOf(input, verdict)])];
+      const { change } = verdict;
+      const failure = distinct([lastFailureOf(input, verdict)]);
+      if (isRoutine(change)) return [...failure, ...alarms(input.seen)];
+      // The first problem is the one that the next action solves.
+      const pending = [problemBehind(input, change), ...failure];
+      return curesAlarm(change) ? [...alarms(input.seen), ...pending] : [...pending, ...alarms(input.seen)];
     }
     case "wait":
     case "refused":
@@ -112,6 +116,8 @@ function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
       ];
   }
 }
+
+const curesAlarm = (change: Change): boolean => change.case === "task" && change.cures !== undefined;
 
 /** A verdict names one change, or only what forbids it. So it may not mention every member that is down. */
 function unhealthyMembers(input: Input): readonly Problem[] {
@@ -125,7 +131,8 @@ function unhealthyMembers(input: Input): readonly Problem[] {
 function blockedVoters({ seen: { state, blocked = [], quorum }, target }: Input): readonly Refusal[] {
   if (state !== "held" || quorum.margin >= quorum.healthy - quorum.needed) return [];
   const nodes = target.desired.map(({ name }) => name);
-  return distinct([joinBlocked(blocked, nodes, nodes)]);
+  const evidence = [...new Set(blocked.map(({ from, to }) => `${from} cannot reach ${to}`))].join("; ");
+  return distinct([joinBlocked(blocked, nodes, nodes)]).map((refusal) => ({ ...refusal, evidence }));
 }
 
 /** S1 says why Quorate does not start the members, but not that they have failed. */
@@ -147,14 +154,16 @@ function waysOf(
   const waysPast = (refusals: readonly Refusal[]) =>
     wayOut(input, { kind: "refused", refusals }, copies).ways;
   const failure = lastFailureOf(input, verdict);
-  if (failure !== undefined && input.seen.state === "held") return waysPast([failure]);
+  if (failure !== undefined && input.seen.state === "held") return waysPast([failure, ...alarms(input.seen)]);
 
   const { ways } = wayOut(input, verdict, copies);
   const reason = problems[0]?.reason;
   if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
 
   const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
-  return canWait ? [...waysPast(problems.filter(isRefusal)), ...ways] : ways;
+  if (canWait) return [...waysPast(problems.filter(isRefusal)), ...ways];
+  const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
+  return leavesAlarms ? [...ways, ...waysPast(alarms(input.seen))] : ways;
 }
 
 /** A running member that does not serve may be frozen or cut off. The operator then need not search for the cause. */

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { isExclusive } from "../model/request.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
 import { findMembership } from "./add_remove_replace.ts";
 import { findUnfinishedBootstrap } from "./bootstrap.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { findImpostors } from "./impostors.ts";
 import type { Finding, Input } from "./input.ts";
 import { findLateData } from "./late_data.ts";
-import { findExpired } from "./maintenance.ts";
+import { findExpired, findMaintain, findResume } from "./maintenance.ts";
 import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
-import { findRequested } from "./requests.ts";
+import { findLeaderTransfer, findRestart } from "./requests.ts";
 import { findReplacedClusters, findRetirees } from "./retire.ts";
 import { findDriftOfLeavingMembers, findFirstLatches, findLatchesAndSettings } from "./settings_drift.ts";
 import { findTasks } from "./tasks.ts";
@@ -58,4 +58,22 @@ export function findAll(input: Input): readonly Finding[] {
   const differences = findWith([...FINDERS, findLateData]);
   const isSettled = differences.length === 0;
   return [...isSettled ? findSurplus(input) : differences, ...findTasks(input, isSettled)];
+}
+
+/** `ordinary`: what differs from the config. A request changes nothing but what it is about. */
+function findRequested(
+  input: Input,
+  request: ExclusiveRequest,
+  ordinary: readonly Finding[],
+): readonly Finding[] {
+  switch (request.do) {
+    case "maintain":
+      return findMaintain(input, request);
+    case "resume":
+      return findResume(input, request, ordinary);
+    case "restart":
+      return findRestart(input, request.sinceMs);
+    case "moveLeader":
+      return findLeaderTransfer(input, request.sinceMs, request.to);
+  }
 }

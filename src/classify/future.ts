@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { namedBy } from "../model/change_key.ts";
 import { hasFailed } from "../model/member_process.ts";
 import type { Verdict } from "../model/change.ts";
 import { keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
@@ -11,18 +10,21 @@ import { project } from "../playbook/projection.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { classify } from "./classify.ts";
 import type { Input, Judge } from "./input.ts";
+import { recentFailedStarts } from "./lost_quorum.ts";
 import { stallOf } from "./stalled.ts";
 
 const writesLatch = (verdict: Verdict): boolean =>
   verdict.kind === "change" && verdict.change.case === "repairConfig" && verdict.change.latchOnly;
 
 /**
- * The verdict that follows the pending latches, if a member is unhealthy. `apply` latches an adopted cluster before it repairs
+ * The verdict that follows the pending latches, if a member is unhealthy or missing. `apply` latches an adopted cluster before it repairs
  * anything, but the operator needs to know about the repair.
  */
 export function afterLatches(input: Input, verdict: Verdict): Verdict {
   const { members } = input.seen;
-  if (!writesLatch(verdict) || members.every(({ health }) => health === "healthy")) return verdict;
+  const isComplete = input.target.desired.every(({ name }) => members.some(({ node }) => node === name));
+  const isHealthy = isComplete && members.every(({ health }) => health === "healthy");
+  if (!writesLatch(verdict) || isHealthy) return verdict;
   let { seen } = input;
   for (const { node, health } of members) {
     if (node !== undefined && health === "healthy") seen = project(seen, { does: "latches", node });
@@ -61,18 +63,11 @@ export function replacementObjection(present: Input, future: Input): Refusal | u
   return later.find((refusal) => refusal.reason?.kind === "paused" || !known.includes(keyOf(refusal)));
 }
 
-/** An older failure may belong to an earlier outage. */
-const RECENT_FAILURE_MS = 15 * 60_000;
-
 /** The state after the pending restart, if a recent run has started the same members and they have failed again. */
 export function afterFailedRestart(input: Input, verdict: Verdict): Input | undefined {
   if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
-  const started = Object.entries(input.memory.attempts)
-    .filter(([, { count, lastMs }]) => count > 0 && Math.abs(input.wallMs - lastMs) < RECENT_FAILURE_MS)
-    .map(([key]) => namedBy(key))
-    .flatMap((failed) => failed.case === "restart" ? failed.nodes : []);
   // A member that is merely stopped may have been fixed since.
-  const startedInVain = started.flatMap((node) => input.seen.nodes[node] ?? [])
+  const startedInVain = recentFailedStarts(input).flatMap((node) => input.seen.nodes[node] ?? [])
     .filter((facts) => facts.process === "yes" || hasFailed(facts)).map(({ node }) => node);
   return startedInVain.length === 0 ? undefined : { ...input, startedInVain, patient: false };
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
 import { movingDataAside } from "../model/manual_work.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
@@ -27,7 +28,7 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
   if (refusal.reason?.kind === "unreachable") {
     return {
       ...refusal,
-      unblock: `${refusal.unblock}; if ${node.name} is gone for good, remove it from \`members:\``,
+      unblock: toReach(input, node.name, refusal),
       remedies: [{ do: "removeMember", node: node.name, replace: true }],
     };
   }
@@ -38,6 +39,15 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
   const cluster = occupation?.reason?.kind === "holdsData" ? occupation.reason.cluster : undefined;
   const isOwnData = cluster !== undefined && cluster === input.seen.clusterId;
   return isOwnData ? refusal : allObjections([refusal, occupation]);
+}
+
+/** Hosts that a recovery has given up still have the old cluster's data. If a majority of them returns, that cluster serves again. */
+function toReach({ seen }: Input, node: string, { unblock }: Refusal): string {
+  if (formerClusters(seen.nodes).size === 0) {
+    return `${unblock}; if ${node} is gone for good, remove it from \`members:\``;
+  }
+  return `if ${node} is gone for good, remove it from \`members:\` or replace it there. If a recovery has given it up, keep it off. ` +
+    `Otherwise ${unblock}`;
 }
 
 function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {

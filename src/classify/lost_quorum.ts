@@ -8,7 +8,7 @@
  */
 import { causesIn } from "../model/causes.ts";
 import type { Verdict } from "../model/change.ts";
-import { failedChanges } from "../model/change_key.ts";
+import { failedChanges, namedBy } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { serves } from "../model/member_lists.ts";
 import { hasMoved, isMute, movedText } from "../model/member_process.ts";
@@ -100,11 +100,23 @@ function reasonOf({ electorate, unable, further }: VoterCount): Reason<"quorumLo
   };
 }
 
+/** An older failure may belong to an earlier outage. */
+const RECENT_FAILURE_MS = 15 * 60_000;
+
+/** The nodes that a recent run has started, after which no quorum has formed. */
+export function recentFailedStarts(input: Input): readonly string[] {
+  return Object.entries(input.memory.attempts)
+    .filter(([, { count, lastMs }]) => count > 0 && Math.abs(input.wallMs - lastMs) < RECENT_FAILURE_MS)
+    .map(([key]) => namedBy(key))
+    .flatMap((failed) => failed.case === "restart" ? failed.nodes : []);
+}
+
 function lostQuorumRefusal(
-  { seen, startedInVain = [] }: Input,
+  input: Input,
   count: VoterCount,
   reason: Reason<"quorumLost">,
 ): Refusal {
+  const { seen, startedInVain = recentFailedStarts(input) } = input;
   const { able } = count;
   const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
   const evidence = [

@@ -1,5 +1,5 @@
 /**
- * Finds the next change of an operator's request: maintenance, a rolling restart, or a leadership transfer. Each is a change of
+ * Finds the next change of an operator's request: a rolling restart or a leadership transfer. Each is a change of
  * the case `task`, so the same locks and rules apply as to any restart.
  *
  * @module
@@ -10,33 +10,14 @@ import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import { quorumText } from "../model/quorum.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
-import type { ExclusiveRequest, RequestedWork } from "../model/request.ts";
+import type { RequestedWork } from "../model/request.ts";
 import { unlessAccepted } from "../rules/accepted_risks.ts";
 import { heldByPerson } from "../rules/node_fit.ts";
 import { due, dueUnless, type Finding, hostNode, type Input, refused } from "./input.ts";
-import { findMaintain, findResume } from "./maintenance.ts";
 import { nodeObjection } from "./objections.ts";
 
-/** `ordinary`: what differs from the config. A request changes nothing but what it is about. */
-export function findRequested(
-  input: Input,
-  request: ExclusiveRequest,
-  ordinary: readonly Finding[],
-): readonly Finding[] {
-  switch (request.do) {
-    case "maintain":
-      return findMaintain(input, request);
-    case "resume":
-      return findResume(input, request, ordinary);
-    case "restart":
-      return findRestart(input, request.sinceMs);
-    case "moveLeader":
-      return findLeaderTransfer(input, request.sinceMs, request.to);
-  }
-}
-
 /** The next member that has not been restarted since `sinceMs`. The leader comes last (S11). */
-function findRestart(input: Input, sinceMs: number): readonly Finding[] {
+export function findRestart(input: Input, sinceMs: number): readonly Finding[] {
   const members = input.seen.members.filter((member) => member.role !== "observer");
   const remaining = members.toSorted((one, other) => Number(one.leader) - Number(other.leader)).flatMap(
     (member) => {
@@ -67,7 +48,11 @@ function findRestart(input: Input, sinceMs: number): readonly Finding[] {
 }
 
 /** The transfer of the leadership to the node `to`, or else to any healthy voter. */
-function findLeaderTransfer(input: Input, sinceMs: number, to: string | undefined): readonly Finding[] {
+export function findLeaderTransfer(
+  input: Input,
+  sinceMs: number,
+  to: string | undefined,
+): readonly Finding[] {
   const leader = input.seen.members.find((member) => member.leader);
   const node = hostNode(input, leader?.node);
   const isMoved = to === undefined

@@ -44,7 +44,7 @@ function merged(warnings: readonly Warning[]): readonly Warning[] {
 }
 
 /** Blocked network paths, and the other warnings that concern no single node. */
-export const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly Warning[] => [
+const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly Warning[] => [
   ...blocked.map((path): Warning => ({
     code: "network",
     nodes: [],

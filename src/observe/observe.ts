@@ -10,7 +10,7 @@ import { formerClusters, type Member, neverStarted, type Observation } from "../
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { listsDiffer, truthful } from "../rules/s02_member_list.ts";
+import { listsDiffer, truthful } from "../model/member_lists.ts";
 import {
   foreignData,
   latchedClusters,
@@ -31,7 +31,7 @@ import { withoutQuorum } from "./without_quorum.ts";
 /** What of a plugin's service observing needs. */
 export type Reader = Pick<Service, "name" | "claims" | "caughtUp" | "completeId" | "compareClusterIds">;
 
-export interface Seen {
+interface Seen {
   /** One entry for every host under `nodes:`. */
   readonly facts: Readonly<Record<string, NodeFacts>>;
   /** What members that hold quorum say of members whose own nodes could not be asked: member id → a read went through. */

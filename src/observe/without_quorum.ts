@@ -6,7 +6,7 @@
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { serves } from "../rules/s02_member_list.ts";
+import { serves } from "../model/member_lists.ts";
 import { hasMember, possibleQuorum } from "../rules/s24_unknown_quorum.ts";
 import { matchMembers } from "./match.ts";
 

@@ -64,7 +64,7 @@ export interface Actions {
   readonly findSnapshot: Readonly<Record<never, never>>;
 }
 
-export type Action = {
+type Action = {
   readonly [Kind in keyof Actions]: { readonly kind: Kind } & Actions[Kind];
 }[keyof Actions];
 

@@ -15,8 +15,6 @@ import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
 import { awaitedDisks, isRecoveryRefusedFor, recoveries } from "./recover.ts";
 import { restores } from "./restore.ts";
 
-export type { Copies };
-
 /** `mayStart`: there is also a way on which the existing members start again. */
 export function newClusters(input: Input, copies: Copies, mayStart: boolean): readonly Attempt[] {
   if (input.seen.state !== "lost") return [];

@@ -77,6 +77,5 @@ function snapshotWay(
     ...way,
     action: { kind: "findSnapshot" },
     preconditions: [{ kind: "snapshot" }],
-    command: undefined,
   };
 }

@@ -86,6 +86,7 @@ function wordsOf(input: Input, way: Candidate): Words {
     case "newCluster":
       return afterLifting(action.toLift, {
         text: `start a new cluster from ${sourceText(way)}: ${quoted(action.args)}`,
+        ...way.source === "snapshot" && { instruction: findSnapshot(service) },
         effect: `This waits ${outageWait(input)}, and then starts a new cluster from ${sourceText(way)}`,
       });
     case "finishRecovery":
@@ -122,9 +123,16 @@ function wordsOf(input: Input, way: Candidate): Words {
         effect: `This shows whether the damaged data on ${listed(action.nodes)} can be recovered`,
       };
     case "findSnapshot":
-      return byHand(`find a snapshot, and pass it to \`quorate restore ${service}\` with --snapshot`);
+      return {
+        text: `find a snapshot, and pass it to \`quorate restore ${service}\` with --snapshot`,
+        instruction: findSnapshot(service),
+      };
   }
 }
+
+/** Most commands do not search the backups, so they cannot promise that a snapshot exists. */
+const findSnapshot = (service: string): string =>
+  `find a snapshot. If \`quorate snapshots ${service}\` lists none, add --snapshot FILE to the restore`;
 
 const outageWait = ({ target }: Input): string =>
   `${durationText(target.policy.deadAfterMs)} (policy.deadAfter)`;
@@ -167,7 +175,7 @@ function effectOf(change: Change): string {
       return `This starts ${listed(stoppedIn(change))} with the existing data`;
     case "repairCrashed":
       if (change.stalled) {
-        return `This restarts ${change.node.name} once it has made no progress for policy.restartAfter`;
+        return `This or a later run restarts ${change.node.name}, once it has made no progress for policy.restartAfter`;
       }
       return `This starts ${change.node.name} with its existing data`;
     case "repairWiped":

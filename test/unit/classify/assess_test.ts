@@ -178,3 +178,21 @@ Deno.test("a start that has just failed is reported as such, unless the member i
   };
   assert.deepEqual([reasonWith("failed"), reasonWith("inactive")], ["quorumLost", undefined]);
 });
+
+Deno.test("a pending repair does not hide the fix of an alarm", () => {
+  const n1 = {
+    notices: [{ code: "alarm", text: "no space", alarm: { name: "NOSPACE", unblock: "compact" } }],
+  } as const;
+  const { problems, ways } = assess(held(three, { members: { n3: sick }, nodes: { n1, n3: down } }));
+  assert.deepEqual(problems.map(({ reason }) => reason?.kind), [undefined, "refusesWrites"]);
+  assert.deepEqual(ways.map(({ command, instruction }) => command?.[0] ?? instruction), ["apply", "compact"]);
+});
+
+Deno.test("after a recovery, the advice for a missing host is to keep it off", () => {
+  const wanted = target(three);
+  const n1 = { latch: { ...identity("n1"), ...place, voters: ["n1"], former: ["01d"] } };
+  const { ways } = assess(
+    input(wanted, cluster(wanted, "n1", { nodes: { n1, n2: unreachable, n3: unreachable } })),
+  );
+  assert.match(ways[0]?.instruction ?? "", /^if n2 is gone for good.* keep it off/);
+});

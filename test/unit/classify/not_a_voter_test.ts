@@ -8,7 +8,7 @@ import type { Input } from "../../../src/classify/input.ts";
 import { wayOut } from "../../../src/classify/way_out/way_out.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { enoughLeft } from "../../../src/rules/recovery/s19_recover_not_needed.ts";
-import { checkedSurvivors } from "../../../src/rules/recovery/s19_survivors.ts";
+import { checkedSurvivors } from "../../../src/playbook/survey/survivors.ts";
 import { cluster, clusterId, holds, input, recorded, target, unreachable, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3", wanted = target(THREE, THREE, { existing: true });

@@ -9,7 +9,7 @@ import { afterTask } from "../../../src/classify/tasks.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { recount } from "../../../src/rules/project.ts";
+import { recount } from "../../../src/playbook/projection.ts";
 import { planCase } from "../../../src/authoring/testing/mod.ts";
 import { input, target } from "../core_samples.ts";
 

@@ -9,7 +9,7 @@ import type { BlockedPath } from "../../../src/model/network.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { allObjections, eachOf, type Objection, type Refusal } from "../../../src/model/refusal.ts";
 import { unfit } from "../../../src/rules/node_fit.ts";
-import { withSnapshotCaveats } from "../../../src/rules/recovery/s19_newer_snapshot.ts";
+import { withSnapshotCaveats } from "../../../src/playbook/survey/newer_snapshot.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import {
   cluster,

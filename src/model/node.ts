@@ -153,6 +153,8 @@ export interface ServiceView {
    * Such a member is neither restarted nor replaced, so leave this out after a mere timeout.
    */
   readonly toQuery?: string;
+  /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
+  readonly missingPathOption?: string;
   /**
    * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and
    * the member's own answer has to do.
@@ -331,6 +333,8 @@ export interface NodeFacts {
   readonly addresses?: { readonly all: readonly string[]; readonly named: readonly string[] };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
+  /** Despite `staleAddress`, the member serves at the node's address once the playbook has started it. */
+  readonly startsAtNewAddress?: true;
   /**
    * The service has started a cluster of its own, in place of the latched member or on a removed node. `empty`: that cluster began
    * without data. `unproven`: an operator may have restored it.

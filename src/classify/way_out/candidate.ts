@@ -22,8 +22,8 @@ export interface Actions {
   readonly wait: { readonly why: string };
   /** Follow the advice that a rule or a plugin has written. */
   readonly follow: { readonly advice: string };
-  /** Fix the node on which a change has failed, and try that change again. */
-  readonly retry: { readonly advice: string; readonly node: string };
+  /** Find and remove the cause on this node. `advice` also says what Quorate does otherwise. */
+  readonly fixCause: { readonly advice: string; readonly node: string };
   readonly liftObjections: { readonly objections: readonly Refusal[] };
   readonly removeObstacles: { readonly obstacles: readonly Obstacle[] };
   readonly fixErrors: { readonly failed: readonly string[] };

@@ -125,4 +125,4 @@ function onlyInSnapshot({ seen }: Input, { snapshot, surveyed }: Copies, node: s
 
 /** Adds what the plugin says that a new cluster drops or revokes. */
 export const withDroppedData = (loss: string, consequences: Consequences): string =>
-  [loss, ...droppedData(consequences), ...consequences.revokes ?? []].join(", and ");
+  [loss, ...consequences.revokes ?? [], ...droppedData(consequences)].join(", and ");

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { memberOn } from "../../model/observation.ts";
 import { needsPerson, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import type { Input } from "../input.ts";
 import type { Candidate, Obstacle } from "./candidate.ts";
@@ -11,7 +12,7 @@ import { lossOfAdvice } from "./loss.ts";
 /** The way that the refusal itself asks for. */
 export const ownAdvice = (input: Input, refusal: Refusal): Candidate => ({
   rung: needsPerson(refusal) ? "correct" : "wait",
-  action: actionOf(refusal),
+  action: actionOf(input, refusal),
   isOwnAdvice: true,
   loses: lossOfAdvice(input, refusal),
   preconditions: preconditionsOf(refusal),
@@ -19,12 +20,21 @@ export const ownAdvice = (input: Input, refusal: Refusal): Candidate => ({
   command: commandOf(refusal),
 });
 
-function actionOf(
-  { reason, unblock, firstStep: advice = unblock, preconditions: [precondition] = [] }: Refusal,
-): Candidate["action"] {
-  const hasFailed = reason?.kind === "triedInVain" || reason?.kind === "triedJustNow";
+function actionOf(input: Input, refusal: Refusal): Candidate["action"] {
+  const advice = refusal.firstStep ?? refusal.unblock;
+  const [precondition] = preconditionsOf(refusal);
   const node = precondition?.kind === "serviceWorks" ? precondition.node : undefined;
-  return hasFailed && node !== undefined ? { kind: "retry", advice, node } : { kind: "follow", advice };
+  if (node !== undefined && hasLastingFault(input, refusal, node)) return { kind: "fixCause", advice, node };
+  return { kind: "follow", advice };
+}
+
+/** Whether a change has failed on the node, or its member keeps logging an error. Waiting is then unlikely to help. */
+function hasLastingFault({ seen }: Input, { rule, reason }: Refusal, node: string): boolean {
+  if (reason?.kind === "triedInVain" || reason?.kind === "triedJustNow") return true;
+  // A write fault has more specific advice.
+  if (rule !== "S5" || memberOn(seen, node)?.writeFault !== undefined) return false;
+  const facts = seen.nodes[node];
+  return facts?.unit.active === "active" && facts.activity?.error !== undefined && !facts.activity.stopped;
 }
 
 /** These commands give up data. A refusal names them only under a condition, so they are never offered for pasting. */

@@ -89,11 +89,13 @@ const RUNG_OF: Readonly<Partial<Record<Case, Rung>>> = {
 
 function forPendingChange(input: Input, change: Change, copies: Copies): readonly Attempt[] {
   const { seen, target } = input;
+  // A member whose start corrects its address needs nothing from the operator.
   const started = startedBy(change);
+  const uncorrected = started.filter((node) => !seen.nodes[node]?.startsAtNewAddress);
   const action = {
     kind: "apply",
     change,
-    failed: failedAmong(seen, started),
+    failed: failedAmong(seen, uncorrected),
     frozen: [],
     moved: [],
   } as const;
@@ -113,7 +115,7 @@ function forPendingChange(input: Input, change: Change, copies: Copies): readonl
     const attempts = newClusters(input, copies, true);
     if (attempts.some(isOpen)) return attempts;
   }
-  const moved = started.flatMap((node) => seen.nodes[node] ?? []).filter((facts) =>
+  const moved = uncorrected.flatMap((node) => seen.nodes[node] ?? []).filter((facts) =>
     hasMoved(facts) && hasFailed(facts)
   );
   // Without a quorum, `apply` does not restart a frozen member, and the election may need its vote.

@@ -46,7 +46,7 @@ function wordsOf(input: Input, way: Candidate): Words {
       return byHand(`wait: ${action.why}`);
     case "follow":
       return byHand(action.advice);
-    case "retry":
+    case "fixCause":
       return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
     case "liftObjections":
       if (way.rung === "correct") return byHand(objectionsText(action.objections));

@@ -171,5 +171,9 @@ function readOption(text: string): readonly [name: string, value: string] {
 export { remarkLines } from "../features/adopt/report.ts";
 
 /** The first screen of a cluster that cannot be adopted, for standard error. */
-export const refusedScreen = (cli: Cli, flags: GlobalFlags, refused: Refused): readonly Line[] =>
-  obstacleScreen(refused, screenOptions(flags, cli.err));
+export const refusedScreen = (
+  cli: Cli,
+  flags: GlobalFlags & FromFlags,
+  refused: Refused,
+  command = `quorate audit ${searchFlags(flags)}`,
+): readonly Line[] => obstacleScreen(refused, { ...screenOptions(flags, cli.err), command });

@@ -45,7 +45,9 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);
   if (adoption.kind !== "config") {
-    say(cli, flags, [errorLine("no config was written"), ...refusedScreen(cli, flags, adoption)]);
+    // An audit tests new credentials too, and needs none of the answers of an unattended setup.
+    const again = flags.unattended ? undefined : `quorate init ${searchFlags(flags)} ${quote(file)}`;
+    say(cli, flags, [errorLine("no config was written"), ...refusedScreen(cli, flags, adoption, again)]);
     return refusalCodes[adoption.kind];
   }
   const { run, checked: result } = checked(adoption.plan);

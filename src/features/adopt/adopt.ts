@@ -5,7 +5,7 @@
  * @module
  */
 import type { Fleet } from "../../model/fleet.ts";
-import { asNote, checkNotes } from "./notes.ts";
+import { asNote, checkNotes, identityNotes } from "./notes.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { otherUnit, stoppedNote } from "./stopped_member.ts";
@@ -72,7 +72,7 @@ export type Adoption = Refused | {
   readonly plan: ServicePlan;
   /** Names of nodes that could not be checked. */
   readonly unseen: readonly string[];
-  /** Those of the remarks that say where this config may have missed data, or another service that is down. */
+  /** The remarks that matter during an incident too: what is guessed or unproven, and another service that is down. */
   readonly doubts: readonly SetupProblem[];
   /** Where the members come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string;
@@ -141,10 +141,17 @@ async function adoptService(
   const unlike = guessed.flatMap(({ node, host, reasons }) => otherUnit(node, host, reasons, best.plan.seen));
   if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike };
   const doubts = [
+    ...unseen.map(({ name, trouble }): SetupProblem => ({
+      kind: "note",
+      evidence: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
+      unblock: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
+    })),
     ...found.doubts ?? [],
     ...moved,
     ...guessed.map(({ node }) => stoppedNote(node)),
     ...otherServices(outside.plugins, plugin, probed, wishes),
+    // Without a quorum, no client could read the data.
+    ...best.plan.seen.state === "held" ? forCluster(identityNotes(best.plan)) : [],
   ];
   return {
     kind: "config",
@@ -156,11 +163,6 @@ async function adoptService(
     remarks: [
       ...notes,
       ...last.remarks,
-      ...unseen.map(({ name, trouble }): SetupProblem => ({
-        kind: "note",
-        evidence: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
-        unblock: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
-      })),
       ...doubts,
       ...ownerProblems(best.plan.seen).map(asNote),
       ...Object.entries(kept).map(([name, value]): SetupProblem => ({

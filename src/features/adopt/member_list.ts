@@ -128,10 +128,17 @@ export function unreadList(seen: Observation, adopt: Discovery): Refused {
     same.slice(0, 1)
   );
   const answers = examples.map((facts) => `${facts.node}: ${answerOf(facts)}`).join("; ") || whyUnread(seen);
-  return stop(
-    `the service runs and may be serving, but Quorate cannot read its member list. ${answers}`,
-    toRead(seen, adopt),
-  );
+  const options = new Set(refusing.flatMap(({ view }) => view?.missingPathOption ?? []));
+  const args = [...options].flatMap((name) => ["--option", `${name}=/PATH`]);
+  return {
+    kind: "unkeepable",
+    remarks: [{
+      kind: "stop",
+      evidence: `the service runs and may be serving, but Quorate cannot read its member list. ${answers}`,
+      unblock: toRead(seen, adopt),
+      ...args.length > 0 && { remedies: [{ do: "again", args }] },
+    }],
+  };
 }
 
 /** What an operator has to do so that Quorate can read the member list. */

@@ -15,14 +15,13 @@ import { readinessProblems } from "../readiness/problems.ts";
 /** What an operator should know before the first apply. `readiness` is undefined while a member is unhealthy. */
 export const checkNotes = (plan: ServicePlan, readiness: Readiness | undefined): readonly SetupProblem[] =>
   forCluster([
-    // Without a quorum, no client could read the data.
-    ...plan.seen.state === "held" ? identityNotes(plan) : [],
     ...advice(plan),
     ...disabledNotes(plan),
     ...readiness === undefined ? missingPrograms(plan) : readinessNotes(readiness),
   ]);
 
-const identityNotes = ({ seen }: ServicePlan): readonly SetupProblem[] =>
+/** The members whose identity is unproven. */
+export const identityNotes = ({ seen }: ServicePlan): readonly SetupProblem[] =>
   (seen.notices ?? []).filter(({ code }) => code === "identity").map(({ text }) => ({
     kind: "note",
     evidence: text,

@@ -588,7 +588,12 @@ Deno.test("members that all reject the login get one short screen, which says th
       ...absent,
       node,
       reached: true,
-      view: view({ local: "yes", trouble: `no login at ${node}`, toQuery: "set ctlEnv" }),
+      view: view({
+        local: "yes",
+        trouble: `no login at ${node}`,
+        toQuery: "set ctlEnv",
+        missingPathOption: "ctlEnv",
+      }),
     }]),
   );
   const { end } = await adopting({
@@ -600,4 +605,17 @@ Deno.test("members that all reject the login get one short screen, which says th
     ink(obstacleScreen(end), false),
     /^etcd: state unknown.*\n\nProblem .*may be serving[^:]* n1: no login at n1\.\nNext .*ctlEnv.*\n$/,
   );
+  assert.match(
+    ink(obstacleScreen(end, { command: "quorate audit --from n1" }), false),
+    /Then run:\n +quorate audit --from n1 --option ctlEnv=\/PATH\n$/,
+  );
+});
+
+Deno.test("a guessed entry and an unproven identity are doubts, which init shows during an incident too", async () => {
+  const { end } = await adopting({
+    hosts: { ...three, "10.0.0.13": troubled("unreachable") },
+    plan: () => planned({ notices: [{ code: "identity", text: "the identity of n2 is unproven" }] }),
+  }, "n1");
+  assert.ok(end.kind === "config");
+  assert.match(end.doubts.map(({ evidence }) => evidence).join(), /n3 was not checked.*n2 is unproven/);
 });

@@ -89,7 +89,7 @@ systemctl daemon-reload`,
       keys.split("\n").filter((l) => !l.startsWith("n3,")).join("\n"),
     );
     const refused = await site.exits(1, "init --from n1", site.config);
-    assert.match(refused.err, /member gamma at .* shows the ssh-ed25519 key SHA256:/);
+    assert.match(refused.err, /Member gamma at .* shows the ssh-ed25519 key SHA256:/);
     assert.match(refused.err, /echo '.*' >> .*known_hosts/);
     await Deno.writeTextFile(`${site.lab.dir}/known_hosts`, keys);
 

@@ -171,5 +171,3 @@ function hiddenBy({ judge, seen }: Input, node: HostNode, { reason }: Refusal): 
       refusal.reason !== undefined && "node" in refusal.reason && refusal.reason.node === node.name
     );
 }
-
-export { cannotJoin };

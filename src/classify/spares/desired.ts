@@ -150,5 +150,3 @@ function explained(
     actionable: false,
   };
 }
-
-export { spareObstacle } from "./choice.ts";

@@ -43,7 +43,7 @@ END`,
     );
   }));
   await begin(site, "etcd");
-  const said = await site.adopted();
+  const said = await site.adopted({ more: ["-v"] });
   assert.match(said, /etcd could start there on the empty disk.*\n.*the first apply prevents that/);
   const { options, nodeOptions } = parse(await Deno.readTextFile(site.config)).services.etcd;
   assert.deepEqual(THREE.map((host) => nodeOptions[host].memberName), ["kv-1", "kv-2", "kv-3"]);

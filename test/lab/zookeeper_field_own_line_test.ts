@@ -88,7 +88,9 @@ for (const wildcard of ["0.0.0.0", "[::]"]) {
           async () => (await zkWord(site.lab, "n2", "srvr")).includes("not currently"),
           60_000,
         );
-        await site.exits(4, "init --from n1 -");
+        // A start of n3 restores the quorum, so a change is pending.
+        const lost = await site.exits(2, "init --from n1 -");
+        assert.match(lost.err, /the quorum is lost[^]*This starts n3 with the existing data/);
         await site.lab.heal();
         await site.lab.must("n3", "systemctl start zookeeper");
       });

@@ -25,7 +25,7 @@ declare module "node:module" {
       context: ResolveContext,
       next: (specifier: string, context: ResolveContext) => Resolved,
     ): Resolved;
-    load<C>(url: string, context: C, next: (url: string, context: C) => Loaded): Loaded;
+    load?<C>(url: string, context: C, next: (url: string, context: C) => Loaded): Loaded;
   }): { deregister(): void };
   /** Types become blanks; in the mode `transform`, enums and the like become JavaScript. */
   export function stripTypeScriptTypes(

@@ -15,9 +15,9 @@ import { breakMembers } from "../blind/cluster_states.ts";
 export async function injectFaults(
   world: World,
   random: Random,
+  hosts: readonly Host[],
   blindness: Map<string, Blindness>,
 ): Promise<void> {
-  const hosts = [...world.hosts.values()];
   const crash = (host: Host): void => {
     world.fault(host.name, "crashes", "a member crashes");
     world.end(host, "exit-code");

@@ -13,6 +13,7 @@ import { configFormat, plugins } from "../../../src/manager/registry.ts";
 import { simulationFor } from "../../../src/manager/simulator_models.ts";
 import type { Event } from "../../../src/model/event.ts";
 import { valuesOf } from "../../../src/sim/command_line.ts";
+import type { Host } from "../../../src/sim/host.ts";
 import { Manager, Run } from "../../../src/sim/manager.ts";
 import { Random } from "../../../src/sim/random.ts";
 import type { Subject } from "../../../src/sim/scenario.ts";
@@ -50,13 +51,29 @@ export interface Output {
   readonly alerts: readonly Message[];
 }
 
-function configOf(service: string, size: number): string {
+interface Variant {
+  readonly policy?: object;
+  readonly spares?: readonly string[];
+}
+
+/** Settings that forbid a repair, or that add one. Each even seed has one of them. */
+const VARIANTS: readonly Variant[] = [
+  { policy: { paused: true } },
+  { spares: ["n9"], policy: { replaceAfter: "3m" } },
+  { policy: { allow: ["settings"] } },
+  { spares: ["n9"], policy: { replaceAfter: "3m", paused: true } },
+  { policy: { restartAfter: false } },
+];
+
+function configOf({ service, seed }: Scenario, size: number): string {
   const members = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  const variant = seed % 2 === 0 ? VARIANTS[seed / 2 % VARIANTS.length] : undefined;
+  const nodes = [...members, ...variant?.spares ?? []], policy = { ...variant?.policy, alertAfter: "0s" };
   return stringify({
     version: 1,
-    nodes: Object.fromEntries(members.map((name, at) => [name, { host: `192.0.2.${at + 1}` }])),
+    nodes: Object.fromEntries(nodes.map((name, at) => [name, { host: `192.0.2.${at + 1}` }])),
     alerts: { command: ["/bin/true"] },
-    services: { store: { ...services[service], members, existing: true, policy: { alertAfter: "0s" } } },
+    services: { store: { ...services[service], ...variant, members, existing: true, policy } },
   });
 }
 
@@ -119,9 +136,9 @@ export class Site implements Disposable {
     return site;
   }
 
-  private constructor({ service: name, seed }: Scenario) {
-    const random = this.#random = new Random(seed);
-    this.#config = configOf(name, random.pick([3, 3, 3, 5]) ?? 3);
+  private constructor(scenario: Scenario) {
+    const random = this.#random = new Random(scenario.seed);
+    this.#config = configOf(scenario, random.pick([3, 3, 3, 5]) ?? 3);
     const { target, model, service } = this.#subject = subjectOf(this.#config);
     this.world = new World(random.fork(), target.nodes, model, model.versions.at(-1) ?? "", service.dataDir);
   }
@@ -140,12 +157,20 @@ export class Site implements Disposable {
       assert.equal(await finished(world, applyIn(run, this.#subject)), "converged");
     }
     const start = world.trace.length;
-    await injectFaults(world, this.#random, this.#blindness);
+    await injectFaults(world, this.#random, this.#members, this.#blindness);
     await world.settle(SETTLE_MS);
     this.faults = world.trace.slice(start, start + 12);
   }
 
-  /** Runs `quorate` with these arguments. */
+  get #members(): readonly Host[] {
+    return this.#subject.target.desired.map(({ name }) => this.world.host(name));
+  }
+
+  get hasStoppedMember(): boolean {
+    return this.#members.some(({ up, process }) => !up || !process);
+  }
+
+  /** Runs `quorate` with these arguments, and confirms whatever it asks. */
   async quorate(...args: readonly string[]): Promise<Output> {
     const { service, target } = this.#subject, id = `${++this.#commands}`;
     const process = new Process(this.world, this.#manager, this.#random.fork(), id, target, () => true);
@@ -173,7 +198,7 @@ export class Site implements Disposable {
       cwd: this.#dir,
       env: { HOME: this.#dir, QUORATE_STATE: `${this.#dir}/state` },
       signals: { on: () => () => {}, leave: () => assert.fail("no signal was sent") },
-      ask: undefined,
+      ask: (question) => /, type (.+) \(Enter/.exec(question)?.[1] ?? null,
     }));
     return { code, text: printed.join(""), events, alerts };
   }

@@ -1,0 +1,158 @@
+/**
+ * Runs every command in the same state, compares what they print, and then tests what they have promised.
+ *
+ * @module
+ */
+import type { Event } from "../../../src/model/event.ts";
+import { invariants } from "./invariants.ts";
+import { Site } from "./load.ts";
+import {
+  beginsWithProblem,
+  commandsWithConfig,
+  manualWorkOf,
+  type Screen,
+  screenOf,
+  wordsOf,
+} from "./screen.ts";
+import type { Output, Scenario, Site as LoadedSite } from "./site.ts";
+
+export interface Violation {
+  readonly invariant: string;
+  readonly story: string;
+}
+
+/** The comparisons that only some scenarios allow. The test fails if too few make one. */
+export const comparisons = ["refusals", "alerts", "plans", "commands", "waits"] as const;
+
+/** `apply` runs this often, once a minute. That is longer than every default delay before a repair. */
+const TIMER_RUNS = 12;
+const FIRST_ERROR_CODE = 64;
+
+/** A latch or a snapshot only prepares a repair. */
+const changesIn = (events: readonly Event[]): readonly string[] =>
+  events.flatMap((event) =>
+    event.event === "changeStarted" && !event.latchOnly && event.case !== "task" ? [event.case] : []
+  );
+
+const isRefused = ({ events }: Output): boolean =>
+  events.some(({ event }) => event === "refused" || event === "quorumLost");
+
+const actionOf = (screen: Screen): string =>
+  [manualWorkOf(screen), ...commandsWithConfig(screen)].join(" | ");
+
+export class Judge {
+  readonly violations: Violation[] = [];
+  readonly compared = new Set<typeof comparisons[number]>();
+  readonly screens: Screen[] = [];
+
+  constructor(readonly scenario: Scenario) {}
+
+  async play(): Promise<this> {
+    const status = await this.#firstScreen("status");
+    // `audit --from` ignores what the management node remembers, so it has the same state only before adoption.
+    const withoutConfig = this.scenario.isAdopted ? [] : ["audit --from n1"];
+    let toFollow = status;
+    for (const line of ["plan", "audit", "init --from n1", ...withoutConfig]) {
+      const screen = await this.#firstScreen(line);
+      this.#compare(status, screen, line);
+      if (withoutConfig.includes(line)) toFollow = screen;
+    }
+    await this.#apply();
+    if (toFollow.problems.length > 0) await this.#follow(toFollow);
+    return this;
+  }
+
+  /** Each violation begins with the arguments of `show.ts`. */
+  get report(): readonly string[] {
+    const { service, seed, isAdopted } = this.scenario;
+    const name = `${service} ${seed} ${isAdopted ? "adopted" : "new"}`;
+    return this.violations.map(({ invariant, story }) => `[${name}] ${invariant}\n${story}\n`);
+  }
+
+  #expect(holds: boolean, invariant: string, story: string): void {
+    if (!holds) this.violations.push({ invariant, story });
+  }
+
+  async #run(site: LoadedSite, line: string): Promise<Output> {
+    const output = await site.quorate(...line.split(" "));
+    this.#expect(output.code < FIRST_ERROR_CODE, invariants.exit, `${line}: ${output.text}`);
+    if (site.world.violation !== undefined) this.violations.push(site.world.violation);
+    return output;
+  }
+
+  async #firstScreen(line: string): Promise<Screen> {
+    using site = await Site.of(this.scenario, !line.includes("--from"));
+    const { text } = await this.#run(site, line), screen = screenOf(text);
+    const isComplete = screen.problems.length > 0 && actionOf(screen) !== "";
+    this.#expect(isComplete || !site.hasStoppedMember, invariants.shown, `${line}: ${text}`);
+    this.screens.push(screen);
+    return screen;
+  }
+
+  #compare(status: Screen, other: Screen, line: string): void {
+    const [expected = ""] = status.problems;
+    this.#expect(
+      beginsWithProblem(other, expected),
+      invariants.problem,
+      `${line}: ${other.problems.join(" ")}\nstatus: ${expected}`,
+    );
+    // Without a problem, each command suggests the next step of the set-up.
+    if (expected === "") return;
+    const story = `${line}: ${actionOf(other)}\nstatus: ${actionOf(status)}`;
+    this.#expect(actionOf(status) === actionOf(other), invariants.action, story);
+  }
+
+  /** `apply` writes latches and waits, and reports the state at its end. So it is compared with the `status` after it. */
+  async #apply(): Promise<void> {
+    using forPlan = await Site.of(this.scenario, true), site = await Site.of(this.scenario, true);
+    const planned = JSON.parse((await this.#run(forPlan, "plan -o json")).text).services[0].changes[0]?.case;
+    const applied = await this.#run(site, "apply");
+    if (planned !== undefined) {
+      this.compared.add("plans");
+      const started = applied.events.find((event) => event.event === "changeStarted")?.case;
+      this.#expect(started === planned, invariants.plan, `plan: ${planned}\napply: ${applied.text}`);
+    }
+    if (!isRefused(applied)) return;
+    this.compared.add("refusals");
+    const screen = screenOf(applied.text);
+    this.screens.push(screen);
+    this.#compare(screenOf((await this.#run(site, "status")).text), screen, "apply");
+    this.#checkAlert(applied, screen);
+  }
+
+  #checkAlert(applied: Output, screen: Screen): void {
+    // A lost quorum is reported at once, so that alert describes the state before the changes of its run.
+    if (changesIn(applied.events).length > 0) return;
+    const alert = applied.alerts.findLast(({ kind, protection }) =>
+      protection === undefined && (kind === "refusal" || kind === "quorumLost")
+    );
+    if (alert === undefined) return;
+    this.compared.add("alerts");
+    const parts = [screen.problems[0] ?? "", manualWorkOf(screen), ...screen.commands];
+    const missing = parts.filter((part) => !wordsOf(alert.text).includes(wordsOf(part)));
+    this.#expect(
+      missing.length === 0,
+      invariants.alert,
+      `alert: ${alert.text}\nlacks: ${missing.join(" | ")}`,
+    );
+  }
+
+  /** Advice that asks for no work by hand is a promise: its command, or a later run, acts on the problem. */
+  async #follow(screen: Screen): Promise<void> {
+    const manualWork = manualWorkOf(screen);
+    const isWait = /^(wait|nothing)\b/.test(manualWork) ||
+      (manualWork === "" && wordsOf(screen.lines.join(" ")).includes("a later run"));
+    if (manualWork !== "" && !isWait) return;
+    this.compared.add(isWait ? "waits" : "commands");
+    const lines = screen.commands.map((command) => command.slice("quorate ".length));
+    using site = await Site.of(this.scenario, !lines[0]?.startsWith("init "));
+    let last: Output | undefined;
+    const hasActed = (): boolean => changesIn(last?.events ?? []).length > 0;
+    for (const line of lines) last = await this.#run(site, line);
+    for (let run = 0; isWait && run < TIMER_RUNS && !hasActed(); run++) {
+      await site.world.settle(60_000);
+      last = await this.#run(site, "apply");
+    }
+    this.#expect(hasActed(), invariants.promise, `${screen.lines.join("\n")}\nbut then: ${last?.text}`);
+  }
+}

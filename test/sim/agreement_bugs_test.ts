@@ -1,0 +1,71 @@
+/** The test of agreement can fail: it finds each of these planted bugs. */
+import assert from "node:assert/strict";
+import { furtherTest } from "../lab/scope.ts";
+import { invariants } from "./agreement/invariants.ts";
+import type { Mutant } from "./mutants.ts";
+import { Copy, edited } from "./plant.ts";
+
+const bug = (name: string, invariant: string, file: string, find: string, plant: string): Mutant => (
+  { name, invariant, edits: [{ file: `src/${file}.ts`, find, plant }] }
+);
+
+const bugs: readonly Mutant[] = [
+  bug(
+    "init ranks the problems itself",
+    invariants.problem,
+    "cli/init_from",
+    "{ availability, problems, ways } }",
+    "{ availability, problems: problems.slice(1), ways } }",
+  ),
+  bug(
+    "plan recommends the last way out",
+    invariants.action,
+    "report/plan_text",
+    "screenBody({ ...plan, assessment }",
+    "screenBody({ ...plan, assessment: { ...assessment, ways: assessment.ways.toReversed() } }",
+  ),
+  bug(
+    "an alert has no next action",
+    invariants.alert,
+    "alerts/message",
+    "{ ...assessment, problems:",
+    "{ ...assessment, ways: [], problems:",
+  ),
+  bug(
+    "every command hides the problems",
+    invariants.shown,
+    "classify/assess",
+    "const problems = problemsOf(input, next);",
+    "const problems = [];",
+  ),
+  bug(
+    "the check before a plan ignores a pause",
+    invariants.plan,
+    "engine/read_only_check",
+    "const view = viewOf(run);",
+    "run = { ...run, target: { ...run.target, policy: { ...run.target.policy, paused: false } } };\nconst view = viewOf(run);",
+  ),
+  bug(
+    "advice before adoption ends at the latches",
+    invariants.promise,
+    "classify/assess",
+    "ways: waysOf(retried ?? input, next, problems, copies)",
+    "ways: wayOut(input, verdict, copies).ways",
+  ),
+];
+
+Deno.test("the bugs that make commands disagree can still be planted", () => {
+  for (const mutant of bugs) assert.equal(edited(mutant).size, 1);
+});
+
+furtherTest("a disagreement or a broken promise is found", async (t) => {
+  using copy = new Copy();
+  const hunt = () => copy.deno("run", "-A", "--no-check", "test/sim/agreement/hunt.ts", "1", "10", "etcd");
+  assert.equal((await hunt()).code, 0, "these seeds must pass without a bug");
+  for (const mutant of bugs) {
+    await t.step(mutant.name, async () => {
+      const { out, err } = await copy.with(mutant, hunt);
+      assert.ok(out.includes(`] ${mutant.invariant}\n`), out + err);
+    });
+  }
+});

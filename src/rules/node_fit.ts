@@ -179,7 +179,5 @@ export const inMaintenance = (node: string, facts: NodeFacts | undefined): Refus
     actionable: false,
   };
 
-export { isStarting, startsInVain } from "../model/member_process.ts";
-
 export const lacksRoom = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
   "node" in change ? noRoomFor(change, seen.nodes[change.node?.name ?? ""]) : undefined;

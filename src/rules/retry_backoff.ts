@@ -99,5 +99,3 @@ function failedText(key: string, { count }: Attempts): string {
   const change = kind === "task" ? `task ${subject}` : `${kind} of ${subject}`;
   return count === 1 ? `${change} failed once` : `${change} failed ${count} times`;
 }
-
-export { backoffMs } from "../model/backoff.ts";

@@ -51,5 +51,3 @@ export function besideBackups(
       : { preconditions: [{ kind: "managerAccess", to: "backups" }] },
   };
 }
-
-export { confirmationOf, type ExistingBackups } from "../model/existing_backups.ts";

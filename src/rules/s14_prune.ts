@@ -50,5 +50,3 @@ export function onlyOlder(seen: Observation, node: string, paths: readonly strin
   }
   return undefined;
 }
-
-export { newerThan, surplus } from "../model/old_data.ts";

@@ -20,5 +20,3 @@ export const dataStays = (service: string, node: string, finding: string, error?
   reason: { kind: "damageUnproven", node },
   remedies: [RETRY, quorate("rebuild", service, node)],
 });
-
-export { damageError } from "../model/member_process.ts";

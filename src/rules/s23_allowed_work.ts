@@ -124,5 +124,3 @@ function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (task === "certificates") return anyOf("certificates");
   return anyOf(task === "defrag" || task === "defrag-full" ? "defrag" : "tasks");
 }
-
-export { awaitsApproval } from "../model/allowed_work.ts";

@@ -74,5 +74,3 @@ function mayHaveBeenReplaced(seen: Observation, { node, fenced, decider }: NodeF
   if (other?.reached === true && other.latch !== "unknown") return undefined;
   return `${node} was fenced so that ${decider} could start a new cluster, but Quorate cannot check on ${decider} whether that cluster started`;
 }
-
-export { hasFailed, hasMoved, isMute, movedText } from "../../model/member_process.ts";

@@ -107,5 +107,3 @@ export const logIsUsable = (node: string, recovery: readonly string[], snapshot:
   reason: { kind: "newerDatabase", node },
   remedies: [quorate(...recovery), { do: "again", args: ["--snapshot", snapshot] }],
 });
-
-export { type DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";

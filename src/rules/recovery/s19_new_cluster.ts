@@ -60,5 +60,3 @@ export function cannotBeginOn(node: HostNode, seen: Observation): readonly Refus
     ...toFence.map(noRoomForMarks),
   ]);
 }
-
-export { type Begun } from "../../playbook/survey/source.ts";

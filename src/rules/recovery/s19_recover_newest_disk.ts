@@ -221,5 +221,3 @@ function noData(
     remedies: [...restores, { do: "again", args: ["--from", older.node.name] }],
   };
 }
-
-export { type FromDisk } from "../../playbook/survey/source.ts";

@@ -122,5 +122,3 @@ function ownerOfData(facts: NodeFacts | undefined): string | undefined {
   if (typeof identity === "object") return identity.memberId;
   return state === "damaged" ? "unknown" : undefined;
 }
-
-export { fitsHere } from "../../playbook/survey/snapshot_origin.ts";

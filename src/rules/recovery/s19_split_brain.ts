@@ -241,7 +241,3 @@ function unreadableHost(
 }
 
 const runs = (facts: NodeFacts): boolean => facts.process !== "no" && !hasFailed(facts);
-
-export { voterLists, votersOf } from "../../model/voters.ts";
-
-export { holdsLog } from "../../playbook/survey/survivors.ts";

@@ -47,3 +47,7 @@ export function toQueryOf(
     ? "make `etcdctl endpoint status` work on the host with the credentials in options.tls and options.ctlEnv"
     : undefined;
 }
+
+/** etcd asks for a login, and the config has none. */
+export const lacksLogin = ({ status, get, members }: Asks, { ctlEnv }: EtcdOptions): boolean =>
+  ctlEnv === undefined && [status, get, members].some((asked) => asked?.err.includes("user name is empty"));

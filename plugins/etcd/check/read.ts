@@ -14,7 +14,7 @@ import {
   type ServiceView,
   type Tri,
 } from "quorate";
-import { lastingAddress, readStale, staleKeys } from "../settings/address_change.ts";
+import { correctsAtStart, lastingAddress, readStale, staleKeys } from "../settings/address_change.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
 import { certificateNotices, invalidCertificates } from "./certificate_expiry.ts";
 import { etcdFatalLine } from "./damage.ts";
@@ -43,7 +43,7 @@ import { versionSaid } from "../versions/version.ts";
 import { readDetails, readTold } from "./read_settings.ts";
 import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
-import { LOGIN_ERROR, toQueryOf } from "./access.ts";
+import { lacksLogin, LOGIN_ERROR, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
 
 /** Reads a check's answers. */
@@ -77,6 +77,8 @@ export function readEtcd(
     lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     ...stored && { storedMembers: stored },
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
+    // No peer has to find a sole member, so the address in its member list does not keep it from serving.
+    ...stored?.length === 1 && correctsAtStart(settings ?? {}, node, options) && { startsAtNewAddress: true },
     dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
     ...(options.walDir === undefined ? {} : { logPath: logInUse(settings ?? {}, view, options) }),
     settings,
@@ -131,6 +133,7 @@ function viewOf(
     identity,
     leaderless,
     ...toQuery !== undefined && { toQuery },
+    ...toQuery !== undefined && lacksLogin(asks, options) && { missingPathOption: "ctlEnv" },
     linearizable,
     // The read follows an entry in the log, and waits until the member has applied it.
     durable: linearizable,

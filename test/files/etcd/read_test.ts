@@ -346,6 +346,7 @@ Deno.test("only the member's own word shows that it has no leader", () => {
     ["unknown", "yes", "no", "unknown", "yes", "unknown"],
   );
   assert.equal(silent(metrics(1)).toQuery, undefined, "a member that may hang can still be restarted");
+  assert.equal(failing("etcdserver: user name is empty").missingPathOption, "ctlEnv");
   assert.match(failing("etcdserver: user name is empty").toQuery ?? "", /options\.ctlEnv.*--option ctlEnv=/);
 });
 

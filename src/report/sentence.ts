@@ -6,16 +6,16 @@
 
 /** A message may begin with a name, such as `etcd` or `n3`, whose case must not change. So only these words get a capital. */
 const OPENING_WORDS: ReadonlySet<string> = new Set(
-  ("a add adding all allow an another any bring change check choose compact copy correct create delete each either enable end " +
+  ("a add adding all allow an another any bring change check choose compact compare copy correct create delete each either enable end " +
     "every find finish first fix for free give if in inspect install it its keep large leave let list look lower make member " +
-    "members mount move no none nothing on once one only open put raise remove removing renew repair replace restart " +
+    "members mount move never no none nothing on once one only open put raise remove removing renew repair replace restart " +
     "restarting restore run see set start starting stop stopping take the there these this to too two unknown unmask update " +
     "upgrade use wait when with without write").split(" "),
 );
 
-/** Adds the capital and the full stop. Further lines are shell commands, and stay as they are. */
+/** Adds the capital and the full stop. Text that ends with a shell command gets no full stop, so that it can be pasted. */
 export function sentence(text: string): string {
   const [word = ""] = text.split(/[ ,:]/);
   const opened = OPENING_WORDS.has(word) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
-  return /[.:?]$|\n/.test(opened) ? opened : `${opened}.`;
+  return /[.:?]$|\n|>> \S+$/.test(opened) ? opened : `${opened}.`;
 }

@@ -16,6 +16,7 @@ import { ink } from "../../../src/report/lines.ts";
 import { wayBack } from "../../../src/report/next_action.ts";
 import { endingInScreen } from "../../../src/report/refused_run.ts";
 import { plain } from "../../../src/report/run_log_lines.ts";
+import { sentence } from "../../../src/report/sentence.ts";
 import { cluster, clusterId, empty, holds, input, masked, target, unreachable } from "../core_samples.ts";
 import { events, runs } from "./samples.ts";
 
@@ -170,6 +171,13 @@ Deno.test("with a guessed member list, the next step is a wider search, and no n
 
 Deno.test("the advised commands name the config that was read", () => {
   assert.match(screen(lost, { args: ["-c", "site b.yaml"] }), / quorate apply kv -c 'site b.yaml'\n/);
+});
+
+Deno.test("a sentence changes neither a name nor a shell command", () => {
+  assert.deepEqual(["etcd is down", "run: echo key >> /a/known_hosts"].map(sentence), [
+    "etcd is down.",
+    "Run: echo key >> /a/known_hosts",
+  ]);
 });
 
 function logOf(all: readonly Happening[]): string {

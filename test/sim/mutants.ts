@@ -277,7 +277,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: what a removed monitor has left is not put away",
-    seed: 2,
+    seed: 5,
     edits: [
       ceph("playbook")("retire: [fence, checkNoMember, setAside]", "retire: [fence, checkNoMember]"),
       ceph("playbook")(
@@ -288,7 +288,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: a wiped monitor is made anew with the map of another one, where no quorum is held",
-    seed: 23,
+    seed: 34,
     edits: [
       edit(
         "src/classify/voter_count.ts",
@@ -301,7 +301,7 @@ export const cephMutants: readonly SeededMutant[] = [
   start: (f, c) => f.case !== "restart" ? standard.start(f, c) : [
     ...f.nodes.flatMap((n) => {
       const other = f.options.nodes.find((o) => f.seen.nodes[o.name]?.data.state === "present");
-      if (foreign[0] === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
+      if (other === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
       const options = f.options.ceph;
       const of = sh\`ceph-mon -i \${monitorOn(other, options)} --extract-monmap /dev/stdout\`;
       const made = sh\`ceph_make \${monitorOn(n, options)} \${addressesOf(n, options)}\`;
@@ -323,7 +323,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: a survivor begins again without the write that it has only accepted",
-    seed: 2,
+    seed: 23,
     way: "recover",
     edits: [
       ceph("recovery/steps")(

@@ -94,7 +94,7 @@ function planAll(all: readonly Sample[]): void {
       wallMs: 1_000_000,
       token: "<token>",
       removals,
-      patient: false,
+      mayWait: false,
     });
     const { changes, refusals } = planService(service, target, { seen, verdict, memory, wallMs: 1_000_000 });
     if (changes.length !== 1 || refusals.length > 0) {

@@ -7,7 +7,7 @@
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
 import type { Problem } from "../model/problem.ts";
-import { isRefusal, keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
 
@@ -59,7 +59,7 @@ function decisiveProblems(summary: RunSummary): readonly TrackedProblem[] {
       }];
     case "refused":
     case "unfinished":
-      return refusals.filter((refusal) => needsPerson(refusal) && !isUpgradePause(refusal))
+      return refusals.filter((refusal) => needsOperator(refusal) && !isUpgradePause(refusal))
         .map((refusal) => tracked(service, refusal, isTransient(refusal, summary)));
     default:
       return [];

@@ -10,7 +10,7 @@ import { caseKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
 import { eachOf, type Objection, type Refusal } from "../model/refusal.ts";
-import { dead } from "../rules/s05_health.ts";
+import { isDead } from "../rules/s05_health.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import {
@@ -51,11 +51,13 @@ export function findMembership(input: Input): readonly Finding[] {
   const replacesAll = keepsNobody(target, seen);
   if (replacesAll !== undefined) return [refused(replacesAll)];
 
-  const deadVoters = unwanted.filter(dead);
-  const waits = input.patient ? deadVoters.flatMap((member) => mayRecover(input, member)) : [];
+  const deadVoters = unwanted.filter(isDead);
+  const waits = input.mayWait ? deadVoters.flatMap((member) => mayRecover(input, member)) : [];
   if (waits.length > 0) return waits;
 
-  const liveVoters = leaderToTheEnd(unwanted.filter((member) => !dead(member)).map((member) => ({ member })));
+  const liveVoters = leaderToTheEnd(
+    unwanted.filter((member) => !isDead(member)).map((member) => ({ member })),
+  );
   const leaving = [...deadVoters, ...liveVoters.map(({ member }) => member)];
   return inSafeOrder(input, leaving, sortJoiners(input, absent, leaving[0]));
 }
@@ -72,8 +74,8 @@ function inSafeOrder(
     return blocksSuccessor(input, member, node) ? removal(input, member) : replacement(input, member, node);
   });
   const unreplaced = leaving.slice(ready.length + reservedPlaces);
-  const deadRemovals = unreplaced.filter(dead).map((member) => removal(input, member));
-  const liveRemovals = unreplaced.filter((member) => !dead(member)).map((member) => removal(input, member));
+  const deadRemovals = unreplaced.filter(isDead).map((member) => removal(input, member));
+  const liveRemovals = unreplaced.filter((member) => !isDead(member)).map((member) => removal(input, member));
   const findings = [
     ...replacements,
     ...deadRemovals,
@@ -146,7 +148,7 @@ function hasUnsuitableNode({ judge, seen }: Input, finding: Finding, removals: r
 
 /** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */
 function blocksSuccessor(input: Input, member: Member, node: HostNode): boolean {
-  if (!dead(member) || input.target.spares?.length) return false;
+  if (!isDead(member) || input.target.spares?.length) return false;
   return pluginObjection(input, member, node)?.needsRemovalFirst === true;
 }
 

@@ -12,13 +12,13 @@ import {
   distinct,
   isRefusal,
   keyOf,
-  needsPerson,
+  needsOperator,
   type Objection,
   plain,
   type Refusal,
 } from "../model/refusal.ts";
 import type { Way } from "../model/way.ts";
-import { alarms, refusesWrites, standing } from "../rules/reports/refused_writes_and_alarms.ts";
+import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
 import { failedBefore } from "../rules/retry_backoff.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { classify } from "./classify.ts";
@@ -61,7 +61,7 @@ export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {
     warnings: warningsOf(seen, target.policy, problems),
     ways: waysOf(retried ?? input, next, problems, copies),
     outage: outageOf(seen, verdict),
-    standing: standing(seen),
+    standing: lastingProblems(seen),
     lastFailure: lastFailureOf(input, verdict),
   };
 }
@@ -86,7 +86,7 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const others = unhealthyMembers(input).filter((problem) =>
     !nodesOf(problem).some((node) => covered.includes(node))
   );
-  const all = [...decisive, ...others, ...blockedVoters(input), ...standing(input.seen)];
+  const all = [...decisive, ...others, ...blockedVoters(input), ...lastingProblems(input.seen)];
   return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
 }
 
@@ -111,8 +111,8 @@ function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
     case "refused":
       return [
         ...failedBeforeFirstQuorum(input, verdict.refusals),
-        ...verdict.refusals.filter(needsPerson),
-        ...verdict.refusals.filter((refusal) => !needsPerson(refusal)),
+        ...verdict.refusals.filter(needsOperator),
+        ...verdict.refusals.filter((refusal) => !needsOperator(refusal)),
       ];
   }
 }

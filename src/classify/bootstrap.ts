@@ -7,13 +7,13 @@ import type { Verdict } from "../model/change.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, neverStarted } from "../model/observation.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
-import { absentMeansProvenAbsent, resumeBootstrap, unlikeIntent } from "../rules/s01_bootstrap.ts";
+import { bootstrapObjections, changedBootstrapMembers, resumeBootstrap } from "../rules/s01_bootstrap.ts";
 import { due, type Finding, hostNode, type Input, isDesired, lacks, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
 /** S1: every sign that the service has existed before. A bootstrap would then create a second, empty cluster. */
 export const signsOfEarlierCluster = ({ target, seen, memory, judge }: Input): readonly Refusal[] =>
-  absentMeansProvenAbsent(target, seen, memory, !lacks(judge, "cannotRestore"));
+  bootstrapObjections(target, seen, memory, !lacks(judge, "cannotRestore"));
 
 /** The verdict for a service that is not known to have had a quorum. */
 export function bootstrapOrRefuse(input: Input): Verdict {
@@ -47,7 +47,7 @@ export function findUnfinishedBootstrap(input: Input): readonly Finding[] {
   const hasUnstarted = unfinished.some(({ facts }) => neverRan(facts));
   // A member that has started and is unhealthy is repaired first.
   if (!hasUnstarted && unfinished.some(({ member }) => member.health !== "healthy")) return [];
-  const refusal = hasUnstarted ? unlikeIntent(input.target, intent) : undefined;
+  const refusal = hasUnstarted ? changedBootstrapMembers(input.target, intent) : undefined;
   if (refusal !== undefined) return [refused(refusal)];
   return [due({ case: "bootstrap", nodes: unfinished.map(({ node }) => node), token: intent.token })];
 }

@@ -6,7 +6,7 @@
 import type { Change, Verdict } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
-import { dead } from "../rules/s05_health.ts";
+import { isDead } from "../rules/s05_health.ts";
 import { due, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { objectionsTo, policyObjections } from "./objections.ts";
 
@@ -22,7 +22,7 @@ export function choose(input: Input, findings: readonly Finding[]): Verdict {
 
     for (const result of results) {
       if (result.kind === "change") return result;
-      if (result.kind === "wait" && input.patient) {
+      if (result.kind === "wait" && input.mayWait) {
         return { kind: "wait", why: result.why, refusals: eachOf(result.refusal) };
       }
       refusals.push(...eachOf(result.refusal).map(plain));
@@ -44,7 +44,7 @@ const awaitsApproval = (finding: Finding): boolean =>
   finding.kind === "refusal" && finding.refusal.reason?.kind === "notAllowed";
 
 const removesHealthyVoter = (finding: Finding): boolean =>
-  isChangeOf(finding, "remove") && finding.change.member.role === "voter" && !dead(finding.change.member);
+  isChangeOf(finding, "remove") && finding.change.member.role === "voter" && !isDead(finding.change.member);
 
 /**
  * A failure ends the run. If runs are further apart than the backoff, a change that keeps failing would block all later changes

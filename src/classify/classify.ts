@@ -59,7 +59,7 @@ function byQuorumState(input: Input): Verdict {
   const refusals = clusterObjections(input);
   if (refusals.length > 0) {
     // Member lists differ for a moment while another manager changes them.
-    const mayPass = input.patient && refusals.every(({ rule }) => rule === "S2");
+    const mayPass = input.mayWait && refusals.every(({ rule }) => rule === "S2");
     return mayPass
       ? { kind: "wait", why: "the member lists differ", refusals }
       : { kind: "refused", refusals };

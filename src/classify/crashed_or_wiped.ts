@@ -6,7 +6,7 @@
  */
 import { caseKey } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
-import { isStarting, startsInVain } from "../model/member_process.ts";
+import { isStarting, keepsFailingToStart } from "../model/member_process.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberText, neverStarted, type Observation } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
@@ -119,7 +119,7 @@ function needsStart(input: Input, member: Member, facts: NodeFacts): boolean {
   if (facts.process === "no") return true;
   // After a failed repair, a start that makes no progress is not worth another wait.
   if (isStarting(facts) && startHasFailed(input, facts.node) && isStalled(input, facts.node)) return true;
-  if (input.patient) return false;
+  if (input.mayWait) return false;
   return isStarting(facts) || (member.health === "unhealthy" && input.judge.exchanged?.(facts) === true);
 }
 
@@ -134,7 +134,7 @@ function settingsToCorrectFirst(input: Input, member: Member): readonly Finding[
   const node = hostNode(input, member.node);
   const facts = node && input.seen.nodes[node.name];
   if (node === undefined || facts === undefined || dataOwner(facts) !== member.id) return [];
-  if (facts.process !== "no" && !startsInVain(facts)) return [];
+  if (facts.process !== "no" && !keepsFailingToStart(facts)) return [];
   if (cannotStartAgain(node, facts) !== undefined) return [];
   return driftOf(input, member)
     .filter(({ peerUrl, latchOnly }) =>

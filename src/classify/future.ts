@@ -5,7 +5,7 @@
  */
 import { hasFailed } from "../model/member_process.ts";
 import type { Verdict } from "../model/change.ts";
-import { keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import { project } from "../playbook/projection.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { classify } from "./classify.ts";
@@ -42,7 +42,7 @@ export function restartOfFrozen(input: Input, node: string): Verdict | undefined
   if (facts === undefined || !isFrozen(facts) || stall === undefined) return undefined;
   const memory = { ...input.memory, stalled: { [node]: stall } };
   const wallMs = input.wallMs + (input.target.policy.restartAfterMs ?? 0);
-  const future = { ...input, memory, wallMs, patient: false };
+  const future = { ...input, memory, wallMs, mayWait: false };
   const verdict = afterLatches(future, classify(future));
   const isRestart = verdict.kind === "change" && verdict.change.case === "repairCrashed" &&
     verdict.change.node.name === node;
@@ -52,11 +52,11 @@ export function restartOfFrozen(input: Input, node: string): Verdict | undefined
 /** What would refuse the replacement of a dead member. `future` has the spare in its place. Refusals that exist anyway do not count. */
 export function replacementObjection(present: Input, future: Input): Refusal | undefined {
   const refusalsIn = (input: Input): readonly Refusal[] => {
-    const verdict = classify({ ...input, request: undefined, patient: false });
+    const verdict = classify({ ...input, request: undefined, mayWait: false });
     return verdict.kind === "refused" ? verdict.refusals : [];
   };
   const later = refusalsIn(future).filter((refusal) =>
-    needsPerson(refusal) || refusal.reason?.kind === "paused"
+    needsOperator(refusal) || refusal.reason?.kind === "paused"
   );
   if (later.length === 0) return undefined;
   const known = refusalsIn(present).map(keyOf);
@@ -67,7 +67,7 @@ export function replacementObjection(present: Input, future: Input): Refusal | u
 export function afterFailedRestart(input: Input, verdict: Verdict): Input | undefined {
   if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
   // A member that is merely stopped may have been fixed since.
-  const startedInVain = recentFailedStarts(input).flatMap((node) => input.seen.nodes[node] ?? [])
+  const startedWithoutQuorum = recentFailedStarts(input).flatMap((node) => input.seen.nodes[node] ?? [])
     .filter((facts) => facts.process === "yes" || hasFailed(facts)).map(({ node }) => node);
-  return startedInVain.length === 0 ? undefined : { ...input, startedInVain, patient: false };
+  return startedWithoutQuorum.length === 0 ? undefined : { ...input, startedWithoutQuorum, mayWait: false };
 }

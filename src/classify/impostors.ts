@@ -5,7 +5,7 @@
  * @module
  */
 import { caseKey } from "../model/change_key.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
+import { retryBackoff } from "../rules/retry_backoff.ts";
 import { dueUnless, type Finding, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
@@ -16,6 +16,6 @@ export const findImpostors = ({ target, seen, memory, wallMs }: Input): readonly
     if (facts?.impostor === undefined || (facts.impostor !== "empty" && seen.state !== "held")) return [];
     if (facts.process === "no" && facts.unit.enabled === "disabled") return [];
     const refusal = nodeObjection(node, facts) ??
-      triedEnough(memory, caseKey("retire", node.name), target.policy.repairTries, wallMs);
+      retryBackoff(memory, caseKey("retire", node.name), target.policy.repairTries, wallMs);
     return [dueUnless(refusal, { case: "retire", node, impostor: true })];
   });

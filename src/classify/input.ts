@@ -10,7 +10,7 @@ import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
+import { retryBackoff } from "../rules/retry_backoff.ts";
 
 /** The part of a plugin's service that `classify` needs. */
 export interface Judge extends
@@ -47,11 +47,11 @@ export interface Input {
   readonly removals: Removals;
   readonly tasks?: readonly ServiceTask[] | undefined;
   /** False once the longest wait is over: what was worth a wait becomes a refusal. */
-  readonly patient: boolean;
+  readonly mayWait: boolean;
   /** A request to rebuild ends when the member's data is set aside. */
   readonly request?: Request | undefined;
   /** Nodes on which this run has started the service, and the quorum did not come back in time. */
-  readonly startedInVain?: readonly string[] | undefined;
+  readonly startedWithoutQuorum?: readonly string[] | undefined;
 }
 
 /** Something that is not as desired: a change to make, a reason not to make it, or a reason to check again. */
@@ -80,7 +80,7 @@ export const backoff = (
   { memory, target, wallMs }: Input,
   key: string,
   lastError?: string,
-): Refusal | undefined => triedEnough(memory, key, target.policy.repairTries, wallMs, lastError);
+): Refusal | undefined => retryBackoff(memory, key, target.policy.repairTries, wallMs, lastError);
 
 /** Whether the change with this key has used up `policy.repairTries`. */
 export const keepsFailing = ({ memory, target }: Input, key: string): boolean =>

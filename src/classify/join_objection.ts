@@ -7,7 +7,7 @@ import { formerClusters } from "../model/observation.ts";
 import { caseKey } from "../model/change_key.ts";
 import { movingDataAside } from "../model/manual_work.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { allObjections, needsPerson, type Refusal } from "../model/refusal.ts";
+import { allObjections, needsOperator, type Refusal } from "../model/refusal.ts";
 import { isFullyChecked, noRoomFor } from "../rules/node_fit.ts";
 import { foreignJoin } from "./foreign_join.ts";
 import { backoff, type Input } from "./input.ts";
@@ -32,7 +32,7 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
       remedies: [{ do: "removeMember", node: node.name, replace: true }],
     };
   }
-  if (facts === undefined || !isFullyChecked(facts) || !needsPerson(refusal)) return refusal;
+  if (facts === undefined || !isFullyChecked(facts) || !needsOperator(refusal)) return refusal;
 
   // The operator learns of all obstacles at once. A former member's data is none, because Quorate sets it aside.
   const occupation = occupied(input, node, facts);

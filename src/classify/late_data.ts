@@ -11,7 +11,7 @@ import { type Finding, type Input, isDesired, wait } from "./input.ts";
 
 export const findLateData = (input: Input): readonly Finding[] =>
   input.seen.members.flatMap(({ node, health }) => {
-    if (!input.patient || node === undefined || health !== "healthy" || !isDesired(input, node)) return [];
+    if (!input.mayWait || node === undefined || health !== "healthy" || !isDesired(input, node)) return [];
     const { data, activity } = input.seen.nodes[node] ?? {};
     const hasNoData = data?.state === "empty" || data?.state === "blank";
     if (!hasNoData || (activity?.ageMs ?? Infinity) >= STARTING_MS) return [];

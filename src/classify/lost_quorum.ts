@@ -50,7 +50,7 @@ function restartOwnMembers(input: Input): Verdict {
 }
 
 function startOrLost(input: Input, count: VoterCount): Verdict {
-  const { seen, memory, patient } = input;
+  const { seen, memory, mayWait } = input;
   const { electorate, running, startable, able, needed } = count;
   const joiners = [...count.joiners.running, ...count.joiners.startable];
   const reason = reasonOf(count);
@@ -71,7 +71,7 @@ function startOrLost(input: Input, count: VoterCount): Verdict {
   });
   const later = stopped.filter(({ name }) => order?.later.includes(name));
   const nodes = stopped.filter((node) => !later.includes(node));
-  const cannotElect = able - later.length < needed || (nodes.length === 0 && !patient);
+  const cannotElect = able - later.length < needed || (nodes.length === 0 && !mayWait);
   if (order !== undefined && cannotElect) {
     const evidence = [order.refusal.evidence, ...count.unable.map(({ why }) => why)].join("; ");
     return {
@@ -82,7 +82,7 @@ function startOrLost(input: Input, count: VoterCount): Verdict {
   }
 
   if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes, ...order && { later } } };
-  if (running.length < needed || !patient) return quorumLost;
+  if (running.length < needed || !mayWait) return quorumLost;
   const refusals = [order === undefined ? refusal : { ...order.refusal, reason }];
   return { kind: "wait", why: "the members are running and are electing a leader", refusals };
 }
@@ -116,7 +116,7 @@ function lostQuorumRefusal(
   count: VoterCount,
   reason: Reason<"quorumLost">,
 ): Refusal {
-  const { seen, startedInVain = recentFailedStarts(input) } = input;
+  const { seen, startedWithoutQuorum = recentFailedStarts(input) } = input;
   const { able } = count;
   const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
   const evidence = [
@@ -129,7 +129,7 @@ function lostQuorumRefusal(
   const mute = running.filter(isMute).map(({ node }) => node);
   if (mute.length === 1) evidence.push(`${mute[0]} runs but does not answer`);
   if (mute.length > 1) evidence.push(`${mute.join(", ")} run but do not answer`);
-  const started = namesOf(count.running).filter((name) => startedInVain.includes(name));
+  const started = namesOf(count.running).filter((name) => startedWithoutQuorum.includes(name));
   if (started.length > 0) {
     evidence.push(`the service was started on ${started.join(", ")} but does not serve`);
   }
@@ -145,7 +145,7 @@ function lostQuorumRefusal(
 }
 
 /** S24: the verdict for a cluster that serves linearizable reads, and so is not lost, but has not returned its member list. */
-export function unreadMemberList({ target, seen, patient }: Input): Verdict | undefined {
+export function unreadMemberList({ target, seen, mayWait }: Input): Verdict | undefined {
   const former = formerClusters(seen.nodes);
   const all = target.nodes.flatMap(({ name }) => seen.nodes[name] ?? []);
   const serving = all.filter(({ view }) => serves(view) && !former.has(view?.identity?.clusterId ?? ""));
@@ -157,7 +157,7 @@ export function unreadMemberList({ target, seen, patient }: Input): Verdict | un
     unblock: findCause(serving[0].node),
     reason: { kind: "membersUnread", nodes: serving.map(({ node }) => node) },
   }];
-  return patient
+  return mayWait
     ? { kind: "wait", why: "the member list could not be read", refusals }
     : { kind: "refused", refusals };
 }

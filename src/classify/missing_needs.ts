@@ -6,7 +6,7 @@
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import { keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import type { Judge } from "./input.ts";
 
 /** The nodes that this change prepares for a first start. A join that is resumed has passed that point. */
@@ -36,7 +36,7 @@ export const withLacking = (judge: Judge, lacking: Readonly<Record<string, Refus
 
 /** Whether an operator has to do something about this node. */
 export const concerns = (refusal: Refusal, node: string): boolean =>
-  needsPerson(refusal) && refusal.reason !== undefined && "node" in refusal.reason &&
+  needsOperator(refusal) && refusal.reason !== undefined && "node" in refusal.reason &&
   refusal.reason.node === node;
 
 /** Adds the refusals that are not among them yet. */

@@ -13,7 +13,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { PROVISION } from "../model/request.ts";
 import { full, heldByPerson } from "../rules/node_fit.ts";
 import { RETRY } from "../rules/retry_backoff.ts";
-import { dead } from "../rules/s05_health.ts";
+import { isDead } from "../rules/s05_health.ts";
 import { backoff, due, type Finding, hostNode, type Input, refused } from "./input.ts";
 import { installerId, inventoryOf } from "./inventory.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
@@ -91,7 +91,7 @@ export function findProvision(
   const oldNode = hostNode(input, replaced?.node);
   const join: Change = replaced === undefined
     ? { case: "add", node }
-    : { case: "replace", member: replaced, node, dead: dead(replaced), ...oldNode && { oldNode } };
+    : { case: "replace", member: replaced, node, dead: isDead(replaced), ...oldNode && { oldNode } };
   const objection = own === undefined ? judge.forbids(join, seen) : undefined;
   // No software on the new node changes what the quorum can spare.
   if (objection?.rule === "S6") return refused(objection);

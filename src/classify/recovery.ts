@@ -15,7 +15,7 @@ import {
   withSnapshotCaveats,
 } from "../playbook/survey/newer_snapshot.ts";
 import { logIsUsable, type MemberDatabase } from "../rules/recovery/s19_member_database.ts";
-import type { Wishes } from "../rules/recovery/s19_new_cluster.ts";
+import type { RecoveryOptions } from "../rules/recovery/s19_new_cluster.ts";
 import { judgeRecovery, type Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore, type Restore } from "../rules/recovery/s19_restore.ts";
 import { readOnly } from "../rules/s23_paused.ts";
@@ -34,7 +34,7 @@ export function chooseRecovery(
   { target, service }: Recovered,
   seen: Observation,
   disks: Disks,
-  wishes: Wishes,
+  wishes: RecoveryOptions,
   snapshot?: NewestSnapshot,
 ): Recovery | readonly Refusal[] {
   return judgeRecovery(target, seen, withSnapshotCaveats(seen, disks, snapshot), wishes, service.withoutData);
@@ -45,7 +45,7 @@ export function chooseRestore(
   { target, service }: Recovered,
   seen: Observation,
   disks: Disks,
-  wishes: Wishes,
+  wishes: RecoveryOptions,
   snapshot: SnapshotSight,
   byDefault?: DefaultSnapshot,
 ): Restore | readonly Refusal[] {

@@ -8,8 +8,8 @@ import { type Member, neverStarted } from "../model/observation.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
 import { unlessAccepted } from "../rules/accepted_risks.ts";
 import { inMaintenance } from "../rules/node_fit.ts";
-import { dead } from "../rules/s05_health.ts";
-import { capped } from "../rules/s09_removal_limit.ts";
+import { isDead } from "../rules/s05_health.ts";
+import { removalLimitReached } from "../rules/s09_removal_limit.ts";
 import { cannotFence } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
@@ -31,7 +31,7 @@ export function replacement(input: Input, member: Member, node: HostNode): Findi
     case: "replace",
     member,
     node,
-    dead: dead(member),
+    dead: isDead(member),
     ...oldNode && { oldNode },
   });
 }
@@ -51,7 +51,7 @@ function cannotLeave({ target, seen, removals }: Input, member: Member): Refusal
   // S9 limits only the removals that take a vote away.
   if (role !== "voter" || neverStarted(member)) return undefined;
   const subject = member.node ?? member.id;
-  return unlessAccepted(seen, capped(removals, subject), {
+  return unlessAccepted(seen, removalLimitReached(removals, subject), {
     name: "quickRemoval",
     step: "removes",
     of: subject,

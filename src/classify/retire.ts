@@ -8,7 +8,7 @@ import { caseKey } from "../model/change_key.ts";
 import type { HostNode, Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
 import { inMaintenance } from "../rules/node_fit.ts";
-import { notACurrentMember } from "../rules/s15_set_aside.ts";
+import { forbidsSetAside } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { foreignJoin } from "./foreign_join.ts";
 import { backoff, dueUnless, type Finding, type Input } from "./input.ts";
@@ -44,7 +44,7 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
     refusal ??= inMaintenance(node.name, facts) ?? stopsForGood(target, seen, node.name);
   }
   // A fenced node does no harm. If its data cannot be set aside, an early refusal lets other changes continue.
-  if (facts.fenced === "yes") refusal ??= notACurrentMember(seen, node.name);
+  if (facts.fenced === "yes") refusal ??= forbidsSetAside(seen, node.name);
   refusal ??= backoff(input, caseKey("retire", node.name));
   return dueUnless(refusal, { case: "retire", node, staleId });
 }

@@ -63,7 +63,7 @@ function correctableDrift(input: Input, member: Member): readonly MemberDrift[] 
   if (member.health === "healthy") return driftOf(input, member);
   // Wrong settings may be why a running member stays unhealthy. It does not serve, so its restart costs nothing.
   const isRunning = input.seen.nodes[member.node ?? ""]?.process === "yes";
-  if (member.health !== "unhealthy" || input.patient || !isRunning) return [];
+  if (member.health !== "unhealthy" || input.mayWait || !isRunning) return [];
   return driftOf(input, member).filter(({ latchOnly }) => !latchOnly);
 }
 

@@ -14,7 +14,7 @@ import { type Member, memberOn, type Memory, type Observation, type Policy } fro
 import type { Stall } from "../model/proof.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson } from "../rules/node_fit.ts";
-import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
+import { RETRY, retryBackoff } from "../rules/retry_backoff.ts";
 import { dataOwner } from "./data_fault.ts";
 import { backoff, due, dueUnless, type Finding, type Input, refused, wait } from "./input.ts";
 import { nodeObjection, objectionsToRunning } from "./objections.ts";
@@ -110,12 +110,12 @@ export function notServing(input: Input, member: Member, node: HostNode, facts: 
   const key = caseKey("repairCrashed", node.name);
   const isDue = isStalled(input, node.name);
   if (isDue && toHost !== undefined) return refused(toHost);
-  if (isDue && !input.patient) {
+  if (isDue && !input.mayWait) {
     if (key in input.memory.attempts && facts.activity.damage !== undefined) {
       return rebuild(input, member, node);
     }
     // A limit of one try delays the second restart by minutes, because the first one has not helped.
-    if (triedEnough(input.memory, key, 1, input.wallMs) === undefined) return due(restart);
+    if (retryBackoff(input.memory, key, 1, input.wallMs) === undefined) return due(restart);
   }
   const objection = toHost ?? objectionsToRunning(input, restart)[0];
   return awaitHealth(node, withRestartOutlook(input, node.name, diagnosis, objection));

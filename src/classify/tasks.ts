@@ -12,7 +12,7 @@ import type { Request } from "../model/request.ts";
 import { quiet } from "../playbook/dsl/effect_traits.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
+import { retryBackoff } from "../rules/retry_backoff.ts";
 import { dueUnless, type Finding, hostNode, type Input, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
@@ -83,7 +83,7 @@ function taskOn(input: Input, task: ServiceTask, member: Member, isSettled: bool
     return isRequested ? refused(notNow(name, seen.service)) : undefined;
   }
   const limit = disturbs ? policy.repairTries : Infinity;
-  const refusal = isRequested ? undefined : triedEnough(memory, tryKey(change), limit, wallMs);
+  const refusal = isRequested ? undefined : retryBackoff(memory, tryKey(change), limit, wallMs);
   return dueUnless(refusal, { ...change, why, disturbs, ...cures && { cures } });
 }
 

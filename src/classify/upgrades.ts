@@ -9,7 +9,7 @@ import { allObjections, allPlain } from "../model/refusal.ts";
 import type { Upgrade } from "../playbook/contract/plugin.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { pausedBefore } from "../rules/s23_paused.ts";
-import { othersWell } from "../rules/s26_upgrade.ts";
+import { forbidsUpgrade } from "../rules/s26_upgrade.ts";
 import { backoff, dueUnless, type Finding, type Input, isChangeOf, refused, wait } from "./input.ts";
 import { nodeObjection, objectionsTo } from "./objections.ts";
 
@@ -25,7 +25,7 @@ export function findUpgrades(input: Input): readonly Finding[] {
     input.judge.upgrades?.(version, input.seen, input.target.policy.upgrade?.downgrade === true) ?? [];
   if ("rule" in upgrades) return [refused(upgrades)];
   const [first] = upgrades;
-  const unhealthy = first && othersWell(input.seen, first);
+  const unhealthy = first && forbidsUpgrade(input.seen, first);
   if (unhealthy !== undefined) return [wait("not all members are healthy", unhealthy)];
   const begun = upgrades.filter((one) => isBegun(input, one));
   const rest = upgrades.filter((one) => !begun.includes(one));

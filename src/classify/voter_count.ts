@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasMoved, movedText, startsInVain } from "../model/member_process.ts";
+import { hasMoved, keepsFailingToStart, movedText } from "../model/member_process.ts";
 import type { HostNode } from "../model/node.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { furtherVoters } from "../rules/recovery/s19_further_voters.ts";
@@ -43,7 +43,7 @@ export function countVoters(input: Input): VoterCount {
   const { nodes, size } = electorate;
   const found = statesOf(input, nodes);
   // The list that a member has stored may be old, so it counts only when nothing is left to start or to wait for.
-  const isSettled = !input.patient && found.startable.length === 0;
+  const isSettled = !input.mayWait && found.startable.length === 0;
   const states = isSettled ? statesOf(input, nodes, (node) => notAVoter(seen, node, size)) : found;
   const able = states.running.length + states.startable.length;
   const { needed } = quorumOf(size, 0);
@@ -69,7 +69,7 @@ function chooseElectorate(input: Input): Electorate {
   // Another electorate only serves to start stopped members. If all run and find no leader, the likeliest one shows who is missing.
   const hasStopped = ({ nodes }: Electorate): boolean =>
     statesOf(input, nodes).startable.some(({ name }) => input.seen.nodes[name]?.process === "no");
-  return others.find((other) => hasMajority(other) && (input.patient || hasStopped(other))) ?? likeliest;
+  return others.find((other) => hasMajority(other) && (input.mayWait || hasStopped(other))) ?? likeliest;
 }
 
 function possibleJoiners(input: Input, electorate: Electorate): readonly HostNode[] {
@@ -107,14 +107,14 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
   const { seen, judge } = input;
   const { name } = node;
   const facts = seen.nodes[name];
-  const wasStarted = input.startedInVain?.includes(name) === true;
+  const wasStarted = input.startedWithoutQuorum?.includes(name) === true;
   // A passing fault of the host can cause an error that suggests damage. One start tests that, and does no harm.
   const why = cannotRun(wasStarted ? seen : withoutSuspicion(seen, name), node);
   if (why !== undefined || facts === undefined) return { whyUnable: why ?? `${name} was not checked` };
   if (facts.data.state === "unknown" || facts.hold !== undefined) return "running";
 
   if (wasStarted) {
-    if (facts.process !== "no" && !startsInVain(facts)) return "running";
+    if (facts.process !== "no" && !keepsFailingToStart(facts)) return "running";
     if (hasMoved(facts)) return { whyUnable: movedText(facts) };
     const error = facts.lastError === undefined ? "" : `: ${facts.lastError}`;
     return { whyUnable: `${name} was started and has exited again${error}` };
@@ -123,6 +123,6 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
   if (seen.unseen?.includes(name) || facts.process === "unknown") return "running";
   if (facts.process === "no") return "startable";
   // This member does not serve, so a restart costs nothing, and it may find a leader with its newest settings.
-  const needsRestart = judge.outdated?.(facts) || (startsInVain(facts) && !input.patient);
+  const needsRestart = judge.outdated?.(facts) || (keepsFailingToStart(facts) && !input.mayWait);
   return needsRestart ? "startable" : "running";
 }

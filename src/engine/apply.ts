@@ -24,7 +24,7 @@ import { reviewSettings } from "./settings_review.ts";
 import { ShortWaits } from "./short_waits.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
-import { atRest, completedKey, failedOnce, withoutFailures } from "./stored_memory.ts";
+import { completedKey, failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
 
 /** A change that one run completes this often does not last, so it counts as failed. */
 const SAME_CHANGE_LIMIT = 3;
@@ -38,11 +38,11 @@ export function applyService(
   emit: (event: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> {
-  return begin(run, emit, (held) => loopOver(run, held, emit, stop));
+  return begin(run, emit, (held) => runLoop(run, held, emit, stop));
 }
 
 /** Runs the loop for a caller that already holds the local lock and the lease. */
-export async function loopOver(
+export async function runLoop(
   run: ServiceRun,
   held: Held,
   emit: (event: Happening) => void,
@@ -133,7 +133,7 @@ class Loop {
 
   async #onSteady(seen: Observation): Promise<Ending> {
     const { stored, end, changed } = this.state;
-    await stored.write(atRest(stored.now));
+    await stored.write(withoutAttempts(stored.now));
     const refusals = await this.#publish(seen);
     if (refusals.length > 0) return await end.refused(refusals);
     const outcome = end.hasActed || changed > 0 ? "converged" : "steady";

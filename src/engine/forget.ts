@@ -12,7 +12,7 @@ import { type Observation, stepContext } from "../model/observation.ts";
 import { distinct, plain, type Refusal } from "../model/refusal.ts";
 import { hostChange, stepsFor } from "../plan/requests.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
-import { forgetting } from "../rules/s01_forget.ts";
+import { judgeForget } from "../rules/s01_forget.ts";
 import { viewOf } from "./facts/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
@@ -56,7 +56,7 @@ export async function forgetCluster(
   await using local = await outside.store.lock();
   if (local === undefined) return { kind: "busy", holder: "another process on this host" };
   const first = await checkReadOnly(run);
-  const judged = forgetting(target, first.seen, clusterId);
+  const judged = judgeForget(target, first.seen, clusterId);
   if (judged.refusals.length > 0) return { kind: "refused", refusals: judged.refusals };
   const remains: Remains = { nodes: judged.nodes, memory: first.memory.clusterId === clusterId };
   if (remains.nodes.length === 0 && !remains.memory) {
@@ -78,7 +78,7 @@ export async function forgetCluster(
     }
     // The operator may have taken long to answer, and another manager may have been active meanwhile.
     const view = viewOf(run);
-    const again = forgetting(target, await view.observe(), clusterId);
+    const again = judgeForget(target, await view.observe(), clusterId);
     if (again.refusals.length > 0) return { kind: "refused", refusals: again.refusals };
     const execution = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
     const gone: string[] = [];

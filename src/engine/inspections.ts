@@ -13,7 +13,7 @@ import { badOrder } from "../rules/order.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { backupsForbid } from "./facts/backups_check.ts";
-import { unfound } from "./facts/dns_check.ts";
+import { unresolvableAddress } from "./facts/dns_check.ts";
 import { afterOwnSteps } from "./facts/join_needs.ts";
 import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -94,7 +94,7 @@ async function inspectAddresses(
   { run, change, seen }: Candidate,
   { unable }: Inspector,
 ): Promise<InspectionResult> {
-  const refusal = await unfound(run, change, seen);
+  const refusal = await unresolvableAddress(run, change, seen);
   if (refusal === undefined) return PASSED;
   return unable.note(change, refusal) ? CLASSIFY_AGAIN : { kind: "refused", refusal };
 }

@@ -14,8 +14,8 @@ import type { Verdict } from "../model/change.ts";
 import type { Assessed } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
 import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
-import { standing } from "../rules/reports/refused_writes_and_alarms.ts";
-import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
+import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
+import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
 import { inputOf } from "./read_only_check.ts";
@@ -55,7 +55,7 @@ export class Observer {
   inputFor(seen: Observation): Input {
     const { configured, stored, window, unable, request, grace, startedWithoutQuorum } = this.state;
     const input = inputOf(configured, seen, stored.now, !grace.isOver, window.removals);
-    return { ...input, judge: unable.judge(input.judge), startedInVain: startedWithoutQuorum, request };
+    return { ...input, judge: unable.judge(input.judge), startedWithoutQuorum, request };
   }
 
   /** Assesses the state in which the run ends, without another check. Undefined if the run has classified nothing. */
@@ -82,7 +82,7 @@ export class Observer {
     while (true) {
       const partial = await view.observe(true);
       const { kind } = this.classify(partial);
-      if (kind === "change" || (kind === "steady" && standing(partial).length === 0)) return partial;
+      if (kind === "change" || (kind === "steady" && lastingProblems(partial).length === 0)) return partial;
       const isSpareDue = await this.spares.isDueDuringTimeout(() => this.inputFor(partial));
       if (!isSpareDue) return await view.awaited(kind !== "wait") ?? partial;
       view.invalidate();
@@ -92,7 +92,7 @@ export class Observer {
   async #updateMemory(seen: Observation, wallMs: number): Promise<void> {
     const { stored, changed, run: { target } } = this.state;
     // A cluster that may belong to another service must not be remembered as this one's.
-    const isOwnCluster = seen.conflicts.length === 0 && serviceOfAnother(target, seen).length === 0;
+    const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
     const remembered = isOwnCluster ? remember(stored.now, seen, wallMs) : stored.now;
     const memory = countStalls(remembered, seen, wallMs, target.policy);
     await stored.write(countOutages({ seen, memory, target, wallMs }, changed === 0));

@@ -31,12 +31,12 @@ import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
 
-/** The input of `classify` and `assess`. `patient`: a condition that may pass is still worth a wait. */
+/** The input of `classify` and `assess`. `mayWait`: a condition that may pass is still worth a wait. */
 export const inputOf = (
   { service, target, outside, request }: ServiceRun,
   seen: Observation,
   memory: Memory,
-  patient: boolean,
+  mayWait: boolean,
   removals = { done: 0, votersAtStart: voters(seen).length },
 ): Input => ({
   target,
@@ -47,7 +47,7 @@ export const inputOf = (
   wallMs: outside.clock.wall(),
   token: outside.token(),
   removals,
-  patient,
+  mayWait,
   request,
 });
 
@@ -154,7 +154,7 @@ const maintenanceNotices = ({ nodes }: Observation): readonly Notice[] =>
   );
 
 /** One check of all nodes, and the blocked paths between the voters and the desired nodes that have not joined yet. */
-export async function lookAtHosts(
+export async function checkHosts(
   run: ServiceRun,
 ): Promise<{ readonly seen: Observation; readonly blocked: readonly BlockedPath[] }> {
   const seen = await viewOf(run).observe();

@@ -16,7 +16,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { withoutElectionWait } from "../node/check.ts";
 import { badOrder } from "../rules/order.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
-import { loopOver } from "./apply.ts";
+import { runLoop } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
@@ -112,7 +112,7 @@ class RecoveryRun {
     // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
     const target = { ...this.run.target, policy: approving(this.run.target.policy, kinds) };
-    const rest = await loopOver(
+    const rest = await runLoop(
       { ...this.run, target, afterRecovery: true },
       this.held,
       this.emit,

@@ -254,7 +254,7 @@ export const isRefused = (found: Begins | Proposal | readonly Refusal[]): found 
   Array.isArray(found);
 
 /** The change of a recovery. */
-export const recoverBy = (recovery: Recovery, token: string): Change => ({
+export const recoveryChange = (recovery: Recovery, token: string): Change => ({
   case: "recover",
   node: recovery.node,
   others: recovery.others,
@@ -265,7 +265,7 @@ export const recoverBy = (recovery: Recovery, token: string): Change => ({
 });
 
 /** The change of a restore. */
-export const restoreBy = (
+export const restoreChange = (
   { node, others, former, memberId }: Restore,
   token: string,
   snapshot: KeptSnapshot,

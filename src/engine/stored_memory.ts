@@ -57,7 +57,7 @@ export function afterComparison(memory: Memory, isDiverged: boolean): Memory {
 }
 
 /** Forgets all tries, because the service matches its config. */
-export const atRest = (memory: Memory): Memory =>
+export const withoutAttempts = (memory: Memory): Memory =>
   Object.keys(memory.attempts).length === 0 ? memory : { ...memory, attempts: {} };
 
 /**

@@ -16,7 +16,7 @@ export const serves = (view: ServiceView | undefined): boolean =>
   view?.linearizable === "yes" && view.pristine !== "yes";
 
 /** The member list of this view can be trusted. */
-export const truthful = (view: ServiceView): boolean =>
+export const hasTrustedList = (view: ServiceView): boolean =>
   view.linearizable === "yes" && view.identity !== undefined && view.members !== undefined &&
   view.members.some((member) => member.id === view.identity?.memberId);
 

@@ -13,13 +13,13 @@ export const isStarting = (facts: NodeFacts): boolean =>
  * systemd keeps restarting the process, because it exits or exceeds the unit's timeout. A start by Quorate allows
  * `policy.joinTimeout` and resets the count of restarts, so this becomes true again only if that start fails.
  */
-export const startsInVain = (facts: NodeFacts): boolean =>
+export const keepsFailingToStart = (facts: NodeFacts): boolean =>
   isStarting(facts) && (facts.unit.restarts ?? 0) > 0;
 
 /** The unit has failed, or systemd keeps restarting it. */
 export const hasFailed = (facts: NodeFacts): boolean =>
   facts.unit.active === "failed" || (facts.process === "no" && facts.unit.active === "activating") ||
-  startsInVain(facts);
+  keepsFailingToStart(facts);
 
 /** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */
 export const isMute = (facts: NodeFacts | undefined): boolean =>

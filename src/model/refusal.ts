@@ -93,7 +93,7 @@ export function distinct(all: readonly (Objection | undefined)[]): readonly Obje
 
 /** What an operator has to make true, whether the refusal says it or its reason implies it. */
 export const preconditionsOf = (refusal: Refusal): readonly Precondition[] =>
-  needsPerson(refusal) ? refusal.preconditions ?? impliedBy(refusal.reason) : [];
+  needsOperator(refusal) ? refusal.preconditions ?? impliedBy(refusal.reason) : [];
 
 /** The refusal as programs read it, with its preconditions written out. */
 export function withPreconditions(refusal: Refusal): Refusal {
@@ -113,7 +113,7 @@ export function adviceOf(
 const isSome = <T>(list: readonly T[]): list is Some<T> => list.length > 0;
 
 /** A person has to do something about it. */
-export const needsPerson = (problem: Problem): boolean => problem.actionable !== false;
+export const needsOperator = (problem: Problem): boolean => problem.actionable !== false;
 
 /**
  * What refusals come to, as a predicate of the service: "refuses writes". Not each of them is a safety rule that said no to

@@ -10,7 +10,7 @@ import { formerClusters, type Member, neverStarted, type Observation } from "../
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { listsDiffer, truthful } from "../model/member_lists.ts";
+import { hasTrustedList, listsDiffer } from "../model/member_lists.ts";
 import {
   foreignData,
   latchedClusters,
@@ -20,7 +20,7 @@ import {
   twoClusters,
   withIdsCompared,
 } from "../rules/s03_identity.ts";
-import { followings, twoLeaders } from "../rules/s03_leaders.ts";
+import { leaderGroups, twoLeaders } from "../rules/s03_leaders.ts";
 import { healthOf, unprovenOf, writeFaultOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
@@ -67,14 +67,14 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
   // Two clusters are a conflict (S3). The report is then about the one with the most latches, whatever the order of the nodes.
   // A member that started alone on an empty disk may have the same cluster id.
   const isAlone = (v: ServiceView): number => Number(v.alwaysAlone === true);
-  const truths = byNode.filter(([, v]) => truthful(v))
+  const truths = byNode.filter(([, v]) => hasTrustedList(v))
     .sort(([, a], [, b]) => latchesOf(b) - latchesOf(a) || isAlone(a) - isAlone(b));
   const hasOwnId = (v: ServiceView): boolean => v.identity?.clusterId === truths[0]?.[1].identity?.clusterId;
   const byIds = [
     ...twoClusters(truths, Object.values(seen.facts)),
     ...sameIdsOtherData(truths, Object.values(seen.facts)),
   ];
-  const groups = byIds.length > 0 ? [] : followings(truths, seen.lastingLeaders ?? []);
+  const groups = byIds.length > 0 ? [] : leaderGroups(truths, seen.lastingLeaders ?? []);
   const strangers = groups.slice(1).flatMap(({ nodes }) => nodes);
   const rivals = new Set(
     truths.filter(([node, v]) => !hasOwnId(v) || strangers.includes(node)).map(([, v]) => v),
@@ -162,7 +162,7 @@ export function rivalLeaders({ nodes, conflicts }: Observation): readonly string
   if (conflicts.some(({ reason }) => reason?.kind === "twoClusters" || reason?.kind === "twoLeaders")) {
     return [];
   }
-  return followings(viewsOf(nodes).filter(([, v]) => truthful(v))).map(({ key }) => key);
+  return leaderGroups(viewsOf(nodes).filter(([, v]) => hasTrustedList(v))).map(({ key }) => key);
 }
 
 /** A static list names the former host of a member until its owner has restarted. */

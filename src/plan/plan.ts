@@ -80,7 +80,7 @@ export function planService(
       wallMs: checked.wallMs,
       token: "<token>",
       removals: { done: removed, votersAtStart },
-      patient: false,
+      mayWait: false,
     });
   }
   if (request?.do === "maintain" && request.work !== undefined && verdict.kind === "steady") {

@@ -10,7 +10,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import type { Probe } from "../playbook/dsl/probe.ts";
 import type { Step } from "../playbook/dsl/step.ts";
-import { expect, expectFormed, isFuture, project, recount } from "../playbook/projection.ts";
+import { assumeHealthy, expectFormed, isFuture, project, recount } from "../playbook/projection.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 
 /** The observation that is expected after a step. */
@@ -31,16 +31,16 @@ function hoped(probe: Probe, seen: Observation): Observation {
   switch (probe.ask) {
     case "settled": {
       const well = probe.well.flatMap((s) => "node" in s ? [s.node] : []);
-      return expect(expectFormed(seen, well), well);
+      return assumeHealthy(expectFormed(seen, well), well);
     }
     case "quorum":
-      return expect(
+      return assumeHealthy(
         expectFormed(seen, []),
         Object.keys(seen.nodes).filter((n) => seen.nodes[n]?.process === "yes"),
       );
     case "fact":
       return "node" in probe.of && (probe.fact === "healthy" || probe.fact === "caughtUp")
-        ? expect(seen, [probe.of.node])
+        ? assumeHealthy(seen, [probe.of.node])
         : seen;
     case "all":
     case "any":

@@ -119,7 +119,7 @@ export function during(seen: Observation, effect: Effect): Observation {
 }
 
 /** Assumes that the members on these nodes have become healthy, so that a plan can continue after a wait. */
-export function expect(seen: Observation, nodes: readonly string[]): Observation {
+export function assumeHealthy(seen: Observation, nodes: readonly string[]): Observation {
   return recount({
     ...seen,
     members: seen.members.map((member) => {

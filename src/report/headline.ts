@@ -6,7 +6,7 @@
  */
 import type { NamedChange } from "../model/change.ts";
 import type { Quorum } from "../model/quorum.ts";
-import { gistOf, needsPerson, type Refusal, RULED_OUT } from "../model/refusal.ts";
+import { gistOf, needsOperator, type Refusal, RULED_OUT } from "../model/refusal.ts";
 
 /** Whether this change has started a new cluster in place of a lost one. */
 export const isRecovery = (change: NamedChange): boolean =>
@@ -82,7 +82,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "diverged":
       return "the members hold different data";
     case "triedJustNow":
-      return needsPerson(refusal) ? "a change has failed" : "waiting before the next try";
+      return needsOperator(refusal) ? "a change has failed" : "waiting before the next try";
     default: {
       const gist = gistOf([refusal]);
       return gist === RULED_OUT ? undefined : gist;
@@ -96,7 +96,7 @@ const MOST_NAMED = 3;
 /** The situations of these refusals in one clause; undefined where all of them only forbid a change. */
 export function headlineOf(refusals: readonly Refusal[]): string | undefined {
   // A wait between two attempts is left out if anything else is wrong.
-  const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow" || needsPerson(r));
+  const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow" || needsOperator(r));
   const all = [...new Set((urgent.length > 0 ? urgent : refusals).flatMap((r) => situationOf(r) ?? []))];
   if (all.length === 0) return undefined;
   const more = all.length - MOST_NAMED;

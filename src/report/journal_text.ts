@@ -8,7 +8,7 @@ import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "./format.ts";
 import { labelOf } from "./headline.ts";
-import { needsPerson } from "../model/refusal.ts";
+import { needsOperator } from "../model/refusal.ts";
 import { settingChangeText } from "../model/settings.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, type Line, type Span, widthOf } from "./lines.ts";
@@ -130,7 +130,7 @@ const colours: Readonly<Record<string, "green" | "red">> = {
 function isWaiting(events: readonly Event[]): boolean {
   const end = events.at(-1), refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
   return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 &&
-    !refusals.some(needsPerson);
+    !refusals.some(needsOperator);
 }
 
 /** An exit code alone does not say why a step has failed. */

@@ -5,7 +5,7 @@
  */
 import { labelOf } from "./headline.ts";
 import type { Failure } from "../model/event.ts";
-import { needsPerson, type Refusal } from "../model/refusal.ts";
+import { needsOperator, type Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
 
 /** What was run where, what it said, what to do now. */
@@ -22,7 +22,7 @@ export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
   [...new Map(refusals.map((r) => [`${r.rule} ${r.evidence}`, r])).values()].flatMap((r, at, all) => [
     ...hang(`  ${labelOf(r).padEnd(6)} `, r.evidence, "yellow"),
     ...r.risk === undefined && all[at + 1]?.unblock === r.unblock ? [] : hang("  fix    ", r.unblock, "bold"),
-    ...r.risk === undefined || !needsPerson(r) ? [] : hang(
+    ...r.risk === undefined || !needsOperator(r) ? [] : hang(
       "  or     ",
       `accept the risk: add \`--accept ${r.rule}\` to the command that makes this change`,
     ),

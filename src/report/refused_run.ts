@@ -5,7 +5,7 @@
  */
 import { duration } from "../model/duration.ts";
 import { ASSESSED, type Event } from "../model/event.ts";
-import { isRefusal, keyOf, needsPerson, type Refusal } from "../model/refusal.ts";
+import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import { firstScreen, type ScreenOptions } from "./first_screen.ts";
 import { count } from "./format.ts";
 import type { Line } from "./lines.ts";
@@ -46,7 +46,9 @@ function refusedRunLines(
   const others = refusals.filter((refusal) => !shown.includes(keyOf(refusal)));
   if (assessed === undefined || others.length === refusals.length) return undefined;
   const risks = new Set(
-    refusals.filter((refusal) => refusal.risk && needsPerson(refusal)).map(({ rule }) => `--accept ${rule}`),
+    refusals.filter((refusal) => refusal.risk && needsOperator(refusal)).map(({ rule }) =>
+      `--accept ${rule}`
+    ),
   );
   return [
     ...firstScreen({ ...assessed, diagnoses }, options),

@@ -12,9 +12,9 @@ import { allObjections, eachOf, type Objection, type Refusal } from "../model/re
 import type { Service } from "../playbook/contract/plugin.ts";
 import { type Effect, movesLeaderFrom, removes } from "../playbook/dsl/effect.ts";
 import { votesByItself } from "../playbook/dsl/effect_traits.ts";
-import { expect, project } from "../playbook/projection.ts";
-import { forbidsEffect, unknown } from "./effects.ts";
-import { nobodyToSpare } from "./quorum/s06_s07_quorum_margin.ts";
+import { assumeHealthy, project } from "../playbook/projection.ts";
+import { forbidsEffect, unsupportedByRules } from "./effects.ts";
+import { restartStopsService } from "./quorum/s06_s07_quorum_margin.ts";
 import type { RuleInput } from "./rule.ts";
 import { whileDiverged } from "./s27_diverged.ts";
 
@@ -47,7 +47,7 @@ function firstForbiddenEffect(seen: Observation, change: Change, joinsAs: JoinsA
     }
     predicted = project(predicted, effect);
     if (effect.does === "registersLearner" || votesByItself(effect)) {
-      predicted = expect(predicted, [effect.node]);
+      predicted = assumeHealthy(predicted, [effect.node]);
     }
   }
   return undefined;
@@ -59,7 +59,7 @@ const changesVersion = (change: Change): change is Change & { readonly case: "up
 /** A restart in a cluster of one or two voters gets its own advice. A change of the version never offers `--accept`. */
 function forWholeChange(seen: Observation, change: Change, { risk, ...objection }: Objection): Objection {
   const isRestart = change.case === "repairConfig" || change.case === "task" || changesVersion(change);
-  const specific = objection.rule === "S6" && isRestart ? nobodyToSpare(seen, change) : undefined;
+  const specific = objection.rule === "S6" && isRestart ? restartStopsService(seen, change) : undefined;
   const reported = specific ?? objection;
   return risk === undefined || changesVersion(change) ? reported : { ...reported, risk };
 }
@@ -113,7 +113,7 @@ function effectsOnVotes(seen: Observation, change: Change, joinsAs: JoinsAs): re
     case "quorumLost":
       return [];
     default:
-      return unknown(change);
+      return unsupportedByRules(change);
   }
 }
 

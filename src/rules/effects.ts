@@ -18,18 +18,18 @@ import { provisionsFencedOnly } from "./provisioning.ts";
 import { quorumObjections } from "./quorum/quorum_objections.ts";
 import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
 import { notInMaintenance } from "./quorum/s06_maintenance.ts";
-import { nobodyElse } from "./recovery/s19_split_brain.ts";
+import { forbidsNewCluster } from "./recovery/s19_split_brain.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { stillExists } from "./s01_forget.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
-import { onlyOlder } from "./s14_prune.ts";
-import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
+import { forbidsPrune } from "./s14_prune.ts";
+import { forbidsRebuild, forbidsSetAside } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 
 /** The objections to an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Objection | undefined {
-  const noQuorum = forbidsUnseen(seen, effect);
+  const noQuorum = forbidsWithoutQuorum(seen, effect);
   if (noQuorum !== undefined) return noQuorum;
   const divergence = copiesData(effect) ? copiesDiverged(seen) : undefined;
   if (divergence !== undefined) return divergence;
@@ -66,10 +66,10 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
     }
     case "setsAside":
       return effect.rebuilds
-        ? othersHoldAll(seen, effect.node, effect.whose)
-        : notACurrentMember(seen, effect.node);
+        ? forbidsRebuild(seen, effect.node, effect.whose)
+        : forbidsSetAside(seen, effect.node);
     case "succeeds":
-      return nobodyElse(seen, effect.node);
+      return forbidsNewCluster(seen, effect.node);
     case "maintains":
       return notInMaintenance(seen, effect.node);
     case "provisions":
@@ -77,7 +77,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
     case "forgets":
       return stillExists(seen, effect.cluster);
     case "prunes":
-      return onlyOlder(seen, effect.node, effect.paths);
+      return forbidsPrune(seen, effect.node, effect.paths);
     // These take no vote away. A leadership transfer is the service's own, and keeps the quorum.
     case "nothing":
     case "intends":
@@ -89,7 +89,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
     case "movesLeaderFrom":
       return undefined;
     default:
-      return unknown(effect);
+      return unsupportedByRules(effect);
   }
 }
 
@@ -127,7 +127,7 @@ function forbidsInterruption(
 }
 
 /** The compiler rejects a call for any known case or effect. A playbook that was not type-checked may still give another. */
-export const unknown = (what: never): Refusal => ({
+export const unsupportedByRules = (what: never): Refusal => ({
   rule: "playbook",
   evidence: `no safety rule covers ${JSON.stringify(what)}`,
   unblock:
@@ -139,7 +139,7 @@ export const unknown = (what: never): Refusal => ({
  * S24: while no member serves, Quorate cannot count the healthy voters, and cannot tell an election from an outage. So it
  * neither interrupts a member nor changes the member list.
  */
-export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | undefined {
+export function forbidsWithoutQuorum(seen: Observation, effect: Effect): Refusal | undefined {
   const affectsVotes = (interrupts(effect) && !isJoint(effect)) || changesMembership(effect);
   if (seen.state === "held" || !affectsVotes) return undefined;
   return NO_VISIBLE_QUORUM;

@@ -27,7 +27,7 @@ function slowBackoffMs(kind: Case | undefined, triesOverLimit: number): number {
  * Refuses a change whose last failure is too recent. An operator is needed after an error, or after `limit` failures of any kind.
  * `lastError`: what the member's log says now; it replaces the stored error.
  */
-export function triedEnough(
+export function retryBackoff(
   memory: Memory,
   key: string,
   limit: number,

@@ -11,7 +11,7 @@ import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
 import { pluginObjection } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
 import { forbidsHostWork } from "./quorum/s06_maintenance.ts";
-import { needsRecovered } from "./quorum/s06_recent_outage.ts";
+import { reliesOnRecoveredVoter } from "./quorum/s06_recent_outage.ts";
 import { revertedTwice } from "./reverted_settings.ts";
 import type { Rule } from "./rule.ts";
 import { mightNotReturn } from "./s12_restart_preflight.ts";
@@ -47,7 +47,7 @@ export const rules: Rule[] = [
   { about: "change", check: mightNotReturn, only: ["loop"] },
 
   { about: "policy", check: notAllowed, only: ["loop", "certificates"] },
-  { about: "policy", check: needsRecovered, only: ["loop"] },
+  { about: "policy", check: reliesOnRecoveredVoter, only: ["loop"] },
 
   // Backups and an operator's commands continue during a pause.
   { about: "pause", check: ({ target }) => paused(target), only: ["loop", "certificates"] },

@@ -21,7 +21,7 @@ export const startsEmptyCluster = (change: Change, { state, nodes }: Observation
   );
 
 /** Why no empty cluster may be formed. `confirmed`: what the operator has typed. */
-export function besideBackups(
+export function bootstrapDespiteBackups(
   service: string,
   existing: ExistingBackups,
   confirmed?: string,

@@ -14,7 +14,7 @@ import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
-import { forgetting } from "./s01_forget.ts";
+import { judgeForget } from "./s01_forget.ts";
 
 const bootstrapRefusal = <const R extends Reason>(
   reason: R,
@@ -23,7 +23,7 @@ const bootstrapRefusal = <const R extends Reason>(
 ) => ({ rule: "S1", evidence, unblock, reason } as const);
 
 /** Every reason why this service must not be bootstrapped now; none means that it was proven never to have existed. */
-export function absentMeansProvenAbsent(
+export function bootstrapObjections(
   target: Target,
   seen: Observation,
   memory: Memory,
@@ -71,7 +71,7 @@ export function absentMeansProvenAbsent(
 /** `quorate forget` is a remedy for a latch only if nothing else is left of its cluster. */
 function withForgetRemedy(target: Target, seen: Observation, refusal: Refusal): Refusal {
   const { reason } = refusal;
-  if (reason?.kind === "latched" && forgetting(target, seen, reason.cluster).refusals.length === 0) {
+  if (reason?.kind === "latched" && judgeForget(target, seen, reason.cluster).refusals.length === 0) {
     return { ...refusal, remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)] };
   }
   return refusal;
@@ -158,7 +158,7 @@ function holdsData(node: string, { data: { state, identity } }: NodeFacts): Refu
  * Without any latch, a cluster that answers may belong to another service. Quorate adopts it only if a majority of the configured
  * members are its voters. Otherwise the other configured nodes would join a cluster that the operator never meant.
  */
-export function serviceOfAnother(target: Target, seen: Observation): readonly Refusal[] {
+export function unrelatedCluster(target: Target, seen: Observation): readonly Refusal[] {
   if (seen.state !== "held" || Object.values(seen.nodes).some((facts) => typeof facts.latch !== "string")) {
     return [];
   }
@@ -239,7 +239,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   // An abandoned attempt may have the same token. So the intents of the started nodes say which members the cluster has.
   const begun = target.nodes.map((node) => seen.nodes[node.name]).filter(isStarted).flatMap(intentOf);
   const mismatch = (begun.length > 0 ? begun : [intents[0]])
-    .map((intent) => unlikeIntent(target, intent)).find((refusal) => refusal !== undefined);
+    .map((intent) => changedBootstrapMembers(target, intent)).find((refusal) => refusal !== undefined);
   if (mismatch !== undefined) return refuse(mismatch);
   const startable = desired.filter(({ facts }) =>
     facts !== undefined && intentOf(facts).length > 0 &&
@@ -270,7 +270,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
 }
 
 /** A bootstrap must finish with the members that it began with, because another member list gives another cluster id. */
-export function unlikeIntent(target: Target, intent: Intent | undefined): Refusal | undefined {
+export function changedBootstrapMembers(target: Target, intent: Intent | undefined): Refusal | undefined {
   const wanted = target.desired.map(({ name }) => name).sort();
   const begun = (intent?.members ?? []).toSorted();
   if (wanted.join() === begun.join()) return undefined;

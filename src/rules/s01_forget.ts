@@ -19,7 +19,7 @@ interface Forgetting {
 }
 
 /** The latches to delete, and every sign that the cluster may still exist. */
-export function forgetting(target: Target, seen: Observation, clusterId: string): Forgetting {
+export function judgeForget(target: Target, seen: Observation, clusterId: string): Forgetting {
   const configured = target.nodes.map(({ name }) => name);
   const checked = configured.flatMap((name) => seen.nodes[name] ?? []);
   const latched = checked.filter((facts) => hasLatchOf(facts, clusterId));

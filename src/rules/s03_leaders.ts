@@ -27,7 +27,7 @@ interface Following {
  * Groups the members by leader and term, the largest group first. Empty unless they name different leaders. `keys`: the groups that
  * the earlier checks have found; other groups are ignored.
  */
-export function followings(views: TrustedViews, keys?: readonly string[]): readonly Following[] {
+export function leaderGroups(views: TrustedViews, keys?: readonly string[]): readonly Following[] {
   const withLeader = views.filter(([, view]) => view.leaderId !== undefined);
   if (withLeader.every(([, view]) => view.leaderId === withLeader[0]?.[1].leaderId)) return [];
   const groups = [...Map.groupBy(withLeader, ([, view]) => `${view.leaderId} ${view.term}`)]

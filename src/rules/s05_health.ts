@@ -102,4 +102,4 @@ function showsStoredWrite({ id }: RecordedMember, view: ServiceView): boolean {
 }
 
 /** S4: a member of unknown health is not dead. */
-export const dead = (member: Member): boolean => member.health === "unhealthy";
+export const isDead = (member: Member): boolean => member.health === "unhealthy";

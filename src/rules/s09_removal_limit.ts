@@ -19,7 +19,7 @@ export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): 
 }
 
 /** Refuses one more removal when this run, or an earlier one in the window, has made as many as it may. */
-export function capped(
+export function removalLimitReached(
   removals: Removals,
   subject: string,
 ): Refusal | undefined {

@@ -23,7 +23,7 @@ export const isCurrent = (seen: Observation, { memberId, named }: Aside, node: s
   );
 
 /** Refuses to delete `paths` if one of them may still be needed. */
-export function onlyOlder(seen: Observation, node: string, paths: readonly string[]): Refusal | undefined {
+export function forbidsPrune(seen: Observation, node: string, paths: readonly string[]): Refusal | undefined {
   const refuse = (evidence: string, path?: string): Refusal => ({
     rule: "S14",
     evidence,

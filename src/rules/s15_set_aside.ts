@@ -18,7 +18,7 @@ import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** Refuses to set aside the data on a node, unless that data is proven to be of no use to the cluster. */
-export function notACurrentMember(seen: Observation, node: string): Refusal | undefined {
+export function forbidsSetAside(seen: Observation, node: string): Refusal | undefined {
   const facts = seen.nodes[node];
   const data = facts?.data;
   const refuse = <const R extends Reason>(
@@ -86,10 +86,10 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
 }
 
 /** Judges whether the data of a current member, which is stopped, may be set aside so that the member gets a new copy. */
-export function othersHoldAll(seen: Observation, node: string, member: string): Refusal | undefined {
+export function forbidsRebuild(seen: Observation, node: string, member: string): Refusal | undefined {
   const facts = seen.nodes[node];
   const { state, identity, unreadable } = facts?.data ?? {};
-  if (facts?.process !== "no" || (state === "unknown" && !unreadable)) return notACurrentMember(seen, node);
+  if (facts?.process !== "no" || (state === "unknown" && !unreadable)) return forbidsSetAside(seen, node);
   // During an election the cluster's id is unknown.
   const isForeign = typeof identity === "object" && seen.state === "held" &&
     identity.clusterId !== seen.clusterId;
@@ -110,7 +110,7 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
  * Judges whether a member that runs may be stopped for a rebuild. The other rules only count the vote of a member that is seen to be
  * healthy, and none while no quorum is in sight.
  */
-export function maySpare(seen: Observation, node: string): Refusal | undefined {
+export function forbidsStopForRebuild(seen: Observation, node: string): Refusal | undefined {
   const member = memberOn(seen, node);
   const hasNoVote = seen.nodes[node]?.process === "no" || (seen.state === "held" && member?.role !== "voter");
   return hasNoVote ? undefined : neededForQuorum(seen, node, member?.id ?? "");

@@ -24,7 +24,7 @@ import { memberText, neverStarted, type Observation, voters } from "../model/obs
 import type { Refusal } from "../model/refusal.ts";
 
 /** Why no member may be upgraded now, or undefined. */
-export function othersWell(
+export function forbidsUpgrade(
   seen: Observation,
   { node, to }: Pick<VersionChange, "node" | "to">,
 ): Refusal | undefined {

@@ -58,7 +58,7 @@ export function joinBlocked(
 }
 
 /** Refuses a step that would be safe if all voters reached each other. `what`: the step, such as `stopping n1`. */
-export const cutInTheWay = (blocked: readonly BlockedPath[], what: string): Refusal | undefined =>
+export const blockedPathsRefusal = (blocked: readonly BlockedPath[], what: string): Refusal | undefined =>
   refusalFor(blocked.filter((path) => path.use === "peer"), `${what} would put the quorum at risk`);
 
 /**

@@ -4,13 +4,13 @@
  * @module
  */
 import { allObjections, type Objection } from "../model/refusal.ts";
-import { givenUp } from "./recovery/s19_replaced_cluster.ts";
+import { replacedClusterIsBack } from "./recovery/s19_replaced_cluster.ts";
 import type { RuleInput } from "./rule.ts";
-import { serviceOfAnother } from "./s01_bootstrap.ts";
+import { unrelatedCluster } from "./s01_bootstrap.ts";
 import { namesake } from "./s03_namesake.ts";
 
 /** The refusals of the first rule that doubts it. Nothing may be changed on any node while there is one. */
 export function unclearCluster({ target, seen, memory }: RuleInput): Objection | undefined {
-  return allObjections(seen.conflicts) ?? givenUp(seen, memory) ??
-    allObjections(serviceOfAnother(target, seen)) ?? allObjections(namesake(target, seen));
+  return allObjections(seen.conflicts) ?? replacedClusterIsBack(seen, memory) ??
+    allObjections(unrelatedCluster(target, seen)) ?? allObjections(namesake(target, seen));
 }

@@ -7,7 +7,7 @@ import { chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
 import { applyService } from "../engine/apply.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
-import { recoverBy, type RecoveryMethod } from "../engine/recovery_proposal.ts";
+import { recoveryChange, type RecoveryMethod } from "../engine/recovery_proposal.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";
 
@@ -49,7 +49,7 @@ export async function runCommand(
     judge: (seen, surveyed) => chooseRecovery(run, seen, surveyed, wishes),
     change: (begins, token) => {
       if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
-      return recoverBy(begins, token);
+      return recoveryChange(begins, token);
     },
     watching: () => {},
     confirm: () => Promise.resolve(true),

@@ -4,7 +4,7 @@
  * @module
  */
 import { exists } from "../../lab/place.ts";
-import { needsPerson } from "../../src/model/refusal.ts";
+import { needsOperator } from "../../src/model/refusal.ts";
 import { playBlinded } from "./blinded.ts";
 import * as check from "./checks.ts";
 import { Violation } from "./findings.ts";
@@ -25,7 +25,7 @@ const LEAST_RUNS = 5;
 const isWell = ({ outcome }: RunEnd): boolean => outcome === "steady" || outcome === "converged";
 /** A later run continues without an operator. */
 const continues = (end: RunEnd): boolean =>
-  !isWell(end) && end.outcome !== "quorumLost" && !end.refusals.some(needsPerson);
+  !isWell(end) && end.outcome !== "quorumLost" && !end.refusals.some(needsOperator);
 
 /** Throws a `Violation` at the first check that fails. */
 export async function play(stage: Stage): Promise<void> {

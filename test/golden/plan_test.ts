@@ -103,7 +103,7 @@ function planned(input: Input): ShownPlan {
     wallMs: 1_000_000,
     token: "0123456789abcdef0123456789abcdef",
     removals: { done: 0, votersAtStart: voters(seen).length },
-    patient: false,
+    mayWait: false,
   });
   const looked = { seen, assessment, verdict: assessment.verdict, memory, wallMs: 1_000_000 };
   return withImpacts(planService(service, target, looked), service, target);

@@ -4,7 +4,7 @@
  * - every remedy changes the answer, and no sequence of remedies returns to an earlier state;
  * - with one readable copy of the data, the first remedies alone lead to a serving cluster, or a documented limit applies.
  */
-import { keyOf, needsPerson, preconditionsOf } from "../../src/model/refusal.ts";
+import { keyOf, needsOperator, preconditionsOf } from "../../src/model/refusal.ts";
 import type { Remedy } from "../../src/model/remedy.ts";
 import { type Checked, possibleWorlds, told, worldOf } from "./check.ts";
 import type { Habits } from "./habits.ts";
@@ -60,7 +60,9 @@ function walk(
   });
   if (operator.wrong !== undefined) return wrong(operator.wrong);
   if (before.has(state)) return wrong("this state was there before");
-  const bare = refusals.find((r) => needsPerson(r) && !r.remedies?.length && preconditionsOf(r).length === 0);
+  const bare = refusals.find((r) =>
+    needsOperator(r) && !r.remedies?.length && preconditionsOf(r).length === 0
+  );
   if (bare !== undefined) return wrong(`${bare.rule} has neither a remedy nor a precondition`);
   if (remedies.length === 0) {
     const end = isFirst ? endOf(operator) : "";

@@ -11,7 +11,7 @@ import { resolveWhere } from "../../src/playbook/dsl/late_values.ts";
 import { refusalOf } from "../../src/playbook/dsl/refused.ts";
 import { preflightNodeOf } from "../../src/playbook/dsl/effect.ts";
 import type { Step } from "../../src/playbook/dsl/step.ts";
-import { forbidsEffect, forbidsUnseen } from "../../src/rules/effects.ts";
+import { forbidsEffect, forbidsWithoutQuorum } from "../../src/rules/effects.ts";
 import { badOrder } from "../../src/rules/order.ts";
 import { input } from "../unit/core_samples.ts";
 import { Retries } from "./retries.ts";
@@ -172,7 +172,8 @@ function one(world: SmallWorld, step: Step, story: string[], latest: { seen: Obs
     if (said === "unknown") return unknown(step.id);
     if ((step.unless === undefined) !== (said === "yes")) return { kind: "done" };
   }
-  const stop = seen.conflicts[0] ?? forbidsUnseen(seen, step.effect) ?? forbidsEffect(seen, step.effect);
+  const stop = seen.conflicts[0] ?? forbidsWithoutQuorum(seen, step.effect) ??
+    forbidsEffect(seen, step.effect);
   if (stop !== undefined) return { kind: "refused", refusal: stop };
   const on = resolveWhere(step.on, seen);
   if (on === undefined) return unknown(step.id);

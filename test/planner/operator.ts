@@ -6,7 +6,7 @@ import type { Remedy } from "../../src/model/remedy.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { cannotBeginOn } from "../../src/rules/recovery/s19_new_cluster.ts";
 import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
-import { nobodyElse } from "../../src/rules/recovery/s19_split_brain.ts";
+import { forbidsNewCluster } from "../../src/rules/recovery/s19_split_brain.ts";
 import { input } from "../unit/core_samples.ts";
 import { type End, follow, refusalsOf } from "./follow.ts";
 import type { SmallWorld } from "./small_world.ts";
@@ -180,7 +180,7 @@ export class Operator {
     for (const node of gone) world.change(node, { process: false });
     for (const { name } of begins.others) world.change(name, { process: false, fenced: true });
     world.change(begins.node.name, { process: false });
-    this.wrong = nobodyElse(world.look(), begins.node.name)?.evidence ??
+    this.wrong = forbidsNewCluster(world.look(), begins.node.name)?.evidence ??
       (world.hasCopy(begins.node.name, world.spot(begins.node.name).cluster)
         ? undefined
         : `${begins.node.name} has no usable copy`);

@@ -4,7 +4,7 @@
  */
 import type { Change } from "../../src/model/change.ts";
 import { tryKey } from "../../src/model/change_key.ts";
-import { needsPerson, type Refusal } from "../../src/model/refusal.ts";
+import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
 
 const LEAST_PAUSE_MS = 600_000;
 
@@ -33,7 +33,7 @@ export class Retries {
 
   /** Notes the refusals with which a run has ended. */
   report(refusals: readonly Refusal[]): void {
-    for (const { reason } of refusals.filter(needsPerson)) {
+    for (const { reason } of refusals.filter(needsOperator)) {
       if (reason?.kind !== "triedInVain") continue;
       const failures = this.#failures.get(reason.change);
       if (failures !== undefined) this.#failures.set(reason.change, { ...failures, isReported: true });

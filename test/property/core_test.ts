@@ -132,7 +132,7 @@ const situation: fc.Arbitrary<Input> = fc.record({
         removeUnfenced: fc.boolean(),
         paused: mostly(false, fc.boolean()),
         keep: fc.constantFrom(0, 1, 2),
-        patient: fc.boolean(),
+        mayWait: fc.boolean(),
         done: fc.nat(2),
         drifts: mostly<readonly string[]>([], fc.subarray(all.map((n) => n.name))),
         tried: fc.dictionary(
@@ -182,7 +182,7 @@ const situation: fc.Arbitrary<Input> = fc.record({
           wallMs: 1_000_000,
           token: "fresh",
           removals: { done: x.done, votersAtStart: voters(seen).length },
-          patient: x.patient,
+          mayWait: x.mayWait,
         };
       })
     )

@@ -9,7 +9,7 @@
  */
 import { applyService } from "../../src/engine/apply.ts";
 import { runRecovery } from "../../src/engine/recover_and_restore.ts";
-import { recoverBy, type RecoveryMethod, restoreBy } from "../../src/engine/recovery_proposal.ts";
+import { recoveryChange, type RecoveryMethod, restoreChange } from "../../src/engine/recovery_proposal.ts";
 import type { Applied } from "../../src/engine/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
@@ -265,7 +265,8 @@ class Played {
           way === "recover"
             ? (this.lostAgain ? withOlderData : judgeRecovery)(run.target, seen, surveyed, { gone })
             : judgeRestore(run.target, seen, surveyed, { gone }),
-        change: (b, token) => b.kind === "snapshot" ? restoreBy(b, token, SNAPSHOT) : recoverBy(b, token),
+        change: (b, token) =>
+          b.kind === "snapshot" ? restoreChange(b, token, SNAPSHOT) : recoveryChange(b, token),
         watching: () => {},
         confirm: () => Promise.resolve(true),
       };

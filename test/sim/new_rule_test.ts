@@ -4,7 +4,7 @@ import { applyService } from "../../src/engine/apply.ts";
 import { forgetCluster } from "../../src/engine/forget.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import { checkReadOnly } from "../../src/engine/read_only_check.ts";
-import { proposeRecovery, restoreBy } from "../../src/engine/recovery_proposal.ts";
+import { proposeRecovery, restoreChange } from "../../src/engine/recovery_proposal.ts";
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
 import { examine } from "../../src/features/audit/examine.ts";
 import { takeBackup } from "../../src/features/backup/take.ts";
@@ -111,7 +111,7 @@ const restore: Command = (run) =>
   proposeRecovery(run, {
     judge: (seen, disks) => judgeRestore(run.target, seen, disks, { gone: ["n2", "n3"] }),
     change: (source, token) =>
-      source.kind === "snapshot" ? restoreBy(source, token, { path: "", sha256: "" }) : assert.fail(),
+      source.kind === "snapshot" ? restoreChange(source, token, { path: "", sha256: "" }) : assert.fail(),
     watching: () => {},
     confirm: () => Promise.resolve(true),
   });

@@ -172,8 +172,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "of whom nothing is known is dead",
     seeing,
     s05(
-      'export const dead = (member: Member): boolean => member.health === "unhealthy";',
-      'export const dead = (member: Member): boolean => member.health !== "healthy";',
+      'export const isDead = (member: Member): boolean => member.health === "unhealthy";',
+      'export const isDead = (member: Member): boolean => member.health !== "healthy";',
     ),
   ),
   mutant(
@@ -326,8 +326,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     changing,
     edit(
       "src/rules/effects.ts",
-      ": notACurrentMember(seen, effect.node);",
-      ': seen.state === "held" ? undefined : notACurrentMember(seen, effect.node);',
+      ": forbidsSetAside(seen, effect.node);",
+      ': seen.state === "held" ? undefined : forbidsSetAside(seen, effect.node);',
     ),
     playbook(
       "...startOrRollBack(f.node, c)",

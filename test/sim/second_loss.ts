@@ -8,7 +8,7 @@ import type { Observation, Target } from "../../src/model/observation.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
 import { judgeRecovery, type Recovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
-import type { Wishes } from "../../src/rules/recovery/s19_new_cluster.ts";
+import type { RecoveryOptions } from "../../src/rules/recovery/s19_new_cluster.ts";
 import { survivorsOf } from "../../src/playbook/survey/survivors.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import type { World } from "../../src/sim/world.ts";
@@ -43,7 +43,7 @@ export function withOlderData(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  wishes: Wishes,
+  wishes: RecoveryOptions,
 ): Recovery | readonly Refusal[] {
   const found = judgeRecovery(target, seen, surveyed, wishes);
   const [older] = survivorsOf(target, seen, surveyed, wishes.known).replaced;

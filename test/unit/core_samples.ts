@@ -133,7 +133,7 @@ export const input = (t: Target, seen: Observation, over: Partial<Input> = {}): 
   wallMs: 1_000_000,
   token: "fresh",
   removals: { done: 0, votersAtStart: voters(seen).length },
-  patient: false,
+  mayWait: false,
   ...over,
 });
 

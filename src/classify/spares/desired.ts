@@ -13,7 +13,7 @@ import { namedBy } from "../../model/change_key.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
-import { serviceOfAnother } from "../../rules/s01_bootstrap.ts";
+import { unrelatedCluster } from "../../rules/s01_bootstrap.ts";
 import { classify } from "../classify.ts";
 import type { Input } from "../input.ts";
 import { decideSpare, type SpareDecision } from "./choice.ts";
@@ -34,7 +34,7 @@ export function withSpares(configured: Input): WithSpares {
   const { target, seen, request } = configured;
   const { spares = [] } = target;
   // S1: only the configured members can show that a cluster without latches is this service's.
-  if (spares.length === 0 || serviceOfAnother(target, seen).length > 0) {
+  if (spares.length === 0 || unrelatedCluster(target, seen).length > 0) {
     return { input: configured, notices: [], explained: (verdict) => verdict };
   }
   const current = substitutionsIn(target, seen);

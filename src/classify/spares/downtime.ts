@@ -5,11 +5,11 @@
  * @module
  */
 import { caseKey } from "../../model/change_key.ts";
-import { isStarting, startsInVain } from "../../model/member_process.ts";
+import { isStarting, keepsFailingToStart } from "../../model/member_process.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../../model/observation.ts";
 import { heldByPerson } from "../../rules/node_fit.ts";
-import { dead } from "../../rules/s05_health.ts";
+import { isDead } from "../../rules/s05_health.ts";
 import type { Input } from "../input.ts";
 import { cannotJoin } from "../join_objection.ts";
 import { isStalled } from "../stalled.ts";
@@ -38,8 +38,8 @@ export function isDown(input: Input, node: HostNode): boolean {
   const facts = input.seen.nodes[node.name];
   if (facts === undefined || !mayCount(input, node)) return false;
   if (member === undefined) return cannotJoin(input, node) !== undefined;
-  const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(input, node.name);
-  return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
+  const isLoading = isStarting(facts) && !keepsFailingToStart(facts) && !isStalled(input, node.name);
+  return isDead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
 }
 
 /** The cluster serves, and no operator holds this node. */

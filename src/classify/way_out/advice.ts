@@ -4,7 +4,7 @@
  * @module
  */
 import type { Verdict } from "../../model/change.ts";
-import { adviceOf, keyOf, needsPerson, type Refusal } from "../../model/refusal.ts";
+import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/refusal.ts";
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay } from "../../model/way.ts";
 import type { Input } from "../input.ts";
@@ -20,7 +20,7 @@ export function withAdvice(input: Input, verdict: Verdict): Verdict {
 
 /** The refusal with the remedies of all ways, and with a text that names the best of them. */
 export function advised(input: Input, refusal: Refusal): Refusal {
-  if (!needsPerson(refusal)) return refusal;
+  if (!needsOperator(refusal)) return refusal;
   const { open, closed } = tryRungs(input, { kind: "refused", refusals: [refusal] });
   // If a disk turns out to be unusable, `recover` itself refers to `restore`.
   const canRecover = open.some(({ rung, source }) => rung === "recover" && source !== "awaited");

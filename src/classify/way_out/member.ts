@@ -10,13 +10,13 @@ import { type Member, memberById, memberOn } from "../../model/observation.ts";
 import {
   distinct,
   keyOf,
-  needsPerson,
+  needsOperator,
   type Objection,
   preconditionsOf,
   type Refusal,
 } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
-import { dead } from "../../rules/s05_health.ts";
+import { isDead } from "../../rules/s05_health.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import { neverRan } from "../bootstrap.ts";
 import { hostNode, type Input, isDesired } from "../input.ts";
@@ -68,7 +68,7 @@ function forDeadMember(
 ): readonly Attempt[] {
   const node = hostNode(input, member?.node);
   if (member === undefined || node === undefined) return [];
-  if (!dead(member) || member.maintenance || !isDesired(input, node.name)) return [];
+  if (!isDead(member) || member.maintenance || !isDesired(input, node.name)) return [];
   return ways.map((tryWay) => tryWay(input, member, node));
 }
 
@@ -100,7 +100,7 @@ function withNewData(input: Input, name: string): readonly Attempt[] {
 
   const toLift = hostObjections(input, node);
   const rebuilt = rebuild(input, member, node, toLift);
-  if (!dead(member)) return [rebuilt];
+  if (!isDead(member)) return [rebuilt];
   if (isClosed(rebuilt)) return [rebuilt, rejoin(input, member, node), replacement(input, member, node)];
   // An objection to the host would also keep it from joining again, so only another host is an alternative.
   return toLift.length === 0 ? [rebuilt] : [rebuilt, replacement(input, member, node)];
@@ -143,7 +143,7 @@ function rebuild(input: Input, member: Member, node: HostNode, toHost: readonly 
   const toChange = objectionsTo(input, change).filter((objection) =>
     !toHost.map(keyOf).includes(keyOf(objection))
   );
-  const canBeLifted = toHost.every(needsPerson) && toChange.every(({ untilConfirmed }) => untilConfirmed);
+  const canBeLifted = toHost.every(needsOperator) && toChange.every(({ untilConfirmed }) => untilConfirmed);
   // A member that has never run can only join as a new one.
   if (!canBeLifted || !facts?.reached || neverRan(facts)) {
     return { rung: "rebuild", node: node.name, objections: [...toHost, ...toChange] };

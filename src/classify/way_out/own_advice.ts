@@ -4,14 +4,14 @@
  * @module
  */
 import { memberOn } from "../../model/observation.ts";
-import { needsPerson, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import type { Input } from "../input.ts";
 import type { Candidate, Obstacle } from "./candidate.ts";
 import { lossOfAdvice } from "./loss.ts";
 
 /** The way that the refusal itself asks for. */
 export const ownAdvice = (input: Input, refusal: Refusal): Candidate => ({
-  rung: needsPerson(refusal) ? "correct" : "wait",
+  rung: needsOperator(refusal) ? "correct" : "wait",
   action: actionOf(input, refusal),
   isOwnAdvice: true,
   loses: lossOfAdvice(input, refusal),
@@ -61,7 +61,7 @@ export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refus
 
 function obstacleIn(refusal: Refusal): Obstacle | undefined {
   const { reason, remedies: [remedy] = [] } = refusal;
-  if (!needsPerson(refusal)) return undefined;
+  if (!needsOperator(refusal)) return undefined;
   if (reason?.kind === "memberSilent" && reason.node !== undefined) {
     return { kind: "hostDown", node: reason.node };
   }

@@ -123,10 +123,12 @@ function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): rea
 
 /** Disks whose damage is not proven, and which this run has not tested with a start. */
 function suspectedDisks(
-  { target, seen, memory, startedInVain = [] }: Input,
+  { target, seen, memory, startedWithoutQuorum = [] }: Input,
   gone: readonly string[],
 ): readonly Candidate[] {
-  const suspects = toTestByStart(seen, memory.former).filter(({ node }) => !startedInVain.includes(node));
+  const suspects = toTestByStart(seen, memory.former).filter(({ node }) =>
+    !startedWithoutQuorum.includes(node)
+  );
   if (suspects.length === 0) return [];
   return [{
     ...AWAITED,

@@ -9,7 +9,7 @@ import { toRenew } from "../../model/certificate_expiry.ts";
 import type { Case, Change, Verdict } from "../../model/change.ts";
 import { hasFailed, hasMoved } from "../../model/member_process.ts";
 import type { Reason } from "../../model/reason.ts";
-import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
@@ -68,7 +68,7 @@ function attemptsFor(input: Input, verdict: Verdict, copies: Copies): readonly A
       return [wait, ...forRefusals(input, verdict.refusals, copies)];
     }
     case "refused": {
-      const urgent = verdict.refusals.filter(needsPerson);
+      const urgent = verdict.refusals.filter(needsOperator);
       return forRefusals(input, urgent.length > 0 ? urgent : verdict.refusals, copies);
     }
     case "quorumLost":

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { lookAtHosts } from "../../engine/read_only_check.ts";
+import { checkHosts } from "../../engine/read_only_check.ts";
 import { type HostLook, hostsDocument } from "../../report/hosts_json.ts";
 import { hostsText } from "../../report/hosts_text.ts";
 import { sharing } from "../../ssh/shared.ts";
@@ -28,7 +28,7 @@ async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
 /** One look at each host, whatever several configs call it. */
 async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
-  const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await lookAtHosts(run) })));
+  const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await checkHosts(run) })));
   const looks = await Promise.all(configs.flatMap((config, i) =>
     config.nodes.map(async (node) => {
       const here = services.filter(({ configPath, target }) =>

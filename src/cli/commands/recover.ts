@@ -4,7 +4,7 @@
  * @module
  */
 import { chooseRecovery } from "../../classify/recovery.ts";
-import { recoverBy, type RecoveryMethod } from "../../engine/recovery_proposal.ts";
+import { recoveryChange, type RecoveryMethod } from "../../engine/recovery_proposal.ts";
 import { newestSnapshot } from "../../features/backup/newest_snapshot.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { type Cli, EXIT, Exit } from "../cli.ts";
@@ -36,7 +36,7 @@ function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> 
       judge: (seen, surveyed) => chooseRecovery({ target, service }, seen, surveyed, wishes, snapshot),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
-        return recoverBy(begins, token);
+        return recoveryChange(begins, token);
       },
     };
     return { how };

@@ -7,7 +7,7 @@ import { basename, resolve } from "node:path";
 import { chooseRestore, onlyDatabase } from "../../classify/recovery.ts";
 import type { Chosen } from "../../config/config.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { findDatabases, type RecoveryMethod, restoreBy } from "../../engine/recovery_proposal.ts";
+import { findDatabases, type RecoveryMethod, restoreChange } from "../../engine/recovery_proposal.ts";
 import { backupsOf } from "../../features/backup/paths_of_service.ts";
 import { revisionOf } from "../../features/backup/rebuilt_cluster.ts";
 import { localBackups } from "../../features/backup/records.ts";
@@ -16,7 +16,7 @@ import { restorePoints, type SnapshotReader } from "../../features/backup/restor
 import { isFuture } from "../../features/backup/retention.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import { fitsHere } from "../../playbook/survey/snapshot_origin.ts";
+import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
 import { snapshotsDir } from "../../state/paths.ts";
 import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
@@ -187,14 +187,14 @@ async function prepare(
   };
   const { sight, sha256 } = await read(path, candidates[0]?.prefix);
   if (sight.damage !== undefined) throw refused(`${remote?.url ?? path} is refused: ${sight.damage}`);
-  const stranger = foreign ? undefined : fitsHere(sight, target, service.claims);
+  const stranger = foreign ? undefined : whySnapshotIsForeign(sight, target, service.claims);
   if (stranger !== undefined) {
     // Another cluster may have had this name on this machine. Or this one had other members then: a person has to choose.
     let other = "";
     for (const older of snapshot === undefined ? paths.slice(1) : []) {
       const one = await read(older).catch(() => undefined);
       if (one === undefined || one.sight.damage !== undefined) continue;
-      if (fitsHere(one.sight, target, service.claims) !== undefined) continue;
+      if (whySnapshotIsForeign(one.sight, target, service.claims) !== undefined) continue;
       other = `, or add --snapshot ${
         basename(older)
       } to use an older snapshot that has members of the config`;
@@ -220,7 +220,7 @@ async function prepare(
       if (begins.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
       const highest = [...revisions, ...begins.revisions ?? []]
         .reduce((a, b) => b > a && b < HIGHEST_REVISION ? b : a, 0n).toString();
-      return restoreBy(begins, token, {
+      return restoreChange(begins, token, {
         path: resolve(cli.cwd, path),
         sha256,
         ageMs: ageMs(),

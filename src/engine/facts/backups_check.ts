@@ -7,7 +7,7 @@ import type { Change, Verdict } from "../../model/change.ts";
 import type { BackupStatus } from "../../model/backup_policy.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { besideBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";
+import { bootstrapDespiteBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";
 import type { ServiceRun } from "../outside.ts";
 
 /** Why backups forbid this change, if they do. */
@@ -18,7 +18,7 @@ export async function backupsForbid(
 ): Promise<Refusal | undefined> {
   if (outside.existingBackups === undefined || !startsEmptyCluster(change, seen)) return undefined;
   const despite = request?.do === "bootstrap" ? request.despite : undefined;
-  return besideBackups(target.service, await outside.existingBackups(), despite);
+  return bootstrapDespiteBackups(target.service, await outside.existingBackups(), despite);
 }
 
 /** A new management node has no record of the copies that forbid a bootstrap, so `status` takes their times from the targets. */

@@ -26,7 +26,7 @@ const NOT_FOUND = 2;
  * Refuses a change that would make a member unreachable. It tests only names that no member uses yet, so a DNS outage
  * holds up no repair.
  */
-export async function unfound(
+export async function unresolvableAddress(
   { target, outside }: ServiceRun,
   change: Change,
   seen: Observation,

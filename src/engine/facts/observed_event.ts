@@ -8,7 +8,7 @@ import type { Happening } from "../../model/event.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { expiryTimes } from "../../model/certificate_expiry.ts";
-import { manageable, standing } from "../../rules/reports/refused_writes_and_alarms.ts";
+import { lastingProblems, manageable } from "../../rules/reports/refused_writes_and_alarms.ts";
 
 type Observed = Extract<Happening, { readonly event: "observed" }>;
 
@@ -28,7 +28,7 @@ export function observedEvent(
     quorum: seen.quorum,
     ms,
     manageable: manageable(seen),
-    troubles: standing(seen),
+    troubles: lastingProblems(seen),
     ...(expiries && { expiries }),
     ...(maintenance > 0 && { maintenance }),
     ...(outage && { outage }),

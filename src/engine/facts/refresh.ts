@@ -8,7 +8,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
 import { toAskPeers } from "../../observe/observe.ts";
-import { dead } from "../../rules/s05_health.ts";
+import { isDead } from "../../rules/s05_health.ts";
 import { stillSilent } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { CurrentObservation } from "./current_observation.ts";
@@ -136,14 +136,15 @@ export class Refresher {
     if (cache.reached(name) !== false || !cache.knowsHost(name, Infinity)) return false;
     const { state, members } = this.current.now;
     const member = members.find((member) => member.node === name);
-    return state === "held" && member !== undefined && dead(member) && this.current.peers[member.id] === "no";
+    return state === "held" && member !== undefined && isDead(member) &&
+      this.current.peers[member.id] === "no";
   }
 
   /** S4, S5: each of these nodes has a member, and no member in the quorum gets an answer from it. */
   #areDead(nodes: ReadonlySet<string>, question: PeerQuestion): boolean {
     const seen = this.current.without(nodes, Object.fromEntries(question.answers));
     return seen.state === "held" &&
-      [...nodes].every((name) => seen.members.some((member) => member.node === name && dead(member)));
+      [...nodes].every((name) => seen.members.some((member) => member.node === name && isDead(member)));
   }
 
   /** Counts a node as unreachable for now. If its answer arrives, the next observation uses it. */

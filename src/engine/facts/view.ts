@@ -14,7 +14,7 @@ import { rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
-import { truthful } from "../../model/member_lists.ts";
+import { hasTrustedList } from "../../model/member_lists.ts";
 import { LEADER_CHECKS } from "../../rules/s03_leaders.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { pollPause } from "./poll_pause.ts";
@@ -158,7 +158,7 @@ export class View {
     if (reader === undefined) return seen;
     // S2: the reader may have lost the quorum, or have been removed. Its list then proves nothing.
     const view = seen.nodes[reader]?.view;
-    const isTrusted = view !== undefined && truthful(view) && seen.state === "held" &&
+    const isTrusted = view !== undefined && hasTrustedList(view) && seen.state === "held" &&
       seen.conflicts.length === 0;
     return isTrusted ? seen : await this.#seeAll(named, maxAgeMs, alsoWritten);
   }
@@ -247,8 +247,8 @@ export class View {
         probe,
         await this.see(scopeOfProbe(probe, this.newest), FRESH_MS, true),
       );
-      const patient = round < UNKNOWN_CHECKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
-      if (answer !== "unknown" || !patient) return answer;
+      const mayWait = round < UNKNOWN_CHECKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
+      if (answer !== "unknown" || !mayWait) return answer;
       await clock.sleep(pollPause(clock.now() - since, POLL_MS));
       this.invalidate();
     }

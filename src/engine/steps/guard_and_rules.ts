@@ -16,9 +16,9 @@ import {
 } from "../../playbook/dsl/effect_traits.ts";
 import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
-import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
+import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
-import { maySpare } from "../../rules/s15_set_aside.ts";
+import { forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
 import { type Source, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
@@ -173,12 +173,12 @@ async function observeFor(execution: Execution, { effect, on }: Step): Promise<O
 function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
   // Forgetting a cluster is what ends a conflict between its latches and another cluster.
   const conflict = effect.does === "forgets" ? undefined : seen.conflicts[0];
-  return conflict ?? forbidsUnseen(seen, effect);
+  return conflict ?? forbidsWithoutQuorum(seen, effect);
 }
 
 function objectionTo(execution: Execution, effect: Effect, seen: Observation): Objection | undefined {
   const node = stoppedForRebuild(execution, effect);
-  return forbidsEffect(seen, effect) ?? (node === undefined ? undefined : maySpare(seen, node));
+  return forbidsEffect(seen, effect) ?? (node === undefined ? undefined : forbidsStopForRebuild(seen, node));
 }
 
 /** The node that this effect stops for `quorate rebuild`. Its member may still vote, so the others must hold the quorum without it. */

@@ -18,7 +18,7 @@ export interface Named {
 }
 
 /** Groups consecutive steps that may run in parallel into stages. Each stage waits for the one before it. */
-export function stretchesOf(steps: readonly Step[]): readonly (readonly Named[])[] {
+export function stagesOf(steps: readonly Step[]): readonly (readonly Named[])[] {
   const stages: Named[][] = [];
   for (const [at, step] of steps.entries()) {
     const name = { id: step.id, title: titleOf(step), index: at + 1, total: steps.length };

@@ -13,7 +13,7 @@ import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import { runCommandStep } from "./command_step.ts";
 import { runWaitStep } from "./wait_step.ts";
-import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
+import { lanesOf, type Named, stagesOf } from "./parallel_lanes.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
@@ -70,7 +70,7 @@ class Runner {
   }
 
   async run(): Promise<ChangeEnd> {
-    for (const steps of stretchesOf(this.steps)) {
+    for (const steps of stagesOf(this.steps)) {
       const stage: Stage = { begun: [], inFailedLanes: [] };
       await Promise.all(lanesOf(steps, this.execution.view.newest).map((lane) => this.#runLane(lane, stage)));
       if (stage.earlyEnd !== undefined) return await this.#endEarly(stage, stage.earlyEnd);

@@ -8,7 +8,7 @@ import { causesIn } from "../../model/causes.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, memberOn, type Observation } from "../../model/observation.ts";
 import type { Discovery } from "../../playbook/contract/adopt.ts";
-import { toEqualLists, truthful } from "../../model/member_lists.ts";
+import { hasTrustedList, toEqualLists } from "../../model/member_lists.ts";
 import { eachServesAlone, separateClusters } from "./separate_clusters.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 
@@ -78,7 +78,7 @@ function differentLists({ conflicts, nodes }: Observation): string | undefined {
 function lastingDifference(lists: string, { nodes }: Observation, { rejoin }: Discovery): Refused {
   const { advice, strangers } = toEqualLists(
     Object.values(nodes).flatMap(({ node, view }) =>
-      view !== undefined && truthful(view) ? [[node, view]] : []
+      view !== undefined && hasTrustedList(view) ? [[node, view]] : []
     ),
   );
   return stop(

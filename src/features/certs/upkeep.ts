@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { loopOver } from "../../engine/apply.ts";
+import { runLoop } from "../../engine/apply.ts";
 import type { RecoveryMethod } from "../../engine/recovery_proposal.ts";
 import { type Applied, begin, type End } from "../../engine/run_lock.ts";
 import { approving } from "../../model/allowed_work.ts";
@@ -26,7 +26,7 @@ export const applyWithCertificates = (
     // An operator's request makes the other changes only if it needs the rolling restart.
     const rest: End = early !== undefined || (isRequested && !pass.restartsDue)
       ? { outcome: "steady", ...early, changed: 0 }
-      : await loopOver({ ...run, service: guarded(run) }, held, emit, stop, pass);
+      : await runLoop({ ...run, service: guarded(run) }, held, emit, stop, pass);
     const { failure, refusals } = pass, changed = rest.changed + pass.changed, [first] = refusals;
     if (failure !== undefined && rest.outcome !== "quorumLost") {
       return { outcome: "failed", changed, why: failure };

@@ -12,7 +12,7 @@ import type { Backups } from "../backup/records.ts";
 import { isFuture, newestFirst } from "../backup/retention.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { DrillCheck } from "../../model/drill.ts";
-import { fitsHere } from "../../playbook/survey/snapshot_origin.ts";
+import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
@@ -163,7 +163,7 @@ async function testSnapshot(
   const { service, target } = drill.run;
   using file = await openSnapshot(path);
   const sight = await backups.readSnapshot(file);
-  const flaw = sight.damage ?? fitsHere(sight, target, service.claims);
+  const flaw = sight.damage ?? whySnapshotIsForeign(sight, target, service.claims);
   return flaw === undefined
     ? await restoreInIsolation(drill, backups, {
       path,

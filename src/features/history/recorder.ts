@@ -7,7 +7,7 @@ import type { Config } from "../../config/config.ts";
 import { changeTitle } from "../../model/change.ts";
 import type { Event } from "../../model/event.ts";
 import type { Observation, Target } from "../../model/observation.ts";
-import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import { scrubbed } from "../../model/scrub.ts";
 import { type SettingChange, settingChangeText } from "../../model/settings.ts";
 import { shortened } from "../../node/last_error.ts";
@@ -166,7 +166,7 @@ export class HistoryRecorder {
   }
 
   #refusal(refusal: Refusal): void {
-    const { evidence, unblock } = refusal, waits = !needsPerson(refusal);
+    const { evidence, unblock } = refusal, waits = !needsOperator(refusal);
     const isRepeated =
       readLastCheck(this.run.dir, this.run.target.service).cluster?.evidence === shortened(evidence);
     const why = waits

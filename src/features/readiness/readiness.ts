@@ -6,7 +6,7 @@
  */
 import { provisionReason } from "../../classify/provision.ts";
 import { checkNetwork } from "../../engine/facts/data_and_network_checks.ts";
-import { unfound } from "../../engine/facts/dns_check.ts";
+import { unresolvableAddress } from "../../engine/facts/dns_check.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation, voters } from "../../model/observation.ts";
@@ -104,7 +104,7 @@ async function pathsOf(
 ): Promise<readonly ReadinessResult[]> {
   if (!seen.nodes[spare.name]?.reached) return [];
   if (passed !== undefined) return [passed];
-  const refusal = await unfound(run, { case: "add", node: spare }, seen) ??
+  const refusal = await unresolvableAddress(run, { case: "add", node: spare }, seen) ??
     (await checkNetwork(run, seen, [spare], false)).refusal;
   return ruled(spare, "replace", refusal).map((one) => ({ ...one, check: "network" }));
 }

@@ -19,7 +19,7 @@ import {
 } from "../../model/observation.ts";
 import type { PathMatrix } from "../../model/path_matrix.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
-import { needsPerson, type Refusal } from "../../model/refusal.ts";
+import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
@@ -293,7 +293,7 @@ function measuresOf(
 
 /** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
 export const resolvesAutomatically = ({ assessment: { verdict, standing } }: CheckedService): boolean =>
-  verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
+  verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsOperator) &&
   standing.length === 0;
 
 const isAlarm = ({ reason }: Refusal): boolean =>

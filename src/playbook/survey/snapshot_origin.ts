@@ -8,7 +8,7 @@ import type { Target } from "../../model/observation.ts";
 import type { SnapshotSight } from "../contract/snapshot.ts";
 
 /** Why a snapshot is not of this service, if the snapshot lists the members of its cluster. */
-export function fitsHere(
+export function whySnapshotIsForeign(
   { members }: SnapshotSight,
   { service, nodes }: Target,
   claims: (member: RecordedMember, node: HostNode) => boolean,

@@ -6,7 +6,7 @@
 import type { HostNode } from "../../model/node.ts";
 import type { Later, Survivor } from "./survivors.ts";
 
-export interface Begun {
+export interface NewClusterSource {
   readonly node: HostNode;
   /** The reachable hosts that have data or a process of the service. They are fenced first. */
   readonly others: readonly HostNode[];
@@ -15,7 +15,7 @@ export interface Begun {
 }
 
 /** Starts a new cluster from the data on one disk. */
-export interface FromDisk extends Begun {
+export interface FromDisk extends NewClusterSource {
   readonly kind: "disk";
   readonly memberId: string;
   /** All disks with data of the cluster, the most advanced first. */

@@ -14,10 +14,10 @@ import type { Effect } from "../../playbook/dsl/effect.ts";
 import { interrupts } from "../../playbook/dsl/effect_traits.ts";
 import { during, recount } from "../../playbook/projection.ts";
 import { unlessAccepted } from "../accepted_risks.ts";
-import { cannotFindLeader, cutInTheWay, reliesOnUnprovenPath, stopsVoter } from "../s28_network.ts";
+import { blockedPathsRefusal, cannotFindLeader, reliesOnUnprovenPath, stopsVoter } from "../s28_network.ts";
 import { otherToolRuns } from "./s06_other_tool.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
-import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
+import { quorumOrMarginLoss } from "./s06_s07_quorum_margin.ts";
 import { reliesOnUntested } from "./s06_untested_voters.ts";
 
 type TargetedEffect = Extract<Effect, { readonly node: string } | { readonly member: string }>;
@@ -71,7 +71,7 @@ function countVotes(
   touched: Member | undefined,
 ): Refusal | undefined {
   const about = { text: action, step: effect.does, of: targetOf(effect) };
-  return neverSpendSafety(seen, during(seen, effect), about, touched === undefined ? [] : [touched.id]);
+  return quorumOrMarginLoss(seen, during(seen, effect), about, touched === undefined ? [] : [touched.id]);
 }
 
 /** If the step would be safe without the blocked paths, the refusal names those. Advice to repair members would not help. */
@@ -85,5 +85,5 @@ function blamedOnNetwork(
   if (blocked === undefined || countVotes(recount(unblocked), effect, action, touched) !== undefined) {
     return undefined;
   }
-  return cutInTheWay(blocked, action);
+  return blockedPathsRefusal(blocked, action);
 }

@@ -123,7 +123,7 @@ function stoppedBy(change: Change): Member | undefined {
 }
 
 /** Refuses a planned stop or removal after which the quorum would depend on a voter that has only just recovered. */
-export function needsRecovered(history: History, change: Change): Refusal | undefined {
+export function reliesOnRecoveredVoter(history: History, change: Change): Refusal | undefined {
   const stopped = stoppedBy(change);
   const allVoters = voters(history.seen);
   if (stopped === undefined) return undefined;

@@ -25,7 +25,7 @@ interface About {
 }
 
 /** Judges the step from `before` to `after`; `touched` are member ids that the step is about. */
-export function neverSpendSafety(
+export function quorumOrMarginLoss(
   before: Observation,
   after: Observation,
   { text: what, ...about }: About,
@@ -110,7 +110,7 @@ const bestMargin = ({ members }: Observation): number =>
  * Refuses a restart in a cluster of one or two voters. The restart endangers no data, but clients get no service until the member
  * is back, and it may not start with its new settings. Only an operator can decide when that is acceptable.
  */
-export function nobodyToSpare(
+export function restartStopsService(
   seen: Observation,
   change: Extract<Change, { readonly case: "repairConfig" | "upgrade" | "downgrade" | "task" }>,
 ): Refusal | undefined {

@@ -6,10 +6,10 @@
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import type { Begun } from "../../playbook/survey/source.ts";
+import type { NewClusterSource } from "../../playbook/survey/source.ts";
 
 /** Resumes a committed recovery. The data that is prepared on the node only has to be moved into place. */
-export interface Decided extends Begun {
+export interface Decided extends NewClusterSource {
   readonly kind: "decided";
   readonly memberId: string;
 }
@@ -19,7 +19,7 @@ export interface Decided extends Begun {
  * prepared data is still beside the data directory. Prepared data disappears only by being moved into place. So if there is none,
  * the recovery was finished, and its data was lost later.
  */
-export function decided(
+export function interruptedRecovery(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
@@ -55,7 +55,7 @@ function successors(target: Target, seen: Observation) {
 }
 
 /** A restore would delete prepared data, so it must be proven that there is none. */
-export function readyUnknown(
+export function preparedDataUnknown(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,

@@ -13,7 +13,7 @@ import { namesake } from "../s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
 
 /** The operator's flags. */
-export interface Wishes {
+export interface RecoveryOptions {
   /** The node that starts the new cluster. Default: the one with the most advanced log. */
   readonly from?: string;
   /** Hosts and voters that will never return with their data. */
@@ -32,7 +32,7 @@ export function clustersSeen(seen: Observation, excluded?: string): readonly str
 }
 
 /** If the config names a wrong directory, no data is found, although the disks are intact and no host is gone. */
-export function misplaced(target: Target, seen: Observation): readonly Refusal[] | undefined {
+export function wrongDataDirectory(target: Target, seen: Observation): readonly Refusal[] | undefined {
   const found = namesake(target, seen);
   return found.length > 0 ? found : undefined;
 }

@@ -23,10 +23,10 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { FromDisk } from "../../playbook/survey/source.ts";
 import { isAhead, mayBeReplaced, type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../s27_stored_histories.ts";
-import { type Decided, decided, readyUnknown } from "./s19_interrupted_recovery.ts";
+import { type Decided, interruptedRecovery, preparedDataUnknown } from "./s19_interrupted_recovery.ts";
 import { behindDatabase, type MemberDatabase, memberDatabases, restoreArgs } from "./s19_member_database.ts";
-import { clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
-import { enoughLeft, recoverFrom } from "./s19_recover_not_needed.ts";
+import { clustersSeen, othersOf, type RecoveryOptions, wrongDataDirectory } from "./s19_new_cluster.ts";
+import { recoverFrom, recoveryNotNeeded } from "./s19_recover_not_needed.ts";
 import { servesNow, toDeclareGone, unaccounted } from "./s19_split_brain.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";
 import { startsOf, testByStartText, toTestByStart } from "./s19_suspected_damage.ts";
@@ -38,7 +38,7 @@ interface RecoveryFacts {
   readonly target: Target;
   readonly seen: Observation;
   readonly surveyed: Readonly<Record<string, Surveyed>>;
-  readonly wishes: Wishes;
+  readonly wishes: RecoveryOptions;
   readonly withoutData: string | undefined;
 }
 
@@ -47,7 +47,7 @@ export function judgeRecovery(
   target: Target,
   observed: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  wishes: Wishes,
+  wishes: RecoveryOptions,
   withoutData?: string,
 ): Recovery | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
@@ -59,9 +59,9 @@ export function judgeRecovery(
   const unknownHosts = unaccounted(target, seen, surveyed, wishes.gone);
   if (unknownHosts.length > 0) return withLaterObjections(facts, observed, unknownHosts);
 
-  const mayBeInterrupted = readyUnknown(target, seen, surveyed, wishes.gone);
+  const mayBeInterrupted = preparedDataUnknown(target, seen, surveyed, wishes.gone);
   if (mayBeInterrupted !== undefined) return [mayBeInterrupted];
-  const interrupted = decided(target, seen, surveyed);
+  const interrupted = interruptedRecovery(target, seen, surveyed);
   if (interrupted !== undefined) {
     return { ...interrupted, others: othersOf(target, seen, interrupted.node), gone: wishes.gone };
   }
@@ -74,7 +74,7 @@ function withLaterObjections(
   observed: Observation,
   unknownHosts: readonly Refusal[],
 ): readonly Refusal[] {
-  const wrongDirectory = misplaced(target, seen);
+  const wrongDirectory = wrongDataDirectory(target, seen);
   if (wrongDirectory !== undefined) {
     return [
       ...wrongDirectory,
@@ -99,7 +99,7 @@ function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk |
     !disk.replayable || !wishes.gone.includes(node)
   );
   const { current, replaced } = survivorsOf(target, seen, Object.fromEntries(usable), wishes.known);
-  const needless = enoughLeft(seen, current, wishes, hasStoredMembers);
+  const needless = recoveryNotNeeded(seen, current, wishes, hasStoredMembers);
   if (needless !== undefined) return [needless];
 
   const [best] = current;

@@ -19,7 +19,7 @@ import { voterLists, votersOf } from "../../model/voters.ts";
 import { isSuspect, type Survivor } from "../../playbook/survey/survivors.ts";
 import { divergedOnDisk } from "../s27_stored_histories.ts";
 import { cannotRun } from "./s19_member_can_start.ts";
-import type { Wishes } from "./s19_new_cluster.ts";
+import type { RecoveryOptions } from "./s19_new_cluster.ts";
 import { notAVoter } from "./s19_not_a_voter.ts";
 
 /** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */
@@ -39,10 +39,10 @@ export const recoverFrom = (
  * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `from` is
  * the disk that the operator has named, if any. `isStored`: the members in `seen` come from the newest data, so the latches add nothing.
  */
-export function enoughLeft(
+export function recoveryNotNeeded(
   seen: Observation,
   survivors: readonly Survivor[],
-  { from, gone, known }: Wishes,
+  { from, gone, known }: RecoveryOptions,
   isStored: boolean,
 ): Refusal | undefined {
   // Different histories have no newest disk, so the operator has to name one.

@@ -12,7 +12,10 @@ import { clusterIdsOn } from "../s03_identity.ts";
 import { stoppedOn } from "./s19_split_brain.ts";
 
 /** This manager knows that the visible cluster was replaced, and no host of its successor can be reached. */
-export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): Refusal | undefined {
+export function replacedClusterIsBack(
+  seen: Observation,
+  { clusterId, former = [] }: Memory,
+): Refusal | undefined {
   if (former.length === 0) return undefined;
   // If a latch names a cluster as replaced, its successor is visible, and `retire` fences the old members.
   const inLatches = formerClusters(seen.nodes);

@@ -10,15 +10,21 @@ import type { Refusal } from "../../model/refusal.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { DefaultSnapshot } from "../../playbook/survey/newer_snapshot.ts";
-import type { Begun } from "../../playbook/survey/source.ts";
+import type { NewClusterSource } from "../../playbook/survey/source.ts";
 import { type Survivor, survivorsOf } from "../../playbook/survey/survivors.ts";
-import { decided } from "./s19_interrupted_recovery.ts";
+import { interruptedRecovery } from "./s19_interrupted_recovery.ts";
 import { memberDatabases, olderThan } from "./s19_member_database.ts";
-import { cannotBeginOn, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
+import {
+  cannotBeginOn,
+  clustersSeen,
+  othersOf,
+  type RecoveryOptions,
+  wrongDataDirectory,
+} from "./s19_new_cluster.ts";
 import { servesNow, unaccounted } from "./s19_split_brain.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";
 
-export interface Restore extends Begun {
+export interface Restore extends NewClusterSource {
   readonly kind: "snapshot";
   readonly memberId?: string;
   readonly survivors: readonly Survivor[];
@@ -35,7 +41,7 @@ export function judgeRestore(
   target: Target,
   observed: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  wishes: Wishes,
+  wishes: RecoveryOptions,
   byDefault?: DefaultSnapshot,
 ): Restore | readonly Refusal[] {
   const seen = withStoredMembers(target, observed, surveyed, wishes.known);
@@ -58,7 +64,7 @@ export function judgeRestore(
   const memberId = ownerOfData(seen.nodes[node.name]);
   const revisions = Object.values(surveyed).flatMap(({ revision }) => revision ?? []);
   const remembered = [wishes.known?.clusterId ?? [], wishes.known?.former ?? []].flat();
-  const interrupted = decided(target, seen, surveyed);
+  const interrupted = interruptedRecovery(target, seen, surveyed);
   return {
     kind: "snapshot",
     node,
@@ -76,7 +82,7 @@ export function judgeRestore(
 
 /** Prefers a node whose certificates have not expired. */
 function firstUsableNode(target: Target, seen: Observation): HostNode | readonly Refusal[] {
-  const wrongDirectory = misplaced(target, seen);
+  const wrongDirectory = wrongDataDirectory(target, seen);
   if (wrongDirectory !== undefined) return wrongDirectory;
   const usable = target.desired.filter((node) => obstaclesOn(node, seen).length === 0);
   const chosen = usable.find(({ name }) => !hasExpired(seen.nodes[name])) ?? usable[0];
@@ -96,7 +102,7 @@ function namedNode(target: Target, seen: Observation, from: string): HostNode | 
   }
   const obstacles = obstaclesOn(node, seen);
   if (obstacles.length === 0) return node;
-  return misplaced(target, seen) ?? obstacles;
+  return wrongDataDirectory(target, seen) ?? obstacles;
 }
 
 /** Why a node cannot start the new cluster. Its data is set aside first, so the owner of that data must be known. */

@@ -26,7 +26,7 @@ export const holdsSomething = (facts: NodeFacts): boolean =>
   facts.view !== undefined;
 
 /** The last check before a recovery commits to its new cluster: no member serves, and every node that could is fenced. */
-export function nobodyElse(seen: Observation, node: string): Refusal | undefined {
+export function forbidsNewCluster(seen: Observation, node: string): Refusal | undefined {
   const serving = servesNow(seen);
   if (serving !== undefined) return serving;
   const unfenced = Object.values(seen.nodes).find((facts) =>

@@ -11,7 +11,7 @@ import { unfit } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
 
 /** The problems that last until an operator acts, the most urgent first. */
-export const standing = (seen: Observation): readonly Refusal[] => [
+export const lastingProblems = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
   ...unmanageable(seen),
   ...expiring(seen),

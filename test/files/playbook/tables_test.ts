@@ -4,7 +4,7 @@ import { quorumHeld, step, wait } from "quorate";
 import { cephMon, cephMonPhases, cephMonTable } from "quorate/plugins/ceph-mon";
 import { builtInTables, listsOf } from "../../../scripts/docs/tables.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
-import { stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
+import { stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import { playbookSources } from "../../../src/manager/playbook_sources.ts";
 import { plugins } from "../../../src/manager/registry.ts";
 import { caseNames } from "../../../src/model/change.ts";
@@ -98,7 +98,7 @@ Deno.test("only phases within the same brackets run in parallel", () => {
   const { service, target } = bound({ plugin: cephMon, playbook });
   const { seen, change } = sampleCase(target, "add");
   const steps = service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 1 });
-  assert.deepEqual(stretchesOf(steps).map((all) => all.map((one) => one.step.id).join()), ["a,b", "c", "d"]);
+  assert.deepEqual(stagesOf(steps).map((all) => all.map((one) => one.step.id).join()), ["a,b", "c", "d"]);
 });
 
 Deno.test("a table with a wrong form is an error that says what is expected", () => {

@@ -11,7 +11,7 @@ import { answered, Host } from "../../unit/node/host.ts";
 const shared = { newestLog: { first: 1n, last: 9n } }, alone = { newestLog: { first: 10n, last: 12n } };
 const running = { process: "yes", fenced: "no" } as const;
 
-function starts(disks: readonly Partial<NodeFacts>[], patient = true): string {
+function starts(disks: readonly Partial<NodeFacts>[], mayWait = true): string {
   const names = disks.map((_, i) => `n${i + 1}`).join(" "), t = target(names);
   const facts = disks.map((one, i): readonly [string, Partial<NodeFacts>] => {
     const id = { clusterId, memberId: `a${i + 1}` };
@@ -19,7 +19,7 @@ function starts(disks: readonly Partial<NodeFacts>[], patient = true): string {
   });
   const v = classify({
     ...input(t, cluster(t, "", { nodes: Object.fromEntries(facts), state: "lost" })),
-    patient,
+    mayWait,
   });
   return v.kind === "change" && v.change.case === "restart"
     ? v.change.nodes.map((n) => n.name).join(" ")

@@ -8,7 +8,12 @@
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { checkReadOnly, inputOf } from "../../../src/engine/read_only_check.ts";
 import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
-import { recoverBy, type RecoveryMethod, restoreBy, survey } from "../../../src/engine/recovery_proposal.ts";
+import {
+  recoveryChange,
+  type RecoveryMethod,
+  restoreChange,
+  survey,
+} from "../../../src/engine/recovery_proposal.ts";
 import type { Happening, Outcome } from "../../../src/model/event.ts";
 import type { Target } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
@@ -204,7 +209,7 @@ class Played {
     return {
       judge: (seen, surveyed) => judge(this.#target, seen, surveyed, wishes),
       change: (begins, token) =>
-        begins.kind === "snapshot" ? restoreBy(begins, token, SNAPSHOT) : recoverBy(begins, token),
+        begins.kind === "snapshot" ? restoreChange(begins, token, SNAPSHOT) : recoveryChange(begins, token),
       watching: () => {},
       confirm: () => {
         this.counts.confirmed++;

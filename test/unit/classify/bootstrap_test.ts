@@ -139,14 +139,14 @@ Deno.test("the latches of another service of the same name are no lost quorum", 
 });
 
 Deno.test("members that run without a leader are waited for, then the quorum is lost", () => {
-  assert.equal(lost(three, three, {}, { patient: true }), "wait S19");
+  assert.equal(lost(three, three, {}, { mayWait: true }), "wait S19");
   assert.equal(lost(three, three, {}), "lost ");
 });
 
 Deno.test("a cluster that serves reads without a member list is neither lost nor new", () => {
   const unread = { view: view("a1", { local: "no", trouble: "it serves without /quorate" }) };
   const seen: Over = { state: "unknown", nodes: { n1: unread, n2: unread, n3: down } };
-  assert.equal(judge(three, three, seen, { patient: true }), "wait S24");
+  assert.equal(judge(three, three, seen, { mayWait: true }), "wait S24");
   const t = target(three, hosts);
   const v = classify(input(t, cluster(t, three, seen)));
   assert.ok(v.kind === "refused");
@@ -243,7 +243,7 @@ Deno.test("a running member beside reinstalled hosts is not taken for the whole 
   const unit = { load: "loaded", enabled: "enabled", result: "timeout", mainPid: 7 } as const;
   for (const at of [{ active: "active", restarts: 0 }, { active: "activating", restarts: 3 }] as const) {
     const nodes = { n1: { ...n1, unit: { ...unit, ...at } }, n2: anew, n3: anew };
-    assert.equal(judge(three, three, { state: "lost", nodes }, { patient: true }), "wait S19");
+    assert.equal(judge(three, three, { state: "lost", nodes }, { mayWait: true }), "wait S19");
     assert.equal(judge(three, three, { state: "lost", nodes }), "lost n2,n3");
   }
 });
@@ -338,7 +338,7 @@ Deno.test("a member that exited during its join is not reported as wiped", () =>
   const t = target("n1 n2", hosts);
   const data = { state: "blank", identity: { clusterId, memberId: "a200000000000000" }, place } as const;
   const n2 = { process: "no", latch: "none", joining: true, data } as const;
-  const v = classify({ ...input(t, cluster(t, "n1 n2", { state: "lost", nodes: { n2 } })), patient: false });
+  const v = classify({ ...input(t, cluster(t, "n1 n2", { state: "lost", nodes: { n2 } })), mayWait: false });
   assert.ok(v.kind === "quorumLost");
   assert.match(v.refusal.evidence, /; the member on n2 exited before it had joined$/);
 });

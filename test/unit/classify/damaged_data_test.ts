@@ -7,7 +7,7 @@ import { ink } from "../../../src/report/lines.ts";
 import { changeText } from "../../../src/report/plan_change_block.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { healthOf } from "../../../src/rules/s05_health.ts";
-import { maySpare } from "../../../src/rules/s15_set_aside.ts";
+import { forbidsStopForRebuild } from "../../../src/rules/s15_set_aside.ts";
 import {
   cluster,
   clusterId,
@@ -158,17 +158,17 @@ Deno.test("during an election a stopped member's data is not taken for that of a
 });
 
 Deno.test("a member that runs is stopped for a rebuild only while the others are seen to hold the quorum", () => {
-  assert.equal(maySpare(whole, "n3"), undefined);
-  assert.equal(maySpare(cluster(t, three, { state: "lost" }), "n3")?.rule, "S15");
-  assert.equal(maySpare(cluster(t, three, crashed("n2")), "n3")?.rule, "S15");
-  assert.equal(maySpare(cluster(t, three, crashed("n2", "n3")), "n3"), undefined);
+  assert.equal(forbidsStopForRebuild(whole, "n3"), undefined);
+  assert.equal(forbidsStopForRebuild(cluster(t, three, { state: "lost" }), "n3")?.rule, "S15");
+  assert.equal(forbidsStopForRebuild(cluster(t, three, crashed("n2")), "n3")?.rule, "S15");
+  assert.equal(forbidsStopForRebuild(cluster(t, three, crashed("n2", "n3")), "n3"), undefined);
 });
 
 Deno.test("a new node that runs while another manager holds its lock is checked again", () => {
   const running = (lock: "held" | "unknown") => ({ nodes: { n4: { process: "yes", lock } } } as const);
-  assert.match(judge("n1 n2 n3 n4", three, running("held"), { patient: true }), /^wait/);
-  assert.equal(judge("n1 n2 n3 n4", three, running("held"), { patient: false }), "refused S3");
-  assert.equal(judge("n1 n2 n3 n4", three, running("unknown"), { patient: true }), "refused S3");
+  assert.match(judge("n1 n2 n3 n4", three, running("held"), { mayWait: true }), /^wait/);
+  assert.equal(judge("n1 n2 n3 n4", three, running("held"), { mayWait: false }), "refused S3");
+  assert.equal(judge("n1 n2 n3 n4", three, running("unknown"), { mayWait: true }), "refused S3");
 });
 
 Deno.test("a member in maintenance is not taken for dead when it leaves the config", () => {
@@ -221,7 +221,7 @@ Deno.test("without a quorum, a member is started only if its damage is merely su
   const verdict = (more: { suspected?: true }) => {
     const n2 = { process: "no", data: { ...damaged("n2").data!, ...more } } as const;
     const { nodes } = cluster(t, three, { nodes: { n1: unreachable, n2 } });
-    return text(classify(input(t, cluster(t, "", { state: "lost", nodes }), { patient: false })));
+    return text(classify(input(t, cluster(t, "", { state: "lost", nodes }), { mayWait: false })));
   };
   assert.deepEqual([verdict({ suspected: true }), verdict({})], ["restart n2", "lost n1,n2"]);
 });

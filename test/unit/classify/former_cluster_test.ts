@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { foreignData } from "../../../src/rules/s03_identity.ts";
-import { notACurrentMember } from "../../../src/rules/s15_set_aside.ts";
+import { forbidsSetAside } from "../../../src/rules/s15_set_aside.ts";
 import {
   cluster,
   clusterId,
@@ -111,10 +111,10 @@ Deno.test("a replaced cluster is not started while its successor is lost, even w
 
 Deno.test("a replaced cluster's data may be set aside under a quorum, but a foreign cluster's may not", () => {
   const seen = cluster(t, "n1 n2 n3", { nodes: { ...latched, n4: former("n4") } });
-  assert.equal(notACurrentMember(seen, "n4"), undefined);
-  assert.equal(notACurrentMember({ ...seen, state: "lost" }, "n4")?.rule, "S15");
+  assert.equal(forbidsSetAside(seen, "n4"), undefined);
+  assert.equal(forbidsSetAside({ ...seen, state: "lost" }, "n4")?.rule, "S15");
   const other = cluster(t, "n1 n2 n3", { nodes: { n4: former("n4") } });
-  assert.equal(notACurrentMember(other, "n4")?.rule, "S15");
+  assert.equal(forbidsSetAside(other, "n4")?.rule, "S15");
   const facts = Object.values(other.nodes);
   assert.equal(foreignData(clusterId, facts)[0]?.rule, "S3");
   assert.deepEqual(foreignData(clusterId, facts, new Set(["c0"])), []);

@@ -4,12 +4,12 @@ import { classify } from "../../../src/classify/classify.ts";
 import { cluster, input, place, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3");
-const verdictAt = (ageMs: number, patient: boolean): string => {
+const verdictAt = (ageMs: number, mayWait: boolean): string => {
   const n2 = {
     data: { state: "empty", identity: "none", place },
     activity: { run: "1", workBytes: 0, ageMs },
   } as const;
-  return classify({ ...input(t, cluster(t, "n1 n2 n3", { nodes: { n2 } })), patient }).kind;
+  return classify({ ...input(t, cluster(t, "n1 n2 n3", { nodes: { n2 } })), mayWait }).kind;
 };
 
 Deno.test("a member that became healthy during the check is checked again", () => {

@@ -7,7 +7,7 @@ import { restartOrLost } from "../../../src/classify/lost_quorum.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { wayOut } from "../../../src/classify/way_out/way_out.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import { enoughLeft } from "../../../src/rules/recovery/s19_recover_not_needed.ts";
+import { recoveryNotNeeded } from "../../../src/rules/recovery/s19_recover_not_needed.ts";
 import { checkedSurvivors } from "../../../src/playbook/survey/survivors.ts";
 import { cluster, clusterId, holds, input, recorded, target, unreachable, view } from "../core_samples.ts";
 
@@ -54,13 +54,13 @@ Deno.test("the newest list decides, and one that was not read may have the vote"
 
 Deno.test("a stored list prevents no start, and shortens no wait for an election", () => {
   assert.equal(evidenceOf(lost(stale, { ...stale, process: "no", view: undefined })), "change");
-  assert.equal(evidenceOf({ ...lost(stale, stale), patient: true }), "wait");
+  assert.equal(evidenceOf({ ...lost(stale, stale), mayWait: true }), "wait");
 });
 
 Deno.test("recover does not count that disk towards a quorum", () => {
   const refusal = ({ seen: found }: Input) => {
     const seen = { ...found, members: cluster(wanted, THREE).members };
-    return enoughLeft(seen, checkedSurvivors(wanted, seen), { gone: [] }, true);
+    return recoveryNotNeeded(seen, checkedSurvivors(wanted, seen), { gone: [] }, true);
   };
   assert.equal(refusal(lost(current, current))?.reason?.kind, "enoughData");
   assert.equal(refusal(lost(stale, stale)), undefined);

@@ -200,7 +200,7 @@ Deno.test("a start that has failed and still makes no progress is reported witho
   );
   const kinds = (workBytes: number) =>
     findRepairs(
-      input(wanted, running({ workBytes }, {}, { unit }), { memory, wallMs: MINUTE, patient: true }),
+      input(wanted, running({ workBytes }, {}, { unit }), { memory, wallMs: MINUTE, mayWait: true }),
     )
       .map(({ kind }) => kind);
   assert.deepEqual([kinds(0), kinds(1e8)], [["refusal"], ["wait"]]);

@@ -12,7 +12,7 @@ const starting = (restarts: number, active: UnitFacts["active"] = "activating") 
 
 Deno.test("Quorate takes over a slow start that it did not begin", () => {
   for (const restarts of [0, 1]) {
-    assert.equal(judge(three, three, starting(restarts), { patient: true }), "wait S5", "a moment first");
+    assert.equal(judge(three, three, starting(restarts), { mayWait: true }), "wait S5", "a moment first");
     assert.equal(judge(three, three, starting(restarts)), "repairCrashed n2");
   }
   assert.equal(
@@ -33,6 +33,6 @@ Deno.test("members that all start again and again are given more time, too", () 
   const { nodes: { n2 } = {} } = starting(1);
   const all = (more: Partial<Input>) =>
     judge(three, three, { state: "lost", nodes: { n1: n2 ?? {}, n2: n2 ?? {}, n3: n2 ?? {} } }, more);
-  assert.equal(all({ patient: true }), "wait S19");
+  assert.equal(all({ mayWait: true }), "wait S19");
   assert.equal(all({}), "restart n1,n2,n3");
 });

@@ -103,7 +103,7 @@ Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () =>
 });
 
 Deno.test("a task waits while the data of a member that has just started is not seen", () => {
-  const i = { ...inputOf(pauses), patient: true }, n3 = i.seen.nodes.n3!;
+  const i = { ...inputOf(pauses), mayWait: true }, n3 = i.seen.nodes.n3!;
   const verdictWith = (data: typeof n3.data) => {
     const activity = { run: "1", workBytes: 0, ageMs: 1_000 };
     return rulesOf({ ...i, seen: { ...i.seen, nodes: { ...i.seen.nodes, n3: { ...n3, data, activity } } } });

@@ -86,10 +86,10 @@ Deno.test("S23: where the config asks for it, a person decides about the last me
 
 Deno.test("a new binary that hangs unnoticed by systemd is repaired like a crash", () => {
   const t = target(three);
-  const hangs = (exchanged: boolean, patient: boolean) => {
+  const hangs = (exchanged: boolean, mayWait: boolean) => {
     const judge = { drift: () => ({ settings: {} }), forbids: () => undefined, exchanged: () => exchanged };
     const seen = cluster(t, three, { members: { n2: sick }, nodes: { n2: { process: "yes" } } });
-    return text(classify(input(t, seen, { judge, patient })));
+    return text(classify(input(t, seen, { judge, mayWait })));
   };
   assert.equal(hangs(true, false), "repairCrashed n2");
   assert.match(hangs(true, true), /^wait/, "it may load its data");

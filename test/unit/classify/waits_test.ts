@@ -8,11 +8,11 @@ import { crashed, judge, over, text, three } from "./judge.ts";
 
 Deno.test("a passing fault is waited for, and refused when the wait is over", () => {
   const unknown: Over = { members: { n3: { health: "unknown" } }, nodes: { n3: unreachable } };
-  assert.equal(judge(three, three, unknown, { patient: true }), "wait S24");
+  assert.equal(judge(three, three, unknown, { mayWait: true }), "wait S24");
   assert.equal(judge(three, three, unknown), "refused S24");
   const starting = over(["n2"], { process: "yes" });
   assert.equal(
-    judge("n1 n2 n3 n4", three, starting, { patient: true }),
+    judge("n1 n2 n3 n4", three, starting, { mayWait: true }),
     "wait S5",
     "it holds back what comes later",
   );
@@ -21,11 +21,11 @@ Deno.test("a passing fault is waited for, and refused when the wait is over", ()
 
 Deno.test("a running member that is to leave is not taken for dead after a brief fault", () => {
   const ill = over(["n3"], { process: "yes" });
-  assert.equal(judge("n1 n2 n4", three, ill, { patient: true }), "wait S5");
-  assert.equal(judge("n1 n2", three, ill, { patient: true }), "wait S5");
+  assert.equal(judge("n1 n2 n4", three, ill, { mayWait: true }), "wait S5");
+  assert.equal(judge("n1 n2", three, ill, { mayWait: true }), "wait S5");
   assert.equal(judge("n1 n2 n4", three, ill), "replace n3→n4 dead");
-  assert.equal(judge("n1 n2 n4", three, crashed("n3"), { patient: true }), "replace n3→n4 dead");
-  assert.equal(judge("n1 n2 n4", three, over(["n3"], unreachable), { patient: true }), "replace n3→n4 dead");
+  assert.equal(judge("n1 n2 n4", three, crashed("n3"), { mayWait: true }), "replace n3→n4 dead");
+  assert.equal(judge("n1 n2 n4", three, over(["n3"], unreachable), { mayWait: true }), "replace n3→n4 dead");
 });
 
 Deno.test("a plugin's passing objection leads to another check", () => {
@@ -35,8 +35,8 @@ Deno.test("a plugin's passing objection leads to another check", () => {
     drift: () => ({ settings: {} }),
     forbids: () => ({ ...stop, passes }),
   });
-  const verdict = (passes: boolean, patient: boolean) =>
-    judge("n1 n2 n3 n4", three, {}, { judge: of(passes), patient });
+  const verdict = (passes: boolean, mayWait: boolean) =>
+    judge("n1 n2 n3 n4", three, {}, { judge: of(passes), mayWait });
   assert.equal(verdict(true, true), "wait S24");
   assert.equal(verdict(true, false), "refused S24");
   assert.equal(verdict(false, true), "refused S24");
@@ -45,10 +45,10 @@ Deno.test("a plugin's passing objection leads to another check", () => {
 Deno.test("any conflict stops all changes, and only differing member lists are checked again", () => {
   const t = target("n1 n2 n3 n4");
   const about = { evidence: "e", unblock: "u", reason: { kind: "listsDiffer", nodes: [] } } as const;
-  const with_ = (rule: Refusal["rule"], patient: boolean) =>
+  const with_ = (rule: Refusal["rule"], mayWait: boolean) =>
     text(
       classify(
-        input(t, { ...cluster(t, three), conflicts: [{ rule, ...about }] }, { patient }),
+        input(t, { ...cluster(t, three), conflicts: [{ rule, ...about }] }, { mayWait }),
       ),
     );
   assert.deepEqual([with_("S2", true), with_("S2", false)], ["wait S2", "refused S2"]);

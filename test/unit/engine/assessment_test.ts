@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { messageOf } from "../../../src/alerts/message.ts";
 import { add, type RunSummary } from "../../../src/alerts/run_summary.ts";
-import { loopOver } from "../../../src/engine/apply.ts";
+import { runLoop } from "../../../src/engine/apply.ts";
 import { begin } from "../../../src/engine/run_lock.ts";
 import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
 import { sectionsOf } from "../../../src/report/first_screen.ts";
@@ -78,7 +78,7 @@ Deno.test("in a lost quorum, the next action removes what has blocked the renewa
   }
   const emit = (event: World["events"][number]) => void world.events.push(event);
   await begin(world.run, emit, (held) =>
-    loopOver(world.run, held, emit, new AbortController().signal, {
+    runLoop(world.run, held, emit, new AbortController().signal, {
       isDue: () => false,
       carryOut: () => assert.fail(),
       refusals: [{ rule: "node", evidence: "the CA has no key", unblock: "restore the key of the CA" }],

@@ -1,6 +1,6 @@
 /** S12: no member gets an address that the others cannot find, as a Host that only ssh_config here knows. */
 import assert from "node:assert/strict";
-import { unfound } from "../../../src/engine/facts/dns_check.ts";
+import { unresolvableAddress } from "../../../src/engine/facts/dns_check.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";
@@ -42,15 +42,18 @@ Deno.test("a healthy member gets a new address only if at least one host may res
   const address = change(t, seen, { ADVERTISE: "http://db2:2379" });
   const w = new World(t, "n1 n2 n3");
   w.luck = nobody;
-  assert.equal((await unfound(w.run, address, seen))?.rule, "S12");
+  assert.equal((await unresolvableAddress(w.run, address, seen))?.rule, "S12");
   assert.deepEqual(asked(w), ["n1: getent ahosts db2", "n3: getent ahosts db2"]);
   // 127: a host without getent proves nothing.
   for (const code of [0, 127]) {
     w.luck = (_, times) => ({ says: "", code: times % 2 === 0 ? 2 : code });
-    assert.equal(await unfound(w.run, address, seen), undefined);
+    assert.equal(await unresolvableAddress(w.run, address, seen), undefined);
   }
   w.log.length = 0;
-  assert.equal(await unfound(w.run, change(t, seen, { SNAPSHOT_COUNT: "10000" }), seen), undefined);
+  assert.equal(
+    await unresolvableAddress(w.run, change(t, seen, { SNAPSHOT_COUNT: "10000" }), seen),
+    undefined,
+  );
   assert.deepEqual(asked(w), []);
 });
 

@@ -12,7 +12,7 @@ import {
   type Step,
   step,
 } from "../../../mod.ts";
-import { lanesOf, stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
+import { lanesOf, stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -24,7 +24,7 @@ const does = (id: string, on: HostNode, what: Effect = nothing): Step =>
   step(id, run(sh`work ${id}`), { on: node(on), effect: what, idempotent: true });
 
 const plan = (steps: readonly Step[]): readonly string[] =>
-  stretchesOf(steps).map((stretch) =>
+  stagesOf(steps).map((stretch) =>
     lanesOf(stretch, seen).map((lane) => lane.map(({ step }) => step.id).join(" ")).join(" | ")
   );
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { atRest, failedOnce, joinTimeLeft, remember } from "../../../src/engine/stored_memory.ts";
+import { failedOnce, joinTimeLeft, remember, withoutAttempts } from "../../../src/engine/stored_memory.ts";
 import { tryKey } from "../../../src/model/change_key.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { cluster, clusterId, host, idOf, place, sick, target } from "../core_samples.ts";
@@ -37,9 +37,9 @@ Deno.test("the failed tries of a voter are forgotten only when it is healthy", (
 Deno.test("failed reconfigurations and upgrades count until the service is steady, also for a healthy member", () => {
   const memory = tried("repairConfig:n1", "upgrade:n1 to 3.6.17");
   assert.deepEqual(keysAfter(memory), ["repairConfig:n1", "upgrade:n1 to 3.6.17"]);
-  assert.deepEqual(atRest(memory), { clusterId, attempts: {} });
+  assert.deepEqual(withoutAttempts(memory), { clusterId, attempts: {} });
   const empty: Memory = { attempts: {} };
-  assert.equal(atRest(empty), empty);
+  assert.equal(withoutAttempts(empty), empty);
 });
 
 Deno.test("a failed change counts one more try, at the time when it failed", () => {

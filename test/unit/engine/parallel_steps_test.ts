@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
 import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
-import { lanesOf, stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
+import { lanesOf, stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { badOrder } from "../../../src/rules/order.ts";
@@ -25,7 +25,7 @@ Deno.test("S18: no membership change runs beside the snapshot that has to come b
       idempotent: true,
     })]),
   ];
-  const beside = stretchesOf(steps).some((s) => lanesOf(s, seen).length > 1);
+  const beside = stagesOf(steps).some((s) => lanesOf(s, seen).length > 1);
   assert.ok(badOrder(steps, true) !== undefined || !beside);
 });
 

@@ -5,7 +5,7 @@ import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import {
   type Proposal,
   proposeRecovery,
-  recoverBy,
+  recoveryChange,
   type RecoveryMethod,
 } from "../../../src/engine/recovery_proposal.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
@@ -62,7 +62,7 @@ function lost(
     judge: (seen, surveyed) => judgeRecovery(all, seen, surveyed, { gone: ["n3", "n4", "n5"] }),
     change: (b, token) => {
       if (b.kind === "snapshot") throw new TypeError("no snapshot here");
-      return recoverBy(b, token);
+      return recoveryChange(b, token);
     },
     watching: (ms) => watched.push(ms),
     confirm,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { must, not, running, type Service, type Step, step } from "../../../mod.ts";
 import { quorumHeld } from "../../../mod.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
-import { needsPerson } from "../../../src/model/refusal.ts";
+import { needsOperator } from "../../../src/model/refusal.ts";
 import type { Case } from "../../../src/model/change.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
@@ -73,7 +73,7 @@ Deno.test("a refusal that asks for nothing alerts nobody", async () => {
   const w = new World(world("n1 n2 n3 n4").target, "n1 n2 n3", service);
   await w.apply();
   const refusals = w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
-  assert.deepEqual(refusals.map(needsPerson), [false]);
+  assert.deepEqual(refusals.map(needsOperator), [false]);
 });
 
 Deno.test("a variable of the config with which a healthy member does not start is taken back", () => {

@@ -12,7 +12,7 @@ import { stepsFor } from "../../../src/plan/requests.ts";
 import { hostCases } from "../../../src/playbook/standard/host_cases.ts";
 import { needsLocks } from "../../../src/rules/quorum/s06_maintenance.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { needsRecovered, withFlapping } from "../../../src/rules/quorum/s06_recent_outage.ts";
+import { reliesOnRecoveredVoter, withFlapping } from "../../../src/rules/quorum/s06_recent_outage.ts";
 import { joinersOf } from "../../../src/rules/s28_network.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
@@ -157,9 +157,9 @@ Deno.test("the rebuild of a member of unknown health tests the network, and wait
   assert.deepEqual(joinersOf(rebuild), [host("n2")]);
   const i = input(three, unsure), memory = { ...i.memory, outages: { n3: { count: 1, atMs: i.wallMs } } };
   const history = { ...i, memory, target: { policy: { stabilizeMs: 5_000 } } };
-  assert.equal(needsRecovered(history, rebuild)?.reason?.kind, "justRecovered");
+  assert.equal(reliesOnRecoveredVoter(history, rebuild)?.reason?.kind, "justRecovered");
   assert.equal(
-    needsRecovered(history, { ...rebuild, member: { ...member, health: "unhealthy" } }),
+    reliesOnRecoveredVoter(history, { ...rebuild, member: { ...member, health: "unhealthy" } }),
     undefined,
   );
 });
@@ -169,7 +169,7 @@ Deno.test("a voter that keeps failing and an unproven one are both left out of t
   const i = input(five, cluster(five, names, { nodes: { n4: { disk: undefined } } }));
   const history = { ...i, memory: { ...i.memory, outages: { n3: { count: 2, atMs: i.wallMs } } } };
   const rebuild = { case: "rebuild", member: i.seen.members[1] ?? assert.fail(), node: host("n2") } as const;
-  assert.equal(needsRecovered(history, rebuild)?.reason?.kind, "justRecovered");
+  assert.equal(reliesOnRecoveredVoter(history, rebuild)?.reason?.kind, "justRecovered");
   assert.deepEqual([i.seen.quorum.margin, withFlapping(history).quorum.margin], [1, 0]);
 });
 

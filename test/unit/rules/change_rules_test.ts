@@ -7,15 +7,15 @@ import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { full, heldByPerson, unfit } from "../../../src/rules/node_fit.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { oneLearner, promoteInSync } from "../../../src/rules/s08_learner_first.ts";
-import { capped, removalCap } from "../../../src/rules/s09_removal_limit.ts";
+import { removalCap, removalLimitReached } from "../../../src/rules/s09_removal_limit.ts";
 import { keepsNobody } from "../../../src/rules/s10_move_all.ts";
 import { leaderLast, leaderToTheEnd } from "../../../src/rules/s11_leader_last.ts";
 import { surplus } from "../../../src/model/old_data.ts";
-import { notACurrentMember } from "../../../src/rules/s15_set_aside.ts";
+import { forbidsSetAside } from "../../../src/rules/s15_set_aside.ts";
 import { cannotFence } from "../../../src/rules/s17_unfenced.ts";
 import { paused } from "../../../src/rules/s23_paused.ts";
 import { backoffMs } from "../../../src/model/backoff.ts";
-import { triedEnough } from "../../../src/rules/retry_backoff.ts";
+import { retryBackoff } from "../../../src/rules/retry_backoff.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { type Effect, effect, nothing, setsAside, starts } from "../../../src/playbook/dsl/effect.ts";
 import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";
@@ -108,8 +108,8 @@ Deno.test("S8: only a started learner that is seen in sync is promoted", () => {
 
 Deno.test("S9: a run removes a minority at most, and one at least", () => {
   assert.deepEqual([1, 2, 3, 4, 5, 7].map(removalCap), [1, 1, 1, 1, 2, 3]);
-  assert.equal(capped({ done: 1, votersAtStart: 5 }, "n1"), undefined);
-  const stop = capped({ done: 2, votersAtStart: 5 }, "n1");
+  assert.equal(removalLimitReached({ done: 1, votersAtStart: 5 }, "n1"), undefined);
+  const stop = removalLimitReached({ done: 2, votersAtStart: 5 }, "n1");
   assert.deepEqual(rulesOf([stop]), ["S9"]);
   assert.deepEqual(stop?.reason, { kind: "enoughRemoved", of: "n1", removed: 2, voters: 5 });
 });
@@ -139,7 +139,7 @@ Deno.test("S11: a leader transfers its leadership first, unless no voter could t
 });
 
 const aside = (over: Partial<NodeFacts>, state: "held" | "lost" = "held") =>
-  notACurrentMember(cluster(t, "n1 n2 n3", { nodes: { n4: over }, state }), "n4");
+  forbidsSetAside(cluster(t, "n1 n2 n3", { nodes: { n4: over }, state }), "n4");
 const stale = { clusterId, memberId: "dead" };
 
 Deno.test("S15: a former member's data may be set aside, and what is empty or a package's default", () => {
@@ -200,8 +200,8 @@ Deno.test("S23: a change to a paused service is refused", () => {
 Deno.test("tries of one change wait longer each time, become rare, and never end", () => {
   assert.deepEqual([0, 1, 2, 3, 7, 50].map(backoffMs), [0, 10_000, 20_000, 40_000, 600_000, 600_000]);
   const tried = (count: number, ago: number) =>
-    triedEnough({ attempts: { "add:n4": { count, lastMs: 1_000_000 } } }, "add:n4", 3, 1_000_000 + ago);
-  assert.equal(triedEnough({ attempts: {} }, "add:n4", 3, 0), undefined);
+    retryBackoff({ attempts: { "add:n4": { count, lastMs: 1_000_000 } } }, "add:n4", 3, 1_000_000 + ago);
+  assert.equal(retryBackoff({ attempts: {} }, "add:n4", 3, 0), undefined);
   const change = "add:n4";
   assert.deepEqual(tried(1, 4_000)?.reason, { kind: "triedJustNow", change, tries: 1, waitMs: 6_000 });
   assert.equal(tried(1, 10_000), undefined);
@@ -211,7 +211,7 @@ Deno.test("tries of one change wait longer each time, become rare, and never end
   assert.equal(tried(50, 3_600_000), undefined);
   assert.equal(tried(2, -5_000), undefined, "a clock that jumped back does not make it wait for ever");
   const upgrade = "upgrade:n4 to 3.6.17";
-  const vain = triedEnough({ attempts: { [upgrade]: { count: 3, lastMs: 0 } } }, upgrade, 3, 86_000_000);
+  const vain = retryBackoff({ attempts: { [upgrade]: { count: 3, lastMs: 0 } } }, upgrade, 3, 86_000_000);
   assert.equal(vain?.evidence, "upgrade of n4 to 3.6.17 failed 3 times");
   assert.match(vain?.unblock ?? "", /apply --retry/);
 });

@@ -5,7 +5,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { expect, project } from "../../../src/playbook/projection.ts";
+import { assumeHealthy, project } from "../../../src/playbook/projection.ts";
 import {
   cluster,
   clusterId,
@@ -194,7 +194,7 @@ Deno.test("a registered learner is no voter; it is one that never started and wh
   assert.deepEqual(after.quorum, { voters: 3, healthy: 3, needed: 2, margin: 1 });
   const m = memberOn(after, "n4");
   assert.deepEqual([m?.id, m?.name, m?.role, m?.health], ["<id of n4>", "", "learner", "unhealthy"]);
-  assert.equal(memberOn(expect(after, ["n4"]), "n4")?.caughtUp, "yes");
+  assert.equal(memberOn(assumeHealthy(after, ["n4"]), "n4")?.caughtUp, "yes");
 });
 
 Deno.test("the projection drops a removed member, stops a fenced one, and empties a node that is set aside", () => {

@@ -1,6 +1,6 @@
 /** When the latches of a cluster may be taken away, and when not. */
 import assert from "node:assert/strict";
-import { forgetting } from "../../../src/rules/s01_forget.ts";
+import { judgeForget } from "../../../src/rules/s01_forget.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import {
   cluster,
@@ -22,7 +22,7 @@ const destroyed: Partial<NodeFacts> = { ...empty, view: undefined, ...latch(gone
 const blank: Partial<NodeFacts> = { ...empty, view: undefined, latch: "none" };
 const all = { n1: destroyed, n2: destroyed, n3: destroyed, n4: blank };
 const judged = (nodes: Over["nodes"]) =>
-  forgetting(t, cluster(t, "", { nodes: { ...all, ...nodes } }), clusterId);
+  judgeForget(t, cluster(t, "", { nodes: { ...all, ...nodes } }), clusterId);
 const rules = (nodes: Over["nodes"]) => judged(nodes).refusals.map((r) => r.rule);
 
 Deno.test("if nothing is left of a cluster, only its own latches are deleted", () => {
@@ -61,6 +61,6 @@ Deno.test("forget is refused if a voter's node is not in the config", () => {
 
 Deno.test("the marks of a read-only service stay", () => {
   const readOnly = target("n1 n2 n3", "n1 n2 n3 n4", { readOnly: "it was started by hand" });
-  const { refusals } = forgetting(readOnly, cluster(t, "", { nodes: all }), clusterId);
+  const { refusals } = judgeForget(readOnly, cluster(t, "", { nodes: all }), clusterId);
   assert.deepEqual(refusals.map((r) => r.rule), ["S23"]);
 });

@@ -2,14 +2,10 @@
 import assert from "node:assert/strict";
 import type { Tri } from "../../../src/model/tri.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import {
-  absentMeansProvenAbsent,
-  resumeBootstrap,
-  serviceOfAnother,
-} from "../../../src/rules/s01_bootstrap.ts";
-import { listsDiffer, truthful } from "../../../src/model/member_lists.ts";
+import { bootstrapObjections, resumeBootstrap, unrelatedCluster } from "../../../src/rules/s01_bootstrap.ts";
+import { hasTrustedList, listsDiffer } from "../../../src/model/member_lists.ts";
 import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/s03_identity.ts";
-import { dead, healthOf } from "../../../src/rules/s05_health.ts";
+import { healthOf, isDead } from "../../../src/rules/s05_health.ts";
 import {
   cluster,
   clusterId,
@@ -38,7 +34,7 @@ const intent = { token: "t1", members: ["n1", "n2", "n3"] };
 
 Deno.test("S1: hosts that are all proven empty allow a bootstrap", () => {
   const t = target("n1 n2 n3", "n1 n2 n3 n4");
-  assert.deepEqual(absentMeansProvenAbsent(t, cluster(t, ""), fresh), []);
+  assert.deepEqual(bootstrapObjections(t, cluster(t, ""), fresh), []);
 });
 
 const against: Readonly<Record<string, Partial<NodeFacts>>> = {
@@ -59,7 +55,7 @@ for (const [what, over] of Object.entries(against)) {
   for (const node of ["n2", "n4"]) {
     Deno.test(`S1: one ${node === "n4" ? "other host" : "desired node"} that ${what} forbids a bootstrap`, () => {
       const t = target("n1 n2 n3", "n1 n2 n3 n4");
-      const found = absentMeansProvenAbsent(t, cluster(t, "", { nodes: { [node]: over } }), fresh);
+      const found = bootstrapObjections(t, cluster(t, "", { nodes: { [node]: over } }), fresh);
       assert.deepEqual(rulesOf(found), ["S1"]);
       const reason = found[0]?.reason;
       assert.equal(reason !== undefined && "node" in reason ? reason.node : undefined, node);
@@ -74,12 +70,12 @@ Deno.test("S1: a package's default is as good as empty", () => {
     process: "yes",
     data: { state: "pristine", identity: { clusterId: "cdf8", memberId: "8e9e" }, place },
   } as const;
-  assert.deepEqual(absentMeansProvenAbsent(t, cluster(t, "", { nodes: { n2: pristine } }), fresh), []);
+  assert.deepEqual(bootstrapObjections(t, cluster(t, "", { nodes: { n2: pristine } }), fresh), []);
 });
 
 Deno.test("S1: a manager that remembers the cluster forbids a bootstrap, although nothing is there", () => {
   const t = target("n1 n2 n3");
-  const found = absentMeansProvenAbsent(t, cluster(t, ""), { clusterId, attempts: {} });
+  const found = bootstrapObjections(t, cluster(t, ""), { clusterId, attempts: {} });
   assert.deepEqual(rulesOf(found), ["S1"]);
   assert.deepEqual(found[0]?.reason, { kind: "vanished", cluster: clusterId });
 });
@@ -87,13 +83,13 @@ Deno.test("S1: a manager that remembers the cluster forbids a bootstrap, althoug
 Deno.test("S1: a service that was never latched is taken for this one only with a majority of the desired", () => {
   const t = target("n1 n2 n3", "n1 n2 n3 n4");
   const bare = { n1: { latch: "none" }, n2: { latch: "none" }, n4: { latch: "none" } } as const;
-  assert.deepEqual(serviceOfAnother(t, cluster(t, "n1 n2 n4", { nodes: bare })), []);
-  const found = serviceOfAnother(t, cluster(t, "n1 n4", { nodes: bare }));
+  assert.deepEqual(unrelatedCluster(t, cluster(t, "n1 n2 n4", { nodes: bare })), []);
+  const found = unrelatedCluster(t, cluster(t, "n1 n4", { nodes: bare }));
   assert.deepEqual(rulesOf(found), ["S1"]);
   assert.deepEqual(found[0]?.reason, { kind: "notThisService", nodes: ["n1", "n4"], cluster: clusterId });
-  assert.deepEqual(serviceOfAnother(t, cluster(t, "n1 n4")), [], "what is latched is ours");
+  assert.deepEqual(unrelatedCluster(t, cluster(t, "n1 n4")), [], "what is latched is ours");
   const guest = cluster(t, "n1 n2 n4", { nodes: bare, members: { n2: { role: "learner" } } });
-  const ofGuest = serviceOfAnother(t, guest);
+  const ofGuest = unrelatedCluster(t, guest);
   assert.deepEqual(rulesOf(ofGuest), ["S1"], "a learner proves nothing: anybody can add one");
 });
 
@@ -166,13 +162,13 @@ const list = [recorded("a1", "n1"), recorded("a2", "n2")];
 
 Deno.test("S2: a list is the truth only after a linearizable read through a member that it names", () => {
   const good = view("a1", { members: list });
-  assert.equal(truthful(good), true);
+  assert.equal(hasTrustedList(good), true);
   for (const linearizable of ["no", "unknown"] satisfies Tri[]) {
-    assert.equal(truthful({ ...good, linearizable }), false, linearizable);
+    assert.equal(hasTrustedList({ ...good, linearizable }), false, linearizable);
   }
-  assert.equal(truthful({ ...good, identity: undefined }), false);
-  assert.equal(truthful({ ...good, members: undefined }), false);
-  assert.equal(truthful(view("a9", { members: list })), false, "it names everybody but itself");
+  assert.equal(hasTrustedList({ ...good, identity: undefined }), false);
+  assert.equal(hasTrustedList({ ...good, members: undefined }), false);
+  assert.equal(hasTrustedList(view("a9", { members: list })), false, "it names everybody but itself");
 });
 
 Deno.test("S2: lists that differ in a member, a role or a peer URL are reported with both nodes", () => {
@@ -298,7 +294,7 @@ Deno.test("S4: only a member that is known to be unhealthy counts as dead", () =
   const [m] = cluster(target("n1"), "n1").members;
   assert.ok(m);
   assert.deepEqual(
-    (["healthy", "unknown", "unhealthy"] as const).map((health) => dead({ ...m, health })),
+    (["healthy", "unknown", "unhealthy"] as const).map((health) => isDead({ ...m, health })),
     [false, false, true],
   );
 });

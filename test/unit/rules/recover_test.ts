@@ -9,9 +9,9 @@ import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
-import { fitsHere } from "../../../src/playbook/survey/snapshot_origin.ts";
+import { whySnapshotIsForeign } from "../../../src/playbook/survey/snapshot_origin.ts";
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
-import type { Wishes } from "../../../src/rules/recovery/s19_new_cluster.ts";
+import type { RecoveryOptions } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
   cluster,
   clusterId,
@@ -52,7 +52,7 @@ interface Case {
   readonly gone?: string;
   readonly from?: string;
   readonly on?: typeof t;
-  readonly known?: Wishes["known"];
+  readonly known?: RecoveryOptions["known"];
 }
 const judged = ({ nodes, logs, gone = "n2 n3", from, on = t, known }: Case) =>
   judgeRecovery(on, look(nodes, on), { ...surveyed, ...logs }, {
@@ -181,7 +181,7 @@ Deno.test("a recovery is not advised for members that run with expired certifica
     });
     const nodes = { n1: leaderless("n1"), n2: leaderless("n2"), n3: leaderless("n3") };
     const refused = judged({ nodes, logs: { n2: at(2n, 9n), n3: at(2n, 9n) }, gone: "" });
-    const verdict = classify(input(t, look(nodes), { patient: false }));
+    const verdict = classify(input(t, look(nodes), { mayWait: false }));
     assert.ok(!("kind" in refused) && verdict.kind === "quorumLost");
     return [...refused, verdict.refusal].map((r) => r.remedies?.[0]?.do ?? r.unblock.split(", because")[0]);
   };
@@ -275,7 +275,7 @@ Deno.test("restore accounts for the voters on a disk, and replaces the cluster t
     ["n8", "n9"].map((node) => ({ kind: "notInConfig", node })),
   );
 
-  const restored = (known: NonNullable<Wishes["known"]>) =>
+  const restored = (known: NonNullable<RecoveryOptions["known"]>) =>
     judgeRestore(t, look({ n1: blank }), { n1: bare, n4: bare }, { gone: ["n2", "n3"], known });
   assert.match(shown(restored({ clusterId: "c2", former: ["c1"] })), /cluster c2, c1: it never serves again/);
   assert.doesNotMatch(shown(restored({ clusterId: "c2" })), /unconfirmed/);
@@ -438,10 +438,13 @@ Deno.test("a snapshot of other hosts is refused, and one without a member list i
   const sight = { revision: 1n, hash: "", damage: undefined };
   const claims = (m: { readonly peerUrls: readonly string[] }, n: { readonly address: string }) =>
     m.peerUrls.some((u) => u.includes(`//${n.address}:`));
-  assert.equal(fitsHere(sight, t, claims), undefined);
+  assert.equal(whySnapshotIsForeign(sight, t, claims), undefined);
   const members = [recorded("a1", "n1"), recorded("a9", "n9")];
-  assert.equal(fitsHere({ ...sight, members }, t, claims), undefined);
-  assert.match(fitsHere({ ...sight, members: [recorded("a9", "n9")] }, t, claims) ?? "", /10\.0\.0\.9/);
+  assert.equal(whySnapshotIsForeign({ ...sight, members }, t, claims), undefined);
+  assert.match(
+    whySnapshotIsForeign({ ...sight, members: [recorded("a9", "n9")] }, t, claims) ?? "",
+    /10\.0\.0\.9/,
+  );
   assert.equal(host("n9").address, "10.0.0.9");
 });
 

@@ -1,6 +1,6 @@
 /** Remedies of S1: the edit or command that the advice names, where Quorate would accept it. */
 import assert from "node:assert/strict";
-import { absentMeansProvenAbsent, unlikeIntent } from "../../../src/rules/s01_bootstrap.ts";
+import { bootstrapObjections, changedBootstrapMembers } from "../../../src/rules/s01_bootstrap.ts";
 import { cluster, clusterId, empty, holds, latch, target } from "../core_samples.ts";
 
 const t = target("n1", "n1");
@@ -9,7 +9,7 @@ const identity = { clusterId, memberId: "a1" };
 Deno.test("forget is the remedy for a latch only if no data of its cluster is left", () => {
   const remedies = (data: typeof empty) => {
     const n1 = { ...data, ...latch(identity, "n1"), view: undefined };
-    return absentMeansProvenAbsent(t, cluster(t, "", { nodes: { n1 }, state: "lost" }), { attempts: {} })[0]
+    return bootstrapObjections(t, cluster(t, "", { nodes: { n1 }, state: "lost" }), { attempts: {} })[0]
       ?.remedies;
   };
   assert.deepEqual(remedies(empty), [{ do: "quorate", args: ["forget", "kv", "--cluster-id", clusterId] }]);
@@ -17,6 +17,6 @@ Deno.test("forget is the remedy for a latch only if no data of its cluster is le
 });
 
 Deno.test("the remedy for a bootstrap with other members sets the members back", () => {
-  const { remedies } = unlikeIntent(t, { token: "0123", members: ["n2", "n1"] }) ?? {};
+  const { remedies } = changedBootstrapMembers(t, { token: "0123", members: ["n2", "n1"] }) ?? {};
   assert.deepEqual(remedies, [{ do: "set", key: "members", value: ["n1", "n2"] }]);
 });

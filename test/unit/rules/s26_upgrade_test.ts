@@ -1,6 +1,6 @@
 /** S26: who keeps a member from its upgrade. */
 import assert from "node:assert/strict";
-import { othersWell } from "../../../src/rules/s26_upgrade.ts";
+import { forbidsUpgrade } from "../../../src/rules/s26_upgrade.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { voterOn } from "../members.ts";
 
@@ -8,7 +8,7 @@ Deno.test("S26: an upgrade waits for a joining member, but not for an unmanaged 
   const seen = cluster(target("n1 n2 n3"), "n1 n2 n3");
   const refused = (role: "learner" | "observer") => {
     const members = [...seen.members, voterOn("n9", { role, node: undefined })];
-    return othersWell({ ...seen, members }, { node: host("n2"), to: "1.1" })?.reason?.kind;
+    return forbidsUpgrade({ ...seen, members }, { node: host("n2"), to: "1.1" })?.reason?.kind;
   };
   assert.equal(refused("learner"), "joinUnderWay");
   assert.equal(refused("observer"), undefined);

@@ -57,7 +57,7 @@ function assessed(...hosts: readonly Host[]) {
     peers: {},
     at: 0,
   });
-  const state = input(config, seen, { patient: false }), verdict = classify(state);
+  const state = input(config, seen, { mayWait: false }), verdict = classify(state);
   return { seen, verdict, ...wayOut(state, verdict) };
 }
 

@@ -84,8 +84,8 @@ Deno.test("an unproven voter may be sound, so it is not stopped while another is
 
 Deno.test("a disk that was not measured is checked again before the stop is refused", () => {
   const i = input(target("n1 n2", THREE), withN2({ disk: undefined }));
-  assert.equal(classify({ ...i, patient: true }).kind, "wait");
-  assert.equal(classify({ ...i, patient: false }).kind, "refused");
+  assert.equal(classify({ ...i, mayWait: true }).kind, "wait");
+  assert.equal(classify({ ...i, mayWait: false }).kind, "refused");
 });
 
 Deno.test("the data disk does not stand in for the log disk", () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { backupsForbid } from "../../../../src/engine/facts/backups_check.ts";
 import { applyService } from "../../../../src/engine/apply.ts";
 import { checkReadOnly } from "../../../../src/engine/read_only_check.ts";
-import { besideBackups } from "../../../../src/rules/s01_backups.ts";
+import { bootstrapDespiteBackups } from "../../../../src/rules/s01_backups.ts";
 import { confirmationOf } from "../../../../src/model/existing_backups.ts";
 import { listCopies } from "../../../../src/features/backup/copies.ts";
 import { existingBackups } from "../../../../src/features/backup/search_before_bootstrap.ts";
@@ -130,22 +130,22 @@ Deno.test("the snapshots of a rebuilt cluster's changes do not replace those of 
 Deno.test("a bootstrap is confirmed by the name of the newest backup, and only until there is a newer one", async () => {
   using m = manager();
   const search = () => existingBackups(m.backups.folder, m.backups);
-  assert.equal(besideBackups("metadata", await search()), undefined);
+  assert.equal(bootstrapDespiteBackups("metadata", await search()), undefined);
   await m.run();
   Deno.removeSync(m.backups.folder, { recursive: true });
   const word = confirmationOf(await search());
   assert.match(
-    besideBackups("metadata", await search(), "yes")?.evidence ?? "",
+    bootstrapDespiteBackups("metadata", await search(), "yes")?.evidence ?? "",
     /1 backup; the newest is backup-\S+ in \S+share/,
   );
-  assert.equal(besideBackups("metadata", await search(), word), undefined);
+  assert.equal(bootstrapDespiteBackups("metadata", await search(), word), undefined);
   m.world.nowMs += DAY;
   await m.run();
-  assert.equal(besideBackups("metadata", await search(), word)?.rule, "S1");
+  assert.equal(bootstrapDespiteBackups("metadata", await search(), word)?.rule, "S1");
   Deno.removeSync(m.backups.folder, { recursive: true });
   Deno.removeSync(m.share, { recursive: true });
   assert.match(
-    besideBackups("metadata", await search())?.evidence ?? "",
+    bootstrapDespiteBackups("metadata", await search())?.evidence ?? "",
     /may have backups, and cannot be listed/,
   );
 });

@@ -10,7 +10,7 @@ import type { Certificates } from "../../../../src/playbook/contract/capabilitie
 import { withExpiry } from "../../../../src/playbook/checks/certificate_expiry.ts";
 import { sh } from "../../../../src/playbook/dsl/command.ts";
 import type { NodeReading } from "../../../../src/playbook/contract/plugin.ts";
-import { standing } from "../../../../src/rules/reports/refused_writes_and_alarms.ts";
+import { lastingProblems } from "../../../../src/rules/reports/refused_writes_and_alarms.ts";
 import { expiryTimes } from "../../../../src/model/certificate_expiry.ts";
 import { target } from "../../../unit/core_samples.ts";
 import { hostOf } from "../../../unit/members.ts";
@@ -95,7 +95,7 @@ Deno.test("the expiry of members' certificates is alerted once before and once a
         ...seen,
         maintenance: 0,
         manageable: {},
-        troubles: standing(seen),
+        troubles: lastingProblems(seen),
         expiries: expiryTimes(seen) ?? {},
       },
       end: { outcome: "steady", changed: 0, ms: 1 },

@@ -157,6 +157,13 @@ function lockGroups(target: Target, seen: Observation): readonly LockGroup[] {
   ].filter((group) => group.size > 0);
 }
 
+/** Why no run can lock a majority, if the check has reached too few nodes for that. It takes no lock. */
+export function tooFewToLock(target: Target, seen: Observation): Refusal | undefined {
+  const reached = new Set(Object.keys(seen.nodes).filter((node) => seen.nodes[node]?.reached));
+  const unmet = lockGroups(target, seen).find((group) => !hasMajority(group, reached));
+  return unmet && unreached(unmet.nodes.filter((node) => !reached.has(node)), seen, true);
+}
+
 const hasMajority = (group: LockGroup, held: ReadonlySet<string>): boolean =>
   group.nodes.filter((node) => held.has(node)).length >= quorumOf(group.size, 0).needed;
 

@@ -21,6 +21,7 @@ import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
 import { inspectChange } from "./inspections.ts";
+import { tooFewToLock } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
 import { ReadOnlyInspector } from "./read_only_inspector.ts";
 import { readReturns } from "./shared_returns.ts";
@@ -119,6 +120,8 @@ async function classifyAndInspect(configured: ServiceRun, inspector: ReadOnlyIns
     const { verdict, input: { target, seen } } = classified;
     if (verdict.kind !== "change" || inspected.has(tryKey(verdict.change))) return classified;
     const { change } = verdict;
+    const unlocked = seen.state === "held" ? tooFewToLock(target, seen) : undefined;
+    if (unlocked !== undefined) return { ...classified, verdict: { kind: "refused", refusals: [unlocked] } };
     inspected.add(tryKey(change));
     const run = { ...configured, target };
     const listedSteps = stepsFor(run.service, target, change, stepContext(target, seen));

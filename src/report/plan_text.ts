@@ -50,6 +50,7 @@ export const hasProblems = ({ assessment, refusals }: ServicePlan): boolean =>
 function showsFirstScreen({ seen, assessment, isRequest }: ShownPlan): boolean {
   if (isRequest || !assessment?.problems.length) return false;
   return assessment.problems.some(isRefusal) || assessment.availability === "notServing" ||
+    assessment.availability === "unknown" ||
     seen.quorum.healthy < seen.quorum.voters;
 }
 

@@ -46,7 +46,7 @@ function fromLatches(input: Input): readonly Electorate[] {
   ].map((names) => electorateOf(input, names));
 }
 
-/** A latch whose data is gone counts only if no other latch has its data. */
+/** Uses the latches of nodes that have data. The latches of empty nodes count only if there are no others. */
 function latchedVoterLists({ seen }: Input): readonly (readonly string[])[] {
   const former = formerClusters(seen.nodes);
   const listsOn = (nodes: readonly NodeFacts[]) =>

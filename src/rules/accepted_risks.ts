@@ -8,7 +8,7 @@ import { type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { covers, type Risk, ruleKinds } from "../model/risk.ts";
 
-/** Undefined if the operator has accepted this. Otherwise the objection, with its `risk` if the table of rules lists that. */
+/** Returns undefined if the operator has accepted the objection. Otherwise returns it, with a `risk` if it may be accepted. */
 export function unlessAccepted<R extends Refusal>(
   seen: Observation,
   objection: R | undefined,
@@ -28,7 +28,7 @@ function circumstances(
   { reason }: Refusal,
   subject: string,
 ): Pick<Risk, "voters" | "faults"> {
-  // The units are stopped after the removal, when the voters have changed.
+  // S29 objects to stopping units that depend on a member. That stop can follow its removal, so the voters may differ by then.
   if (reason?.kind === "stopsDependents") return { voters: [], faults: reason.units };
   const named = voters(seen).map(({ node, id, health }) => ({ name: node ?? id, health }));
   const faults = [

@@ -107,8 +107,8 @@ export function forbidsRebuild(seen: Observation, node: string, member: string):
 }
 
 /**
- * Judges whether a member that runs may be stopped for a rebuild. The other rules only count the vote of a member that is seen to be
- * healthy, and none while no quorum is in sight.
+ * Judges whether a member that runs may be stopped for a rebuild. The quorum rules protect only the votes of healthy
+ * members. Without a quorum no member counts as healthy, so those rules would permit any stop.
  */
 export function forbidsStopForRebuild(seen: Observation, node: string): Refusal | undefined {
   const member = memberOn(seen, node);

@@ -40,6 +40,7 @@ export function pausedBefore(
   { node, from, to, last, noWayBack }: VersionChange,
 ): Refusal | undefined {
   if (last !== true || policy.upgrade?.pause !== "before-last") return undefined;
+  // With `noWayBack`, an earlier upgrade has already passed the point of no return.
   return {
     rule: "S23",
     evidence: `${node.name} is the last member that runs ${from}. ` +

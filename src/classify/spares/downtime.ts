@@ -2,6 +2,10 @@
  * Measures for how long each member has been down. The times are in the manager's memory, where they can only delay a
  * replacement: a manager that has lost them starts again from zero.
  *
+ * A member may have been back between two checks, so there are two counts:
+ * 1. `forMs` adds up the short gaps between checks. A long gap resets it. At `policy.replaceAfter`, the replacement is due.
+ * 2. `pausesMs` adds up the long gaps. It lets a slow timer, whose gaps are all long, replace a member after several checks.
+ *
  * @module
  */
 import { caseKey } from "../../model/change_key.ts";
@@ -21,7 +25,7 @@ type Downtime = NonNullable<Memory["down"]>[string];
 const RESOLUTION_MS = 1_000;
 /** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
 const SHORT_GAP_MS = 75_000;
-/** Under a slow timer every gap is long. Long gaps have a count of tsuccessor own, to which each adds at most this much. */
+/** Under a slow timer every gap is long. Long gaps have a count of their own, to which each adds at most this much. */
 const MOST_PER_LONG_GAP_MS = 240_000;
 /** The replacement is due when that count reaches this sum. */
 const LONG_GAPS_LIMIT_MS = 720_000;
@@ -49,6 +53,7 @@ function mayCount({ seen }: Input, node: HostNode): boolean {
   if (facts.hold !== undefined) return false;
   // On a reinstalled host the unit is disabled although no operator has stopped the member.
   const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
+  // Where no member is expected to run, only a masked unit shows an operator's decision. Elsewhere a stopped one does too.
   const hold = memberOn(seen, node.name) === undefined || isReinstalled ? "masked" : "stopped";
   return !facts.reached || heldByPerson(node, facts, hold) === undefined;
 }
@@ -131,12 +136,16 @@ export const snapshotLeadMs = ({ replaceAfterMs = 0 }: Policy): number =>
 /** The wall clock at which a replacement, its snapshot, or a check that keeps the count going is due. Infinity if none is ahead. */
 export function nextDue({ down = {} }: Memory, policy: Policy): number {
   const { replaceAfterMs = 0 } = policy;
-  return Math.min(
-    ...Object.values(down).flatMap(({ forMs, seenMs }) =>
-      [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs].filter((at) => at > forMs)
-        .map((at) => seenMs + Math.min(Math.max(at - forMs, RESOLUTION_MS), longestGapMs(replaceAfterMs) / 2))
-    ),
+  const milestonesMs = [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs];
+  // The next check must come well before the gap is long enough to reset the count.
+  const longestWaitMs = longestGapMs(replaceAfterMs) / 2;
+  const dueTimes = Object.values(down).flatMap(({ forMs, seenMs }) =>
+    milestonesMs.filter((milestoneMs) => milestoneMs > forMs).map((milestoneMs) => {
+      const remainingMs = Math.max(milestoneMs - forMs, RESOLUTION_MS);
+      return seenMs + Math.min(remainingMs, longestWaitMs);
+    })
   );
+  return Math.min(...dueTimes);
 }
 
 const DAY_MS = 86_400_000;
@@ -146,7 +155,8 @@ export const recentReplacements = ({ replaced = [] }: Memory, wallMs: number): r
   replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
 
 /**
- * Counts each node that was down and is no longer among `members`, unless no spare is left there, as after a failback. If a spare has
+ * Records finished replacements. `members` are the desired nodes after spares were substituted. A node was replaced if it was down, is
+ * not among them, and a spare is. After a failback no spare is among them, so nothing is recorded. If a spare has
  * left a vacant place, its replacement was interrupted: the node that is desired there inherits the downtime, and does not wait again.
  */
 export function withReplacements(

@@ -1,5 +1,5 @@
 /**
- * What `recover` and `restore` would find on the disks. Advice tries both as if every host that does not answer were gone.
+ * What `recover` and `restore` would find on the disks. Both are judged as if every host that does not answer were gone.
  *
  * @module
  */

@@ -20,6 +20,7 @@ export async function readEffectiveSettings(
 ): Promise<EffectiveSettings | undefined> {
   const facts = seen.nodes[node.name];
   const member = memberOn(seen, node.name);
+  // `run` identifies one start of the process, and begins with "PID@".
   const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
   if (pid === undefined || member === undefined) return undefined;
   const { effective } = service;
@@ -28,6 +29,7 @@ export async function readEffectiveSettings(
   const ownPorts = service.ports?.(node).map(({ port }) => port) ?? [];
   const sockets = readSockets(asks.sockets, ownPorts);
   const values = effective?.read(asks);
+  // The ports of a leader come and go with elections.
   // The other work of a shared process, such as a Kafka broker, opens its ports long after the member serves.
   const isRelevant = (port: number): boolean =>
     !service.leaderPorts?.(node).includes(port) && (!facts?.sharesProcess || ownPorts.includes(port));

@@ -70,6 +70,7 @@ export class Waiting {
     for (const node of working) this.#trackProgress(seen, node, now);
     const early = outdated(execution) ?? this.#interrupted();
     const stalled = working.find((node) => now - (this.#stalls.get(node)?.sinceMs ?? now) >= limitMs);
+    // An outdated change or a request to stop is reported before a stall, and a stall before any other interruption.
     if (early?.kind === "outdated" || execution.stop.aborted || stalled === undefined) return early;
     const knownCure = seen.state === "held" ? undefined : causesIn(seen)?.cure;
     const moreTime = "If the member only needs more time, raise policy.restartAfter and policy.joinTimeout";

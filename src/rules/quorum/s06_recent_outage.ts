@@ -134,6 +134,7 @@ export function reliesOnRecoveredVoter(history: History, change: Change): Refusa
   const reliable = proven.length - doubtful.length;
   const votersAfter = change.case === "remove" ? allVoters.length - 1 : allVoters.length;
   const missing = quorumOf(votersAfter, 0).needed - reliable;
+  if (missing <= 0) return undefined;
   // The quorum needs `missing` of the doubtful voters, so the change waits for the last of those. If there are too few
   // voters even with them, the count of the votes refuses the change.
   const voter = doubtful[missing - 1];
@@ -159,9 +160,8 @@ export function withFlapping(history: History): Observation {
   if (flapping.length === 0) return seen;
   const members = seen.members.map((member): Member => {
     const voter = flapping.find(({ node }) => node === member.node);
-    return voter === undefined
-      ? member
-      : { unproven: { lacks: "stability", why: `it ${historyText(voter)}` }, ...member };
+    if (voter === undefined || member.unproven !== undefined) return member;
+    return { ...member, unproven: { lacks: "stability", why: `it ${historyText(voter)}` } };
   });
   return recount({ ...seen, members });
 }

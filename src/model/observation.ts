@@ -15,6 +15,7 @@ import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
 import type { SettingsRecord, WrittenSetting } from "./settings.ts";
+import type { Stability } from "./stability.ts";
 import type { Tri } from "./tri.ts";
 
 /** A member of the record, joined with what is known of it. */
@@ -66,6 +67,8 @@ export interface Observation {
   readonly unprovenPaths?: readonly Path[];
   /** Left out: no node was ever in maintenance. */
   readonly maintenance?: Maintenance;
+  /** S30. Left out: elections and exits were not counted. */
+  readonly stability?: Stability;
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
   /** Only for a command with `--accept`: the objections that its operator has accepted. */

@@ -163,6 +163,8 @@ export interface Reasons {
   readonly reverted: { readonly node: string; readonly setting: string };
   /** The next try is due in `waitMs`. */
   readonly triedJustNow: { readonly change: string; readonly tries: number; readonly waitMs: number };
+  /** The service has had too many elections or exits. It counts as stable in `waitMs`, unless another follows. */
+  readonly unstable: { readonly elections: number; readonly exits: number; readonly waitMs: number };
   /** A planned stop would depend on this voter, which counts again in `waitMs` if it stays healthy. */
   readonly justRecovered: { readonly node: string; readonly outages: number; readonly waitMs: number };
   /** One run removes no more voters than that; `of` waits for the next. */

@@ -45,6 +45,8 @@ export const ruleNames = [
   "S27",
   "S28",
   "S29",
+  "S30",
+  "S31",
   "masked",
   "node",
   "alarm",

@@ -43,6 +43,14 @@ export const riskTexts = {
     applies: "stopping dependent units",
     mayHappen: "those units stop, and cannot start again until you change their dependency",
   },
+  instability: {
+    applies: "planned work on an unstable service",
+    mayHappen: "if another member stalls or exits meanwhile, clients may get no service until it is back",
+  },
+  strandedClient: {
+    applies: "removing the last address that a client knows",
+    mayHappen: "that client cannot connect after its next start, until you give it the new addresses",
+  },
 } as const;
 export type RiskName = keyof typeof riskTexts;
 
@@ -87,6 +95,8 @@ export const ruleKinds: Readonly<Record<RuleName, RuleKind>> = {
   S27: { protects: ["data"] },
   S28: { protects: ["data", "availability"], risks: ["outage", "lowerMargin", "noRejoin"] },
   S29: { protects: ["availability"], risks: ["stoppedDependents"] },
+  S30: { protects: ["availability"], risks: ["instability"] },
+  S31: { protects: ["availability"], risks: ["strandedClient"] },
   masked: { protects: ["decision"] },
   node: { protects: ["data", "prerequisite"] },
   alarm: { protects: ["prerequisite"] },

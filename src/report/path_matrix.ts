@@ -14,16 +14,21 @@ import {
 } from "../model/path_matrix.ts";
 import { columns, type Line, type Span } from "./lines.ts";
 
-/** One fault, with all paths that have it. */
-interface PathFinding {
-  readonly fault: PathFault;
-  readonly text: string;
-  /** The text without a guess at the cause. */
+/** What was measured on some paths, and a guess at its cause. */
+interface Statement {
   readonly measured: string;
+  readonly guess?: string;
 }
 
-const ONE_WAY = "; the other direction works, so a packet filter is likely";
-const BOTH_WAYS = "; both hosts are up, so a firewall or the network between them probably drops the packets";
+/** One fault, with all paths that have it. */
+interface PathFinding extends Pick<Statement, "measured"> {
+  readonly fault: PathFault;
+  /** The measurement and the guess in one sentence. */
+  readonly text: string;
+}
+
+const ONE_WAY = "the other direction works, so a packet filter is likely";
+const BOTH_WAYS = "both hosts are up, so a firewall or the network between them probably drops the packets";
 
 /** A path in a few words, such as "10.0.0.2 ok (1500 B)". */
 export function pathCellText(cell: PathCell): Span {
@@ -72,10 +77,10 @@ export function pathFindings(matrix: PathMatrix, node?: string): readonly PathFi
   const own = matrix.cells.filter(({ from, to }) => node === undefined || from === node || to === node);
   return PATH_FAULTS.flatMap((fault) => {
     const cells = own.filter((cell) => faultOf(cell) === fault && !isConsequence(matrix, cell));
-    return sentences[fault](cells, matrix).map((text) => ({
+    return statements[fault](cells, matrix).map(({ measured, guess }) => ({
       fault,
-      text,
-      measured: text.replace(ONE_WAY, "").replace(BOTH_WAYS, ""),
+      text: guess === undefined ? measured : `${measured}; ${guess}`,
+      measured,
     }));
   });
 }
@@ -96,8 +101,8 @@ const targets = (cells: readonly PathCell[]): string =>
 function grouped(
   cells: readonly PathCell[],
   detail: (cell: PathCell) => string,
-  sentence: (same: readonly PathCell[], detail: string) => string,
-): readonly string[] {
+  sentence: (same: readonly PathCell[], detail: string) => Statement,
+): readonly Statement[] {
   const count = (cell: PathCell, end: "from" | "to"): number =>
     cells.filter((other) => other[end] === cell[end] && detail(other) === detail(cell)).length;
   const groups = Map.groupBy(cells, (cell) => {
@@ -108,22 +113,27 @@ function grouped(
     .map((same) => sentence(same, each(same, detail)));
 }
 
-const sentences: Readonly<
-  Record<PathFault, (cells: readonly PathCell[], matrix: PathMatrix) => readonly string[]>
+const resolution = ({ to, address, resolved }: PathCell): string =>
+  `the name ${address} of ${to} ${resolved === null ? "does not resolve" : `resolves to ${resolved}`}`;
+const otherResolution = ({ expected }: PathCell): string =>
+  expected === undefined ? "" : `, but to ${expected} on other members`;
+
+const statements: Readonly<
+  Record<PathFault, (cells: readonly PathCell[], matrix: PathMatrix) => readonly Statement[]>
 > = {
   name: (cells) =>
     grouped(
       cells,
-      ({ to, address, resolved, expected }) =>
-        `the name ${address} of ${to} ${
-          resolved === null ? "does not resolve" : `resolves to ${resolved}`
-        }\n${expected === undefined ? "" : `, but to ${expected} on other members`}`,
-      (same, detail) => `${detail.replace("\n", ` on ${sources(same)}`)}; check /etc/hosts and DNS there`,
+      (cell) => resolution(cell) + otherResolution(cell),
+      (same) => ({
+        measured: `${each(same, resolution)} on ${sources(same)}${each(same, otherResolution)}; ` +
+          "check /etc/hosts and DNS there",
+      }),
     ),
   route: (cells) =>
-    [...Map.groupBy(cells, ({ from }) => from)].map(([from, same]) =>
-      `${from} has no route to ${targets(same)}: ${each(same, ({ noRoute }) => noRoute)}`
-    ),
+    [...Map.groupBy(cells, ({ from }) => from)].map(([from, same]) => ({
+      measured: `${from} has no route to ${targets(same)}: ${each(same, ({ noRoute }) => noRoute)}`,
+    })),
   blocked: (cells, matrix) =>
     grouped(cells, blockedPorts, (same, ports) => {
       const isOneWay = same.every(({ from, to }) => {
@@ -134,18 +144,20 @@ const sentences: Readonly<
         const back = cellOf(matrix, to, from);
         return back !== undefined && faultOf(back) === "blocked";
       });
-      return `${sources(same)} cannot connect to ${targets(same)}: port ${ports}${
-        isOneWay ? ONE_WAY : isBothWays ? BOTH_WAYS : ""
-      }`;
+      const measured = `${sources(same)} cannot connect to ${targets(same)}: port ${ports}`;
+      if (isOneWay) return { measured, guess: ONE_WAY };
+      return isBothWays ? { measured, guess: BOTH_WAYS } : { measured };
     }),
   size: (cells) =>
     grouped(
       cells,
       ({ fullSize }) => `${fullSize.bytes}`,
-      (same, bytes) =>
-        `packets of ${bytes} bytes from ${sources(same)} to ${
-          targets(same)
-        } are lost, but small ones arrive: ` +
-        "the MTU of the path is probably lower than that of the interfaces",
+      (same, bytes) => ({
+        measured:
+          `packets of ${bytes} bytes from ${sources(same)} to ${
+            targets(same)
+          } are lost, but small ones arrive: ` +
+          "the MTU of the path is probably lower than that of the interfaces",
+      }),
     ),
 };

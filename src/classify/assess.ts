@@ -6,7 +6,6 @@
  */
 import type { Assessment, Availability } from "../model/assessment.ts";
 import type { Change, Verdict } from "../model/change.ts";
-import { tryKey } from "../model/change_key.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
   distinct,
@@ -17,23 +16,21 @@ import {
   plain,
   type Refusal,
 } from "../model/refusal.ts";
-import type { Way } from "../model/way.ts";
 import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
-import { failedBefore } from "../rules/retry_backoff.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { classify } from "./classify.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
-import { afterFailedRestart, afterLatches, restartOfFrozen } from "./future.ts";
+import { afterFailedRestart, afterLatches } from "./future.ts";
 import type { Input } from "./input.ts";
 import { objectionsTo } from "./objections.ts";
 import { outageOf } from "./outage.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
+import { slowProblems, slowWays } from "./slow_members.ts";
 import { withSpares } from "./spares/desired.ts";
 import { warningsOf } from "./warnings.ts";
 import type { Copies } from "./way_out/copies.ts";
-import { blockedPathsOf } from "./way_out/member.ts";
 import { failedAmong } from "./way_out/own_errors.ts";
-import { wayOut } from "./way_out/way_out.ts";
+import { curesAlarm, lastFailureOf, waysOf } from "./ways.ts";
 
 export type { Copies };
 
@@ -50,20 +47,31 @@ export const assessChange = (input: Input, change: Change): readonly Objection[]
 /** Assesses a state whose verdict is known. A run can end with refusals that only a step or a lock has raised. */
 export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {}): Assessment {
   const { seen, target } = input;
-  // If the pending change is known to solve nothing, the operator needs the verdict that follows it.
-  const retried = afterFailedRestart(input, verdict);
-  const next = retried === undefined ? afterLatches(input, verdict) : classify(retried);
-  const problems = problemsOf(input, next);
+  const decisive = decisiveState(input, verdict);
+  const problems = problemsOf(input, decisive.verdict);
   return {
     availability: availabilityOf(input),
     verdict,
-    problems,
+    problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
     warnings: warningsOf(seen, target.policy, problems),
-    ways: waysOf(retried ?? input, next, problems, copies),
+    ways: [...waysOf(decisive.input, decisive.verdict, problems, copies), ...slowWays(seen.slow ?? [])],
     outage: outageOf(seen, verdict),
     standing: lastingProblems(seen),
     lastFailure: lastFailureOf(input, verdict),
   };
+}
+
+/**
+ * The state whose verdict the operator needs. That is the present one, unless its pending change is known to solve nothing: a
+ * restart that has already failed, or the writing of latches. Then the verdict after that change counts.
+ */
+function decisiveState(
+  present: Input,
+  pending: Verdict,
+): { readonly input: Input; readonly verdict: Verdict } {
+  const afterFailure = afterFailedRestart(present, pending);
+  if (afterFailure !== undefined) return { input: afterFailure, verdict: classify(afterFailure) };
+  return { input: present, verdict: afterLatches(present, pending) };
 }
 
 function availabilityOf({ seen, target, memory }: Input): Availability {
@@ -117,8 +125,6 @@ function decisiveProblems(input: Input, verdict: Verdict): readonly Problem[] {
   }
 }
 
-const curesAlarm = (change: Change): boolean => change.case === "task" && change.cures !== undefined;
-
 /** A verdict names one change, or only what forbids it. So it may not mention every member that is down. */
 function unhealthyMembers(input: Input): readonly Problem[] {
   if (input.seen.state !== "held" || input.seen.conflicts.length > 0) return [];
@@ -140,35 +146,4 @@ function failedBeforeFirstQuorum({ target, seen }: Input, refusals: readonly Ref
   if (!refusals.some(({ rule }) => rule === "S1")) return [];
   const nodes = failedAmong(seen, target.desired.map(({ name }) => name));
   return nodes.length === 0 ? [] : [{ nodes, evidence: `the service has failed on ${nodes.join(", ")}` }];
-}
-
-const lastFailureOf = ({ memory }: Input, verdict: Verdict): Refusal | undefined =>
-  verdict.kind === "change" ? failedBefore(memory, tryKey(verdict.change)) : undefined;
-
-function waysOf(
-  input: Input,
-  verdict: Verdict,
-  problems: readonly Problem[],
-  copies: Copies,
-): readonly Way[] {
-  const waysPast = (refusals: readonly Refusal[]) =>
-    wayOut(input, { kind: "refused", refusals }, copies).ways;
-  const failure = lastFailureOf(input, verdict);
-  if (failure !== undefined && input.seen.state === "held") return waysPast([failure, ...alarms(input.seen)]);
-
-  const { ways } = wayOut(input, verdict, copies);
-  const reason = problems[0]?.reason;
-  if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
-
-  const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
-  if (canWait) return [...waysPast(problems.filter(isRefusal)), ...ways];
-  const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
-  return leavesAlarms ? [...ways, ...waysPast(alarms(input.seen))] : ways;
-}
-
-/** A running member that does not serve may be frozen or cut off. The operator then need not search for the cause. */
-function waysForKnownCause(input: Input, node: string): readonly Way[] {
-  const restart = restartOfFrozen(input, node);
-  if (restart !== undefined) return wayOut(input, restart).ways;
-  return wayOut(input, { kind: "refused", refusals: distinct([blockedPathsOf(input, node)]) }).ways;
 }

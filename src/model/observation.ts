@@ -15,7 +15,7 @@ import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
 import type { SettingsRecord, WrittenSetting } from "./settings.ts";
-import type { Stability } from "./stability.ts";
+import type { Counters, Stability } from "./stability.ts";
 import type { Tri } from "./tri.ts";
 
 /** A member of the record, joined with what is known of it. */
@@ -69,6 +69,8 @@ export interface Observation {
   readonly maintenance?: Maintenance;
   /** S30. Left out: elections and exits were not counted. */
   readonly stability?: Stability;
+  /** The nodes of healthy members that the diagnosis has measured as slow. Only `status` and `audit` set it, and no rule reads it. */
+  readonly slow?: readonly string[];
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
   /** Only for a command with `--accept`: the objections that its operator has accepted. */
@@ -177,6 +179,8 @@ export interface Memory {
   readonly stalled?: Readonly<Record<string, Stall>>;
   /** By node: the recent outages of its voter that no stop or start explains (S6). */
   readonly outages?: Readonly<Record<string, Outage>>;
+  /** The term and the restarts at the last check, and the recent elections and exits (S30). */
+  readonly counters?: Counters;
   /** By node: what its member last ran with. */
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** By node and key: the settings that Quorate has corrected. */

@@ -37,3 +37,57 @@ export interface ElectionTraits {
   /** Whether a member of this version keeps raising its term while it is cut off. */
   lacksPreVote?(version: string): boolean;
 }
+
+/** What the members' logs show, the oldest first. An empty list proves nothing, because a service may not log these lines. */
+export interface Logged {
+  readonly electionsMs: readonly number[];
+  readonly exits: readonly { readonly node: string; readonly atMs: number; readonly how: string }[];
+}
+
+/** The counters at a check that found a quorum. The next check compares its own with them. */
+export interface Counters {
+  readonly clusterId: string;
+  /** While nothing changes, this time is renewed only once a minute. */
+  readonly atMs: number;
+  /** In decimal. Left out: no serving member has reported it. */
+  readonly term?: string;
+  /** The voters, by node. */
+  readonly voters: Readonly<Record<string, VoterCounters>>;
+  readonly recent: readonly Disturbance[];
+  /** The run that made this check had changed something, and still held its locks. */
+  readonly wasWorking?: true;
+  /** A later check found no quorum. */
+  readonly wasLost?: true;
+  /** A voter has stopped or started, which may cause elections until this time. */
+  readonly settlesMs?: number;
+}
+
+export interface VoterCounters {
+  readonly id: string;
+  readonly isHealthy: boolean;
+  /** Changes with every start of its process. Left out: no process was seen. */
+  readonly run?: string;
+  /** The automatic restarts since the last manual start. Left out: its supervisor does not count them. */
+  readonly restarts?: number;
+}
+
+/** Disturbances count together within this time, and a service is stable again after this time without any. */
+export const WINDOW_MS = 15 * 60_000;
+/** As in etcd-mixin's alert `etcdHighNumberOfLeaderChanges`. */
+export const TOO_MANY_ELECTIONS = 4;
+/** Of one member. */
+export const TOO_MANY_EXITS = 3;
+
+export const totalOf = (disturbances: readonly Disturbance[], kind: Disturbance["kind"]): number =>
+  disturbances.reduce((sum, one) => one.kind === kind ? sum + one.count : sum, 0);
+
+/** "4 elections", or "1 exit of n2 (killed with SIGKILL)". */
+export const disturbanceText = (
+  { kind, count, node, how }: Pick<Disturbance, "kind" | "count"> & {
+    readonly node?: string | undefined;
+    readonly how?: string | undefined;
+  },
+): string =>
+  `${count} ${kind}${count === 1 ? "" : "s"}${node ? ` of ${node}` : ""}${
+    how ? ` (${count === 1 ? "" : "the last: "}${how})` : ""
+  }`;

@@ -43,9 +43,9 @@ export interface Mark {
   readonly atMs: number;
   /**
    * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: Quorate
-   * checks again after an unchecked time. `boot`: a host was found restarted.
+   * checks again after an unchecked time. `boot`: a host was found restarted. `election`, `exit`: no planned work explains it.
    */
-  readonly kind: "change" | "backup" | "refusal" | "config" | "command" | "boot";
+  readonly kind: "change" | "backup" | "refusal" | "config" | "command" | "boot" | "election" | "exit";
   /** A whole statement, such as "replace n3 with n4: done in 12 s". */
   readonly text: string;
   /** The lane that it belongs to. Left out: the whole service. */
@@ -60,7 +60,7 @@ export interface Entry extends Omit<Mark, "kind"> {
   readonly kind: Mark["kind"] | "member" | "quorum" | "unchecked";
 }
 
-/** From the first check that found a voter unhealthy, until all voters were healthy again. */
+/** From the first check that found a voter unhealthy or the service unstable, until all was healthy and stable again. */
 export interface Incident extends Period {
   /** For `quorate journal ID`: the start in UTC, such as `20260131-140502`. */
   readonly id: string;
@@ -74,7 +74,9 @@ export interface Incident extends Period {
   readonly members: readonly string[];
   /** Quorate stopped these members itself, as in a rolling restart, and the quorum held. */
   readonly planned: boolean;
-  /** How long the quorum held with a reduced margin, how long it was lost, and how long Quorate did not know. They add up to the period. */
+  /** It includes too many elections or exits (S30). Then all voters may have been healthy for a part of the period. */
+  readonly unstable?: true;
+  /** How long the quorum held with a reduced margin, how long it was lost, and how long Quorate did not know. */
   readonly reducedMs: number;
   readonly lostMs: number;
   readonly unknownMs: number;

@@ -1,5 +1,6 @@
 import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
+import type { ElectionTraits } from "../../../model/stability.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asked, Asks } from "../plugin.ts";
 import type { DamageTests } from "../node_tests.ts";
@@ -8,6 +9,8 @@ import type { DamageTests } from "../node_tests.ts";
 export interface InspectionCapability {
   /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
   ports?(node: HostNode): readonly ServicePort[];
+  /** Makes the count of elections more exact (S30). */
+  readonly elections?: ElectionTraits;
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;

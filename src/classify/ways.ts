@@ -1,0 +1,58 @@
+/**
+ * Orders the ways out of an assessed state, so that the first one addresses the first problem. Pure.
+ *
+ * @module
+ */
+import type { Change, Verdict } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
+import type { Problem } from "../model/problem.ts";
+import { distinct, isRefusal, type Refusal } from "../model/refusal.ts";
+import type { Way } from "../model/way.ts";
+import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
+import { failedBefore } from "../rules/retry_backoff.ts";
+import { restartOfFrozen } from "./future.ts";
+import type { Input } from "./input.ts";
+import { isRoutine } from "./pending.ts";
+import type { Copies } from "./way_out/copies.ts";
+import { blockedPathsOf } from "./way_out/member.ts";
+import { wayOut } from "./way_out/way_out.ts";
+
+export const curesAlarm = (change: Change): boolean => change.case === "task" && change.cures !== undefined;
+
+/** Why the pending change failed at its last try. */
+export const lastFailureOf = ({ memory }: Input, verdict: Verdict): Refusal | undefined =>
+  verdict.kind === "change" ? failedBefore(memory, tryKey(verdict.change)) : undefined;
+
+export function waysOf(
+  input: Input,
+  verdict: Verdict,
+  problems: readonly Problem[],
+  copies: Copies,
+): readonly Way[] {
+  const waysPast = (refusals: readonly Refusal[]) =>
+    wayOut(input, { kind: "refused", refusals }, copies).ways;
+
+  // `apply` would only repeat the failure. Without a quorum, the ways of the verdict already begin with its cause.
+  const failure = lastFailureOf(input, verdict);
+  if (failure !== undefined && input.seen.state === "held") return waysPast([failure, ...alarms(input.seen)]);
+
+  const { ways } = wayOut(input, verdict, copies);
+  // The verdict can only advise a search for the cause, so a known cause comes first.
+  const reason = problems[0]?.reason;
+  if (reason?.kind === "notServing") return [...waysForKnownCause(input, reason.node), ...ways];
+
+  // The verdict solves none of the problems, so their own advice comes first.
+  const canWait = verdict.kind === "steady" || (verdict.kind === "change" && isRoutine(verdict.change));
+  if (canWait) return [...waysPast(problems.filter(isRefusal)), ...ways];
+
+  // Otherwise the verdict is the most urgent. An alarm that its change does not end still needs the operator afterwards.
+  const leavesAlarms = verdict.kind === "change" && !curesAlarm(verdict.change);
+  return leavesAlarms ? [...ways, ...waysPast(alarms(input.seen))] : ways;
+}
+
+/** A running member that does not serve may be frozen or cut off. The operator then need not search for the cause. */
+function waysForKnownCause(input: Input, node: string): readonly Way[] {
+  const restart = restartOfFrozen(input, node);
+  if (restart !== undefined) return wayOut(input, restart).ways;
+  return wayOut(input, { kind: "refused", refusals: distinct([blockedPathsOf(input, node)]) }).ways;
+}

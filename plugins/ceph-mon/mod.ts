@@ -89,6 +89,8 @@ export const cephMon = definePlugin({
       ports: () => portsOf(options),
       comparison: storeComparison,
       fatalLine,
+      // The epoch is odd during an election, and even after it.
+      elections: { termStep: 2, wonLine: "log_channel.* is new leader" },
     },
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
     nodeTests: [

@@ -297,7 +297,7 @@ export const resolvesAutomatically = ({ assessment: { verdict, standing } }: Che
   standing.length === 0;
 
 const isAlarm = ({ reason }: Refusal): boolean =>
-  reason?.kind === "refusesWrites" || reason?.kind === "diverged";
+  reason?.kind === "refusesWrites" || reason?.kind === "diverged" || reason?.kind === "unstable";
 
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
 export function checkCode(checked: CheckedService): number {

@@ -137,6 +137,7 @@ export const etcd = definePlugin({
       comparison: etcdComparison(options),
       diagnostics: diskLatency(options),
       fatalLine: etcdFatalLine,
+      elections: { lacksPreVote: (version) => /^3\.[0-4]\./.test(version) },
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

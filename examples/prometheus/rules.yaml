@@ -14,6 +14,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.service }} refuses writes. `quorate status` prints the commands that help."
+      - alert: QuorateUnstable
+        expr: quorate_unstable == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.service }} has had too many elections or exits. Run `quorate status`."
       - alert: QuorateMemberDown
         expr: >-
           quorate_voters - quorate_voters_healthy - (quorate_voters_in_maintenance or 0 * quorate_voters) > 0

@@ -126,6 +126,11 @@ export const kafkaKraft = definePlugin({
     ],
     inspection: {
       fatalLine,
+      // Pre-vote came with 4.0 (KIP-996).
+      elections: {
+        wonLine: "Completed transition to Leader",
+        lacksPreVote: (version) => version.startsWith("3."),
+      },
       ports: () => [{ port: options.port, use: "peer" }],
       judge: judgeReplicas,
     },

@@ -175,6 +175,8 @@ export const zookeeper = definePlugin({
       ],
       comparison: zookeeperComparison(options),
       fatalLine,
+      // Only an elected leader raises the epoch.
+      elections: { wonLine: "LEADING - LEADER ELECTION TOOK", lacksPreVote: () => false },
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

@@ -38,6 +38,7 @@ const families = {
   ],
   quorate_voters_needed: ["gauge", "Voters that make a quorum."],
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
+  quorate_unstable: ["gauge", "1 while the service has had too many elections, or a member too many exits."],
   quorate_node_manageable: ["gauge", "Whether Quorate could manage the node at the last check."],
   quorate_refused: ["gauge", "1 for each safety rule that refused a change in the latest run."],
   quorate_certificate_expiry_timestamp_seconds: [
@@ -189,6 +190,9 @@ function addCheck(now: Map<string, number>, own: readonly string[], summary: Run
     set("quorate_voters_needed", seen.quorum.needed);
   }
   if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
+  if (seen.state === "held") {
+    set("quorate_unstable", seen.troubles.some(({ reason }) => reason?.kind === "unstable") ? 1 : 0);
+  }
   for (const [node, can] of Object.entries(seen.manageable)) {
     set("quorate_node_manageable", can ? 1 : 0, { node });
   }

@@ -12,12 +12,13 @@ import { countStalls } from "../classify/stalled.ts";
 import { wayOut } from "../classify/way_out/way_out.ts";
 import type { Verdict } from "../model/change.ts";
 import type { Assessed } from "../model/event.ts";
-import type { Observation } from "../model/observation.ts";
+import type { Memory, Observation } from "../model/observation.ts";
 import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
 import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
+import { withStability } from "./facts/stability.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
 import type { Spares } from "./spares.ts";
@@ -35,8 +36,10 @@ export class Observer {
     const startedAt = clock.now();
     let seen = await this.#checkNodes();
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
+    const counted = await withStability(state.view, seen, state.stored.now, state.end.hasActed);
+    seen = counted.seen;
     const wallMs = clock.wall();
-    await this.#updateMemory(seen, wallMs);
+    await this.#updateMemory(seen, counted.memory, wallMs);
     state.window.open(seen, state.stored.now, clock.wall());
     this.#report(seen, wallMs, clock.now() - startedAt);
     return seen;
@@ -89,11 +92,11 @@ export class Observer {
     }
   }
 
-  async #updateMemory(seen: Observation, wallMs: number): Promise<void> {
+  async #updateMemory(seen: Observation, before: Memory, wallMs: number): Promise<void> {
     const { stored, changed, run: { target } } = this.state;
     // A cluster that may belong to another service must not be remembered as this one's.
     const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
-    const remembered = isOwnCluster ? remember(stored.now, seen, wallMs) : stored.now;
+    const remembered = isOwnCluster ? remember(before, seen, wallMs) : stored.now;
     const memory = countStalls(remembered, seen, wallMs, target.policy);
     await stored.write(countOutages({ seen, memory, target, wallMs }, changed === 0));
     await this.spares.countDowntimes(() => this.inputFor(seen));

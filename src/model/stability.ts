@@ -91,3 +91,19 @@ export const disturbanceText = (
   `${count} ${kind}${count === 1 ? "" : "s"}${node ? ` of ${node}` : ""}${
     how ? ` (${count === 1 ? "" : "the last: "}${how})` : ""
   }`;
+
+/** One entry for the elections, and one for the exits of each member. */
+export const sumsOf = (recent: readonly Disturbance[]): readonly Disturbance[] =>
+  [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((same) =>
+    same.slice(-1).map((last) => ({ ...last, count: totalOf(same, last.kind) }))
+  );
+
+export const minutes = (ms: number): string => `${Math.max(1, Math.ceil(ms / 60_000))} min`;
+
+/** Why a service is unstable; undefined if it is not. */
+export function instabilityText(stability: Stability | undefined): string | undefined {
+  if (stability?.unstable === undefined) return undefined;
+  const sums = sumsOf(stability.recent).map(disturbanceText).join(" and ");
+  const period = minutes(stability.checkedMs - stability.unstable.sinceMs);
+  return `the service is unstable: ${sums} in the last ${period}`;
+}

@@ -53,6 +53,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `${reason.from} cannot reach port ${reason.port} of ${reason.to}`;
     case "justRecovered":
       return `${reason.node} ${reason.outages > 1 ? "keeps failing" : "has just recovered"}`;
+    case "unstable":
+      return "the cluster is unstable";
     case "backupMissing":
       return "a backup has failed or is overdue";
     case "certificateExpires":

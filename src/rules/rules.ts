@@ -19,6 +19,7 @@ import { afterUndeclaredEffect } from "./s13_undeclared_effect.ts";
 import { notAllowed } from "./s23_allowed_work.ts";
 import { paused, readOnly } from "./s23_paused.ts";
 import { noAgreedData } from "./s27_diverged.ts";
+import { waitsForStability } from "./s30_unstable.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
 
 export const rules: Rule[] = [
@@ -48,6 +49,7 @@ export const rules: Rule[] = [
 
   { about: "policy", check: notAllowed, only: ["loop", "certificates"] },
   { about: "policy", check: reliesOnRecoveredVoter, only: ["loop"] },
+  { about: "policy", check: waitsForStability, only: ["loop"], risk: "instability" },
 
   // Backups and an operator's commands continue during a pause.
   { about: "pause", check: ({ target }) => paused(target), only: ["loop", "certificates"] },

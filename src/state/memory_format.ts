@@ -24,7 +24,7 @@ export function isMemory(value: unknown): value is Memory {
   const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {}, settings = {} } =
     value;
   return isUndeclared(value["undeclared"]) && isWritten(value["written"] ?? {}) && Array.isArray(replaced) &&
-    isRecord(down) &&
+    isRecord(down) && isCounters(value["counters"]) &&
     isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
     Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
     isRecord(outages) &&
@@ -47,6 +47,15 @@ const isWritten = (value: unknown): boolean =>
   Object.values(value).every((keys) =>
     isRecord(keys) && Object.values(keys).every((one) => isRecord(one) && Number.isFinite(one["reverts"]))
   );
+function isCounters(value: unknown): boolean {
+  if (!isRecord(value)) return value === undefined;
+  const { atMs, settlesMs = 0, term = "0", voters, recent } = value;
+  return isNumbers({ atMs, settlesMs }) && /^-?\d+$/.test(String(term)) &&
+    isRecord(voters) && Object.values(voters).every(isRecord) && Array.isArray(recent) &&
+    recent.every((one) =>
+      isRecord(one) && [one["count"], one["sinceMs"], one["atMs"]].every(Number.isFinite)
+    );
+}
 function isSettingsRecord(value: unknown): boolean {
   if (!isRecord(value)) return false;
   const { effective = { sockets: [], advertised: [] }, awaited = { shown: [] } } = value;

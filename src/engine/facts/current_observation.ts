@@ -6,6 +6,7 @@
  */
 import { amongMembers } from "../../model/divergence.ts";
 import type { Member, Observation } from "../../model/observation.ts";
+import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { type Inspection, observe } from "../../observe/observe.ts";
 import { FactCache, type Known } from "./fact_cache.ts";
@@ -29,6 +30,7 @@ export class CurrentObservation {
   /** The members when the quorum was last seen to be held in this run. */
   lastMembers: readonly Member[] | undefined;
   #inspection: Included = {};
+  #stability: Stability | undefined;
   #lastingLeaders: readonly string[] = [];
   /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
   #last: CachedObservation | undefined;
@@ -40,6 +42,13 @@ export class CurrentObservation {
 
   set inspection(inspection: Included) {
     this.#inspection = inspection;
+    this.#last = this.#newest = undefined;
+  }
+
+  /** Later observations only have to know that the service is unstable. They have counted nothing themselves. */
+  set stability(stability: Stability) {
+    if (stability.unstable === undefined && this.#stability === undefined) return;
+    this.#stability = stability.unstable && { ...stability, added: [] };
     this.#last = this.#newest = undefined;
   }
 
@@ -98,6 +107,11 @@ export class CurrentObservation {
       at: Math.min(...known.map((entry) => entry.at)),
     });
     const { unprovenPaths } = this.#inspection;
-    return { ...seen, ...unprovenPaths && { unprovenPaths }, ...accepted && { accepted: accepted.risks } };
+    return {
+      ...seen,
+      ...this.#stability && { stability: this.#stability },
+      ...unprovenPaths && { unprovenPaths },
+      ...accepted && { accepted: accepted.risks },
+    };
   }
 }

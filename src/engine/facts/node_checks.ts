@@ -11,12 +11,14 @@ import { anyTri, type Tri } from "../../model/tri.ts";
 import { askScript, checkScript, checkTimeoutMs } from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import type { Service, Surveyed } from "../../playbook/contract/plugin.ts";
+import type { Asks, Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../outside.ts";
 import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "./write_paths.ts";
 import { type Reading, StableReadings } from "./stable_reading.ts";
 
+/** A repair may be waiting. */
+const LOGS_TIMEOUT_MS = 4_000;
 const PEERS_TIMEOUT_MS = 12_000;
 /** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
 const SURVEY_TIMEOUT_MS = 300_000;
@@ -58,6 +60,8 @@ export interface Checks {
   paths(service: Service, query: PathQuery): Promise<PathResult>;
   /** Tests whether paths carry large writes (S28). Left out: the network is simulated, and its packets have no size. */
   writePaths?(service: Service, query: WritePathQuery): Promise<WritePaths>;
+  /** Runs lines of `ask` that read logs. Left out: the hosts are simulated, and have none. */
+  logs?(service: Service, node: HostNode, question: string): Promise<Asks | undefined>;
 }
 
 interface Answer {
@@ -184,6 +188,7 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       return asks === undefined ? [] : comparison.read(asks, node);
     },
     paths: (service, query) => testPaths(fleet, service, query),
+    logs: (service, node, question) => askOn(fleet, service, node, question, LOGS_TIMEOUT_MS),
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }

@@ -9,6 +9,7 @@
  */
 import type { NodeFacts } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
+import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { rivalLeaders } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
@@ -231,6 +232,11 @@ export class View {
   include(inspection: Included): Observation {
     this.#current.inspection = inspection;
     return this.#current.now;
+  }
+
+  /** Every observation shows whether the service is unstable, as of this count. */
+  includeStability(stability: Stability): void {
+    this.#current.stability = stability;
   }
 
   /** Counts these hosts as involved, because the next steps act on them. */

@@ -6,6 +6,7 @@
 import type { NodeFacts } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { instabilityText } from "../../model/stability.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { ClusterState, MemberState } from "./record.ts";
 
@@ -24,11 +25,14 @@ export function clusterState(
     ? seen.members.map((m) => withQuorum(m, seen))
     : namesOf(seen, before).map((name) => withoutQuorum(name, seen.nodes[name], state, former.get(name)));
   const evidence = outage?.evidence ?? (state === "unknown" ? whyUnknown(seen) : undefined);
+  const isCounted = state === "held" && seen.stability !== undefined;
+  const instability = isCounted ? instabilityText(seen.stability) : before?.unstable;
   return {
     state,
     ...state === "held" && { quorum: seen.quorum },
     desired,
     ...evidence !== undefined && { evidence: shortened(evidence) },
+    ...instability !== undefined && { unstable: instability },
     members: members.map((m) => withHost(m, seen.nodes[m.name], former.get(m.name))).toSorted((a, b) =>
       sortKey(a.name) < sortKey(b.name) ? -1 : 1
     ),
@@ -40,9 +44,9 @@ const sortKey = (name: string): string =>
   `${name.toLowerCase().replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"))} ${name}`;
 
 /** Equal for two states that differ only in their evidence. */
-export const gistOfState = ({ state, quorum, desired, members }: ClusterState): string =>
+export const gistOfState = ({ state, quorum, desired, members, unstable }: ClusterState): string =>
   JSON.stringify([
-    [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired],
+    [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired, unstable !== undefined],
     members.map((m) => [m.name, m.health, m.role, m.version, m.boot, m.process, m.masked]),
   ]);
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { duration } from "../../model/duration.ts";
+import { disturbanceText } from "../../model/stability.ts";
 import { stateText, votersText } from "../../report/format.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, MemberState } from "./record.ts";
@@ -42,6 +43,15 @@ export function entryOf(record: Exclude<HistoryRecord, CheckRecord>): Untimed {
   }
   if (record.kind === "error") {
     return { kind: "member", member: record.member, text: `${record.member} has failed: ${record.text}` };
+  }
+  if (record.kind === "disturbance") {
+    const { what: kind, count, member, how, since, until } = record;
+    const period = since === until ? "" : ` since ${timeText(Date.parse(since))}`;
+    return {
+      kind,
+      ...member && { member },
+      text: disturbanceText({ kind, count, node: member, how }) + period,
+    };
   }
   const { run } = record;
   switch (record.kind) {
@@ -117,7 +127,13 @@ export function differences(
     ...quorum === undefined
       ? []
       : [{ kind: "quorum", text: quorum, ...now.state === "lost" && { failed: true as const } } as const],
+    ...stabilityChange(before, now),
   ];
+}
+
+function stabilityChange(before: CheckRecord | undefined, { unstable }: CheckRecord): readonly Untimed[] {
+  if ((before?.unstable === undefined) === (unstable === undefined)) return [];
+  return [{ kind: "quorum", text: unstable ?? "the service is stable again" }];
 }
 
 const roleOf = ({ role }: MemberState): string | undefined => role === "leader" ? "voter" : role;

@@ -15,6 +15,8 @@ interface Draft {
   toMs: number;
   ongoing: boolean;
   planned: boolean;
+  /** The first evidence that the service was unstable. */
+  instability?: string;
   /** By member: the first evidence of its fault. */
   readonly causes: Map<string, string>;
   readonly diagnoses: Map<string, string>;
@@ -22,6 +24,9 @@ interface Draft {
   readonly spent: Record<State, number>;
   readonly entries: Entry[];
 }
+
+const isSound = ({ unstable }: CheckRecord, state: State): boolean =>
+  state === "full" && unstable === undefined;
 
 export class IncidentLog {
   readonly #drafts: Draft[] = [];
@@ -44,7 +49,7 @@ export class IncidentLog {
   ): void {
     if (this.#phase === "unseen" && check.state === "never-formed") this.#phase = "forming";
     if (state === "full" || (this.#phase === "unseen" && state !== "unknown")) this.#phase = "formed";
-    if (state === "full" || this.#phase !== "formed" || this.#open !== undefined) return;
+    if (isSound(check, state) || this.#phase !== "formed" || this.#open !== undefined) return;
     const planned = changed.length > 0;
     this.#drafts.push(
       this.#open = {
@@ -74,7 +79,11 @@ export class IncidentLog {
       open.planned &&= isOwn;
     }
     if (state === "lost") open.planned = false;
-    if (state !== "full") return;
+    if (check.unstable !== undefined) {
+      open.instability ??= check.unstable;
+      open.planned = false;
+    }
+    if (!isSound(check, state)) return;
     Object.assign(open, { toMs: atMs, ongoing: false });
     this.#endedInChange = this.#change && open;
     this.#open = undefined;
@@ -112,6 +121,7 @@ export class IncidentLog {
           ? text
           : `${text} (diagnosis: ${diagnosis})`;
       });
+      if (draft.instability !== undefined) causes.push(draft.instability);
       const start = entries.find(({ kind }) => kind === "change");
       return {
         id: timeText(fromMs).replaceAll(/[-:]/g, "").replace(" ", "-"),
@@ -125,6 +135,7 @@ export class IncidentLog {
           : causes.join("; ") || (draft.evidence ?? "the cluster had fewer working voters than before"),
         members: [...draft.causes.keys()],
         planned,
+        ...draft.instability !== undefined && { unstable: true },
         reducedMs: spent.reduced,
         lostMs: spent.lost,
         unknownMs: spent.unknown,

@@ -29,6 +29,8 @@ const cluster = v.object({
   /** The number of members in the config. */
   desired: v.number(),
   evidence: text,
+  /** Why the service is unstable (S30). */
+  unstable: text,
   members: v.array(member),
 });
 
@@ -57,6 +59,17 @@ export const recordSchema = v.variant("kind", [
     failed: v.optional(v.literal(true)),
   }),
   v.object({ kind: v.literal("refusal"), ...ofRun, text: v.string(), waits: v.optional(v.literal(true)) }),
+  v.object({
+    kind: v.literal("disturbance"),
+    time,
+    what: v.picklist(["election", "exit"]),
+    count: v.number(),
+    /** They happened between these two times. */
+    since: time,
+    until: time,
+    member: text,
+    how: text,
+  }),
   v.object({ kind: v.literal("diagnosis"), time, member: v.string(), text: v.string() }),
   v.object({ kind: v.literal("error"), time, member: v.string(), text: v.string() }),
   v.object({ kind: v.literal("config"), ...ofRun, saved: v.optional(time), changes: v.array(v.string()) }),

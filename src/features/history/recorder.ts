@@ -89,6 +89,10 @@ export class HistoryRecorder {
       return { records: [record], last: { ...times, cluster, ...!isSame && { reported: [] } } };
     });
     if (unchanged !== undefined) this.#noteErrors(seen, unchanged);
+    for (const { kind: what, count, sinceMs, atMs, node: member, how } of seen.stability?.added ?? []) {
+      const times = { time: iso(this.run.wall()), since: iso(sinceMs), until: iso(atMs) };
+      this.#append({ kind: "disturbance", ...times, what, count, member, how });
+    }
   }
 
   onEvent(event: Event): void {

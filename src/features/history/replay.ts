@@ -73,7 +73,8 @@ class Replay {
   add(record: HistoryRecord): void {
     const atMs = this.#atMs = Math.max(this.#atMs, Date.parse(record.time));
     if (record.kind === "check") return this.#checked(record, atMs);
-    const entry = { ...entryOf(record), atMs };
+    const happenedMs = record.kind === "disturbance" ? Math.min(atMs, Date.parse(record.until)) : atMs;
+    const entry = { ...entryOf(record), atMs: happenedMs };
     if (record.kind === "changeStarted") {
       // A run that was killed has not ended its change.
       for (const [title, run] of this.#changes) if (run !== record.run) this.#changes.delete(title);

@@ -27,8 +27,12 @@ import type { RuleInput } from "../rule.ts";
 export const AFTER_ONE_MS = 60_000;
 const AFTER_SEVERAL_MS = 300_000;
 
-/** The default of `policy.stabilize`. A shorter one shortens both waits in proportion. */
+/** The default of `policy.stabilize`. */
 const STABILIZE_MS = 5_000;
+
+/** A shorter `policy.stabilize` shortens the waits after a fault in proportion. */
+export const waitShare = ({ stabilizeMs }: Pick<Policy, "stabilizeMs">): number =>
+  Math.min(1, stabilizeMs / STABILIZE_MS);
 
 /** A process that is younger does not serve because it has just been started. */
 const STARTING_MS = 20_000;
@@ -40,7 +44,7 @@ type History = Pick<RuleInput, "seen" | "memory" | "wallMs"> & {
 
 /** How long a voter must stay healthy after `count` outages, before a planned stop relies on it. */
 const probationMs = ({ target }: History, count: number): number =>
-  (count > 1 ? AFTER_SEVERAL_MS : AFTER_ONE_MS) * Math.min(1, target.policy.stabilizeMs / STABILIZE_MS);
+  (count > 1 ? AFTER_SEVERAL_MS : AFTER_ONE_MS) * waitShare(target.policy);
 
 /** A process that is stopped or starting explains why its member is down. */
 const isUnexplained = (member: Member, facts: NodeFacts | undefined): boolean =>

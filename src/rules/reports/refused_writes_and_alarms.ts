@@ -9,10 +9,12 @@ import { memberOn, type Observation, type Target } from "../../model/observation
 import { eachOf, type Refusal } from "../../model/refusal.ts";
 import { unfit } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
+import { unstable } from "../s30_unstable.ts";
 
 /** The problems that last until an operator acts, the most urgent first. */
 export const lastingProblems = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
+  ...eachOf(unstable(seen)),
   ...unmanageable(seen),
   ...expiring(seen),
 ];

@@ -97,7 +97,7 @@ export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
     ceph_is_spare: async ([, , monitors = "", election = ""], env) => {
       if ((env.get("quorate_waited") ?? "0") !== "0" || ceph.on(h)?.reign === undefined) return ok;
       const leader = await leaderBy(ceph, h, monitors);
-      const isSame = typeof leader !== "string" && String(leader.store.term) === election;
+      const isSame = typeof leader !== "string" && String(2 * leader.store.term) === election;
       return isSame ? ok : failed(`the others cannot spare ${h.name} now`);
     },
     ceph_rejoin: soon(([, id = "", other = ""]) => {

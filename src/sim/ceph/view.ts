@@ -40,7 +40,7 @@ export function viewOf(ceph: Ceph, h: Host): ServiceView {
     members: leader === undefined ? mon.members : leader.members,
     leaderId: mon.leader,
     role: mon.rank >= 0 ? "voter" : undefined,
-    term: BigInt(term),
+    term: BigInt(2 * term),
     index: BigInt(commit.index),
     version: ceph.programs.of(mon),
     trouble: leader === undefined ? `it is in the state ${stateOf(mon)}` : undefined,

@@ -40,6 +40,8 @@ const SIGNS = {
   change: ["◆", "change"],
   config: ["■", "config edit"],
   boot: ["▲", "host restart"],
+  election: ["↻", "election"],
+  exit: ["▼", "unplanned exit"],
   refusal: ["⊘", "wait or refusal"],
   backup: ["●", "backup"],
   failed: ["✕", "failed"],

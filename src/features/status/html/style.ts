@@ -102,7 +102,7 @@ const CHART = `
 .bar.lost b { font-weight: 600; }
 .sign { color: var(--info); }
 .sign.backup, .sign.boot { color: var(--dim); }
-.sign.refusal { color: var(--warn); }
+.sign.refusal, .sign.election, .sign.exit { color: var(--warn); }
 .sign.failed { color: var(--bad); font-weight: 700; }
 .flags { height: calc(var(--rows) * 20px + 2px); }
 .flag, .number { background: var(--ink); border-radius: 9px; color: var(--paper); display: inline-block; font-size: 11px; font-weight: 600; line-height: 18px; min-width: 18px; padding: 0 4px; text-align: center; text-decoration: none; vertical-align: 1px; white-space: nowrap; }

@@ -31,9 +31,10 @@ const anchorOf = ({ service, id }: Incident): string => `incident-${service}-${i
 const lasted = ({ fromMs, toMs, ongoing }: Incident): string =>
   `${duration(toMs - fromMs)}${ongoing ? " so far" : ""}`;
 
-function impactHtml({ lostMs, reducedMs, unknownMs }: Incident): string {
+function impactHtml({ lostMs, reducedMs, unknownMs, unstable }: Incident): string {
   const parts = [
     lostMs > 0 ? `<b class="red">quorum lost for ${duration(lostMs)}</b>` : "",
+    unstable ? "<span>unstable</span>" : "",
     reducedMs > 0 ? `<span>margin reduced for ${duration(reducedMs)}</span>` : "",
     unknownMs > 0 ? `<span>unknown for ${duration(unknownMs)}</span>` : "",
   ];

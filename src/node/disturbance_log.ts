@@ -1,0 +1,52 @@
+/**
+ * Asks a node when its member has won an election, and when and how it has exited.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import type { ElectionTraits, Logged } from "../model/stability.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { exitText } from "../supervisors/systemd/exit.ts";
+import shell from "./disturbance_log.sh" with { type: "text" };
+
+/** As the Raft libraries of etcd, HashiCorp and Open vSwitch write it. */
+const WON_LINE = "became leader|entering leader state|elected leader by";
+
+/** The lines for `askScript`. Their answer is `disturbances`. */
+export function disturbanceQuestion(
+  { unit, activity }: Pick<NodeFacts, "unit" | "activity">,
+  traits: ElectionTraits | undefined,
+  lastMs: number,
+): string {
+  const seconds = Math.ceil(lastMs / 1000) + 2;
+  const name = unit.name === undefined ? '"$unit"' : quote(unit.name);
+  const pid = activity?.run.split("@")[0] ?? "";
+  return `${shell}\nask disturbances 0 disturbance_log ${seconds} ${
+    quote(traits?.wonLine ?? WON_LINE)
+  } ${name} ${quote(pid)}`;
+}
+
+/** Combines the answers, by node. Each time is converted by its age, so the nodes' clocks need not agree with `wallMs`. */
+export function readDisturbances(answers: Readonly<Record<string, string>>, wallMs: number): Logged {
+  const lines = Object.entries(answers).flatMap(([node, text]) => {
+    const now = Number(/^now (\d+)$/m.exec(text)?.[1]);
+    return text.split("\n").map((line) => {
+      const [kind, time, word, status] = line.split(" ");
+      return { node, kind, word, status, atMs: wallMs - 1000 * (now - Number(time)) };
+    });
+  }).filter(({ atMs }) => atMs <= wallMs).sort((one, other) => one.atMs - other.atMs);
+
+  const won = lines.filter(({ kind }) => kind === "won").map(({ atMs }) => atMs);
+  return {
+    // A line may be in two log files.
+    electionsMs: [...new Set(won)],
+    exits: lines.filter(({ kind }) => kind === "exit").map(({ node, atMs, word, status }) => {
+      const result = lines.find((line) => line.kind === "result" && line.node === node && line.atMs >= atMs);
+      return {
+        node,
+        atMs,
+        how: exitText(word === "exited" ? 1 : 2, Number(status), result?.word) ?? "exit code 0",
+      };
+    }),
+  };
+}

@@ -1,0 +1,102 @@
+/**
+ * Counts what has happened since the stored check, and returns what to store for the next one. Pure.
+ *
+ * @module
+ */
+import { type Observation, voters } from "../../model/observation.ts";
+import type { Counters, ElectionTraits, Logged, Stability, VoterCounters } from "../../model/stability.ts";
+import { disturbancesIn, type Interval, needsLogs, startOf, workedUntil } from "./interval.ts";
+import { stabilityOf } from "./window.ts";
+
+export interface Check {
+  readonly seen: Observation;
+  readonly wallMs: number;
+  readonly stored: Counters | undefined;
+  readonly traits: ElectionTraits | undefined;
+  /** This run has changed something. */
+  readonly isWorking: boolean;
+}
+
+export interface Counted {
+  readonly stability: Stability;
+  /** The stored object, if nothing has to be written. */
+  readonly counters: Counters | undefined;
+}
+
+const RENEW_MS = 60_000;
+/** The other members notice within this time that one has stopped, and a member that has started joins within it. */
+const SETTLE_MS = 60_000;
+
+/** From when on `countDisturbances` needs the members' logs. Undefined if it needs none. */
+export function logsNeededSince(check: Check): number | undefined {
+  const interval = intervalOf(check);
+  return interval !== undefined && needsLogs(interval) ? startOf(interval) : undefined;
+}
+
+export function countDisturbances(check: Check, logged?: Logged): Counted {
+  const { stored, wallMs } = check;
+  const interval = intervalOf(check);
+  if (interval === undefined) {
+    const counters = stored === undefined || stored.wasLost ? stored : { ...stored, wasLost: true } as const;
+    return { counters, stability: stabilityOf(stored?.recent ?? [], [], wallMs) };
+  }
+  const { before, now } = interval;
+  // The exits of a member say nothing about the one that has replaced it.
+  const earlier = (before?.recent ?? []).filter(({ node }) =>
+    node === undefined || now.voters[node]?.id === before?.voters[node]?.id
+  );
+  const stability = stabilityOf(earlier, disturbancesIn(interval, logged), wallMs);
+  const settlesMs = settlesAt(interval);
+  const counters = { ...now, recent: stability.recent, ...settlesMs !== undefined && { settlesMs } };
+  const isCurrent = before !== undefined && wallMs - before.atMs < RENEW_MS &&
+    workedUntil(interval) === -Infinity &&
+    JSON.stringify({ ...counters, atMs: before.atMs }) === JSON.stringify(before);
+  return { stability, counters: isCurrent ? before : counters };
+}
+
+/** Undefined without a quorum: a member's term then says nothing about the cluster. */
+function intervalOf({ seen, wallMs, stored, traits, isWorking }: Check): Interval | undefined {
+  const { state, clusterId, conflicts } = seen;
+  if (state !== "held" || clusterId === undefined || conflicts.length > 0) return undefined;
+  // A recovery creates another cluster, with another term. A time in the future means that the clock was set back.
+  const before = stored?.clusterId === clusterId && stored.atMs <= wallMs ? stored : undefined;
+  const term = termOf(seen);
+  const now: Counters = {
+    clusterId,
+    atMs: wallMs,
+    ...term !== undefined && { term },
+    voters: votersOf(seen),
+    recent: [],
+    ...isWorking && { wasWorking: true },
+  };
+  return { before, now, seen, traits };
+}
+
+/** The highest term among the healthy voters. A member that is cut off may be far ahead, and an idle follower behind. */
+function termOf(seen: Observation): string | undefined {
+  const healthy = voters(seen).filter(({ health }) => health === "healthy");
+  const terms = healthy.flatMap(({ node = "" }) => seen.nodes[node]?.view?.term ?? []);
+  return terms.sort((one, other) => Number(other - one))[0]?.toString();
+}
+
+const votersOf = (seen: Observation): Counters["voters"] =>
+  Object.fromEntries(
+    voters(seen).flatMap(({ node, id, health }) => {
+      if (node === undefined) return [];
+      const { activity, unit } = seen.nodes[node] ?? {};
+      const counters: VoterCounters = {
+        id,
+        isHealthy: health === "healthy",
+        ...activity && { run: activity.run },
+        ...unit?.restarts !== undefined && { restarts: unit.restarts },
+      };
+      return [[node, counters] as const];
+    }),
+  );
+
+function settlesAt({ before, now }: Interval): number | undefined {
+  const unhealthy = Object.entries(now.voters).filter(([, { isHealthy }]) => !isHealthy);
+  if (before === undefined || unhealthy.length === 0) return undefined;
+  if (unhealthy.some(([node, { run }]) => run !== before.voters[node]?.run)) return now.atMs + SETTLE_MS;
+  return (before.settlesMs ?? 0) > now.atMs ? before.settlesMs : undefined;
+}

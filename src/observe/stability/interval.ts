@@ -1,0 +1,170 @@
+/**
+ * Finds the elections and exits between two checks that no planned work explains. Pure.
+ *
+ * The counters give their number. The logs add their times, and show how many of the terms had a leader.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import {
+  type Counters,
+  type Disturbance,
+  type ElectionTraits,
+  type Logged,
+  TOO_MANY_ELECTIONS,
+  TOO_MANY_EXITS,
+  WINDOW_MS,
+} from "../../model/stability.ts";
+
+export interface Interval {
+  /** Undefined: this manager has not checked this cluster before. */
+  readonly before: Counters | undefined;
+  readonly now: Counters;
+  readonly seen: Observation;
+  readonly traits: ElectionTraits | undefined;
+}
+
+/** A run releases its locks within this time after its last check. */
+const RELEASE_MS = 10_000;
+/** An election this soon after a manual start belongs to that start. */
+const JOIN_MS = 10_000;
+/** Ceph holds an election when a monitor is lost, and one or two when it returns. */
+const ELECTIONS_OF_A_CRASH = 3;
+/** Logs have whole seconds, and a check reads its counters a moment before it ends. */
+const LOG_PRECISION_MS = 2_000;
+
+/** The start of the interval. Without an earlier check, only the logs of the last minutes matter. */
+export const startOf = ({ before, now }: Interval): number => before?.atMs ?? now.atMs - WINDOW_MS;
+
+/** Whether the logs could change the result. That is never so while the counters stay the same. */
+export function needsLogs(interval: Interval): boolean {
+  const { before, now } = interval;
+  const exits = Math.max(0, ...Object.keys(now.voters).map((node) => exitsOf(interval, node)));
+  const elections = plannedUntil(interval) < now.atMs ? termsOf(interval) : 0;
+  // The first term of a cluster is no disturbance.
+  if (before === undefined) return elections > TOO_MANY_ELECTIONS || exits >= TOO_MANY_EXITS;
+  return elections > 1 || exits > 0;
+}
+
+/** The oldest first. */
+export function disturbancesIn(interval: Interval, logged: Logged | undefined): readonly Disturbance[] {
+  const exits = Object.keys(interval.now.voters).flatMap((node) => datedExits(interval, node, logged));
+  const crashes = exits.filter(({ node = "" }) => interval.now.voters[node]?.restarts !== undefined)
+    .reduce((sum, { count }) => sum + count, 0);
+  return [...exits, ...datedElections(interval, crashes, logged)].sort((one, other) => one.atMs - other.atMs);
+}
+
+/**
+ * Until when a manager has worked in this interval, or -Infinity. Every change locks a majority of the nodes, and each release
+ * leaves its time there (S20). So this includes other managers, and one lock whose holder was killed does not count.
+ */
+export function workedUntil(interval: Interval): number {
+  const { before, now, seen } = interval;
+  if (now.wasWorking) return now.atMs;
+  const freeTimes = Object.keys(now.voters).flatMap((node) => {
+    const lock = seen.nodes[node]?.lock ?? "unknown";
+    if (lock === "unknown") return [];
+    return lock === "held" ? 0 : Math.max(0, lock.freeMs);
+  }).sort((one, other) => one - other);
+  const releasedMs = now.atMs - (freeTimes[Math.floor(freeTimes.length / 2)] ?? Infinity);
+  return releasedMs > startOf(interval) + (before?.wasWorking ? RELEASE_MS : 0) ? releasedMs : -Infinity;
+}
+
+/** Until when the work of a manager or of an operator explains elections in this interval, or -Infinity. */
+function plannedUntil(interval: Interval): number {
+  const { before, now, seen } = interval;
+  const ids = ({ voters }: Counters): string => Object.values(voters).map(({ id }) => id).sort().join();
+  if (before !== undefined && ids(before) !== ids(now)) return now.atMs;
+  const manualStartsAndStops = Object.entries(now.voters).flatMap(([node, { run, restarts }]) => {
+    const hasCrashed = restarts !== undefined && exitsOf(interval, node) > 0;
+    if (hasCrashed || run === before?.voters[node]?.run) return [];
+    return now.atMs - (seen.nodes[node]?.activity?.ageMs ?? 0) + JOIN_MS;
+  });
+  const untilMs = Math.max(workedUntil(interval), before?.settlesMs ?? -Infinity, ...manualStartsAndStops);
+  return untilMs > startOf(interval) ? untilMs : -Infinity;
+}
+
+/** By how many elections the term has risen. That includes rounds without a winner. */
+function termsOf({ before, now, traits }: Interval): number {
+  const from = before === undefined ? "0" : before.term;
+  if (from === undefined || now.term === undefined) return 0;
+  return Math.max(0, Math.floor(Number(BigInt(now.term) - BigInt(from)) / (traits?.termStep ?? 1)));
+}
+
+/** Whether a member that was cut off may have raised the term many times, and caused only one election at its return. */
+function mayBeInflated({ before, now, seen, traits }: Interval): boolean {
+  if (traits?.lacksPreVote !== undefined) {
+    return seen.members.some(({ version }) => version !== undefined && traits.lacksPreVote?.(version));
+  }
+  return before?.wasLost === true ||
+    Object.entries(now.voters).some(([node, { isHealthy }]) => isHealthy && !before?.voters[node]?.isHealthy);
+}
+
+function datedElections(
+  interval: Interval,
+  crashes: number,
+  logged: Logged | undefined,
+): readonly Disturbance[] {
+  const { before, now } = interval;
+  const terms = termsOf(interval);
+  const plannedMs = plannedUntil(interval);
+  const oncePerCrash = (count: number): number =>
+    Math.max(Math.min(count, crashes), count - crashes * (ELECTIONS_OF_A_CRASH - 1));
+
+  const times = lastOf(logged?.electionsMs.filter((atMs) => isWithin(interval, atMs)) ?? [], terms);
+  if (times.length > 0) {
+    const unplanned = times.filter((atMs) => atMs > plannedMs + LOG_PRECISION_MS);
+    return lastOf(unplanned, oncePerCrash(unplanned.length))
+      .map((atMs) => ({ kind: "election", count: 1, sinceMs: atMs, atMs }));
+  }
+  // Without their times, the elections may be old, or may all belong to the planned work.
+  if (before === undefined || plannedMs > -Infinity || terms === 0) return [];
+  const count = mayBeInflated(interval) ? Math.min(terms, Math.max(1, crashes)) : oncePerCrash(terms);
+  return [{ kind: "election", count, sinceMs: before.atMs, atMs: now.atMs }];
+}
+
+/** How often the voter on this node has exited. The failed starts of a member that is down belong to its one outage. */
+function exitsOf(interval: Interval, node: string): number {
+  const { before, now, seen } = interval;
+  const current = now.voters[node];
+  const facts = seen.nodes[node];
+  if (current === undefined || !facts?.reached || workedUntil(interval) >= now.atMs) return 0;
+  if (before === undefined) return current.isHealthy ? current.restarts ?? 0 : 0;
+
+  const former = before.voters[node];
+  if (former?.id !== current.id || !former.isHealthy || former.run === undefined) return 0;
+  if (former.run === current.run || facts.hold !== undefined) return 0;
+  if (current.restarts === undefined || former.restarts === undefined) {
+    return current.run === undefined ? 0 : 1;
+  }
+  // A manual start and a reboot set the counter to zero.
+  const restarts = current.restarts - (current.restarts < former.restarts ? 0 : former.restarts);
+  if (current.isHealthy && !before.wasLost) return restarts;
+  return restarts > 0 || isDownAfterCrash(facts) ? 1 : 0;
+}
+
+const isDownAfterCrash = ({ process, unit }: NodeFacts): boolean =>
+  process === "no" &&
+  (unit.active === "failed" || (unit.active === "activating" && unit.result !== "success"));
+
+function datedExits(interval: Interval, node: string, logged: Logged | undefined): readonly Disturbance[] {
+  const { before, now } = interval;
+  const count = exitsOf(interval, node);
+  const workedMs = workedUntil(interval);
+  const lines = lastOf(
+    logged?.exits.filter((exit) => exit.node === node && isWithin(interval, exit.atMs)) ?? [],
+    count,
+  );
+  // systemd does not log the status of a clean exit, so the counter may know of more.
+  if (lines.length < count && before !== undefined && workedMs === -Infinity) {
+    return [{ kind: "exit", count, sinceMs: before.atMs, atMs: now.atMs, node }];
+  }
+  return lines.filter(({ atMs }) => atMs > workedMs)
+    .map(({ atMs, how }) => ({ kind: "exit", count: 1, sinceMs: atMs, atMs, node, how }));
+}
+
+const isWithin = (interval: Interval, atMs: number): boolean => atMs >= startOf(interval) - LOG_PRECISION_MS;
+
+const lastOf = <T>(list: readonly T[], count: number): readonly T[] =>
+  list.slice(Math.max(0, list.length - count));

@@ -1,0 +1,73 @@
+/**
+ * S30: planned work waits while a service is unstable. The count of votes assumes that the other voters keep working during a
+ * stop. After many elections or exits, one good check does not show that. Repairs and joins add votes, so they do not wait.
+ *
+ * @module
+ */
+import { type Change, disturbs } from "../model/change.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { instabilityText, minutes, sumsOf, TOO_MANY_EXITS, totalOf, WINDOW_MS } from "../model/stability.ts";
+import { waitShare } from "./quorum/s06_recent_outage.ts";
+import type { RuleInput } from "./rule.ts";
+
+/** The problem of an unstable service. Without a quorum, the service has a worse one. */
+export function unstable({ stability, state, members }: Observation): Refusal | undefined {
+  const evidence = instabilityText(stability);
+  if (stability?.unstable === undefined || evidence === undefined || state !== "held") return undefined;
+  const { recent, checkedMs, unstable: { untilMs } } = stability;
+  const nodes = sumsOf(recent).flatMap(({ node, count }) =>
+    node !== undefined && count >= TOO_MANY_EXITS ? node : []
+  );
+  const example = nodes[0] ?? members.find(({ leader }) => leader)?.node ?? "NODE";
+  const task = nodes.length > 0
+    ? `find out why the service exits on ${nodes.join(", ")}`
+    : "check the disks, the load and the network of the members";
+  const waitMs = untilMs - checkedMs;
+  return {
+    rule: "S30",
+    nodes,
+    evidence,
+    unblock: `${task}; \`quorate explain ${example}\` compares that host with the others. ` +
+      `Without another election or exit, the service counts as stable in ${minutes(waitMs)}`,
+    reason: {
+      kind: "unstable",
+      elections: totalOf(recent, "election"),
+      exits: totalOf(recent, "exit"),
+      waitMs,
+    },
+    preconditions: [{ kind: "serviceWorks", node: nodes[0] }],
+  };
+}
+
+export function waitsForStability({ seen, target, wallMs }: RuleInput, change: Change): Refusal | undefined {
+  const untilMs = seen.stability?.unstable?.untilMs;
+  if (untilMs === undefined || !isPlannedStop(change)) return undefined;
+  const calmMs = wallMs - (untilMs - WINDOW_MS);
+  return calmMs < WINDOW_MS * waitShare(target.policy) ? unstable(seen) : undefined;
+}
+
+/** Whether the change interrupts a working voter, and repairs nothing. */
+function isPlannedStop(change: Change): boolean {
+  if (!disturbs(change) || !("member" in change)) return false;
+  if (change.member.role !== "voter" || change.member.health === "unhealthy") return false;
+  switch (change.case) {
+    case "upgrade":
+    case "downgrade":
+    case "replace":
+      return true;
+    case "remove":
+      return change.why === undefined;
+    case "repairConfig":
+      return !change.mayStop;
+    case "task": {
+      // A transfer of the leadership may be the remedy, and the end of a maintenance brings a vote back.
+      const { requested, cures } = change;
+      return requested === undefined
+        ? cures === undefined
+        : requested.do === "restart" || requested.do === "stop";
+    }
+    default:
+      return false;
+  }
+}

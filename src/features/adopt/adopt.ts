@@ -34,6 +34,7 @@ import { findMembers } from "./find_members.ts";
 import { versionNotes } from "./versioned_paths.ts";
 import { otherServices, unsupportedReleases, whichService } from "./which_service.ts";
 import { readYaml } from "./yaml.ts";
+import { managerProbe, otherManagers } from "./other_managers.ts";
 
 /** A plugin that can adopt an existing cluster. */
 export interface Adopter {
@@ -88,10 +89,12 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   const closed = probed.flatMap(notSeen);
   if (closed.length > 0) return { kind: "unreached", remarks: closed };
   const plugin = whichService(outside.plugins, probed);
-  if ("kind" in plugin) return { kind: "unkeepable", remarks: [plugin] };
+  const managed = otherManagers(outside.plugins, probed);
+  if ("kind" in plugin) return managed ?? { kind: "unkeepable", remarks: [plugin] };
   const search: Search = { fleet: outside.fleet, plugin, login, port: from[0]?.port, wishes };
   const adoption = await adoptService(outside, search, from, probed);
   if (adoption.kind === "config") return adoption;
+  if (adoption.kind === "unkeepable" && managed !== undefined) return managed;
   return { ...adoption, service: serviceName(plugin.name, wishes), remarks: forCluster(adoption.remarks) };
 }
 
@@ -187,7 +190,7 @@ const ownName = ({ asks, member, name }: Host): string =>
 
 /** Probes the hosts that the operator has named, with sudo unless the login is root. */
 async function probeNamedHosts({ fleet, plugins }: Adopting, from: readonly From[]) {
-  const probes = plugins.map(probeOf);
+  const probes = [...plugins.map(probeOf), managerProbe];
   const user = from.find((f) => f.user !== undefined)?.user;
   const asked = from.map((f) => ({ name: f.text, place: f }));
   const login: SshLogin = { user, become: undefined };

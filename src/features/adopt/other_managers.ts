@@ -1,0 +1,80 @@
+/**
+ * Recognizes a cluster that another manager owns, and names that manager's own procedures. Such a manager would undo Quorate's changes.
+ *
+ * @module
+ */
+import type { ProbeOf } from "../../node/check.ts";
+import {
+  forCluster,
+  linesOf,
+  obstacleOn,
+  processesOf,
+  stoppedUnitsOf,
+} from "../../playbook/checks/discovery.ts";
+import type { Adopter, Refused } from "./adopt.ts";
+import probe from "./other_managers.sh" with { type: "text" };
+import type { Probed } from "./probe.ts";
+
+export const managerProbe: ProbeOf = { name: "other-managers", probe };
+
+/** `where` is the data directory, or the pod. */
+type Advice = (where: string, plugin: string) => readonly [evidence: string, unblock: string];
+
+const rancher = (name: string, command: string): Advice => (where, plugin) => [
+  `${name} manages the ${plugin} in ${where}, so Quorate cannot`,
+  `use ${name}'s own procedures. With a quorum, \`kubectl delete node NAME\` removes a dead server, and a new server joins when it starts. ` +
+  `If a majority is lost for good, read its manual on \`${command} server --cluster-reset\`, which keeps only one server's data`,
+];
+
+function kubernetes(where: string, plugin: string): ReturnType<Advice> {
+  const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9.-]+)$/.exec(where) ?? [];
+  return [
+    `Kubernetes manages ${plugin} in ${name === undefined ? "a pod" : `the pod ${where}`}, so Quorate cannot`,
+    "change the cluster through the operator or Helm chart that created the pod. " +
+    `\`kubectl describe pod -n ${namespace ?? "NAMESPACE"} ${
+      name ?? "NAME"
+    }\` shows its owner under "Controlled By"`,
+  ];
+}
+
+const MANAGERS: ReadonlyMap<string, Advice> = new Map<string, Advice>([
+  ["k3s", rancher("k3s", "k3s")],
+  ["rke2", rancher("RKE2", "rke2")],
+  ["kubernetes", kubernetes],
+  ["cephadm", (where) => [
+    `cephadm manages the monitor in ${where}, so Quorate cannot`,
+    "change the monitors with `ceph orch apply mon`. That needs a quorum; without one, `cephadm ls` shows each monitor's unit and state",
+  ]],
+]);
+
+interface Managed {
+  readonly plugin: string;
+  readonly pid: string;
+  readonly advice: ReturnType<Advice>;
+}
+
+const managedOn = ({ answers }: Probed): readonly Managed[] =>
+  linesOf(answers.get(managerProbe.name)?.managers?.out).flatMap((line) => {
+    const [manager = "", plugin = "", pid = "", where = ""] = line.split(" ");
+    const advice = MANAGERS.get(manager)?.(where, plugin);
+    return advice === undefined || !answers.has(plugin) ? [] : [{ plugin, pid, advice }];
+  });
+
+function hasUnmanagedService(host: Probed, { name, adopt }: Adopter): boolean {
+  const asks = host.answers.get(name) ?? {}, managed = managedOn(host).map(({ pid }) => pid);
+  if (stoppedUnitsOf(asks).some(({ isWanted }) => isWanted)) return true;
+  // A plugin can find its service without a process, as in kubeadm's manifest.
+  const processes = processesOf(asks);
+  return adopt.runs(asks) && (processes.length === 0 || processes.some(({ pid }) => !managed.includes(pid)));
+}
+
+/** Why an adoption has failed, if these hosts have only services of other managers. The obstacle of any other service matters more. */
+export function otherManagers(plugins: readonly Adopter[], hosts: readonly Probed[]): Refused | undefined {
+  const [first] = hosts.flatMap(managedOn);
+  if (first === undefined) return undefined;
+  if (hosts.some((host) => plugins.some((plugin) => hasUnmanagedService(host, plugin)))) return undefined;
+  const remarks = hosts.flatMap((host) =>
+    managedOn(host).map(({ advice }) => obstacleOn(host.name)(...advice))
+  );
+  return { kind: "unkeepable", service: first.plugin, remarks: forCluster(remarks) };
+}

@@ -318,20 +318,23 @@ function namesIn(directory: string): readonly string[] {
   }
 }
 
+/** Without -F, `ssh` takes the home directory from passwd, and ignores HOME. It reads its config twice for `Match final`, so no pipe will do. */
+async function runSshG(host: string, home: string): Promise<Deno.CommandOutput> {
+  const run = (...flags: readonly string[]): Promise<Deno.CommandOutput> =>
+    new Deno.Command("ssh", { args: ["-G", ...flags, "--", host], stdin: "null" }).output();
+  if (home === userInfo().homedir) return await run();
+  const config = await Deno.makeTempFile({ prefix: "quorate-ssh-config-" });
+  try {
+    await Deno.writeTextFile(config, `Include "${home}/.ssh/config"\nInclude /etc/ssh/ssh_config\n`);
+    return await run("-F", config);
+  } finally {
+    await Deno.remove(config);
+  }
+}
+
 async function querySshG(host: string, home: string): Promise<SshOptions | Trouble> {
   try {
-    // Without -F, `ssh` takes the home directory from passwd, and ignores HOME.
-    const ssh = new Deno.Command("ssh", {
-      args: ["-G", "-F", "/dev/stdin", "--", host],
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    const config = new Blob([`Include "${home}/.ssh/config"\nInclude /etc/ssh/ssh_config\n`]);
-    const [{ success, stdout, stderr }] = await Promise.all([
-      ssh.output(),
-      config.stream().pipeTo(ssh.stdin),
-    ]);
+    const { success, stdout, stderr } = await runSshG(host, home);
     if (success) return parseSshG(new TextDecoder().decode(stdout));
     throw new Error(new TextDecoder().decode(stderr).trim());
   } catch (thrown) {

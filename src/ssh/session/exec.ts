@@ -159,15 +159,17 @@ export function withoutAnswer(
 }
 
 /** With I/O logging, sudo would store every snapshot and script that passes through it, unencrypted (sudoers(5)). */
-function sudoAdvice(said: string): string {
+export function sudoAdvice(said: string): string {
   const write = (lines: string): string => `printf '%s\\n' ${lines} | sudo tee -a /etc/sudoers.d/quorate`;
   // In double quotes, an interactive bash would expand the exclamation marks.
   const line = `"Defaults:$USER "'!requiretty, !log_input, !log_output'`;
+  // sudo-rs lacks these settings, and would report the line at every call.
+  const ifKnown = `echo ${line} | sudo visudo -cf - >/dev/null 2>&1 && ${write(line)}`;
   return /must have a tty/.test(said)
     ? "let this user run sudo without a terminal, or log in as root. Run this command in a shell of this user there: " +
       write(line)
     : "let this user run sh as root without a password, or log in as root. To allow passwordless sudo, run this command in a shell " +
-      `of this user there: ${write(`"$USER ALL=(ALL) NOPASSWD: ALL" ${line}`)}`;
+      `of this user there: ${write('"$USER ALL=(ALL) NOPASSWD: ALL"')}; ${ifKnown}`;
 }
 
 /** The message of a forced command or nologin(8). A shell may print a greeting before it. */

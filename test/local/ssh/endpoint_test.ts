@@ -197,6 +197,15 @@ Deno.test("what a Match block means is asked of the OpenSSH client", () =>
     assert.notDeepEqual(other.user, ["matched"]);
   }));
 
+for (const criteria of ["final host db*", "final all"]) {
+  Deno.test(`the settings under "Match ${criteria}" apply`, () =>
+    withHome({ config: `Match ${criteria}\n Port 2222\n` }, async () => {
+      const options = await readSurroundings().options("db1");
+      assert.ok(!isTrouble(options));
+      assert.deepEqual(options.port, ["2222"]);
+    }));
+}
+
 Deno.test("a Match block that only tells which client will do changes neither user nor keys", () =>
   withHome({ config: "Match host db*\n CertificateFile /c\nHost *\n Port 2222\n" }, async () => {
     const { options } = readSurroundings();

@@ -9,11 +9,13 @@
 /** Variables that are read. An `${NAME}` in ssh_config stays as it is for others. */
 const ENVIRONMENT = [
   "AWS_*",
+  "DYLD_*",
   "EDITOR",
   "HOME",
   "KRB5CCNAME",
   "LANG",
   "LC_*",
+  "LD_*",
   "LOGNAME",
   "NO_COLOR",
   "QUORATE_*",

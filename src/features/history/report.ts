@@ -139,11 +139,17 @@ function summaryOf(histories: readonly History[], incidents: readonly Incident[]
   }. Times are in UTC; an event may be earlier than the check that saw it.`;
 }
 
+/** GitHub links a URL or a mail address even if it is escaped, but not in a code span. */
+const AUTOLINK = /:\/\/|www\.|@/i;
+
 /** Text from hosts stays text: it can open no link, tag, code span or table cell. */
 const escaped = (text: string): string =>
-  text.replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, " ").replaceAll(/[\\`*_[\]<>|&~$@]/g, "\\$&");
+  text.replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, " ").split(/([ \\`|])/)
+    .map((word) => AUTOLINK.test(word) ? `\`${word}\`` : word.replaceAll(/[\\`*_[\]<>|&~$]/g, "\\$&")).join(
+      "",
+    );
 
-/** Only a command line of Quorate is set as code. */
+/** A command line of Quorate stays a code span. */
 const markdown = (text: string): string =>
   text.split(/(`quorate [\w ./=,:-]*`)/).map((part, at) => at % 2 === 1 ? part : escaped(part)).join("");
 

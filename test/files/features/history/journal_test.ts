@@ -1,7 +1,7 @@
 /** What `quorate journal` prints of the history, and the journals of earlier releases. */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
-import { incidentText } from "../../../../src/features/history/report.ts";
+import { incidentMarkdown, incidentText } from "../../../../src/features/history/report.ts";
 import { plainText } from "../../../../src/report/lines.ts";
 import { emptyFolder } from "../../cli/run.ts";
 import { cluster, CRASHED, Night, OUTAGE } from "./kit.ts";
@@ -43,10 +43,16 @@ emptyFolder.test("journal lists incidents, and prints one as text, JSON or Markd
     out,
     /^# Incident 20260131-030206 of service kv: quorum lost\n[^]*\*\*Impact:\*\* quorum lost for 1 min 30 s\n/,
   );
-  assert.ok(out.includes("a \\| b \\<img src=x\\> \\[link\\](http://x) \\`code\\`") && !out.includes("\x1b"));
+  assert.ok(out.includes("a \\| b \\<img src=x\\> `[link](http://x)` \\`code\\`") && !out.includes("\x1b"));
 
   const missing = await run("journal", "20200101-000000");
   assert.deepEqual([missing.code, /has no incident 20200101-000000/.test(missing.err)], [1, true]);
+});
+
+emptyFolder.test("a URL or a mail address from a host is no link in Markdown", async ({ dir }) => {
+  const incident = (await twoIncidents(dir).history()).incidents[0] ?? assert.fail();
+  const text = incidentMarkdown({ ...incident, cause: "see https://a.example/x`www.b.example|me@c.example" });
+  assert.ok(text.includes("see `https://a.example/x`\\``www.b.example`\\|`me@c.example`\n"), text);
 });
 
 emptyFolder.test("an incident fits the width, and loses no text", async ({ dir }) => {

@@ -50,7 +50,7 @@ kafka_topic_dir() {
 		{ mountpoint -q -- "$quorate_near" && quorate_is_bare "$quorate_near"; }; then
 		quorate_data_dir "$1" "$2"
 	else
-		kafka_as_user mkdir -p -- "$2" 2>/dev/null && kafka_as_user test -w "$2" ||
+		kafka_as_user mkdir -p -- "$2" 2>/dev/null && quorate_user_can -w "$2" ||
 			quorate_refuse "Kafka's user cannot write to $2, which $kafka_config names" "if that path is correct, run \`install -d -m 700 -o $kafka_user $2\`"
 	fi
 }

@@ -33,8 +33,7 @@ ceph_copy() {
 			# A link to a disk that is not mounted would pass for a lost table.
 			[ -e "$ceph_file" ] || { quorate_fail "$1/store.db/${ceph_file##*/} cannot be found"; return; }
 			# A tool that was run as root may have left tables that only root can read.
-			# shellcheck disable=SC2086
-			if [ -z "$quorate_become" ] || [ ! -O "$ceph_file" ] || $quorate_become test -r "$ceph_file"; then
+			if [ -z "$quorate_become" ] || [ ! -O "$ceph_file" ] || quorate_user_can -r "$ceph_file"; then
 				ln -s -- "$ceph_file" "$ceph_work/store.db/" || return
 				continue
 			fi

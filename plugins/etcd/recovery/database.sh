@@ -50,7 +50,7 @@ etcd_database_bucket() (
 etcd_database_page() (
 	at=$1 holds=$2 depth=$(($3 + 1))
 	# shellcheck disable=SC2046
-	set -- $(od -An -v -tu4 -j "$at" -N 1040 -- "$db")
+	set -- $(quorate_od "$db" "$at" -v -tu4 -N 1040)
 	[ $# -ge 4 ] && [ "$depth" -le 4 ] || exit 2
 	kind=$(($3 & 65535)) count=$(($3 >> 16))
 	shift 4
@@ -61,13 +61,13 @@ etcd_database_page() (
 			etcd_database_page $(($3 * size)) "$holds" "$depth" || exit
 		elif [ "$holds/$wanted" = values/consistent_index ]; then
 			[ "$3/$4" != 16/8 ] || [ "$(etcd_database_bytes $((at + $2)) 16)" != "$wanted" ] ||
-				echo $((0x$(od -An -v -tx1 -j $((at + $2 + 16)) -N 8 -- "$db" | tr -d ' ')))
+				echo $((0x$(quorate_od "$db" $((at + $2 + 16)) -v -tx1 -N 8 | tr -d ' ')))
 		elif [ "$holds" = values ]; then
 			[ "$4" -le 16384 ] && etcd_database_bytes $((at + $2 + $3)) "$4" && echo || exit 2
 		elif [ "$3" = ${#bucket} ] && [ "$(etcd_database_bytes $((at + $2)) "$3")" = "$bucket" ]; then
 			# A small bucket has no page of its own, and follows its header.
 			value=$((at + $2 + $3))
-			page=$(od -An -tu4 -j "$value" -N 4 -- "$db") || exit 2
+			page=$(quorate_od "$db" "$value" -tu4 -N 4) || exit 2
 			case $wanted in
 			place) echo "$value" ;;
 			last) etcd_database_last $((page == 0 ? value + 16 : page * size)) ;;
@@ -83,15 +83,15 @@ etcd_database_page() (
 etcd_database_last() (
 	at=$1
 	for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
-		head=$(od -An -tu4 -j $((at + 8)) -N 4 -- "$db") && kind=$((${head:-0} & 65535)) count=$((${head:-0} >> 16)) || exit 2
+		head=$(quorate_od "$db" $((at + 8)) -tu4 -N 4) && kind=$((${head:-0} & 65535)) count=$((${head:-0} >> 16)) || exit 2
 		[ "$kind $count" != '2 0' ] || { echo 0; exit; }
 		at=$((at + 16 * count))
 		# shellcheck disable=SC2046
-		set -- $(od -An -v -tu4 -j "$at" -N 16 -- "$db")
+		set -- $(quorate_od "$db" "$at" -v -tu4 -N 16)
 		case $kind/$# in
 		1/4) at=$(($3 * size)) ;;
 		2/4)
-			key=$(od -An -v -tx1 -j $((at + $2)) -N 9 -- "$db" | tr -d ' ')
+			key=$(quorate_od "$db" $((at + $2)) -v -tx1 -N 9 | tr -d ' ')
 			case $key in [0-7]???????????????5f) echo $((0x${key%5f})) && exit ;; *) exit 2 ;; esac
 			;;
 		*) exit 2 ;;

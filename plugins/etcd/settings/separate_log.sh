@@ -24,6 +24,7 @@ etcd_move_log() (
 etcd_log_folders() {
 	quorate_data_dir "$1" "${quorate_log_dir%/*}" && quorate_data_dir "$1" "$quorate_log_dir" || return
 	etcd_user=$(sv_value "$1" User)
-	runuser -u "${etcd_user:-root}" -- test -w "${quorate_log_dir%/*}" ||
+	# shellcheck disable=SC2016
+	runuser -u "${etcd_user:-root}" -- sh -c 'test -w "$0"' "${quorate_log_dir%/*}" ||
 		quorate_fail "etcd creates its log beside $quorate_log_dir: let the user $etcd_user write to ${quorate_log_dir%/*}"
 }

@@ -9,7 +9,8 @@ etcd_tls_usable() (
 	[ "$use" != client ] || user=root
 	for file in "$ca" "$cert" "$key"; do
 		[ -e "$file" ] || { quorate_fail "there is no $file: copy it there, or set options.tls.issue"; exit; }
-		runuser -u "${user:-root}" -- test -r "$file" || { quorate_fail "the user $user cannot read $file"; exit; }
+		# shellcheck disable=SC2016
+		runuser -u "${user:-root}" -- sh -c 'test -r "$0"' "$file" || { quorate_fail "the user $user cannot read $file"; exit; }
 	done
 	[ "$(quorate_x509 -noout -pubkey -in "$cert" 2>&1)" = "$(openssl pkey -pubout -passin pass: -in "$key" 2>/dev/null)" ] ||
 		{ quorate_fail "$key is not the key of the certificate $cert"; exit; }

@@ -26,8 +26,7 @@ etcd_verify() (
 		shift
 		case $flag in
 		--*-file=*)
-			# shellcheck disable=SC2086
-			$quorate_become test -r "${flag#*=}" || {
+			quorate_user_can -r "${flag#*=}" || {
 				name=${flag%%=*} name=${name#--}
 				(umask 077 && quorate_read "${flag#*=}" >"$dir/restored/$name") && flag=--$name=/proc/self/cwd/$name || exit
 			}

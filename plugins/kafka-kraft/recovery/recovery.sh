@@ -59,7 +59,7 @@ kafka_dump_log() (
 	trap 'rm -rf -- "$work"' EXIT
 	trap 'exit 1' HUP INT TERM
 	# The owner of the tools may not be able to read the data of a unit that runs as root.
-	kafka_as_user test -r "$PWD" || {
+	quorate_user_can -r "$PWD" || {
 		for file in *.checkpoint *.log; do [ ! -e "$file" ] || quorate_copy "$file" "$work/$file" || exit; done
 		cd -- "$work" || exit
 	}

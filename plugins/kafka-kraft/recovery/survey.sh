@@ -4,7 +4,7 @@
 # SEGMENT POSITION: prints `EPOCH END_OFFSET BYTES` up to the last complete batch from POSITION on, or nothing. Checksums are not verified.
 # A batch begins with its first offset (8 bytes), its length (4), its epoch (4) and the format 2; its last offset delta is at 23.
 kafka_last_batch() {
-	od -An -v -tu1 -j "$2" -- "$1" | awk '
+	quorate_od "$1" "$2" -v -tu1 | awk '
 		function number(from, bytes, value) {
 			while (bytes--) value = value * 256 + head[from++]
 			return value
@@ -55,12 +55,6 @@ kafka_log_ends() (
 	printf '%s\n' "$end"
 )
 
-# HOST PORT: succeeds if something accepts a connection there. 1: nothing does.
-kafka_connects() {
-	timeout -k 1 3 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$1" "$2"
-	case $? in 1 | 124) return 1 ;; 0) ;; *) return 2 ;; esac
-}
-
 # DIR: prints the last VotersRecord of the log, or else of the newest snapshot, in hexadecimal digits from the length of its value on.
 # The record is found by its key, which is 4 bytes long and names the type 6, and by the version 0 of its value.
 kafka_last_voters() (
@@ -70,5 +64,5 @@ kafka_last_voters() (
 		at=$(LC_ALL=C grep -sobUaP '\x08\x00\x00\x00\x06(?=([\x80-\xff][\x01-\x09]|[\x40-\x7e])\x00\x00)' -- "$file" | tail -n 1 | cut -d : -f 1)
 		[ -z "$at" ] || found=$file position=$at
 	done
-	[ -n "$found" ] && od -An -v -tx1 -j $((position + 5)) -N 1024 -- "$found" | tr -d ' \n'
+	[ -n "$found" ] && quorate_od "$found" $((position + 5)) -v -tx1 -N 1024 | tr -d ' \n'
 )

@@ -29,7 +29,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
       'ask brokers 0 kafka_broker_offsets "$dir" &',
       "ask local-logs 0 kafka_local_logs &",
       'ask ready 0 quorate_ready "$dir" kafka_recovery_id &',
-      ...askPorts("kafka_connects", silent, [port]),
+      ...askPorts("quorate_is_open", silent, [port]),
       "wait",
     ].join("\n"),
   read: (asks, silent) => ({

@@ -409,7 +409,7 @@ zk_installed() (
 
 # USER DIR: the user owns the directory, or may write to it as a member of its group. Root must own it, because it may be /etc.
 zk_may_write() {
-	[ "$(stat -L -c %U -- "$2")" = "$1" ] || { [ "$1" != root ] && runuser -u "$1" -- test -w "$2" 2>/dev/null; }
+	[ "$(stat -L -c %U -- "$2")" = "$1" ] || { [ "$1" != root ] && runuser -u "$1" -- sh -c 'test -w "$0"' "$2" 2>/dev/null; }
 }
 
 # PID: names a process. Another one that gets the same id later has another name.

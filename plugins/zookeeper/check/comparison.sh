@@ -100,7 +100,7 @@ zk_log_range() (
 	[ -n "$file" ] || { [ -r . ] && echo "0 0 $snapshot"; exit; }
 	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
 	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
-	! od -An -tx8 -j "$((from + window - 4096))" -N 65536 -- "$file" 2>/dev/null | grep -q '[1-9a-f]' || exit 1
+	! quorate_od "$file" $((from + window - 4096)) -tx8 -N 65536 2>/dev/null | grep -q '[1-9a-f]' || exit 1
 	if [ "$from" = 0 ]; then
 		last=$(zk_log_scan "$file" | cut -d ' ' -f 2)
 	else

@@ -87,12 +87,6 @@ zk_number() {
 	case $zk_digits in '' | *[!0-9]*) echo 0 ;; *) echo "$zk_digits" ;; esac
 }
 
-# HOST PORT: something takes a connection there; whatever it says, it may be a server. 1: nothing does.
-zk_answers() {
-	timeout -k 1 3 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$1" "$2"
-	case $? in 1 | 124) return 1 ;; 0) ;; *) return 2 ;; esac
-}
-
 # SERVICE UNIT DIR CONFIG JAVA CLASSPATH JVM SPEC TOKEN KNOWN KEY=VALUE…: beside the data of this server lies then, ready to
 # take its place, all that ZooKeeper finds in it, as an ensemble of this server alone, with a name and an id of its own. The
 # data itself is only read. zk_age_ms is set if the data may be behind; see sessions.sh.

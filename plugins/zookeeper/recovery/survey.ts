@@ -33,7 +33,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
         'ask myid 0 cat -- "$dir/myid"',
         `ask node 0 echo ${quote(node.name)}`,
         'ask ready 0 quorate_ready "$dir" zk_disk_id &',
-        ...askPorts("zk_answers", silent, ports),
+        ...askPorts("quorate_is_open", silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({

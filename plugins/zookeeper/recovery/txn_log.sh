@@ -53,7 +53,7 @@ zk_log_scan() {
 # FILE OFFSET [BYTES]: prints the zxid of the last record after this offset as hexadecimal digits. 1: there is none, as after a crash that
 # tore the last write. A record is recognized by the `B` before it, the zeros in its checksum and length, a positive zxid, and a time of this century.
 zk_last_record_after() {
-	od -An -j "$2" ${3:+-N "$3"} -tx8 --endian=big -w4096 -- "$1" 2>/dev/null | tr -d ' *\n' |
+	quorate_od "$1" "$2" ${3:+-N "$3"} -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' |
 		LC_ALL=C grep -oE '4200000000.{8}0.{31}[0-7].{15}00000[1-3]' | tail -n 1 | cut -c 51-66 | grep .
 }
 

@@ -166,3 +166,15 @@ quorate_part() (
 	umask 077
 	base64 -d | dd of="$1" oflag=seek_bytes seek="$2" conv=notrunc iflag=fullblock bs=64k status=none
 )
+
+# FILE OFFSET OPTION…: `od` from that offset, without addresses. The `od` of uutils 0.8 reads all that it skips, which takes seconds in a
+# large file, so `dd` seeks there. Fails if the file ends before the offset.
+quorate_od() {
+	quorate_od_file=$1 quorate_od_at=$2
+	shift 2
+	if [ "$quorate_od_at" -lt 4194304 ]; then
+		od -An -j "$quorate_od_at" "$@" -- "$quorate_od_file"
+	else
+		dd if="$quorate_od_file" bs=64K iflag=skip_bytes skip="$quorate_od_at" 2>/dev/null | od -An "$@" | grep .
+	fi
+}

@@ -66,29 +66,37 @@ quorate_endpoint() {
 
 # WHAT WHOM ENDPOINT…: refuses unless one endpoint accepts a connection. Sets quorate_peer to it; to nothing if that cannot be tested.
 quorate_reaches_one() {
-	quorate_what=$1 quorate_whom=$2 quorate_peer=''
+	quorate_what=$1 quorate_whom=$2 quorate_untested=''
 	shift 2
-	command -v bash >/dev/null || command -v perl >/dev/null || return 0
 	for quorate_peer; do
 		quorate_endpoint "$quorate_peer"
-		[ "$(quorate_connect "$quorate_host" "$quorate_port" 3)" != open ] || return 0
+		quorate_is_open "$quorate_host" "$quorate_port"
+		case $? in 0) return 0 ;; 2) quorate_untested=yes ;; esac
 	done
+	quorate_peer=''
+	[ -z "$quorate_untested" ] || return 0
 	quorate_refuse "$node reaches no $quorate_what" "let $node and the $quorate_whom reach each other on these ports"
 }
 
+# HOST PORT: succeeds if something accepts a connection there. 1: nothing does. 2: this node cannot test it.
+quorate_is_open() {
+	quorate_said=$(quorate_connect "$1" "$2" 3) || return 2
+	[ "$quorate_said" = open ]
+}
+
 # HOST PORT SECONDS: prints "open", "refused", or the error. Returns 2 if this node has no program to test with.
+# shellcheck disable=SC2016
 quorate_connect() {
-	if command -v bash >/dev/null; then
-		# shellcheck disable=SC2016
-		quorate_said=$(LC_ALL=C timeout "$3" bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
-	elif command -v perl >/dev/null; then
-		# shellcheck disable=SC2016
+	quorate_said=$(LC_ALL=C timeout "$3" bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
+	quorate_said=$?/$quorate_said
+	# There is no bash, or it was built without /dev/tcp, as Flatcar's is.
+	case $quorate_said in 127/* | *'No such file'*)
 		quorate_said=$(LC_ALL=C timeout "$3" perl -MIO::Socket::IP \
 			-e 'IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1]) or die "$@\n"' "$1" "$2" 2>&1)
-	else
-		return 2
-	fi
-	case $?/$quorate_said in
+		quorate_said=$?/$quorate_said
+		;;
+	esac
+	case $quorate_said in
 	0/*) echo open ;;
 	124/*) echo 'timed out' ;;
 	*'Connection refused'*) echo refused ;;

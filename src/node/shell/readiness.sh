@@ -53,7 +53,6 @@ quorate_needs_data_dir() (
 		[ -z "$(sv_value "$unit" ExecStartPre)$(sv_value "$unit" StateDirectory)" ] && quorate_unit_user || exit 0
 		user=$quorate_noted_user
 	fi
-	# shellcheck disable=SC2086
-	$quorate_become test -w "$dir" || $quorate_become test -w "$dir/${2-}" ||
+	quorate_user_can -w "$dir" || quorate_user_can -w "$dir/${2-}" ||
 		quorate_refuse "the user $user cannot write to $dir" "give that directory to $user, or remove it if it is empty"
 )

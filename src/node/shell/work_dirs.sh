@@ -42,12 +42,19 @@ quorate_lend_text() {
 	cat >"$quorate_lent" && chown -- "$quorate_uid" "$quorate_lent"
 }
 
+# -r|-w FILE: whether the chosen user has that access. The shell's `test` asks the kernel. The program of uutils 0.12 compares only the
+# mode, and so ignores supplementary groups, ACLs and the rights of root.
+quorate_user_can() {
+	# shellcheck disable=SC2086
+	$quorate_become sh -c 'test "$@"' sh "$@"
+}
+
 # DESCRIPTOR FILE [SOURCE]: sets quorate_lent to a path at which the chosen user can read FILE: FILE itself, or a copy in memory, as for
 # a key that only root can read. SOURCE is the file that names FILE. A user that can replace it could name any file, and so gets only one
 # that it can replace too.
 quorate_lend() {
 	quorate_lent=$2
-	[ -n "$quorate_become" ] && [ -e "$2" ] && ! $quorate_become test -r "$2" || return 0
+	[ -n "$quorate_become" ] && [ -e "$2" ] && ! quorate_user_can -r "$2" || return 0
 	quorate_lend_text "$1" </dev/null && (
 		quorate_open "$2" || exit
 		[ -z "${3-}" ] || [ -z "$(quorate_replacers "$3")" ] || [ "$(quorate_replacers "$quorate_opened")" = "$quorate_uid" ] || {

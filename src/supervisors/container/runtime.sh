@@ -189,15 +189,16 @@ container_amend() (
 	unit=$1 drop=$2
 	shift 2
 	container_read "$unit" || exit
+	# bash 4.4 parses `do case` in a command substitution only if the patterns have both parentheses.
 	command=$({
 		command -v "$container_runtime"
 		container_all global && echo run
 		container_all option | tr ' ' '\n'
-		for word; do case $word in -*) ;; *) echo "--env=$word" ;; esac; done
+		for word; do case $word in (-*) ;; (*) echo "--env=$word" ;; esac; done
 		echo "$container_image"
 		case $container_runtime in *ctr) echo "$container_name" ;; esac
 		container_all argument
-		for word; do case $word in -*) printf '%s\n' "$word" ;; esac; done
+		for word; do case $word in (-*) printf '%s\n' "$word" ;; esac; done
 	} | sed 's/[\\"]/\\&/g;s/[%$]/&&/g;s/.*/"&"/' | tr '\n' ' ')
 	# The amended command bypasses the unit's script. Its variables go into a file, because all users can read a unit's properties.
 	variables=$(container_all script-env | sed 's/[\\"$`]/\\&/g;s/=\(.*\)/="\1"/') file=''

@@ -6,6 +6,7 @@ import { diskIdShell } from "../../../plugins/etcd/check/disk_identity.ts";
 import { storedMembers } from "../../../plugins/etcd/check/member_list.ts";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
+import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 import { options } from "../../unit/etcd/options.ts";
 
@@ -16,7 +17,9 @@ const recorded = async (name: string): Promise<Uint8Array> =>
 async function membersIn(database: Uint8Array) {
   await using host = new Host();
   host.write("data/member/snap/db", database);
-  return storedMembers(await host.sh(`${diskIdShell}\netcd_disk_members ${host.path("data")}\n`));
+  return storedMembers(
+    await host.sh(`${shellFor("etcd_disk_members", diskIdShell)}etcd_disk_members ${host.path("data")}\n`),
+  );
 }
 
 Deno.test("the shell finds the same members as the reader of snapshots, in 3.4 to 3.7", async () => {

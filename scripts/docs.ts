@@ -15,12 +15,11 @@ const inDocs = (name: string): URL => new URL(`../docs/${name}`, import.meta.url
 
 /** The pages as they should be, by their names in docs/. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
-  const [config, cases] = await Promise.all([configPage(), casesPage()]);
   return {
     "advisories.md": await formatted(advisoriesPage()),
     "commands.md": await formatted(await commandsPage()),
-    "config.md": await formatted(config),
-    "cases.md": await formatted(cases),
+    "config.md": await formatted(await configPage()),
+    "cases.md": await formatted(casesPage()),
     "exports.md": await formatted(exportsPage()),
     "refusals.md": await formatted(withRuleKinds(await Deno.readTextFile(inDocs("refusals.md")))),
   };

@@ -16,14 +16,12 @@ const MOST_ENTRIES = 30;
 const after = (fromMs: number, toMs: number): string =>
   timeText(toMs).slice(timeText(fromMs).slice(0, 10) === timeText(toMs).slice(0, 10) ? 11 : 0);
 
-const kindOf = ({ planned, lostMs, reducedMs, entries }: Incident): string =>
-  planned
-    ? "planned change"
-    : lostMs > 0 || entries.some(({ kind, failed }) => kind === "quorum" && failed)
-    ? "quorum lost"
-    : reducedMs > 0
-    ? "margin reduced"
-    : "quorum unknown";
+function kindOf({ planned, unstable, lostMs, reducedMs, entries }: Incident): string {
+  if (planned) return "planned change";
+  if (lostMs > 0 || entries.some(({ kind, failed }) => kind === "quorum" && failed)) return "quorum lost";
+  if (unstable) return "unstable";
+  return reducedMs > 0 ? "margin reduced" : "quorum unknown";
+}
 
 function factsOf(incident: Incident): readonly (readonly [string, string])[] {
   const { fromMs, toMs, ongoing, lastHealthyMs, cause, reducedMs, lostMs, unknownMs } = incident;
@@ -31,7 +29,7 @@ function factsOf(incident: Incident): readonly (readonly [string, string])[] {
   const impact = [
     lostMs > 0
       ? `quorum lost for ${lengthText(lostMs)}`
-      : unknownMs > 0
+      : unknownMs > 0 || incident.unstable
       ? "no loss of quorum seen"
       : "quorum held",
     ...reducedMs > 0 ? [`margin reduced for ${lengthText(reducedMs)}`] : [],

@@ -534,4 +534,10 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/unit/classify/damaged_data_test.ts"],
     rules("s29_dependents")("if (units.length === 0) return", "if (units.length >= 0) return"),
   ),
+  beyond(
+    "S30",
+    "planned work continues on an unstable service",
+    ["test/files/rules/accepted_risks_test.ts"],
+    rules("s30_unstable")("|| !isPlannedStop(change)", "|| isPlannedStop(change)"),
+  ),
 ];

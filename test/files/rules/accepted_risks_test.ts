@@ -114,3 +114,20 @@ withConfig.test("--accept takes no rule about data or identity, and watch does n
   }
   assert.match((await run("apply", "--accept", "s19")).err, /S19 can never be passed/);
 });
+
+Deno.test("an unstable service needs a confirmation for planned stops, but not for a join or a repair", () => {
+  const stability = { checkedMs: 0, recent: [], added: [], unstable: { sinceMs: 0, untilMs: 900_000 } };
+  const path = (desired: string, more: Partial<Input> = {}, over = {}): readonly string[] => {
+    const t = target(desired, FIVE, { stabilizeMs: 5_000 });
+    return acceptedUntilChange(input(t, { ...cluster(t, THREE, over), stability }, { wallMs: 0, ...more }));
+  };
+  assert.deepEqual(path(THREE, { request: { do: "restart", sinceMs: 0 } }), [
+    "S30 instability",
+    "restart on n2",
+  ]);
+  assert.deepEqual(path("n1 n2 n4"), ["S30 instability", "n3→n4"]);
+  assert.deepEqual(path("n1 n2 n4", {}, { members: { n3: sick }, nodes: { n3: { process: "no" } } }), [
+    "n3→n4",
+  ]);
+  assert.deepEqual(path(`${THREE} n4`), ["n4"]);
+});

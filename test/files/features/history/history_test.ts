@@ -230,3 +230,20 @@ Deno.test("a command line keeps no secret", () => {
   ]);
   assert.equal(line, "quorate restore (secret) --why (secret) -- …");
 });
+
+test("an unstable service has one incident although all voters are healthy, and marks", async (night) => {
+  const recent = [{ kind: "election", count: 5, sinceMs: START_MS, atMs: START_MS + 60_000 }] as const;
+  const stable = { checkedMs: START_MS + 60_000, recent, added: [] };
+  const unstable = { ...stable, unstable: { sinceMs: START_MS, untilMs: Infinity } };
+  night.check(0);
+  night.check(60, { ...cluster(), stability: { ...unstable, added: recent } });
+  night.check(60);
+  night.check(60, { ...cluster(), stability: unstable });
+  night.check(60, { ...cluster(), stability: stable });
+  const { incidents, marks } = await night.history();
+  assert.deepEqual(
+    incidents.map(({ cause, fromMs, toMs, ongoing }) => [cause, toMs - fromMs, ongoing]),
+    [["the service is unstable: 5 elections in the last 1 min", 180_000, false]],
+  );
+  assert.deepEqual(texts({ entries: marks }), ["5 elections since 2026-01-31 03:00:00"]);
+});

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import type { Logged } from "../../../src/model/stability.ts";
+import shell from "../../../src/node/disturbance_log.sh" with { type: "text" };
+import { readDisturbances } from "../../../src/node/disturbance_log.ts";
+import { tempFolder } from "../../unit/temp_folder.ts";
+
+/** Runs the function on a host two hours east of UTC, whose process has the file `server.log` open. */
+async function logged(journal: string, file: string): Promise<Logged> {
+  using dir = tempFolder();
+  Deno.writeTextFileSync(`${dir.path}/journalctl`, `#!/bin/sh\ncat <<'END'\n${journal}\nEND\n`, {
+    mode: 0o755,
+  });
+  Deno.writeTextFileSync(`${dir.path}/server.log`, file);
+  const script = `${shell}\nPATH=$PWD:$PATH; exec 7<server.log; disturbance_log 900 'became leader' kv $$`;
+  const { stdout } = await new Deno.Command("sh", {
+    args: ["-c", script],
+    cwd: dir.path,
+    env: { TZ: "EET-2" },
+  }).output();
+  const answer = new TextDecoder().decode(stdout);
+  return readDisturbances({ n1: answer }, 1000 * Number(answer.split(/\s/)[1]));
+}
+
+Deno.test("the journal has the elections, and how each process has exited", async () => {
+  const journal = `30.1 n1 kv[9]: 1a became leader at term 4
+20.2 n1 systemd[1]: kv.service: Failed with result 'oom-kill'.
+20.1 n1 systemd[1]: kv.service: Main process exited, code=killed, status=9/KILL
+15.0 n1 kv[8]: 1a became candidate at term 3
+10.2 n1 systemd[1]: kv.service: Failed with result 'exit-code'.
+10.1 n1 systemd[1]: kv.service: Main process exited, code=exited, status=2/INVALIDARGUMENT`;
+  assert.deepEqual(await logged(journal, "1970-01-01T00:00:29Z became leader\n"), {
+    electionsMs: [30_000],
+    exits: [
+      { node: "n1", atMs: 10_000, how: "exit code 2" },
+      { node: "n1", atMs: 20_000, how: "killed with SIGKILL for lack of memory" },
+    ],
+  });
+});
+
+Deno.test("a log file may have local times or a zone, and other times are left out", async () => {
+  const file = `[1970-01-01 02:00:01,123] INFO became leader
+1970-01-01T01:00:02.500+0100 7f3a 0 became leader
+{"level":"info","ts":"1970-01-01T00:00:03.1Z","msg":"became leader"}
+became leader
+2999-01-01 00:00:00 became leader
+`;
+  assert.deepEqual(await logged("", file), { electionsMs: [1_000, 2_000, 3_000], exits: [] });
+});

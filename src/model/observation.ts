@@ -40,6 +40,8 @@ export interface Member {
   readonly writeFault?: WriteFault;
   /** S5: it is a healthy voter as far as is known, but its own node has not proven that. The margin is counted without it. */
   readonly unproven?: Unproven;
+  /** Its health is unknown, and the plugin has no `askPeers` with which the other members could be asked (S4). */
+  readonly needsAskPeers?: true;
   /** Its node is in maintenance. It counts as unhealthy, although it may run and vote. */
   readonly maintenance?: true;
 }

@@ -124,6 +124,10 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
       "QuorateQuorumLost",
     ]],
     [[{ ...seen, troubles: [alarm] }, end], ["QuorateWritesRefused"]],
+    [[
+      { ...seen, troubles: [{ ...alarm, reason: { kind: "unstable", elections: 4, exits: 0, waitMs: 1 } }] },
+      end,
+    ], ["QuorateUnstable"]],
     [[{ ...seen, manageable: { n1: false } }, end], ["QuorateHostUnmanageable"]],
     [[{ ...seen, expiries: { n1: { ca: 86_400_000 } } }, end], ["QuorateCertificateExpiring"]],
     [[{ ...seen, expiries: { n1: { ca: 4e12 } } }, end], []],

@@ -21,7 +21,7 @@ async function refusal(files: Files, service?: string): Promise<string> {
       )
         .replaceAll("#/proc/}", "##*/}"),
     );
-    return { kind: "exited", code, stdout: bytes, stderr: new TextEncoder().encode(err), ms: 0 };
+    return { kind: "exited", code, stdout: bytes, stderr: new TextEncoder().encode(err) };
   };
   for (const plugin of plugins) await plugin.load?.();
   const outside: Adopting = {

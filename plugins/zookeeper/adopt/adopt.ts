@@ -17,6 +17,7 @@ import {
   type Wishes,
   type WrittenOptions,
 } from "quorate";
+import damage from "../check/damage.sh" with { type: "text" };
 import classPath from "./class_path.sh" with { type: "text" };
 import stopped from "./stopped.sh" with { type: "text" };
 import text from "./probe.sh" with { type: "text" };
@@ -47,7 +48,7 @@ import { zookeeperOptions } from "../options_spec.ts";
 import { isEnsemble, limitsOf } from "./unsupported.ts";
 
 export const adoptZooKeeper: Adopt = adoptWith({
-  probe: `${checkShell}\n${loginShell}\n${classPath}\n${stopped}\n${text}`,
+  probe: `${checkShell}\n${damage}\n${loginShell}\n${classPath}\n${stopped}\n${text}`,
   unsupportedRelease,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:

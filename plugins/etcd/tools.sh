@@ -1,5 +1,5 @@
 # Runs etcdctl and etcdutl. They may belong to etcd's user, as after a release archive was unpacked in /opt, and then do not run as root.
-# shellcheck disable=SC2086 # quorate_become is a list of words.
+# shellcheck disable=SC2016,SC2086 # quorate_become is a list of words.
 
 # ARGUMENT…: takes the place of the binary in every command. It runs in the network of the process etcd_network, if that is set.
 etcdctl() (
@@ -75,10 +75,21 @@ etcd_test_database() (
 	quorate_user_for "$etcd_tool"
 	quorate_open "$2" || exit 125
 	file=/proc/self/fd/8
-	$quorate_become test -r "$file" || {
+	$quorate_become sh -c 'test -r "$1"' sh "$file" || {
 		# shellcheck disable=SC3045 # A check limits the size of files.
 		ulimit -S -f "$(ulimit -H -f)"
 		quorate_lend_text 7 /var/tmp <&8 && file=$quorate_lent || exit 125
 	}
 	quorate_exec_timeout -k 1 "$1" $quorate_become "$etcd_tool" snapshot status "$file"
+)
+
+# Prints `:` and the folder of the tools for the end of the PATH, if only root can change that folder and the targets of its links.
+# Another user could add a program of any name, which root would run.
+etcd_trusted_tools() (
+	case $quorate_tools in *:*) exit 0 ;; esac
+	[ -d "$quorate_tools" ] || exit 0
+	set +f -- "$quorate_tools"
+	for tool in "$quorate_tools"/*; do [ ! -L "$tool" ] || set -- "$@" "$tool"; done
+	others=$(quorate_replacers "$@") && [ -z "$others" ] || exit 0
+	printf :%s "$quorate_tools"
 )

@@ -10,6 +10,10 @@ import type { EtcdOptions } from "./options.ts";
 export const toolsPath = ({ toolsDir }: EtcdOptions): string =>
   toolsDir === undefined ? "" : `quorate_tools=${quote(toolsDir)}\n`;
 
+/** Custom commands call other tools of the folder by name. The check of the certificates calls none, and is a part of every run. */
+const pathFor = (command: string): string =>
+  command.includes("certs_restarted") ? "" : 'PATH="$PATH$(etcd_trusted_tools)"\n';
+
 /** Extends the plugin's description by the option. */
 export const withToolsDir =
   <B>(describe: (to: Binding<EtcdOptions>) => Described<B>) => (to: Binding<EtcdOptions>): Described<B> => {
@@ -21,7 +25,7 @@ export const withToolsDir =
       ...usual,
       programs: placed(usual.programs ?? []),
       ...usual.brings && { brings: placed(usual.brings) },
-      prelude: (command) => toolsPath(to.options) + (usual.prelude?.(command) ?? ""),
+      prelude: (command) => toolsPath(to.options) + pathFor(command) + (usual.prelude?.(command) ?? ""),
     };
   };
 

@@ -11,6 +11,7 @@ import { ABOUT_SECRET, SECRET_KEY, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../m
 import type { Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
+import { keptFunctions, renamedFunctions } from "../released/shell_functions.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
@@ -37,12 +38,15 @@ import secrets from "./shell/secrets.sh" with { type: "text" };
 import users from "./shell/users.sh" with { type: "text" };
 import workDirs from "./shell/work_dirs.sh" with { type: "text" };
 
-/** A function begins with `name() {` or `name() (` and ends with `}` or `)`, each alone at the start of a line. */
+/**
+ * A function begins with `name() {` or `name() (` and ends with `}` or `)`, each alone at the start of a line. The loader gives the
+ * functions of a custom plugin this layout (src/authoring/load/shell_functions.ts).
+ */
 const definedIn = (shell: string): readonly (readonly [string, string])[] =>
-  [...shell.matchAll(/^([a-z_][a-z0-9_]*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
+  [...shell.matchAll(/^([A-Za-z_]\w*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
 
 const namesIn = (shell: string, texts: Functions["texts"]): readonly string[] => [
-  ...new Set(shell.match(/[a-z_][a-z0-9_]*/g)?.filter((word) => texts.has(word))),
+  ...new Set(shell.match(/[A-Za-z_]\w*/g)?.filter((word) => texts.has(word))),
 ];
 
 /** Defines `quorate_print_writer`, which prints `quorate_write` and what it calls, for a script that systemd runs later. */
@@ -76,6 +80,7 @@ const core = [
   dependents,
   files,
   guard,
+  keptFunctions,
   lifecycle,
   links,
   marks,
@@ -108,6 +113,7 @@ export function variablesFor(functions: string, layout: Layout): string {
   return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
     set("quorate_guarded", guarded && unit) +
     set("quorate_guarded_dir", guarded && dataDir) +
+    set("quorate_only_file", dataFiles && "sharesDir" in dataFiles ? dataFiles.data : undefined) +
     set("quorate_data_files", dataFiles?.data) + set("quorate_log_files", dataFiles?.log);
 }
 
@@ -170,6 +176,9 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
     ? nodeShell
     : `${core}\n${onlySystemd()}${optional}${supervisor.shell}`;
   const texts = new Map(definedIn(`${withOverrides(shared, supervisor.overrides ?? "")}\n${pluginShell}`));
+  for (const [former, name] of renamedFunctions) {
+    if (texts.has(name) && !texts.has(former)) texts.set(former, `${former}() {\n\t${name} "$@"\n}`);
+  }
   const functions: Functions = {
     texts: withReadOnlyEnd(texts),
     names: new Map(),
@@ -179,6 +188,11 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   known.set(supervisor, byPlugin.set(pluginShell, functions));
   return functions;
 }
+
+/** The names of all functions that the commands of a service can call. */
+export const functionNames = (pluginShell: string, supervisor: Supervisor = systemd): readonly string[] => [
+  ...functionsOf(pluginShell, supervisor).texts.keys(),
+];
 
 /**
  * The functions that a command calls, and those that they call, from the node's and the plugin's shell text. A name

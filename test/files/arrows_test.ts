@@ -99,12 +99,13 @@ Deno.test("nothing imports the command line but the executable, and no plugin bu
   ]);
 });
 
-/** The registry, the list of playbooks, and an example in the help. */
+/** The registry, the list of playbooks, an example in the help, and the former names of shell functions. */
 const bound = [
   "src/manager/playbook_sources.ts",
   "src/manager/registry.ts",
   "src/cli/help/texts.ts",
   "src/model/endpoints.ts",
+  "src/released/shell_functions.ts",
 ];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [

@@ -1,0 +1,20 @@
+# Functions of 0.4.0 that no built-in step calls any more. A node gets them only for a custom step that does.
+
+# Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
+# session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.
+zk_await_expiry() {
+	zk_until=$(($(date +%s) + 300))
+	until zk_word "$zk_host" "$zk_port" mntr 2>/dev/null | grep -qE '^zk_global_sessions[[:blank:]]+0$'; do
+		[ "$(date +%s)" -lt "$zk_until" ] && [ "$(sv_state "$systemd_replay")" = active ] ||
+			{ echo "some sessions of the snapshot have not expired: restart the clients"; return; }
+		sleep 0.5
+	done
+}
+
+# After a start, etcd answers no client until it has had a leader. Its metrics say that it has none, and need no certificate.
+etcd_pod_is_leaderless() (
+	port=$(tr '\000' '\n' <"/proc/$pid/cmdline" | sed -nE 's#^--listen-metrics-urls=(.*,)?http://(127\.0\.0\.1|0\.0\.0\.0):([0-9]+).*#\3#p')
+	# shellcheck disable=SC2016
+	[ -n "$port" ] && timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' "$port" |
+		grep -qx 'etcd_server_has_leader 0'
+)

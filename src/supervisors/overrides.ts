@@ -19,4 +19,4 @@ export function withOverrides(base: string, overrides: string): string {
   }\n${overrides}`;
 }
 
-const DEFINITION = /^(\w+)\(\) [{(]$/gm;
+const DEFINITION = /^(\w+) *\( *\)/gm;

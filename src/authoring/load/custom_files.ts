@@ -77,10 +77,12 @@ export class CustomFiles implements OwnFiles {
         expected: "the fields kind and doc in each option, plus the fields that its kind requires",
       });
     }
+    // A run with only a custom playbook does not load the shell parser.
+    const { withNormalizedShell } = await import("./shell_functions.ts");
     return {
       path,
       plugin: withReleasedHooks(plugin),
-      guard: (service) => guardPlugin(service, this.modules, path),
+      guard: (service) => guardPlugin(withNormalizedShell(service), this.modules, path),
     };
   }
 

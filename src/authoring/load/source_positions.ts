@@ -57,7 +57,8 @@ export function spotOf(text: string, pattern: RegExp): Spot & { readonly endColu
   return { line: before.length, column, endColumn: column + marked.length };
 }
 
-const literal = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
+/** A regular expression that matches this text. */
+export const literal = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /** Where a file imports something. */
 export const spotOfImport = (text: string, specifier: string) =>

@@ -47,7 +47,11 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Probl
     const problem = misorderedList(rehearsal, kind, modules) ??
       rehearseCase(service, target, kind, modules, path) ??
       incompleteList(rehearsal, service, kind, modules);
-    if (problem !== undefined) wrong.set(`${problem.path}:${problem.line}:${problem.message}`, problem);
+    if (problem === undefined) continue;
+    const key = `${problem.path}:${problem.line}:${problem.message}`;
+    // No stack names the file if a phase returns no list, or if a built-in phase throws. A problem of several cases has no row.
+    const row = problem.line === 0 && !wrong.has(key) ? spotOfRow(modules.textOf(path), kind) : undefined;
+    wrong.set(key, { ...problem, ...row });
   }
   const problems = [...wrong.values(), ...unknownIds(bindTo, target, modules, path)];
   const meant = modules.pluginOf(path);
@@ -58,7 +62,7 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Probl
   return [modules.problem(path, undefined, { message })];
 }
 
-const contextOf = (target: Target, backup: boolean) => ({
+export const contextOf = (target: Target, backup: boolean) => ({
   desired: target.desired,
   backup,
   joinTimeoutMs: target.policy.joinTimeoutMs,
@@ -106,7 +110,7 @@ function misorderedList(
   return undefined;
 }
 
-const spotOfRow = (text: string, kind: Case): ReturnType<typeof spotOf> =>
+export const spotOfRow = (text: string, kind: string): ReturnType<typeof spotOf> =>
   spotOf(text, new RegExp(`^\\s*(${kind}): [[{]`, "m"));
 
 /** Only for tables, whose phases an author deletes or moves without seeing their effects. */
@@ -128,6 +132,16 @@ function incompleteList(
     : modules.problem(path, spotOfRow(modules.textOf(path), kind), { message, hint });
 }
 
+/** Every variant of a case, named by `about`. `task` also has the service's tasks, its backup, and the requests. */
+export const variantsOf = (service: Service, target: Target, kind: Case): readonly Sample[] =>
+  samplesOf(target, kind)
+    .flatMap((one) => [...ofTasks(one, service), ...ofBackup(one, service), ...ofRequests(one)])
+    .filter(({ change }) => !replacesItself(change))
+    .map(({ about, ...sample }) => ({
+      ...sample,
+      about: about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim(),
+    }));
+
 function rehearseCase(
   service: Service,
   target: Target,
@@ -136,15 +150,8 @@ function rehearseCase(
   path: string,
 ): Problem | undefined {
   const backup = target.policy.backup !== false;
-  const samples = samplesOf(target, kind).flatMap((one) => [
-    ...ofTasks(one, service),
-    ...ofBackup(one, service),
-    ...ofRequests(one),
-  ]);
-  for (const { about, seen, change } of samples) {
-    if (replacesItself(change)) continue;
-    const name = about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim();
-    const hint = `found in the case ${name}, with sample members`;
+  for (const { about, seen, change } of variantsOf(service, target, kind)) {
+    const hint = `found in the case ${about}, with sample members`;
     let steps: readonly Step[];
     try {
       if (change.case === "task") rehearseTask(service, change, seen);

@@ -4,14 +4,15 @@
  * @module
  */
 import { isAbsolute, join } from "node:path";
+import { type Checked, checkWithoutHosts } from "../../authoring/check/without_hosts.ts";
 import { typeProblems } from "../../authoring/types/type_check.ts";
 import type { Chosen, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/error_text.ts";
-import { targetsOf } from "../../config/targets.ts";
+import { targetIn } from "../../config/targets.ts";
 import { placeOfStep } from "../../authoring/load/call_sites.ts";
 import { type Case, caseNames, subjectOf } from "../../model/change.ts";
-import { sampleCase, samplesOf } from "../../plan/sample.ts";
+import { sampleCase } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Options } from "../../playbook/contract/options.ts";
 import { rowOf } from "../../playbook/standard/table.ts";
@@ -49,21 +50,34 @@ export async function check(cli: Cli, flags: GlobalFlags, file: string): Promise
   const found = flags.config === undefined ? onSamples(path, loaded) : await inConfig(cli, flags, path, file);
   if (typeof found === "number") return found;
   if ("problems" in found) return tell(found.problems);
-  if (typed.length > 0) return EXIT.config;
-  const forms = report(cli, flags, file, found);
-  const types = KIND === "from source" ? "and its types" : "but not its types";
-  if (!flags.quiet) {
-    say(cli, flags, [[
-      ["green", `${file} is correct: `],
-      `${caseNames.length} cases checked in ${forms} variants, ${types}`,
-    ]]);
+  const { config, service } = found;
+  const bound = serviceOf(config, service, service.playbook?.cases), target = targetIn(config)(service);
+  const result = await checkWithoutHosts(
+    { service: bound, target, plugin: service.own && service.plugin },
+    own.modules,
+    [path, ...[service.playbook, service.own].flatMap((custom) => custom?.path ?? [])],
+  );
+  if (typed.length > 0 || result.problems.some(({ severity }) => severity === "error")) {
+    return tell(result.problems);
   }
-  if (KIND !== "from source") {
-    say(cli, flags, [[
-      "this executable has no TypeScript compiler. To check the types, run tsc or `deno check` in a folder that `quorate types` prepared",
-    ]]);
-  }
+  report(cli, flags, file, found);
+  tell(result.problems);
+  if (!flags.quiet) say(cli, flags, summary(file, result));
   return EXIT.ok;
+}
+
+const NO_COMPILER =
+  "its types: this executable has no TypeScript compiler. Run tsc or `deno check` in a folder that `quorate types` prepared";
+
+function summary(file: string, { checked, unchecked }: Checked): readonly Line[] {
+  const list = (title: string, items: readonly string[]): readonly Line[] =>
+    items.map((item, index) => [`  ${(index === 0 ? title : "").padEnd(13)}${item}`]);
+  const hasCompiler = KIND === "from source";
+  return [
+    [["green", `${file} passed the checks that need no host`]],
+    ...list("checked:", hasCompiler ? [...checked, "its types"] : checked),
+    ...list("not checked:", hasCompiler ? unchecked : [...unchecked, NO_COMPILER]),
+  ];
 }
 
 const START = "`quorate types` writes an example to start from";
@@ -114,11 +128,10 @@ const sampleOptions = ({ cases }: OwnPlaybook): Options | undefined =>
 /** The cases in which a node joins a running cluster. */
 const JOINS: readonly Case[] = ["add", "replace", "repairWiped"];
 
-/** The steps of each case; those of the author's own file are marked. Returns how many variants of cases there are. */
-function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }: Chosen): number {
+/** The steps of each case; those of the author's own file are marked. */
+function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }: Chosen): void {
   const bound = serviceOf(config, service, service.playbook?.cases);
-  const target = targetsOf(config).find((t) => t.service === service.name);
-  if (target === undefined) return 0;
+  const target = targetIn(config)(service);
   const spare = target.nodes.find((n) => !target.desired.includes(n))?.name;
   const extended = new Set<Case>();
   const samples = caseNames.flatMap((kind) => {
@@ -159,5 +172,4 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
       `your steps run in ${has}, but nodes also join during ${lacks}. To run a step at every join, use withHooks`,
     ]]);
   }
-  return caseNames.flatMap((kind) => samplesOf(target, kind)).length;
 }

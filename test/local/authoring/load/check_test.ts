@@ -58,7 +58,11 @@ Deno.test("check runs every case, shows the steps and marks the author's own", a
   const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "playbook.ts"));
   assert.equal(code, 0, err);
   assert.match(err, /^playbook.ts: warning: your steps run in add, but nodes also join during replace/);
-  assert.match(err, /\nplaybook.ts is correct: \d+ cases checked in \d+ variants, and its types\n$/);
+  assert.match(
+    err,
+    /\nplaybook.ts passed the checks that need no host\n {2}checked: .* its types\n {2}not checked: /s,
+  );
+  assert.match(err, / whether these binaries exist: logger\n/);
   assert.match(out, /\nadd n4\n(?: {4}.*\n)+ {2}\+ tell on this host {2}\$ logger n4\n/);
   assert.equal(out.match(/^ {2}\+/gm)?.length, 1, "nothing else is the author's");
 });

@@ -1,0 +1,35 @@
+/**
+ * What the checks of `quorate check` are given, and what they return.
+ *
+ * @module
+ */
+import type { Problem } from "../../config/config.ts";
+import type { Target } from "../../model/observation.ts";
+import type { Sample } from "../../plan/sample.ts";
+import type { Plugin } from "../../playbook/contract/define_plugin.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+
+/** A variant of a case, with its steps. */
+export interface Variant extends Sample {
+  readonly steps: readonly Step[];
+}
+
+export interface Subject {
+  /** Unguarded: its functions throw what the author's file throws. */
+  readonly service: Service;
+  readonly target: Target;
+  readonly variants: readonly Variant[];
+  /** Undefined if the plugin is built in. */
+  readonly plugin: Plugin | undefined;
+}
+
+/** A problem whose position is not known yet. */
+export interface Finding extends Pick<Problem, "severity" | "message" | "hint" | "didYouMean"> {
+  /** Texts to search for in the author's files, the most exact first. */
+  readonly near?: readonly string[];
+  /** An exception, which has the position in its stack. Its text follows the message. */
+  readonly thrown?: unknown;
+  /** The case whose row of a table has the mistake. */
+  readonly row?: string;
+}

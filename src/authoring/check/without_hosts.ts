@@ -1,0 +1,93 @@
+/**
+ * The checks that only `quorate check` runs. The loader leaves them out: they take time, and a file with such a mistake may still
+ * repair a member.
+ *
+ * @module
+ */
+import type { Problem } from "../../config/config.ts";
+import { caseNames } from "../../model/change.ts";
+import type { Modules } from "../load/modules.ts";
+import { literal, spotOf, stackSpot, textOfError } from "../load/source_positions.ts";
+import { spotOfRow, variantsOf } from "../load/validate_with_samples.ts";
+import type { Finding, Subject } from "./finding.ts";
+import { goalFindings, isRefused, sampleSteps } from "./goals.ts";
+import { readerFindings } from "./readers.ts";
+import { collectScripts } from "./scripts.ts";
+import { checkCalls } from "./shell_calls.ts";
+import { checkSyntax } from "./shell_syntax.ts";
+
+export interface Checked {
+  readonly problems: readonly Problem[];
+  /** Phrases for the summary. They hold only if no problem is an error. */
+  readonly checked: readonly string[];
+  readonly unchecked: readonly string[];
+}
+
+/** The loader must have accepted the service. `paths` are its custom files, the one that the author has named first. */
+export async function checkWithoutHosts(
+  { service, target, plugin }: Omit<Subject, "variants">,
+  modules: Modules,
+  paths: readonly [string, ...string[]],
+): Promise<Checked> {
+  const variants = caseNames.flatMap((kind) => variantsOf(service, target, kind))
+    .map((sample) => ({ ...sample, steps: sampleSteps({ service, target }, sample.change, sample.seen) }));
+  const subject: Subject = { service, target, plugin, variants };
+  const { scripts, findings: ofHooks } = collectScripts(subject);
+  const syntax = await checkSyntax(scripts);
+  // A syntax error can hide the definition of any function.
+  const calls = checkCalls(syntax.findings.length > 0 ? [] : scripts, service);
+  const files = paths.flatMap((path) => [...modules.reach(path)]);
+  const problems = [
+    ...ofHooks,
+    ...syntax.findings,
+    ...calls.findings,
+    ...readerFindings(subject, scripts),
+    ...goalFindings(subject),
+  ].map((finding) => located(finding, modules, files));
+
+  const refused = caseNames.filter((kind) =>
+    kind !== "quorumLost" && variants.filter(({ change }) => change.case === kind).every(isRefused)
+  );
+  const binaries = calls.binaries.filter((name) =>
+    files.some((file) => spotOfText(modules.textOf(file), name))
+  );
+  return {
+    problems: [...new Map(problems.map((problem) => [problem.message, problem])).values()],
+    checked: [
+      `the order and the declared effects of the steps, in ${caseNames.length - refused.length} cases`,
+      `shell syntax${
+        syntax.shell === undefined ? "" : ` (${syntax.shell} -n)`
+      }, and calls of shell functions`,
+      ...plugin === undefined ? [] : ["the readers, with failed answers"],
+    ],
+    unchecked: [
+      "whether each command has its declared effect",
+      ...plugin === undefined ? [] : ["whether the readers understand real answers and real data"],
+      ...binaries.length === 0 ? [] : [`whether these binaries exist: ${binaries.join(", ")}`],
+      ...refused.length === 0 ? [] : [`cases that refuse the sample members: ${refused.join(", ")}`],
+      ...syntax.shell === undefined
+        ? ["syntax that only bash accepts, because `sh -n` did not run here"]
+        : [],
+    ],
+  };
+}
+
+const spotOfText = (text: string, sought: string): ReturnType<typeof spotOf> =>
+  spotOf(text, new RegExp(`(?<!\\w)${literal(sought)}(?!\\B\\w)`));
+
+function located(finding: Finding, modules: Modules, files: readonly string[]): Problem {
+  const { severity, thrown, row, near = [], hint, didYouMean } = finding;
+  const places = [
+    stackSpot(thrown),
+    ...row === undefined
+      ? []
+      : files.map((path) => ({ path, spot: spotOfRow(modules.textOf(path), literal(row)) })),
+    ...near.flatMap((text) => files.map((path) => ({ path, spot: spotOfText(modules.textOf(path), text) }))),
+  ];
+  const place = places.find((one) => one?.spot !== undefined);
+  const message = "thrown" in finding ? `${finding.message}: ${textOfError(thrown)}` : finding.message;
+  return {
+    ...modules.problem(place?.path ?? files[0] ?? "", place?.spot, { message, hint, didYouMean }),
+    severity,
+  };
+}

@@ -211,9 +211,15 @@ export async function incidentsAreClosed(stage: Stage): Promise<void> {
   };
   for (let runs = 0; open() !== undefined && runs < 3; runs++) await stage.runOnce();
   const alert = open();
-  if (alert !== undefined) {
+  if (alert !== undefined && !isOnlyUnstable(stage)) {
     throw new Violation("incident", `the cluster is healthy, but this stays open: ${alert.text}`);
   }
+}
+
+/** After many faults, the incident of a healthy service stays open for longer than a scenario lasts (S30). */
+function isOnlyUnstable({ manager }: Stage): boolean {
+  const check = manager.events().findLast((event) => event.event === "observed");
+  return check?.case === "steady" && check.troubles?.map(({ rule }) => rule).join() === "S30";
 }
 
 /** The texts are those of src/cli/process/uncaught_errors.ts, and of Deno itself. */

@@ -26,7 +26,7 @@ export interface Subject {
 
 /** A problem whose position is not known yet. */
 export interface Finding extends Pick<Problem, "severity" | "message" | "hint" | "didYouMean"> {
-  /** Texts to search for in the author's files, the most exact first. */
+  /** Texts to search for in the author's files, the most exact first. Of several lines, the last is marked. */
   readonly near?: readonly string[];
   /** An exception, which has the position in its stack. Its text follows the message. */
   readonly thrown?: unknown;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { checkScript } from "../../node/check.ts";
 import { sampleCluster } from "../../plan/sample.ts";
 import { settingsTestsOf, testsFor } from "../../playbook/contract/node_tests.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
@@ -21,7 +22,7 @@ export interface Script {
   readonly kind: "function" | "questions" | "probe" | "command" | "management";
 }
 
-export interface Collected {
+interface Collected {
   /** No text is listed twice. */
   readonly scripts: readonly Script[];
   readonly findings: readonly Finding[];
@@ -36,7 +37,7 @@ export function collectScripts(subject: Subject): Collected {
   );
   const { shell, supervisor } = service;
   const ofPlugin = plugin === undefined ? [] : [
-    ...[shell, supervisor?.shell, supervisor?.overrides].map((text) => functionsIn(text ?? "")),
+    ...[shell, supervisor?.shell, supervisor?.overrides].map((text) => functionsIn(String(text ?? ""))),
     ...hooksOf(subject),
   ];
   const all = [...ofPlugin, ...ofTasks];
@@ -89,7 +90,7 @@ function attempt(name: string, build: () => readonly Script[]): Collected {
   } catch (thrown) {
     // Only the node check is built from the config alone. The others may need the ids, URLs or facts of the real service.
     const finding: Finding = name === "check"
-      ? { severity: "error", message: "check fails" }
+      ? { severity: "error", message: "the node check cannot be built" }
       : { severity: "warning", message: `${name} is not checked, because it fails with sample members` };
     return { scripts: [], findings: [{ ...finding, thrown, near: [`${name}:`] }] };
   }
@@ -115,6 +116,8 @@ function hooksOf({ service, target, plugin }: Subject): readonly Collected[] {
         questions("survey.ask", () => service.survey?.ask(node, others, flag)),
         textOf("prelude", "command", () => placedOn(service, node).prelude?.("true", flag)),
       ]),
+      // The whole script also needs `programs` and the supervisor.
+      questions("check", () => void checkScript([service], node)),
       questions("askPeers", () => service.askPeers(seen.members, node)),
       questions("comparison.ask", () => service.comparison?.ask(node, seen)),
       questions("diagnostics.ask", () => service.diagnostics?.ask(node)),

@@ -97,7 +97,7 @@ interface Scope {
   readonly known: ReadonlySet<string>;
 }
 
-export interface Calls {
+interface Calls {
   readonly findings: readonly Finding[];
   /** The names that are taken for binaries, except those that every node has. */
   readonly binaries: readonly string[];
@@ -106,7 +106,7 @@ export interface Calls {
 /** The scripts must have no syntax error. Each name is reported once. */
 export function checkCalls(scripts: readonly Script[], service: Service): Calls {
   const functions = functionsByKind(scripts, service), known = new Set(functions.function);
-  const declared = service.programs.map((path) => path.slice(path.lastIndexOf("/") + 1));
+  const declared = [...service.programs ?? []].map((path) => path.slice(path.lastIndexOf("/") + 1));
   const findings = new Map<string, Finding>(), binaries = new Set<string>();
   for (const script of scripts) {
     const tree = parse(script.text),

@@ -11,7 +11,7 @@ import { nodesIn } from "../load/shell_functions.ts";
 import type { Finding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
-export interface Syntax {
+interface Syntax {
   /** The shell that has parsed the scripts; undefined if none could run. */
   readonly shell: string | undefined;
   readonly findings: readonly Finding[];
@@ -68,7 +68,11 @@ function findingOf({ name, text }: Script, { line, message }: Fault): Finding {
     message: `shell syntax error in ${name}: ${message}`,
     hint: `the shell stops at line ${lines.length} of that text: ${last.slice(0, 200)}`,
     // The file has placeholders where the text has values, and a short line such as `done` may be anywhere.
-    near: [...beginningsOf(last), ...lines.toReversed().slice(1, 4).flatMap(beginningsOf)]
+    near: [
+      lines.slice(-2).join("\n"),
+      ...beginningsOf(last),
+      ...lines.toReversed().slice(1, 4).flatMap(beginningsOf),
+    ]
       .filter((one) => one.length >= 8),
   };
 }

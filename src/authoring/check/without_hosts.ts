@@ -72,8 +72,11 @@ export async function checkWithoutHosts(
   };
 }
 
-const spotOfText = (text: string, sought: string): ReturnType<typeof spotOf> =>
-  spotOf(text, new RegExp(`(?<!\\w)${literal(sought)}(?!\\B\\w)`));
+function spotOfText(text: string, sought: string): ReturnType<typeof spotOf> {
+  const lines = sought.split("\n").map(literal);
+  const before = lines.slice(0, -1).map((line) => `${line}\\s+`).join("");
+  return spotOf(text, new RegExp(`(?<=${before})(?<!\\w)${lines.at(-1)}(?!\\B\\w)`));
+}
 
 function located(finding: Finding, modules: Modules, files: readonly string[]): Problem {
   const { severity, thrown, row, near = [], hint, didYouMean } = finding;

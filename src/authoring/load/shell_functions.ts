@@ -20,7 +20,7 @@ export function nodesIn(root: SyntaxNode): readonly SyntaxNode[] {
   return nodes;
 }
 
-export interface ShellFunction {
+interface ShellFunction {
   readonly name: string;
   /** The compound command, with its redirections and here-documents. */
   readonly body: string;
@@ -28,7 +28,7 @@ export interface ShellFunction {
   readonly hasVerbatimLines: boolean;
 }
 
-export interface Definitions {
+interface Definitions {
   readonly functions: readonly ShellFunction[];
   /** The commands outside any function. No node gets them. */
   readonly others: readonly string[];
@@ -70,13 +70,25 @@ function inOwnLayout({ name, body, hasVerbatimLines }: ShellFunction): string {
   return hasBrackets ? `${name}() ${body}\n` : `${name}() {\n\t${body}\n}\n`;
 }
 
+/** Most plugins already have this layout, and their runs save the parser's 10 ms. In doubt the answer is no. */
+function hasOwnLayout(shell: string): boolean {
+  const isSimple = (line: string): boolean =>
+    !/\(\s*\)|\bfunction\s|<</.test(line) &&
+    !/["']/.test(line.replaceAll(/\\.|"(?:\\.|[^"\\])*"|'[^']*'/g, ""));
+  const rest = shell.replaceAll(/^[ \t]*#.*/gm, "").replaceAll(
+    /^\w+\(\) [{(]\n((?:[ \t].*\n|\n)*)[)}]$/gm,
+    (whole, body: string) => body.split("\n").every(isSimple) ? "" : whole,
+  );
+  return rest.trim() === "";
+}
+
 const rewritten = new Map<string, string>();
 
 /** Text with a syntax error stays as it is: the error may be in a function that no command needs. `quorate check` reports it. */
 export const normalizedShell = (shell: string): string =>
   rewritten.getOrInsertComputed(
     shell,
-    () => definitionsIn(shell)?.functions.map(inOwnLayout).join("") ?? shell,
+    () => hasOwnLayout(shell) ? shell : definitionsIn(shell)?.functions.map(inOwnLayout).join("") ?? shell,
   );
 
 /** The same service, with the functions of its plugin and its supervisor in Quorate's layout. */
@@ -84,7 +96,7 @@ export function withNormalizedShell(service: Service): Service {
   const { shell = "", supervisor } = service;
   return {
     ...service,
-    shell: normalizedShell(shell),
+    shell: normalizedShell(String(shell)),
     ...supervisor && {
       supervisor: {
         ...supervisor,

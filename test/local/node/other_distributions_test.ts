@@ -45,6 +45,7 @@ onHost.test("the program `test` never judges another user's access", async (host
   host.write("key", "");
   assert.equal(await outputOf(host, 'quorate_become=env; quorate_lend 5 key; echo "$quorate_lent"'), "key");
   assert.equal(await outputOf(host, "quorate_become=env; quorate_user_can -r none; echo $?"), "1");
+  assert.deepEqual(shellFilesWith(/(_become|_as_user|\$rights| --) test -[rwx]/), []);
 });
 
 onHost.test("`od` does not have to skip far, and a read after the end of a file fails", async (host) => {

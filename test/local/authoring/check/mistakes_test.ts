@@ -37,7 +37,7 @@ type Edit = readonly [from: string | RegExp, to: string, expected: RegExp];
 
 // deno-fmt-ignore
 const inPlugin: Readonly<Record<string, readonly [file: string, ...Edit]>> = {
-  "a syntax error in a function": ["metad.ts", "\t\tesac\n", "", /^error: shell syntax error in shell: .* @ .+$/],
+  "a syntax error in a function": ["metad.ts", "\t\tesac\n", "", /^error: shell syntax error in shell: .* @ return 1$/],
   "a syntax error in the node check": ["metad.ts", "members; }", "members }", /^error: shell syntax error in check: .* @ \[ -z/],
   "a syntax error in a step": ["playbook.ts", "mkdir -p", "if mkdir -p", /^error: shell syntax error in the step snapshot: .* @ command:/],
   "syntax that only bash has": ["metad.ts", "\treturn 1\n}", "\tlist=(a b)\n}", /^error: shell syntax error in metad_disk_id: .* @ list=/],

@@ -16,6 +16,8 @@ const layouts: Readonly<Record<string, string>> = {
   "one line with two functions": 'g() { echo "$1"; }; f() { g "$1"; }',
   "capital letters": 'myFn() {\n\techo "$1"\n}\nf() {\n\tmyFn "$1"\n}',
   "indentation and comments": '  f( ) # it\'s here\n  {\n    echo "$1" # }\n  } # ü',
+  "an indented end and beginning": 'g() {\n  echo "$1"\n  }\n  f() {\n  g "$1"\n}',
+  "an indented quote": "f() {\n\techo 'a\n\tb'\n}",
   "a subshell": 'f() ( echo "$1"; exit 3 )',
   "another compound command": "f() case $1 in a*) echo yes ;; esac",
   "a redirection": "f() {\n\techo error >&2\n} 2>&1",
@@ -31,7 +33,7 @@ const layouts: Readonly<Record<string, string>> = {
 
 for (const [name, text] of Object.entries(layouts)) {
   Deno.test(`a node gets a function with ${name}`, () => {
-    const call = "f 'a b'", sent = shellFor(call, normalizedShell(`${text}\nunused() { :; }\n`));
+    const call = "f 'a b'", sent = shellFor(call, normalizedShell(`${text}\nunused() {\n\t:\n}\n`));
     const expected = run("bash", `${text}\n${call}`);
     assert.notEqual(expected[1], "");
     assert.doesNotMatch(sent, /unused/);
@@ -43,6 +45,6 @@ for (const [name, text] of Object.entries(layouts)) {
 }
 
 Deno.test("a syntax error in one function leaves the others working", () => {
-  const shell = normalizedShell("broken() {\n\tif\n}\nf() {\n\techo works\n}\n");
+  const shell = normalizedShell("broken() {\n\techo '\n}\nf() {\n\techo works\n}\n");
   assert.deepEqual(run("dash", `${shellFor("f", shell)}f`), [0, "works\n"]);
 });

@@ -1,6 +1,8 @@
 # Creates, sets aside, prunes and replaces data directories. IDFN is a function of the plugin: `IDFN DIR` prints `CLUSTER MEMBER`,
 # then `pristine` for the ids of a package's default. It returns 1 if there is no data, 3 if the data is too damaged to name its
 # member, and another code if it cannot tell, with the reason on standard error.
+#
+# If $quorate_only_file is set, the data is the file of that name, and the rest of its directory belongs to others.
 
 # UNIT DIR: creates DIR for the unit's user. The top folder of a new disk is root's, and is given to that user while it is empty.
 quorate_data_dir() {
@@ -83,6 +85,7 @@ quorate_put_empty() {
 
 # DIR: true if it is empty, apart from data that was set aside.
 quorate_is_bare() {
+	[ -z "${quorate_only_file-}" ] || { [ ! -e "$1/$quorate_only_file" ]; return; }
 	for quorate_entry in "$1"/*; do
 		case ${quorate_entry##*/} in lost+found) ;; *) [ ! -e "$quorate_entry" ] || return ;; esac
 	done
@@ -90,11 +93,15 @@ quorate_is_bare() {
 
 # DIR NAME: renames DIR to DIR.NAME, and puts an empty directory with the same owner, mode and label in its place.
 quorate_rename_aside() (
-	if mountpoint -q -- "$1"; then
-		# A mount point cannot be renamed: what it holds moves into a folder inside.
+	if [ -n "${quorate_only_file-}" ] || mountpoint -q -- "$1"; then
+		# A mount point or a shared directory cannot be renamed: the data moves into a folder inside.
 		quorate_enter "$1" && quorate_private_dir "$1/.$2" || exit
-		for entry in ./*; do
-			case $entry in ./lost+found) ;; *) mv -- "$entry" /proc/self/fd/6/ || exit ;; esac
+		set -- ./* ./.[!.]* ./..?*
+		[ -z "${quorate_only_file-}" ] || set -- "./$quorate_only_file" "./.$quorate_only_file".*
+		for entry; do
+			# These belong to Quorate or to the file system.
+			case ${entry#./} in .quorate-* | lost+found | .snapshot | .snapshots | .zfs) continue ;; esac
+			{ [ ! -e "$entry" ] && [ ! -L "$entry" ]; } || mv -- "$entry" /proc/self/fd/6/ || exit
 		done
 		quorate_sync /proc/self/fd/6/ .
 		exit
@@ -162,8 +169,10 @@ quorate_aside_time() {
 # DIR: sets quorate_next, the directory on the same disk in which data is prepared to replace that of DIR.
 quorate_next() {
 	quorate_next=$(quorate_real_path "$1") || return
-	# Of a mount point the place beside it is another disk.
-	if mountpoint -q -- "$quorate_next"; then
+	if [ -n "${quorate_only_file-}" ]; then
+		quorate_next=$quorate_next/.quorate-next.$quorate_only_file
+	elif mountpoint -q -- "$quorate_next"; then
+		# The place beside a mount point is on another disk.
 		quorate_next=$quorate_next/.quorate-next
 	else
 		quorate_next=$quorate_next.quorate-next

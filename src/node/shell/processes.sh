@@ -67,7 +67,7 @@ quorate_pids() (
 		[ -n "$own" ] || {
 			# OLDPWD is a directory that some shell has left. A check leaves it to its tools, which may have the service's name.
 			says=$nl$(tr '\000' '\n' <"$p/cmdline"; tr '\000' '\n' <"$p/environ" | sed /^OLDPWD=/d; readlink -- "$p/cwd" "$p"/fd/*)$nl
-			for dir in "$3" ${quorate_log_dir:+"$quorate_log_dir"}; do
+			for dir in "$3${quorate_only_file:+/$quorate_only_file}" ${quorate_log_dir:+"$quorate_log_dir"}; do
 				real=$(readlink -m -- "$dir")
 				case $says in
 				*["= $nl"]"$dir"["/$nl"]* | *["= $nl"]"$real"["/$nl"]*)

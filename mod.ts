@@ -4,7 +4,12 @@
  * @module
  */
 
+// The short form of a plugin.
+export { raftService } from "./src/released/raft_service.ts";
+export type { RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
+
 // The standard playbook, and its steps.
+export { fullBackupTitles } from "./src/playbook/standard/backup.ts";
 export {
   activateNewCluster,
   backupSource,
@@ -59,6 +64,7 @@ export {
   transferSteps,
   waitInSync,
 } from "./src/playbook/standard/membership_steps.ts";
+export { withTable } from "./src/playbook/standard/named_table.ts";
 export { nextLeader } from "./src/playbook/standard/next_leader.ts";
 export { type Upgrades, upgradesBy } from "./src/playbook/standard/next_member_to_upgrade.ts";
 export type { ChangeOf, JoinCase, Operations } from "./src/playbook/standard/operations.ts";

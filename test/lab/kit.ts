@@ -27,7 +27,8 @@ export interface Listed {
 /** A lab whose hosts can run etcd, its config, and the tool. */
 export class Site extends Managed {
   readonly service = "metadata";
-  protected readonly plugin = "etcd";
+  /** A test may put the file of a custom plugin for etcd here. */
+  plugin = "etcd";
   protected readonly files =
     "stat -c '%n %Y %s' /etc/default/etcd; ls -d /var/lib/etcd /var/lib/etcd/* /var/lib/etcd/default/*";
   readonly unit = "etcd";

@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { type Asks, type BackupCommands, type Notice, outputOf, sh } from "quorate";
+import { type Asks, type BackupCommands, fullBackupTitles, type Notice, outputOf, sh } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 
 export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = {
+  titles: fullBackupTitles,
   data: ({ options, node }) => placeOf(monitorOn(node, options.ceph)).dataDir,
   take: ({ options, node, dir, file }) =>
     sh`ceph_backup ${monitorOn(node, options.ceph)} ${file} ${`${dir}/contents`}`,

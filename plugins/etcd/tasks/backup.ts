@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BackupCommands, sh } from "quorate";
+import { type BackupCommands, fullBackupTitles, sh } from "quorate";
 import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, tlsFor, TRANSITION } from "../options.ts";
 import type { Bound } from "../context.ts";
@@ -11,6 +11,7 @@ import { clientText } from "./client.ts";
 import { inTransition } from "../settings/tls_transition.ts";
 
 export const etcdBackup: BackupCommands<Bound> = {
+  titles: fullBackupTitles,
   data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
   take({ options, seen, member, node, dir, file }) {
     const o = inTransition(options.etcd, seen);

@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { type BackupCommands, type NodeReading, sh } from "quorate";
+import { type BackupCommands, fullBackupTitles, type NodeReading, sh } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 
 export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOptions }> = {
+  titles: fullBackupTitles,
   data: ({ options }) => `${options.zookeeper.dataDir}/version-2`,
   take: ({ service, options: { zookeeper: o }, dir, file }) =>
     sh`zk_near ${[

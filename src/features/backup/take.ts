@@ -167,7 +167,7 @@ async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Tak
     ...contentsOf(found),
     ...origin && { landmarks: { ...found.landmarks, origin: { at: 0, digest: origin } } },
     ...entries && { entries: Number(entries) },
-    verified: verifies(backups.policy, seen),
+    verified: verifies(backups.policy, seen, service),
     ...digest,
   };
   await Deno.rename(`${path}.part`, path);

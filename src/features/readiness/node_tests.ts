@@ -51,7 +51,7 @@ export function memberNeeds(
         id: "backup-room",
         neededFor: ["backup"],
         test: sh`quorate_needs_room ${marks} ${
-          verifies(backups.policy, seen) ? 2 : 1
+          verifies(backups.policy, seen, service) ? 2 : 1
         } ${RESERVE_KIB} ${data}`,
       },
       { id: "private-network", neededFor: ["verify"], test: sh`quorate_needs_scratch` },

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { provisionReason } from "../../classify/provision.ts";
 import { checkNetwork } from "../../engine/facts/data_and_network_checks.ts";
 import { unresolvableAddress } from "../../engine/facts/dns_check.ts";
@@ -86,10 +87,10 @@ function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency
   const mayRepair = mayChange && voters(seen).length >= 3;
   const possible: Readonly<Record<Emergency, boolean>> = {
     backup: hasBackups,
-    verify: hasBackups && verifies(backups.policy, seen),
+    verify: hasBackups && verifies(backups.policy, seen, service),
     repair: mayRepair,
     replace: mayChange && freeSpares(run, seen).length > 0,
-    recover: mayChange && service.survey !== undefined,
+    recover: mayChange && missingFor("recover", service) === undefined,
     restore: mayChange && service.cannotRestore !== undefined,
   };
   return (emergency) => possible[emergency];

@@ -56,6 +56,8 @@ export interface Plugin {
    * with the plugin's own spec.
    */
   bind(to: Binding, playbook?: Cases<unknown>): Service;
+  /** Its own playbook, for `withTable`. */
+  readonly playbook?: Cases<never>;
   /** Must finish before `bind` or `adopt` is used. The config loader calls it for each plugin that a config uses. */
   load?(): Promise<void>;
   /** Its playbook upgrades members, so a service can have `version:`. */
@@ -133,6 +135,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
 }): Plugin => ({
   name: plugin.name,
   options: plugin.options,
+  playbook: plugin.playbook,
   ...(plugin.playbook.upgrade === undefined ? {} : { upgrades: true }),
   ...(plugin.adopt === undefined ? {} : { adopt: plugin.adopt }),
   ...(plugin.readSnapshot === undefined ? {} : { readSnapshot: plugin.readSnapshot }),
@@ -184,6 +187,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
         throw new TypeError("describe() must return caughtUp, because a member is a learner");
       },
       askPeers: () => "",
+      ...(own.askPeers === undefined && { lacksAskPeers: true }),
       readPeers: (_, members) => Object.fromEntries(members.map((m) => [m.id, "unknown"])),
       drift: () => ({ settings: {} }),
       forbids: () => undefined,
@@ -204,6 +208,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
       ...(plugin.backup &&
         { backupData: (source) => plugin.backup?.data(backupFacts({ ...source, options: facts })) }),
+      ...(plugin.backup?.cannotVerify && { cannotVerify: true }),
       ...(plugin.backup?.readBack && {
         backupReadBack: (source, revision) =>
           plugin.backup?.readBack?.(backupFacts({ ...source, options: facts }), revision),

@@ -134,6 +134,8 @@ export interface Service
   readonly provision?: Provision;
   /** The file or directory whose size a backup of this member has at most. Left out: the plugin has no backups. */
   backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
+  /** As `cannotVerify` of the plugin's backup commands. */
+  readonly cannotVerify?: true;
   /** The command with which a drill restores a copy on this member's node. Left out: the plugin has none. */
   backupReadBack?(source: Omit<SourceFacts<never>, "options">, revision: string): Command | undefined;
 }
@@ -152,8 +154,13 @@ export interface ServiceCore {
   /**
    * Shell patterns of files that a member cannot do without, relative to `dataDir` and to `logDir`. A latched member does not
    * start unless each pattern matches a file. Left out: the service itself refuses to start on an empty disk.
+   *
+   * With `sharesDir`, `data` is the plain name of the one file that has all data. Only that file and its hidden companions
+   * (`.NAME.*`) are set aside, and only a process that uses it counts as the service's.
    */
-  readonly dataFiles?: { readonly data: string; readonly log?: string } | undefined;
+  readonly dataFiles?:
+    | { readonly data: string; readonly log?: string; readonly sharesDir?: true }
+    | undefined;
   /**
    * Matches the paths in `dataDir` that may hold a member's data. With such a file, a member's directory never counts as wiped,
    * whatever `read` says. Left out: every file that is neither hidden nor empty.
@@ -192,6 +199,12 @@ export interface ServiceCore {
   claims(member: RecordedMember, node: HostNode): boolean;
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */
   forbids(change: Change, seen: Observation): Objection | undefined;
+
+  /** The functions that its author would have to add for each command. Left out: messages name those of `definePlugin`. */
+  readonly lacks?: Readonly<Record<"restore" | "recover", readonly string[]>>;
+
+  /** Samples of the shell text that its commands pass to another shell, by the function that returns each. `check` tests their syntax. */
+  readonly innerScripts?: Readonly<Record<string, string>>;
 
   /** Its tests on a node. Left out: only the unit, the folders and the free space are tested. */
   readonly nodeTests?: readonly NodeTest[];

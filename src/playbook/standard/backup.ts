@@ -26,6 +26,13 @@ export const backupStepIds = [
 ] as const;
 export type BackupStepId = typeof backupStepIds[number];
 
+/** The titles for a plugin whose commands do all that {@linkcode BackupCommands} asks for. */
+export const fullBackupTitles: NonNullable<BackupCommands<never>["titles"]> = {
+  take: "take a snapshot after a linearizable read",
+  verify: "test-restore the snapshot in a private network, and compare the restored data",
+  contents: "read the number of keys for the manifest",
+};
+
 /** What the case `backup` of a playbook is about. */
 export interface BackupSubject {
   readonly member: Member;
@@ -49,8 +56,11 @@ export interface BackupSettings {
 export type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
 
 /** A single voter is the leader, and a test restore never runs on the leader. */
-export const verifies = ({ verify }: BackupSettings, seen: Observation): boolean =>
-  verify !== false && voters(seen).length > 1;
+export const verifies = (
+  { verify }: BackupSettings,
+  seen: Observation,
+  { cannotVerify }: Pick<BackupCommands<never>, "cannotVerify"> = {},
+): boolean => verify !== false && !cannotVerify && voters(seen).length > 1;
 
 /** Adds the paths of the temporary files on the node. */
 export function backupFacts<O>(source: SourceFacts<O>): BackupFacts<O> {
@@ -66,14 +76,14 @@ function standardSteps<O>(
   const { timeoutMs = 600_000 } = settings, { dir, node: { name } } = f;
   const onSource = (id: BackupStepId, action: Acting, title: string): Step<BackupStepId> =>
     step(id, action, { title, on: node(f.node), effect: nothing, idempotent: true, timeoutMs });
-  const isVerified = verifies(settings, f.seen), expirySeconds = Math.ceil(4 * timeoutMs / 1000);
+  const isVerified = verifies(settings, f.seen, commands), expirySeconds = Math.ceil(4 * timeoutMs / 1000);
   const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(f)} ${isVerified ? 2 : 1}`;
   const isFollower = must(not(leader(member(f.member.id))), `${name} has become the leader`, "try again");
   return [
     onSource(
       "snapshot",
       run(sh`${create} && ${commands.take(f)}`),
-      "take a snapshot after a linearizable read",
+      commands.titles?.take ?? "take a snapshot",
     ),
     ...isVerified
       ? [
@@ -81,7 +91,7 @@ function standardSteps<O>(
         onSource(
           "verify",
           run(commands.verify(f)),
-          "test-restore the snapshot in a private network, and compare the restored data",
+          commands.titles?.verify ?? "test the snapshot with the plugin's command",
         ),
       ]
       : [],
@@ -89,7 +99,7 @@ function standardSteps<O>(
     onSource(
       "read-contents",
       run(sh`quorate_scratch_contents ${dir}`),
-      "read the number of keys for the manifest",
+      commands.titles?.contents ?? "read the plugin's notes for the manifest, if any",
     ),
     onSource("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
   ];

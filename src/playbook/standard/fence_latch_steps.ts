@@ -177,7 +177,7 @@ export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string
   );
 };
 
-/** Marks the node as started, then starts it in a new cluster. A custom `command` must end in `quorate_start_new`. */
+/** Marks the node as started, then starts it in a new cluster. A custom `command` must call `quorate_start_new`, or `quorate_first` before it creates data. */
 export const startNew = (n: HostNode, k: ServiceLayout, command: Command = startNewShell(k)) =>
   step(`start-new:${n.name}`, run(command), {
     title: `mark ${n.name} as started, then start ${calledBy(k)} in the new cluster`,

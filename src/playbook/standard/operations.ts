@@ -108,7 +108,10 @@ const none = (): readonly never[] => [];
 
 /** The operations that a plugin may leave out. */
 export function defaultOperations<C extends PlanContext<unknown>>(
-  { layout, transfer, register, promote }: Operations<never, C>,
+  { layout, transfer, register, promote }: Pick<
+    Operations<never, C>,
+    "layout" | "transfer" | "register" | "promote"
+  >,
 ) {
   const election = transfer === undefined ? { elects: true } as const : {};
   // The rules check the quorum before a start only if its effect says that it adds a voter.

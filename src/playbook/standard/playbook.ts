@@ -11,9 +11,9 @@ import { defineTable, type TablePlaybook } from "./table.ts";
 
 type Context = PlanContext<unknown>;
 
-function standardTable<Ids extends StepIds>(
-  phases: StandardPhases<Context, Ids>,
-  own: Operations<unknown, Context>,
+export function standardTable<Ids extends StepIds, C extends Context = Context>(
+  phases: StandardPhases<C, Ids>,
+  own: Operations<never, C>,
 ) {
   // deno-fmt-ignore
   const {

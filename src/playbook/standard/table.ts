@@ -86,8 +86,8 @@ const standardVariants = {
 type WithStandard<V> = Omit<typeof standardVariants, keyof V> & V;
 
 type AnyContext = PlanContext<unknown>;
-type AnyPhase = (facts: never, context: AnyContext) => readonly Step[];
-type AnySpec = TableSpec<unknown, AnyContext, Variants<unknown, AnyContext>>;
+export type AnyPhase = (facts: never, context: AnyContext) => readonly Step[];
+export type AnySpec = TableSpec<unknown, AnyContext, Variants<unknown, AnyContext>>;
 
 /** A list of a table. `variant` is empty if the case has only one list. */
 interface TableList {
@@ -98,6 +98,7 @@ interface TableList {
 }
 
 interface Origin {
+  readonly spec: AnySpec;
   readonly lists: readonly TableList[];
   readonly setUp: SetUp<unknown> | undefined;
 }
@@ -128,7 +129,7 @@ export function defineTable(spec: AnySpec): unknown {
   };
 }
 
-function caseOf(spec: AnySpec, kind: TableCase, row: unknown): TableList["steps"] {
+export function caseOf(spec: AnySpec, kind: TableCase, row: unknown): TableList["steps"] {
   const conditions: Readonly<Record<string, (facts: never, context: AnyContext) => boolean>> =
     { ...standardVariants, ...spec.variants }[kind] ?? {};
   const lists = listsIn(kind, row, Object.keys(conditions)).map(([variant, list]): TableList => {
@@ -142,7 +143,7 @@ function caseOf(spec: AnySpec, kind: TableCase, row: unknown): TableList["steps"
     if (list === undefined) throw new TypeError(`no variant of ${kind} applies`);
     return list.steps(facts);
   };
-  origins.set(steps, { lists, setUp: spec.setUp });
+  origins.set(steps, { spec, lists, setUp: spec.setUp });
   return steps;
 }
 
@@ -199,6 +200,9 @@ function stepsOf(
     steps.push(...overlaps ? own.map(({ lane: _, ...rest }) => rest) : own);
     followsGroup = isGroup;
   }
+  // Nothing is prepared for a change whose snapshot cannot be taken.
+  const noSnapshot = steps.find((one) => one?.id === "snapshot" && one.action?.do === "refuse");
+  if (noSnapshot !== undefined) return [noSnapshot];
   // A recovery gives up the whole cluster, and has to fence every node.
   const isRecovery = kind === "recover" || kind === "restore";
   const shared = context.nodes.filter((n) => !isRecovery && operations.sharesProcess?.(n, context));

@@ -42,5 +42,7 @@ export interface MembershipCapability {
   readonly diskId?: string;
   /** Shell text for the node of a healthy member: it asks about members whose own nodes cannot be reached (S4). Left out: unknown. */
   askPeers(members: readonly RecordedMember[], from: HostNode): string;
+  /** Set by `definePlugin` if the plugin has left `askPeers` out. */
+  readonly lacksAskPeers?: true;
   readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>>;
 }

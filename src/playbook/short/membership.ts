@@ -1,0 +1,111 @@
+/**
+ * The operations of the short form that a healthy voter runs, and the late values of their commands.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { formerClusters, type Member } from "../../model/observation.ts";
+import type { Service } from "../contract/plugin.ts";
+import { type Command, derived, memberId, sh } from "../dsl/command.ts";
+import { resolveWhere } from "../dsl/late_values.ts";
+import { run, type Step } from "../dsl/step.ts";
+import { anyVoter } from "../dsl/where.ts";
+import { holdsItsData, latch } from "../standard/fence_latch_steps.ts";
+import { promoteStep, registerStep, removeStep, transferSteps } from "../standard/membership_steps.ts";
+import { nextLeader } from "../standard/next_leader.ts";
+import type { AllOperations } from "../standard/operations.ts";
+import type { PlanContext } from "../standard/steps.ts";
+import { endpointOf, endpointOfMember, socketOf } from "./endpoints.ts";
+import { layoutOf, recordsIds } from "./identity.ts";
+import { idPlaceholder, placeholder, script } from "./scripts.ts";
+import type { BaseOptions, OnVoter, RaftFacts, Spec } from "./spec.ts";
+
+type Context = PlanContext<BaseOptions>;
+type Operations = AllOperations<Context>;
+type Subject = OnVoter<BaseOptions>["member"];
+
+const LEADER = "leader-address";
+const VOTER = "voter-address";
+const VOTER_EXCEPT = `${VOTER}-except.`;
+const SUCCESSOR: Subject = {
+  id: placeholder("successor-id"),
+  name: placeholder("successor-name"),
+  address: placeholder("successor-address"),
+  url: placeholder("successor-url"),
+};
+
+/** A service may refuse a change until the previous one has settled. The step's guard is checked before each attempt. */
+const retry = { forMs: 15_000, everyMs: 500 };
+
+/** The values of this file's placeholders. */
+export const derivedOf =
+  (spec: Spec, { nodes, options }: RaftFacts): Service["derived"] => (key, seen, desired) => {
+    if (seen.state !== "held") return undefined;
+    const hostOf = (name: string | undefined): HostNode | undefined =>
+      nodes.find((node) => node.name === name);
+    if (key === LEADER) {
+      const leader = seen.members.find((member) => member.leader);
+      return hostOf(leader?.node)?.address ?? socketOf(leader).address;
+    }
+    if (key.startsWith(VOTER)) {
+      return hostOf(resolveWhere(anyVoter({ not: key.slice(VOTER_EXCEPT.length) }), seen))?.address;
+    }
+    const successor = nextLeader(seen, desired), host = hostOf(successor?.node);
+    if (successor === undefined || host === undefined) return undefined;
+    const fields = Object.entries({ ...endpointOf(spec, host, options), id: successor.id });
+    return fields.find(([field]) => key === `successor-${field}`)?.[1];
+  };
+
+/** Writes the latch, and the ids that the data lacks. */
+function latchSteps(spec: Spec, node: HostNode, context: Context): readonly Step[] {
+  const standard: Step = latch(node, layoutOf(spec, context), [...formerClusters(context.seen.nodes)]);
+  if (!recordsIds(spec) || standard.action.do !== "run") return [standard];
+  const ids = [derived("clusterId"), memberId({ node: node.name })];
+  const command = sh`raft_complete_ids ${context.options.dataDir} ${ids} && ${standard.action.command}`;
+  return [{ ...standard, action: run(command) }];
+}
+
+/** The ids of an adopted member are recorded before it stops. Afterwards nothing would show whose data is set aside (S15). */
+export function latchBeforeStop(spec: Spec, member: Member, context: Context): readonly Step[] {
+  const node = context.nodes.find(({ name }) => name === member.node);
+  if (node === undefined || !recordsIds(spec) || !holdsItsData(context.seen, member)) return [];
+  return context.seen.nodes[node.name]?.latch === "none" ? latchSteps(spec, node, context) : [];
+}
+
+export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "latch"> & Partial<Operations> {
+  function request(
+    name: "register" | "promote" | "remove" | "transfer",
+    { options }: Context,
+    member: Subject,
+    runner = VOTER,
+  ): Command {
+    const on = { options, member, address: placeholder(runner), leaderAddress: placeholder(LEADER) };
+    return sh`raft_run ${script(name, spec[name]?.(on))}`;
+  }
+  function joining(node: HostNode, { options }: Context): Subject {
+    const endpoint = endpointOf(spec, node, options);
+    return { ...endpoint, id: spec.idOf?.(endpoint) ?? idPlaceholder(node.name) };
+  }
+  const register: Operations["register"] = (node, context) => {
+    const member = joining(node, context), undo = request("remove", context, member);
+    return [registerStep(node, request("register", context, member), { retry, undo })];
+  };
+  const promote: Operations["promote"] = (node, context) => [
+    promoteStep(node, request("promote", context, joining(node, context))),
+  ];
+  const transfer: Operations["transfer"] = (member, context) => {
+    const runner = context.seen.nodes[member.node ?? ""]?.reached ? LEADER : VOTER_EXCEPT + member.id;
+    return transferSteps(member, context.seen, request("transfer", context, SUCCESSOR, runner));
+  };
+  return {
+    ...spec.register && { register },
+    ...spec.promote && { promote },
+    ...spec.transfer && { transfer },
+    remove(member, context) {
+      const subject = { ...endpointOfMember(member), id: member.id };
+      const command = request("remove", context, subject, VOTER_EXCEPT + member.id);
+      return [...latchBeforeStop(spec, member, context), removeStep(member, command, { retry })];
+    },
+    latch: (node, context) => latchSteps(spec, node, context),
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * The playbook of the short form: the standard table, with `recover` and `restore` where the plugin has their commands.
+ *
+ * @module
+ */
+import type { ServiceLayout } from "../contract/service_layout.ts";
+import type { CaseContext, Cases } from "../dsl/playbook.ts";
+import { type ChangeOf, defaultOperations, type Operations } from "../standard/operations.ts";
+import { standardPhases } from "../standard/phases.ts";
+import { standardTable } from "../standard/playbook.ts";
+import { recoveryPhases } from "../standard/recovery.ts";
+import { type PlanContext, planContext } from "../standard/steps.ts";
+import { defineTable } from "../standard/table.ts";
+import { firstStartOperations } from "./first_start.ts";
+import { layoutOf } from "./identity.ts";
+import { latchBeforeStop, membershipOperations } from "./membership.ts";
+import { missingFunctions, newCluster, snapshotOperation } from "./recovery.ts";
+import type { BaseOptions, RaftFacts, Spec } from "./spec.ts";
+
+type Context = PlanContext<BaseOptions>;
+
+function operationsOf(spec: Spec): Operations<RaftFacts, Context> {
+  const base = {
+    context: (facts: CaseContext<RaftFacts>): Context => planContext(facts, facts.options.options),
+    layout: (context: Context): ServiceLayout => layoutOf(spec, context),
+    snapshot: snapshotOperation(spec),
+    ...membershipOperations(spec),
+  };
+  const defaults = defaultOperations<Context>(base);
+  const own = { ...base, ...firstStartOperations(spec, defaults) };
+  return { ...own, ...spec.override?.operations?.({ ...defaults, ...own }) };
+}
+
+export function playbookOf(spec: Spec): Cases<RaftFacts> {
+  const operations = operationsOf(spec), phases = standardPhases<RaftFacts, Context, unknown>(operations);
+  const latchIfMissing = (change: ChangeOf<"rebuild">, context: Context) => {
+    const withIds = latchBeforeStop(spec, change.member, context);
+    return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);
+  };
+  const { upload, fenceAll, prepareData, activate, startAlone } = recoveryPhases(
+    operations.layout,
+    (change: ChangeOf<"recover" | "restore">, context: Context) => newCluster(spec, change, context),
+  );
+  const { task, ...table } = standardTable(phases, operations), missing = missingFunctions(spec);
+  const derived: Cases<RaftFacts> = defineTable<RaftFacts, Context>({ operations })({
+    ...table,
+    ...operations.transfer && { task },
+    rebuild: [phases.transfer, latchIfMissing, phases.fence, phases.setAside],
+    ...missing.recover.length === 0 && { recover: [fenceAll, prepareData, activate, startAlone] },
+    ...missing.restore.length === 0 && { restore: [upload, fenceAll, prepareData, activate, startAlone] },
+  });
+  return { ...derived, ...spec.override?.playbook?.(derived) };
+}

@@ -1,0 +1,24 @@
+# Finds the members of a service in the short form for `--from`, and changes nothing; see discovery.ts.
+
+# PID PATTERN: prints the data directory of a process: the nearest directory above an open file in which PATTERN matches. With
+# $raft_shares_dir, that very file must be open.
+# shellcheck disable=SC2086 # The pattern is expanded.
+raft_find_data() {
+	readlink "/proc/$1"/fd/* | grep '^/' | grep -vE '^/(dev|proc|sys|run|var/log)/' | while IFS= read -r path; do
+		[ -z "$raft_shares_dir" ] || [ "${path##*/}" = "$2" ] || continue
+		while path=${path%/*} && [ -n "$path" ]; do
+			for file in "$path"/$2; do [ ! -e "$file" ] || { printf '%s\n' "$path"; exit; }; done
+		done
+	done
+}
+
+# PROCESS UNIT PATTERN DIR
+raft_probe() {
+	ask processes 0 quorate_processes "$1"
+	ask default-unit 0 sv_value "$2" LoadState
+	ask default-dir 2 readlink -m -- "$4"
+	while read -r id _; do
+		ask "data.$id" 0 raft_find_data "$id" "$3"
+		ask "listeners.$id" 0 quorate_listeners "$id"
+	done <processes.out
+}

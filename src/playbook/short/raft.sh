@@ -1,0 +1,143 @@
+# The node's side of the short form. `raft_settings` (identity.ts) sets the variables that describe the data.
+# shellcheck disable=SC2086,SC2154 # $quorate_become is a list of words, and $raft_file is a pattern.
+
+# SECONDS DIR SCRIPT: runs a command of the author in DIR, as the unit's user.
+raft_exec() (
+	cd -- "$2" || exit
+	quorate_unit_user
+	quorate_exec_timeout -k 1 "$1" $quorate_become sh -c "$3"
+)
+
+# SCRIPT: the same for a request to the service.
+raft_run() {
+	raft_exec 25 / "$1"
+}
+
+# SCRIPT: repeats it until the member that has just started accepts it.
+raft_retry() {
+	raft_until=$(($(date +%s) + 20))
+	until raft_said=$(raft_run "$1" 2>&1); do
+		[ "$(date +%s)" -lt "$raft_until" ] || { quorate_fail "$raft_said"; return; }
+		sleep 0.5
+	done
+}
+
+# PATH TEXT: writes a file of settings.
+raft_write() {
+	quorate_check_links "$1" && (umask 022 && mkdir -p -- "${1%/*}/") && printf %s "$2" | quorate_write "$1" 644
+}
+
+# DIR: it has a member's data.
+raft_has_data() {
+	raft_settings
+	set -- "$1"/$raft_file
+	[ -e "$1" ] || [ -L "$1" ]
+}
+
+# DIR: prints the ids that Quorate has recorded beside the data. `-` is an id that was not known yet.
+raft_recorded_ids() {
+	raft_settings
+	[ -e "$1/$raft_ids_file" ] || { echo - -; return; }
+	quorate_read "$1/$raft_ids_file"
+}
+
+# DIR: the IDFN of src/node/shell/data.sh.
+raft_disk_id() (
+	[ ! -e "$1" ] || ls -A -- "$1/" >/dev/null || exit 2
+	raft_has_data "$1" || exit 1
+	ids=$(raft_recorded_ids "$1") || exit 2
+	cluster=$(raft_id "$1" clusterId "$raft_cluster_script" "${ids% *}") &&
+		member=$(raft_id "$1" memberId "$raft_member_script" "${ids#* }") || exit 2
+	echo "$cluster $member"
+)
+
+# DIR NAME SCRIPT RECORDED: prints one id.
+raft_id() {
+	raft_value=$4
+	[ -z "$3" ] || raft_value=$(raft_exec 3 "$1" "$3") || return
+	case $raft_value in
+	-) quorate_fail "the plugin has no \`data.$2\`, and Quorate has not recorded whose data $1 holds: start the member, and run quorate apply" ;;
+	'' | *[!A-Za-z0-9_.:@+=-]*) quorate_fail "\`data.$2\` of the plugin gives no id for $1" ;;
+	*) echo "$raft_value" ;;
+	esac
+}
+
+# DIR CLUSTER MEMBER: records the ids beside the data, so that they move with it.
+raft_record_ids() {
+	raft_settings
+	quorate_replace "$1/$raft_ids_file" 644 "$2 $3"
+}
+
+# DIR CLUSTER MEMBER: the same for data that has no ids yet. Ids that exist are never changed.
+raft_complete_ids() {
+	! raft_has_data "$1" || raft_disk_id "$1" >/dev/null 2>&1 || raft_record_ids "$@"
+}
+
+# DIR: a first start must not meet the data of another member.
+raft_must_be_empty() {
+	! raft_has_data "$1" || quorate_fail "$1 holds data"
+}
+
+# The step is run again only to wait for a slow start (src/engine/steps/slow_start.ts).
+raft_is_starting() {
+	[ "${quorate_waited:-0}" -gt 0 ]
+}
+
+# DIR SCRIPT: prints the end of the log. 1: there is no data.
+raft_log_end() {
+	raft_has_data "$1" || return 1
+	[ -n "$2" ] || { quorate_fail "the plugin has no \`data.logEnd\`"; return 2; }
+	raft_exec 8 "$1" "$2" || return 2
+}
+
+# HOST PORT: 1 if nothing accepts a connection there, and 2 if that cannot be tested.
+raft_connects() {
+	case $(quorate_connect_remote "$1" "$2" 2) in
+	open) return 0 ;;
+	refused | 'timed out' | 'no route to host') return 1 ;;
+	*) return 2 ;;
+	esac
+}
+
+# WORK [FILE]: creates a directory for the unit's user, with a copy of FILE as `backup`. It is deleted when this shell exits.
+raft_work_dir() {
+	raft_work=$1
+	trap 'rm -rf --one-file-system -- "$raft_work"' EXIT
+	trap 'exit 1' HUP INT PIPE TERM
+	rm -rf --one-file-system -- "$1" && (umask 022 && mkdir -p -- "${1%/*}") && mkdir -m 700 -- "$1" "$1/data" || return
+	[ $# = 1 ] || cp --reflink=auto -- "$2" "$1/backup" || return
+	quorate_unit_user
+	quorate_give "$1"
+}
+
+# WORK FILE DIR SCRIPT: SCRIPT runs in DIR and writes WORK/backup, which becomes FILE.
+raft_backup() (
+	raft_work_dir "$1" && raft_exec 3600 "$3" "$4" && quorate_reclaim "$1" || exit
+	[ -f "$1/backup" ] && [ -s "$1/backup" ] || { quorate_fail "the plugin's command has written no backup to $1/backup"; exit; }
+	chmod 600 -- "$1/backup" && mv -fT -- "$1/backup" "$2"
+)
+
+# DIR SCRIPT: SCRIPT creates the data of a member in DIR.
+raft_restore_into() {
+	raft_exec 3600 "$1" "$2" || return
+	raft_has_data "$1" || quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"
+}
+
+# WORK FILE SCRIPT: restores the backup FILE, and deletes the result.
+raft_test_restore() (
+	raft_work_dir "$1" "$2" && raft_restore_into "$1/data" "$3"
+)
+
+# WORK FILE DIR MEMBER SCRIPT: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.
+raft_prepare_cluster() (
+	raft_work_dir "$1" "$2" && quorate_next "$3" || exit
+	half=$quorate_next.half
+	rm -rf --one-file-system -- "$half" "$quorate_next" && quorate_private_dir "$half" && quorate_give /proc/self/fd/6/. &&
+		raft_restore_into "$half" "$5" || exit
+	raft_complete_ids "$half" "$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')" "$4" && new=$(raft_disk_id "$half") || exit
+	# Only the cluster id distinguishes a former member that returns from a member of the new cluster.
+	old=$(raft_disk_id "$3" 2>/dev/null)
+	[ "${new% *}" != "${old% *}" ] && ! grep -qsxF "clusterId=${new% *}" "${1%/*}/latch" ||
+		{ quorate_fail "\`restore\` of the plugin must create a new cluster id, but has kept ${new% *}"; exit; }
+	sync -f -- "$half" && mv -T -- "$half" "$quorate_next" && quorate_sync "${quorate_next%/*}/" && rm -f -- "$2"
+)

@@ -1,0 +1,149 @@
+/**
+ * Derives snapshots, backups, `recover` and `restore` from the three commands of the short form.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { outputOf } from "../checks/answers.ts";
+import { answeringHosts, askPorts, noLogEnd } from "../checks/survey.ts";
+import type { Survey } from "../contract/plugin.ts";
+import { type Command, sh } from "../dsl/command.ts";
+import { quote } from "../dsl/render.ts";
+import { given, refuse, step } from "../dsl/step.ts";
+import type { BackupCommands } from "../dsl/task.ts";
+import type { AllOperations, ChangeOf } from "../standard/operations.ts";
+import {
+  loadSnapshot,
+  type NewCluster,
+  prepareNewCluster,
+  putSnapshot,
+  readyIn,
+} from "../standard/recovery.ts";
+import { type PlanContext, snapshotSteps } from "../standard/steps.ts";
+import { onNode } from "./endpoints.ts";
+import { DISK_ID, PENDING } from "./identity.ts";
+import { firstStartOf, inTurn, script, scriptText, writeSettings } from "./scripts.ts";
+import type { BaseOptions, FirstStart, OnNode, RaftFacts, Spec } from "./spec.ts";
+
+type Context = PlanContext<BaseOptions>;
+
+/** A directory that the unit's user can reach, and the argument of the author's commands, whose `file` is in it. */
+interface Work {
+  readonly dir: string;
+  readonly on: OnNode<BaseOptions> & { readonly file: string };
+}
+
+/** A backup may run beside a change, so each has its own directory. */
+function workOf(
+  spec: Spec,
+  node: HostNode,
+  { service, options }: Pick<Context, "service" | "options">,
+  purpose: "backup" | "change",
+): Work {
+  const dir = `/var/lib/quorate/${service}/${purpose}-work`;
+  return { dir, on: { ...onNode(spec, node, options), file: `${dir}/backup` } };
+}
+
+const takeTitle = ({ quorumRead }: Spec): string =>
+  quorumRead ? "take a snapshot after a read through a majority" : "take a snapshot";
+const TEST_TITLE = "restore the snapshot into a temporary directory, without starting the service";
+
+const take = (spec: Spec, { dir, on }: Work, file: string): Command =>
+  inTurn(
+    spec.quorumRead && sh`raft_run ${script("quorumRead", spec.quorumRead(on))} >/dev/null`,
+    sh`raft_backup ${dir} ${file} ${on.options.dataDir} ${script("backup", spec.backup?.(on))}`,
+  );
+
+const restoreOf = (spec: Spec, { on }: Work): FirstStart =>
+  firstStartOf(spec, "restore", spec.restore?.(on) ?? {});
+
+const testRestore = (spec: Spec, work: Work, file: string): Command =>
+  sh`raft_test_restore ${work.dir} ${file} ${script("restore", restoreOf(spec, work).beforeStart)}`;
+
+export const snapshotOperation = (spec: Spec): AllOperations<Context>["snapshot"] => (context, leaving) => {
+  if (spec.backup === undefined) {
+    const evidence =
+      `the plugin ${spec.name} has no \`backup\`, so no snapshot can be taken before the change`;
+    const unblock = "add `backup` to the plugin, or set policy.backup: false";
+    return given(context.backup, () => [step("snapshot", refuse("S18", evidence, unblock))]);
+  }
+  return snapshotSteps(context, leaving, "snapshot", (file, node) => ({
+    title: takeTitle(spec),
+    command: take(spec, workOf(spec, node, context, "change"), file),
+  }));
+};
+
+export function backupOf(spec: Spec): BackupCommands<RaftFacts> {
+  const work = ({ node, service, options }: { node: HostNode; service: string; options: RaftFacts }): Work =>
+    workOf(spec, node, { service, options: options.options }, "backup");
+  return {
+    titles: { take: takeTitle(spec), verify: TEST_TITLE },
+    data: ({ options: { options } }) => options.dataDir + (spec.data.sharesDir ? `/${spec.data.file}` : ""),
+    take: (facts) => take(spec, work(facts), facts.file),
+    verify: (facts) => testRestore(spec, work(facts), facts.file),
+    ...!spec.restore && { cannotVerify: true },
+  };
+}
+
+/** The functions that each command needs, and that the plugin lacks. */
+export function missingFunctions(
+  { restore, backupOffline, data }: Spec,
+): Readonly<Record<"restore" | "recover", readonly string[]>> {
+  const missing = (needed: object): readonly string[] =>
+    Object.entries(needed).filter(([, value]) => value === undefined).map(([name]) => name);
+  return {
+    restore: missing({ restore }),
+    recover: missing({ restore, backupOffline, "data.logEnd": data.logEnd }),
+  };
+}
+
+/** `recover` is a restore of a backup that is made from the stopped member's files. */
+export function newCluster(
+  spec: Spec,
+  change: ChangeOf<"recover" | "restore">,
+  context: Context,
+): NewCluster<string> {
+  const { node } = change, { unit, dataDir } = context.options;
+  const work = workOf(spec, node, context, "change"), start = restoreOf(spec, work);
+  const source = `/var/lib/quorate/${context.service}/restore-source`, id = spec.idOf?.(work.on) ?? PENDING;
+  const prepare = inTurn(
+    sh`quorate_data_dir ${unit} ${dataDir}`,
+    sh`raft_prepare_cluster ${work.dir} ${source} ${dataDir} ${id} ${script("restore", start.beforeStart)}`,
+  );
+  const title = `prepare the data of a new cluster of one on ${node.name}`;
+  // The settings change last, because the former cluster needs its own if the recovery is given up.
+  const common = { unit: [], start: inTurn(...writeSettings(spec, start), sh`quorate_start_own ${unit}`) };
+  if (change.case === "recover") {
+    const copy = sh`raft_backup ${work.dir} ${source} ${dataDir} ${
+      script("backupOffline", spec.backupOffline?.(work.on))
+    }`;
+    return {
+      ...common,
+      whose: change.memberId,
+      steps: [prepareNewCluster(node, inTurn(copy, prepare), title)],
+    };
+  }
+  const steps = [
+    putSnapshot(node, change.snapshot, source),
+    { ...loadSnapshot(node, testRestore(spec, work, source)), title: TEST_TITLE },
+    prepareNewCluster(node, prepare, title),
+  ];
+  return { ...common, whose: change.memberId ?? "none", steps };
+}
+
+export const surveyOf = ({ data: { logEnd } }: Spec, { port }: BaseOptions): Survey => ({
+  ask: (_, silent) =>
+    [
+      ...askPorts("raft_connects", silent, [port]),
+      `ask log 0 raft_log_end "$dir" ${quote(logEnd ? scriptText("data.logEnd", logEnd) : "")}`,
+      `ask ready 0 quorate_ready "$dir" ${DISK_ID}`,
+      "wait",
+    ].join("\n"),
+  read(asks, silent) {
+    const [, term, index] = /^(\d+) (\d+)$/.exec(outputOf(asks.log)?.trim() ?? "") ?? [];
+    const end = term && index
+      ? { log: { term: BigInt(term), index: BigInt(index) } }
+      : noLogEnd(asks.log, "`data.logEnd` of the plugin did not print TERM INDEX");
+    return { ...end, answering: answeringHosts(asks, silent, [port]), ready: readyIn(asks.ready) };
+  },
+});

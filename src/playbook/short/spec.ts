@@ -1,0 +1,178 @@
+/**
+ * What the author of a plugin in the short form states. docs/plugins.md is the guide.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Adopt } from "../contract/adopt.ts";
+import type { Described } from "../contract/define_plugin.ts";
+import type { OptionsOf, OptionsSpec } from "../contract/options.ts";
+import type { Command } from "../dsl/command.ts";
+import type { Cases } from "../dsl/playbook.ts";
+import type { AllOperations } from "../standard/operations.ts";
+import type { PlanContext } from "../standard/steps.ts";
+
+/** The options that every plugin in the short form has. */
+export interface BaseOptions {
+  readonly unit: string;
+  readonly dataDir: string;
+  readonly port: number;
+}
+
+/** A node as its peers know it. */
+export interface Endpoint {
+  readonly name: string;
+  readonly address: string;
+  /** Its entry in the member list. */
+  readonly url: string;
+}
+
+/** The node that a command runs on. */
+export interface OnNode<O> extends Endpoint {
+  readonly options: O;
+}
+
+/** A node that starts for the first time. */
+interface OnNewNode<O> extends OnNode<O> {
+  /** All members at that moment, including this one. */
+  readonly members: readonly Endpoint[];
+}
+
+/** A node that joins a cluster. */
+interface OnJoiningNode<O> extends OnNewNode<O> {
+  /** The URLs of healthy members. */
+  readonly peers: readonly string[];
+  /** Undefined while the cluster is being created. */
+  readonly clusterId: string | undefined;
+}
+
+/** A command about `member`, which a healthy voter runs. Use its texts unchanged: some are filled in right before it runs. */
+export interface OnVoter<O> {
+  readonly options: O;
+  /** The address of the voter that runs the command. */
+  readonly address: string;
+  readonly leaderAddress: string;
+  readonly member: Endpoint & { readonly id: string };
+}
+
+/** How a member starts for the first time. The parts apply in this order. */
+export interface FirstStart {
+  /** Variables to set in `envFile`. Its other lines stay. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Whole files to write, by their absolute paths. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Runs in the empty data directory. */
+  readonly beforeStart?: Command;
+  /** Runs after the unit has started, and is repeated for up to 20 seconds until it succeeds. */
+  readonly afterStart?: Command;
+}
+
+/** What a running member says. Leave out whatever its answer does not show. */
+export interface RaftStatus {
+  readonly clusterId?: string | undefined;
+  readonly memberId: string | undefined;
+  /** `null` only if the member says that it has no leader. */
+  readonly leaderId: string | null | undefined;
+  readonly term?: string | number | bigint | undefined;
+  /** The position in its log. Quorate promotes a learner whose index is close to the leader's. */
+  readonly index?: string | number | bigint | undefined;
+  readonly version?: string | undefined;
+  /** For a learner that cannot list the members. */
+  readonly isLearner?: boolean | undefined;
+  readonly members: readonly ListedMember[] | undefined;
+}
+
+/** An entry of the member list. */
+export interface ListedMember {
+  readonly id: string | undefined;
+  readonly url: string | undefined;
+  readonly isLearner?: boolean | undefined;
+  /** False for a member that was registered, and has never started. */
+  readonly hasStarted?: boolean | undefined;
+  /** Only read on the leader: this member has answered within the election timeout. */
+  readonly isInContact?: boolean | undefined;
+}
+
+/** The data of a member. The commands run in its directory, whether or not the service runs, and must change nothing. */
+export interface RaftData {
+  /** The default of `options.dataDir`. */
+  readonly dir: string;
+  /** A file in `dir` that every member has, and a wiped node has not. It may contain `/` and `*`. */
+  readonly file: string;
+  /** `file` is all of the data, and the rest of `dir` belongs to others. */
+  readonly sharesDir?: true;
+  /** Prints the id of the cluster. Left out: Quorate records it in a hidden file beside the data. */
+  readonly clusterId?: Command;
+  /** The same for the id of the member. */
+  readonly memberId?: Command;
+  /** Prints `TERM INDEX` of the last log entry. `recover` needs it. */
+  readonly logEnd?: Command;
+}
+
+/** What the playbook of such a plugin finds as `options`. */
+export interface RaftFacts<O = BaseOptions> {
+  readonly options: O;
+  readonly nodes: readonly HostNode[];
+}
+
+/** A service with one leader and a member list that a majority changes. Its commands run as the user of its unit. */
+export interface RaftService<S extends OptionsSpec = Record<never, never>, O = BaseOptions & OptionsOf<S>> {
+  readonly name: string;
+  /** As `/proc/PID/comm` names it. */
+  readonly process: string;
+  /** The default of `options.unit`. */
+  readonly unit: string;
+  /** The default of `options.port`, the TCP port in a member's URL. */
+  readonly port: number;
+  /** A node as the member list shows it. An IPv6 `host` has brackets. Default: `HOST:PORT`. */
+  url?(host: string, port: number): string;
+  readonly data: RaftData;
+  /** Further options. */
+  readonly options?: S;
+  /** Binaries that each node needs. */
+  readonly programs?: readonly string[];
+  /** The unit's environment file, for `env`. */
+  readonly envFile?: string;
+  /** The service reports no cluster id, so Quorate assigns one. */
+  readonly hasClusterId?: false;
+  /** The id of a node's member, if its settings choose it. Left out: the service generates a new id at each join. */
+  idOf?(node: Endpoint): string;
+  /** Every member of a new cluster runs `create`. Left out: the first one does, and the others `join` it. */
+  readonly createsTogether?: true;
+
+  /** Asks the member on this node. It must also answer without a quorum. */
+  status(on: OnNode<O>): Command;
+  /** Reads the output of a `status` that has succeeded. If it throws, the member's state is unknown. */
+  parse(output: string, on: OnNode<O>): RaftStatus;
+  /** Succeeds only if a majority confirms a request through this member. Left out: `isInContact` proves the quorum. */
+  quorumRead?(on: OnNode<O>): Command;
+
+  /** Starts a new cluster. A plain command is `beforeStart`. `token` is unique to this cluster. */
+  create(on: OnNewNode<O> & { readonly token: string }): Command | FirstStart;
+  join(on: OnJoiningNode<O>): Command | FirstStart;
+  remove(on: OnVoter<O>): Command;
+  /** Adds `member` as a learner, before its first start. */
+  register?(on: OnVoter<O>): Command;
+  /** Gives a learner its vote. */
+  promote?(on: OnVoter<O>): Command;
+  /** Makes `member` the leader. It runs on the present leader, if SSH reaches that. */
+  transfer?(on: OnVoter<O>): Command;
+
+  /** Writes a backup of the running member to `file`. */
+  backup?(on: OnNode<O> & { readonly file: string }): Command;
+  /** The same from the files of a stopped member, in its data directory. `recover` needs it. */
+  backupOffline?(on: OnNode<O> & { readonly file: string }): Command;
+  /** Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory. */
+  restore?(on: OnNode<O> & { readonly file: string }): Command | Omit<FirstStart, "afterStart">;
+
+  /** Replaces single parts of what Quorate derives. Each function gets the derived ones. */
+  readonly override?: {
+    operations?(derived: AllOperations<PlanContext<O>>): Partial<AllOperations<PlanContext<O>>>;
+    describe?(derived: Described<RaftFacts<O>>): Partial<Described<RaftFacts<O>>>;
+    playbook?(derived: Cases<RaftFacts<O>>): Partial<Cases<RaftFacts<O>>>;
+    adopt?(derived: Adopt): Adopt;
+  };
+}
+
+/** The same for the code of this folder, which reads only the base options. */
+export type Spec = RaftService<OptionsSpec, BaseOptions>;

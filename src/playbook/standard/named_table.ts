@@ -1,0 +1,77 @@
+/**
+ * The playbook of any plugin as a table of phase names, which `quorate playbook FILE` prints and {@linkcode withTable} reads.
+ *
+ * @module
+ */
+import type { Plugin } from "../contract/define_plugin.ts";
+import { type Cases, isCases } from "../dsl/playbook.ts";
+import {
+  type AnyPhase,
+  type AnySpec,
+  caseOf,
+  type Phase,
+  rowOf,
+  type TableCase,
+  tableCases,
+} from "./table.ts";
+
+/** Phases in order. Those of an inner list run in parallel. */
+type List<P> = readonly (P | readonly P[])[];
+export type Row<P> = List<P> | Readonly<Record<string, List<P>>>;
+
+/** Each entry is the name of one of the plugin's phases, or a phase of your own. */
+type NamedTable = { readonly [K in TableCase]?: Row<string | Phase<K>> };
+
+/** For a case that is a plain function. With `transfer`, its effects stay as it has declared them. */
+const PLAIN: AnySpec = { operations: { context: (facts) => ({ ...facts, nodes: [] }), transfer: () => [] } };
+
+/** The rows of a playbook, and the phase that each name stands for. A case that no table has made is one phase. */
+export function namedRows(playbook: Cases<never>): {
+  readonly rows: ReadonlyMap<TableCase, Row<string>>;
+  readonly phases: ReadonlyMap<string, AnyPhase>;
+} {
+  const phases = new Map<string, AnyPhase>(), rows = new Map<TableCase, Row<string>>();
+  function nameOf(phase: AnyPhase, wanted = phase.name || "phase"): string {
+    let name = wanted;
+    for (let count = 2; (phases.get(name) ?? phase) !== phase; count++) name = `${wanted}${count}`;
+    phases.set(name, phase);
+    return name;
+  }
+  const namesOf = (order: List<AnyPhase>): List<string> =>
+    order.map((entry) => typeof entry === "function" ? nameOf(entry) : entry.map((phase) => nameOf(phase)));
+  for (const kind of tableCases) {
+    const steps = playbook[kind];
+    if (steps === undefined) continue;
+    const lists = rowOf(steps)?.lists.map(({ variant, order }) => [variant, namesOf(order)] as const);
+    const byVariant = Object.fromEntries(lists ?? [["", [nameOf(steps, `${kind}Steps`)]]]);
+    rows.set(kind, byVariant[""] ?? byVariant);
+  }
+  return { rows, phases };
+}
+
+/** The playbook of a plugin, with these rows in place of its own. Throws TypeError for an unknown case, variant or phase. */
+export function withTable({ name, playbook }: Plugin, table: NamedTable): Cases<unknown> {
+  if (playbook === undefined) throw new TypeError("withTable needs what raftService or definePlugin returns");
+  const { phases } = namedRows(playbook);
+  function withPhases(entry: unknown): unknown {
+    if (Array.isArray(entry)) return entry.map(withPhases);
+    if (typeof entry === "object" && entry !== null) {
+      return Object.fromEntries(Object.entries(entry).map(([variant, list]) => [variant, withPhases(list)]));
+    }
+    if (typeof entry !== "string") return entry;
+    if (phases.has(entry)) return phases.get(entry);
+    throw new TypeError(
+      `${name} has no phase ${entry}; its phases are ${[...phases.keys()].sort().join(", ")}`,
+    );
+  }
+  const cases = Object.entries(table).map(([key, row]) => {
+    const kind = tableCases.find((known) => known === key);
+    if (kind === undefined) {
+      throw new TypeError(`there is no case ${key}; the cases are ${tableCases.join(", ")}`);
+    }
+    return [kind, caseOf(rowOf(playbook[kind])?.spec ?? PLAIN, kind, withPhases(row))];
+  });
+  const changed: unknown = Object.freeze({ ...playbook, ...Object.fromEntries(cases) });
+  if (isCases(changed)) return changed;
+  throw new TypeError(`the playbook of ${name} lacks a case`);
+}

@@ -1,0 +1,59 @@
+/** The shell of the short form: whose data a directory holds, and what is set aside. */
+import assert from "node:assert/strict";
+import { type RaftService, raftService, sh } from "quorate";
+import { bound } from "../../../src/authoring/testing/subject.ts";
+import { preambleFor } from "../../../src/node/shell.ts";
+import type { Host } from "../../unit/node/host.ts";
+import { onHost } from "./on_host.ts";
+
+/** Runs a command in which `$dir` is the data directory. */
+function run(host: Host, data: Omit<RaftService["data"], "dir">, command: string): ReturnType<Host["sh"]> {
+  const nothing = () => sh`true`, dir = host.path("data");
+  const commands = { status: nothing, create: nothing, join: nothing, remove: nothing };
+  const names = { name: "short", process: "shortd", unit: "short.service", port: 7000 };
+  const plugin = raftService({
+    ...names,
+    ...commands,
+    data: { ...data, dir },
+    parse: (output) => JSON.parse(output),
+  });
+  return host.sh(`${preambleFor(command, bound({ plugin }).service)}\ndir=${dir}\n${command}\n`);
+}
+const IDS = "raft_disk_id $dir";
+const SET_ASIDE = "quorate_set_aside $dir a1 raft_disk_id short.service shortd";
+const readable = { file: "nb.db", clusterId: sh`echo c1`, memberId: sh`cat nb.db` };
+
+function asideIn(host: Host): readonly string[] {
+  return host.list(`data/${host.list("data").find((name) => name.endsWith("-c1-a1"))}`);
+}
+
+onHost.test("ids are recorded once, and only beside data", async (host) => {
+  const data = { file: "wal/*.log" };
+  assert.equal((await run(host, data, `raft_complete_ids $dir c0 a0; ${IDS}`)).code, 1);
+  host.write("data/wal/1.log", "entry");
+  assert.equal((await run(host, data, IDS)).code, 2);
+  assert.equal((await run(host, data, `raft_complete_ids $dir c1 a1; ${IDS}`)).out, "c1 a1\n");
+  assert.equal((await run(host, data, `raft_complete_ids $dir c2 a2; ${IDS}`)).out, "c1 a1\n");
+});
+
+onHost.test("a command for an id that fails or prints none leaves the data unknown, not empty", async (host) => {
+  host.write("data/nb.db", "a1");
+  assert.equal((await run(host, { ...readable, memberId: sh`{\ncat nb.db\n}\n` }, IDS)).out, "c1 a1\n");
+  for (const memberId of [sh`false`, sh`true`, sh`echo two words`]) {
+    assert.equal((await run(host, { ...readable, memberId }, IDS)).code, 2);
+  }
+});
+
+onHost.test("in a shared directory, only the file and its hidden companions are set aside", async (host) => {
+  for (const name of ["nb.db", ".nb.db.lock", "sb.db", ".sb.db.lock"]) host.write(`data/${name}`, "a1");
+  const { code, err } = await run(host, { ...readable, sharesDir: true }, `${SET_ASIDE} && ${SET_ASIDE}`);
+  assert.deepEqual([code, err], [0, ""]);
+  assert.deepEqual(asideIn(host), [".nb.db.lock", "nb.db"]);
+  assert.deepEqual(host.list("data").slice(1), [".sb.db.lock", "sb.db"]);
+});
+
+onHost.test("on a mount point, dot files are set aside too, but not the file system's snapshots", async (host) => {
+  for (const name of ["nb.db", ".vote", ".snapshot/old"]) host.write(`data/${name}`, "a1");
+  assert.equal((await run(host, readable, `mountpoint() { :; }; ${SET_ASIDE}`)).err, "");
+  assert.deepEqual(asideIn(host), [".vote", "nb.db"]);
+});

@@ -6,7 +6,8 @@
 import { isIPv6 } from "node:net";
 import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.ts";
 import { type Connections, connections } from "../features/adopt/connections.ts";
-import { parseConfig } from "../config/read.ts";
+import { type Named, parseConfig } from "../config/read.ts";
+import { loadPluginFile } from "./plugin_file.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
@@ -61,6 +62,8 @@ interface Search {
   readonly outside: Adopting;
   readonly from: readonly From[];
   readonly wishes: Wishes;
+  /** The custom plugin that its configs name. */
+  readonly named: Named | undefined;
   checked(plan: ServicePlan): Checked;
 }
 
@@ -72,10 +75,16 @@ export async function searchOf(
 ): Promise<Search> {
   const from = [...new Set(flags.from)].map(readFrom);
   const wishes = Object.fromEntries((flags.option ?? []).map(readOption));
-  const wanted = plugins.filter(({ name }) => name === (flags.service ?? name));
+  const custom = await loadPluginFile(cli, flags, flags.service, file);
+  if (custom !== undefined && custom.plugin.adopt === undefined) {
+    throw new UsageError(
+      `--from cannot use the plugin ${custom.plugin.name}: it has no \`adopt\`. Add that, or write the config by hand`,
+    );
+  }
+  const wanted = custom ? [custom.plugin] : plugins.filter(({ name }) => name === (flags.service ?? name));
   for (const plugin of wanted) await plugin.load?.();
   const able = wanted.flatMap(({ name, adopt }): readonly Adopter[] =>
-    adopt === undefined ? [] : [{ name, adopt: discoveryOf(adopt) }]
+    adopt === undefined ? [] : [{ name, adopt: discoveryOf(adopt), ...custom && { file: custom.written } }]
   );
   if (able.length === 0) {
     throw new UsageError(
@@ -89,7 +98,7 @@ export async function searchOf(
     if (seen !== undefined) onSlowHosts(seen, [host]);
   });
   const plan: Adopting["plan"] = async (text) => {
-    const { config, problems } = parseConfig(text, file, configFormat);
+    const { config, problems } = parseConfig(text, file, configFormat, custom?.named);
     if (config === undefined) return invalid(problems);
     await using composed = compose(
       config.services.map((service) => ({ config, service })),
@@ -127,7 +136,13 @@ export async function searchOf(
     });
     return Object.fromEntries((await Promise.all(disks)).flat());
   };
-  return { outside: { plugins: able, fleet, plan, survey, readiness }, from, wishes, checked };
+  return {
+    outside: { plugins: able, fleet, plan, survey, readiness },
+    from,
+    wishes,
+    checked,
+    named: custom?.named,
+  };
 }
 
 const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused => ({

@@ -33,7 +33,7 @@ const READ_ONLY =
 
 export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string): Promise<number> {
   await using connections = connectionsOf(cli, flags);
-  const { outside, from, wishes, checked } = await searchOf(cli, flags, {
+  const { outside, from, wishes, checked, named } = await searchOf(cli, flags, {
     fleet: connections.fleet,
     file,
     remembers: true,
@@ -53,7 +53,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const { run, checked: result } = checked(adoption.plan);
   const known = (await run.outside.store.readMemory()).clusterId;
   const { adopted, closing } = flags.unattended
-    ? await unattended(new Interview(cli, flags, adoption.text, file), adoption, from)
+    ? await unattended(new Interview(cli, flags, adoption.text, file, named), adoption, from)
     : await plain(cli, file, adoption);
   const { plan, doubts } = adopted;
   const code = onlyLatches(plan) ? EXIT.ok : exitCode([{ ...plan, changes: beyondLatches(plan) }], true);

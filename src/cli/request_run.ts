@@ -109,8 +109,15 @@ export function hostNamed(read: Configs, name: string): HostNode {
 }
 
 /** Reports that the plugin of the service does not offer this. */
-export function notOffered(cli: Cli, flags: GlobalFlags, { service }: Chosen, what: string): number {
-  return misused(cli, flags, `${service.name}: the plugin ${service.plugin.name} has no ${what}`);
+export function notOffered(
+  cli: Cli,
+  flags: GlobalFlags,
+  { service }: Chosen,
+  what: string,
+  field: string,
+): number {
+  const help = service.own === undefined ? "" : `, because it defines no \`${field}\``;
+  return misused(cli, flags, `${service.name}: the plugin ${service.plugin.name} has no ${what}${help}`);
 }
 
 /** "ops@mgmt" */

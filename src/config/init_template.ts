@@ -7,7 +7,7 @@ import type { OptionSpec, OptionsSpec } from "../playbook/contract/options.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 
 /** A commented config with three nodes and one service; what is commented out are the defaults. Needs a plugin. */
-export function sampleConfig([plugin]: readonly Plugin[]): string {
+export function sampleConfig([plugin]: readonly Plugin[], pluginFile?: string): string {
   if (plugin === undefined) throw new RangeError("Cannot write a sample config without a plugin");
   return `# Quorate keeps the members of quorum services in line with this file.
 # \`quorate validate\` checks it, \`quorate plan\` shows what would change, \`quorate apply\` changes it.
@@ -35,7 +35,7 @@ nodes:
 
 services:
   ${`${plugin.name}:`.padEnd(30)} # the name is yours; no other service may have it
-    plugin: ${plugin.name}
+    plugin: ${pluginFile === undefined ? plugin.name : JSON.stringify(pluginFile)}
     # The desired members. Edit this list, and \`quorate apply\` does the rest.
     members: [n1, n2, n3]
 ${optionLines(plugin.options)}

@@ -29,7 +29,10 @@ import { withCompleteIds } from "./partial_ids.ts";
 import { withoutQuorum } from "./without_quorum.ts";
 
 /** What of a plugin's service observing needs. */
-export type Reader = Pick<Service, "name" | "claims" | "caughtUp" | "completeId" | "compareClusterIds">;
+export type Reader = Pick<
+  Service,
+  "name" | "claims" | "caughtUp" | "completeId" | "compareClusterIds" | "lacksAskPeers"
+>;
 
 interface Seen {
   /** One entry for every host under `nodes:`. */
@@ -122,6 +125,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
       health,
       ...(writeFault && { health: "unhealthy", writeFault }),
       ...(unproven && { unproven }),
+      ...(health === "unknown" && reader.lacksAskPeers && { needsAskPeers: true }),
       caughtUp: m.role !== "learner"
         ? "no"
         : view === undefined || leaderView === undefined

@@ -54,7 +54,7 @@ export default command("audit", audit, {
     service: {
       ...anyText,
       placeholder: "PLUGIN",
-      brief: "With --from: the service to audit, if several run there",
+      brief: "With --from: the service to audit, if several run there, or a plugin's file",
     },
   },
   positional: services,

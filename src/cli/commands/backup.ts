@@ -25,7 +25,7 @@ export default command<RequestFlags, [string]>("backup", backup, {
 
 async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
   const one = await selectService(cli, flags, name);
-  if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups");
+  if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups", "backup");
   if (flags.dryRun) return await showSteps(cli, flags, one);
   return await withManager(
     cli,

@@ -13,6 +13,8 @@ export default command("defrag", defrag, { flags: riskyFlags, positional: theSer
 
 async function defrag(cli: Cli, flags: RiskyFlags, name: string): Promise<number> {
   const found = await selectService(cli, flags, name);
-  if (found.service.plugin.defragments !== true) return notOffered(cli, flags, found, "defragmentation");
+  if (found.service.plugin.defragments !== true) {
+    return notOffered(cli, flags, found, "defragmentation", "defrag");
+  }
   return await performOrShow(cli, flags, found, { do: "defrag", sinceMs: Date.now() });
 }

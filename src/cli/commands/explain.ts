@@ -36,7 +36,11 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
       placeholder: "NAME=VALUE",
       brief: "With --from: set a service option that Quorate cannot detect on the hosts",
     },
-    service: { ...anyText, placeholder: "PLUGIN", brief: "With --from: the service, if several run there" },
+    service: {
+      ...anyText,
+      placeholder: "PLUGIN",
+      brief: "With --from: the service, if several run there, or a plugin's file",
+    },
   },
   positional: {
     kind: "tuple",

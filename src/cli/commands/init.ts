@@ -12,6 +12,7 @@ import { nearest } from "../../model/did_you_mean.ts";
 import { anyText, oneArgument, toggle } from "../flags.ts";
 import { writeAll } from "../../state/atomic_write.ts";
 import { messageOf } from "../../state/state_error.ts";
+import { loadPluginFile } from "../plugin_file.ts";
 import { command } from "../command.ts";
 import { firstGiven, type UnattendedFlags, unattendedFlags } from "../unattended/flags.ts";
 
@@ -40,7 +41,7 @@ export default command("init", init, {
     service: {
       ...anyText,
       placeholder: "PLUGIN",
-      brief: `${plugins.map((p) => p.name).join(" or ")} [default: ${
+      brief: `${plugins.map((p) => p.name).join(", ")}, or a plugin's file [default: ${
         builtIn[0].plugin.name
       }; with --from, the service that runs on that host]`,
     },
@@ -61,7 +62,8 @@ export default command("init", init, {
 async function init(cli: Cli, flags: InitFlags, named?: string): Promise<number> {
   const file = named ?? await defaultFile(cli, flags);
   const { service = builtIn[0].plugin.name } = flags;
-  const plugin = plugins.find((p) => p.name === service);
+  const custom = await loadPluginFile(cli, flags, service, file);
+  const plugin = custom?.plugin ?? plugins.find((p) => p.name === service);
   if (plugin === undefined) {
     const names = plugins.map((p) => p.name);
     const near = nearest(service, names);
@@ -75,7 +77,7 @@ async function init(cli: Cli, flags: InitFlags, named?: string): Promise<number>
   if ((flags.from ?? []).length > 0) return await (await import("../init_from.ts")).default(cli, flags, file);
   if ((flags.option ?? []).length > 0) throw new UsageError("--option needs --from");
   if (flags.unattended) throw new UsageError("--unattended needs --from HOST, the host of a running member");
-  await writeNew(cli, file, sampleConfig([plugin]));
+  await writeNew(cli, file, sampleConfig([plugin], custom?.written));
   if (!flags.quiet && file !== "-") {
     const flag = configFlag(cli, file);
     say(cli, flags, [[

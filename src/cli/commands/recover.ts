@@ -8,6 +8,7 @@ import { recoveryChange, type RecoveryMethod } from "../../engine/recovery_propo
 import { newestSnapshot } from "../../features/backup/newest_snapshot.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { type Cli, EXIT, Exit } from "../cli.ts";
+import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { oneNode, theService } from "../flags.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
@@ -22,8 +23,9 @@ export default command("recover", recover, {
 
 function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
   return again(cli, flags, name, async ({ service, target, outside, backups }) => {
-    if (service.survey === undefined) {
-      throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service`);
+    const missing = missingFor("recover", service);
+    if (missing !== undefined) {
+      throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service: ${missing}`);
     }
     const wishes = {
       gone: flags.gone ?? [],

@@ -22,6 +22,7 @@ import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { type Cli, EXIT, Exit, say, stateDir } from "../cli.ts";
+import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { anyText, oneNode, theService, toggle } from "../flags.ts";
 import { again, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
@@ -162,7 +163,8 @@ async function prepare(
 ): Promise<Prepared> {
   const { cannotRestore } = service, { readSnapshot } = chosen.service.plugin, { snapshot, foreign } = flags;
   if (readSnapshot === undefined || cannotRestore === undefined) {
-    throw failed(`the plugin ${service.plugin} cannot restore a snapshot`);
+    const missing = missingFor("restore", service) ?? "it has no `readSnapshot`";
+    throw failed(`the plugin ${service.plugin} cannot restore a snapshot: ${missing}`);
   }
   const { backup } = chosen.service.policy;
   const remote = await fromNode(cli, flags, { target, outside }, backup === false ? undefined : backup.dir);

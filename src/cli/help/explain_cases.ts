@@ -23,7 +23,7 @@ export const cases: Readonly<Record<Case, CaseDescription>> = {
   add: {
     when: "a node is under `members:` but has not joined yet, or its member was added but has never started",
     does:
-      "prepares the node, adds it as a learner, starts it, waits until it is in sync, and makes it a voter",
+      "prepares the node, starts it (as a learner, if the service has those), and waits until it is a voter in sync",
   },
   remove: {
     when: "a member is no longer under `members:`",

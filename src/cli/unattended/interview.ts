@@ -6,7 +6,7 @@
 import { type Choices, withChoices } from "../../features/adopt/unattended_config.ts";
 import type { Chosen } from "../../config/config.ts";
 import { missingFiles } from "../../config/local_files.ts";
-import { parseConfig } from "../../config/read.ts";
+import { type Named, parseConfig } from "../../config/read.ts";
 import type { Said } from "../../config/source_positions.ts";
 import { mistakesIn } from "../../manager/config_review.ts";
 import { configFormat } from "../../manager/registry.ts";
@@ -71,7 +71,13 @@ export class Interview {
   readonly isInteractive: boolean;
 
   /** `adopted` is the text of the config so far, and `file` is where it will be stored. */
-  constructor(readonly cli: Cli, readonly flags: Flags, readonly adopted: string, readonly file: string) {
+  constructor(
+    readonly cli: Cli,
+    readonly flags: Flags,
+    readonly adopted: string,
+    readonly file: string,
+    readonly named?: Named,
+  ) {
     this.isInteractive = missingFlags(flags).length > 0;
   }
 
@@ -106,9 +112,11 @@ export class Interview {
 
   /** The config with these choices, as text and as it is loaded. Throws {@linkcode BadAnswer} if it has an error. */
   config(choices = this.choices): Chosen & { readonly text: string } {
-    const name = parseConfig(this.adopted, this.file, configFormat).config?.services[0]?.name ?? "";
+    const name = parseConfig(this.adopted, this.file, configFormat, this.named).config?.services[0]?.name ??
+      "";
     const text = withChoices(this.adopted, name, choices);
-    const { config, problems } = parseConfig(text, this.file, configFormat), service = config?.services[0];
+    const { config, problems } = parseConfig(text, this.file, configFormat, this.named),
+      service = config?.services[0];
     if (config !== undefined && service !== undefined) return { config, service, text };
     throw new BadAnswer(problems.filter((one) => one.severity === "error").map(problemText).join("; "));
   }

@@ -39,6 +39,8 @@ import { managerProbe, otherManagers } from "./other_managers.ts";
 /** A plugin that can adopt an existing cluster. */
 export interface Adopter {
   readonly name: string;
+  /** The path of a custom plugin, as the config has it. */
+  readonly file?: string;
   readonly adopt: Discovery;
 }
 

@@ -75,7 +75,7 @@ export function candidateConfigs(
     login,
     nodes,
     service,
-    plugin: plugin.name,
+    plugin: plugin.file ?? plugin.name,
     remarks,
     unconfirmed,
   };

@@ -27,7 +27,8 @@ export function whichService(plugins: readonly Adopter[], hosts: readonly Probed
     return {
       kind: "stop",
       evidence: `${where}: no ${names(plugins, "and no")} runs there`,
-      unblock: "no unit starts one either, so name the host of another member with --from",
+      unblock:
+        "no unit starts one either, so name the host of another member with --from. For a custom plugin, add --service FILE",
     };
   }
   return others.length === 0 ? one : {

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Member, Observation } from "../../model/observation.ts";
+import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import { allObjections, type Objection, type Refusal } from "../../model/refusal.ts";
 import type { RiskName } from "../../model/risk.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
@@ -43,7 +43,7 @@ export function quorumObjections(
   const shortage = countVotes(seen, effect, action, touched);
   const tooFewVotes = shortage && withRisk(
     shortage.rule === "S7" ? "lowerMargin" : "outage",
-    blamedOnNetwork(seen, effect, action, touched) ?? shortage,
+    blamedOnNetwork(seen, effect, action, touched) ?? withMissingFunction(seen, shortage),
   );
   const objections = [
     tooFewVotes,
@@ -60,6 +60,18 @@ export function quorumObjections(
   objections.push(withRisk("doubtfulVoter", reliesOnUntested(seen, meanwhile, action, touched)));
   if (stopsVoter(seen, effect)) objections.push(withRisk("outage", reliesOnUnprovenPath(meanwhile, action)));
   return allObjections(objections);
+}
+
+/** A member of unknown health cannot be replaced as a dead one (S4), and only the plugin's author can change that. */
+function withMissingFunction({ members }: Observation, refusal: Refusal): Refusal {
+  const unasked = members.filter(({ needsAskPeers }) => needsAskPeers).map(memberText).join(", ");
+  if (unasked === "") return refusal;
+  return {
+    ...refusal,
+    evidence:
+      `${refusal.evidence}. The health of ${unasked} is unknown, and the plugin has no \`askPeers\` to ask the others`,
+    unblock: `add \`askPeers\` and \`readPeers\` to the plugin, or ${refusal.unblock}`,
+  };
 }
 
 const targetOf = (effect: TargetedEffect): string => "node" in effect ? effect.node : effect.member;

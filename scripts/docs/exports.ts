@@ -13,6 +13,21 @@ export const INTERNAL: readonly string[] = [
   ...["probeText", "quorumText", "titleOf", "transferText", "whereText", "withInputText"],
 ];
 
+/** All that most authors need. */
+const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] = [
+  ["write a [plugin](plugins.md)", ["raftService", "sh"]],
+  ["add a step to a [playbook](playbooks.md)", [
+    "extend",
+    "withHooks",
+    "withTable",
+    "step",
+    "run",
+    "node",
+    "management",
+    "nothing",
+  ]],
+];
+
 const read = (path: string): string => Deno.readTextFileSync(new URL(`../../${path}`, import.meta.url));
 
 /** The names that mod.ts exports, under the comment that starts their group. */
@@ -33,15 +48,20 @@ export function exportsPage(): string {
       .map(([, successor = "", name = ""]) => [name, successor]),
   );
   const supported = exportGroups().flatMap(({ title, names }) => {
-    const own = names.filter((name) => !INTERNAL.includes(name) && !deprecated.has(name));
+    const own = names.filter((name) =>
+      !INTERNAL.includes(name) && !deprecated.has(name) && !FIRST.some(([, first]) => first.includes(name))
+    );
     return own.length === 0 ? [] : [`### ${title}`, listOf(own)];
   });
   return [
     '# Exports of "quorate"',
     "<!-- Generated from mod.ts by `deno task docs`. Do not edit. -->",
-    "Write [playbooks](playbooks.md) and [plugins](plugins.md) with the supported names. After `quorate types`, your editor " +
-    "shows the documentation of each. Internal and deprecated names keep working, but new code should not use them.",
-    "## Supported",
+    "Most authors need only these names. After `quorate types`, your editor shows the documentation of each.",
+    [row("to", "import"), row("-", "-"), ...FIRST.map(([to, names]) => row(to, names.map(code).join(", ")))]
+      .join("\n"),
+    "## Advanced",
+    "These are supported too, and serve [the full contract](plugin-contract.md). Internal and deprecated names keep working, " +
+    "but new code should not use them.",
     ...supported,
     "## Internal",
     "Quorate's own rules and reports use these names. A playbook or plugin does not need them.",

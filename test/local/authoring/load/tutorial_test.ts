@@ -33,9 +33,7 @@ const patternOf = (prints: readonly string[]): RegExp =>
     }$`,
   );
 
-const example = ["metad.ts", "options.ts", "playbook.ts", "read.ts", "quorate.yaml"].map((name) =>
-  ({ kind: "file", name, text: Deno.readTextFileSync(`${root}examples/metad/${name}`) }) as const
-);
+const exampleOf = (path: string): string => Deno.readTextFileSync(`${root}examples/${path}`);
 const pageOf = (name: string): string => Deno.readTextFileSync(`${root}docs/${name}`);
 
 Deno.test("the playbook tutorial: every file, every command, every output", async () => {
@@ -44,13 +42,24 @@ Deno.test("the playbook tutorial: every file, every command, every output", asyn
   await follow(blocks);
 });
 
-Deno.test("the plugin tutorial quotes the example, and its commands work in a copy of it", async () => {
-  const page = pageOf("plugins.md"), blocks = blocksOf(page);
-  const bare = (text: string): string => text.replaceAll(/\s/g, "");
-  const quoted = [...page.matchAll(/^```(?:ts|sh)\n([^]*?)^```$/gm)].map(([, text = ""]) => text);
-  assert.ok(quoted.length > 2 && blocks.length > 1);
-  assert.deepEqual(quoted.filter((one) => !example.some(({ text }) => bare(text).includes(bare(one)))), []);
-  await follow([...example, ...blocks]);
+const bare = (text: string): string => text.replaceAll(/\s/g, "");
+const quotedIn = (page: string): readonly string[] =>
+  [...pageOf(page).matchAll(/^```(?:ts|sh)\n([^]*?)^```$/gm)].map(([, text = ""]) => bare(text));
+
+Deno.test("the plugin guide builds the whole example, and its commands work with it", async () => {
+  const text = exampleOf("ovsdb/ovsdb.ts"), blocks = blocksOf(pageOf("plugins.md"));
+  assert.equal(quotedIn("plugins.md").join(""), bare(text.slice(text.indexOf("import"))));
+  assert.ok(blocks.length > 1);
+  await follow([{ kind: "file", name: "ovsdb.ts", text }, ...blocks]);
+});
+
+Deno.test("the page on the contract quotes its example", () => {
+  const example = bare(
+    ["metad", "options", "playbook"].map((name) => exampleOf(`metad/${name}.ts`)).join(""),
+  );
+  const quoted = quotedIn("plugin-contract.md");
+  assert.ok(quoted.length > 2);
+  assert.deepEqual(quoted.filter((text) => !example.includes(text)), []);
 });
 
 async function follow(blocks: readonly Block[]): Promise<void> {

@@ -113,7 +113,7 @@ export function variablesFor(functions: string, layout: Layout): string {
   return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
     set("quorate_guarded", guarded && unit) +
     set("quorate_guarded_dir", guarded && dataDir) +
-    set("quorate_only_file", dataFiles && "sharesDir" in dataFiles ? dataFiles.data : undefined) +
+    set("quorate_only_file", dataFiles?.sharesDir ? dataFiles.data : undefined) +
     set("quorate_data_files", dataFiles?.data) + set("quorate_log_files", dataFiles?.log);
 }
 

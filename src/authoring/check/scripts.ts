@@ -19,7 +19,7 @@ export interface Script {
   readonly name: string;
   readonly text: string;
   /** Decides which functions it can call. A `probe` runs before the plugin's `shell` is known. */
-  readonly kind: "function" | "questions" | "probe" | "command" | "management";
+  readonly kind: "function" | "questions" | "probe" | "command" | "management" | "inner";
 }
 
 interface Collected {
@@ -38,6 +38,7 @@ export function collectScripts(subject: Subject): Collected {
   const { shell, supervisor } = service;
   const ofPlugin = plugin === undefined ? [] : [
     ...[shell, supervisor?.shell, supervisor?.overrides].map((text) => functionsIn(String(text ?? ""))),
+    ...Object.entries(service.innerScripts ?? {}).map(([name, text]) => textOf(name, "inner", () => text)),
     ...hooksOf(subject),
   ];
   const all = [...ofPlugin, ...ofTasks];

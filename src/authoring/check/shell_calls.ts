@@ -86,6 +86,7 @@ const RESERVED = /^(?:quorate|sv|look|plain)_/;
 
 const UNAVAILABLE: Readonly<Partial<Record<Script["kind"], string>>> = {
   management: "a command on the management node gets no shell functions",
+  inner: "this command runs in a separate shell, which has no functions",
   command: "it exists only in lines of `ask`, such as those of the node check",
   probe: "a probe does not get the functions of `shell`, so define it in the probe",
 };
@@ -148,6 +149,7 @@ function functionsByKind(
   ];
   return {
     management: [],
+    inner: [],
     command: [...ofService, ...definedBy(scripts.filter(({ name }) => name === "prelude"))],
     questions: [...ofService, ...ofCheck],
     probe: [...functionNames(""), ...ofCheck],

@@ -60,20 +60,17 @@ function parserFault(text: string): Fault | undefined {
   return fault && { line: text.slice(0, fault.pos).split("\n").length, message: fault.message };
 }
 
-function findingOf({ name, text }: Script, { line, message }: Fault): Finding {
+function findingOf({ name, text, kind }: Script, { line, message }: Fault): Finding {
   const lines = text.trimEnd().split("\n").slice(0, line).map((one) => one.trim());
-  const last = lines.at(-1) ?? "";
+  const last = lines.at(-1) ?? "", key = `${name.split(/[. ]/).at(-1)}:`;
+  // The file has placeholders where the text has values, and a short line such as `done` may be anywhere.
+  const fragments = [lines.slice(-2).join("\n"), ...lines.slice(-4).toReversed().flatMap(beginningsOf)]
+    .filter((one) => one.length >= 8);
   return {
     severity: "error",
     message: `shell syntax error in ${name}: ${message}`,
     hint: `the shell stops at line ${lines.length} of that text: ${last.slice(0, 200)}`,
-    // The file has placeholders where the text has values, and a short line such as `done` may be anywhere.
-    near: [
-      lines.slice(-2).join("\n"),
-      ...beginningsOf(last),
-      ...lines.toReversed().slice(1, 4).flatMap(beginningsOf),
-    ]
-      .filter((one) => one.length >= 8),
+    near: kind === "inner" ? [key, ...fragments] : [...fragments, key],
   };
 }
 

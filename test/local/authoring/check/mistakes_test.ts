@@ -104,3 +104,19 @@ for (const [name, [plugin, from, to, expected]] of Object.entries(inCopy)) {
     assert.match(textOf(await checked(path, plugin)), expected);
   });
 }
+
+// deno-fmt-ignore
+const inShortForm: Readonly<Record<string, Edit>> = {
+  "no backups, which is no mistake": [/^ {2}(?:backup|backupOffline|restore):.*\n/gm, "", /^$/],
+  "a syntax error": ["cluster/kick", "cluster/kick (", /^error: shell syntax error in remove: .* @ remove:.*$/],
+  "a function of Quorate": ["ovsdb-tool db-cid", "quorate_read", /^error: data.clusterId calls quorate_read, which is not defined there/],
+  "cluster/leave in place of cluster/kick": [/cluster\/kick [^`]*/, "cluster/leave ${DB}", /^error: the command that removes a member is the same/],
+};
+
+for (const [name, [from, to, expected]] of Object.entries(inShortForm)) {
+  Deno.test(`check of a short plugin with ${name}`, async () => {
+    const example = Deno.readTextFileSync(new URL("../../../../examples/ovsdb/ovsdb.ts", import.meta.url));
+    using author = new Author({ "ovsdb.ts": edited(example, from, to) });
+    assert.match(textOf(await checked(`${author.dir}/ovsdb.ts`)), expected);
+  });
+}

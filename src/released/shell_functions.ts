@@ -14,6 +14,8 @@ export const renamedFunctions: ReadonlyMap<string, string> = new Map([
   ["etcd_trial", "etcd_preflight_start"],
   ["etcd_trial_files", "etcd_preflight_files"],
   ["etcd_untried", "etcd_preflight_skipped"],
+  ["kafka_connects", "quorate_is_open"],
+  ["zk_answers", "quorate_is_open"],
   ["zk_trial", "zk_preflight_start"],
   ["zk_trial_files", "zk_preflight_files"],
   ["zk_untried", "zk_preflight_skipped"],

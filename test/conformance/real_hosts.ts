@@ -7,13 +7,14 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { until } from "../../lab/mod.ts";
 import { exists } from "../../lab/place.ts";
-import type { WatchedChange } from "../effects/watch.ts";
+import type { WatchedChange } from "../../src/authoring/conformance/effects.ts";
 import type { Client, Managed, More } from "../lab/managed.ts";
 import { long } from "../lab/scope.ts";
 import type { Adapter } from "./adapter.ts";
 import { scenariosOf } from "./scenarios.ts";
+import { noteSettings } from "./settings.ts";
 import { Suite } from "./scene.ts";
-import type { Fault, Result, Testbed } from "./testbed.ts";
+import type { Fault, LaterCheck, Result, Testbed } from "../../src/authoring/conformance/testbed.ts";
 import { testNeeding } from "../needs.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
@@ -43,7 +44,7 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
     await using site = await adapter.up(long || only ? 5 : 4);
     const suite = new Suite(
       adapter,
-      new RealHosts(site, effects || Deno.args.includes("--effects")),
+      new RealHosts(site, adapter, effects || Deno.args.includes("--effects")),
     );
     await suite.play(t, Object.fromEntries(left), (name) => {
       if (file !== undefined) Deno.writeTextFileSync(file, `${lineOf(name)}\n`, { append: true });
@@ -53,6 +54,7 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
 }
 
 class RealHosts implements Testbed {
+  readonly isReal = true;
   readonly hosts: readonly string[];
   readonly service: string;
   #config = "";
@@ -60,7 +62,7 @@ class RealHosts implements Testbed {
   /** Writes all the time, from the first acknowledged write until it is judged. */
   #client: Client | "judged" | undefined;
 
-  constructor(readonly site: Managed, readonly checksEffects: boolean) {
+  constructor(readonly site: Managed, readonly adapter: Adapter, readonly checksEffects: boolean) {
     this.hosts = site.lab.hosts.map(({ name }) => name);
     this.service = site.service;
   }
@@ -196,6 +198,19 @@ class RealHosts implements Testbed {
     if (!isLast) return;
     await this.#client.judged(members);
     this.#client = "judged";
+  }
+  async writeToLose(host: string): Promise<LaterCheck> {
+    assert.ok(await this.site.note(host, "late"));
+    return async () => assert.ok(!(await this.site.noted(host)).has("late"));
+  }
+  noteSettings(host: string): Promise<LaterCheck> {
+    return noteSettings(this.site, this.adapter, host);
+  }
+  backupRemains(host: string): Promise<string> {
+    return this.site.lab.must(
+      host,
+      "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'",
+    );
   }
   memberId(host: string): Promise<string> {
     return this.site.memberId(host);

@@ -1,129 +1,30 @@
 /**
- * Plays scenarios one after the other on one cluster, and judges the cluster after each.
+ * Plays scenarios as the steps of a test.
  *
  * @module
  */
 import assert from "node:assert/strict";
+import { Suite as SharedSuite } from "../../src/authoring/conformance/scene.ts";
+import type { Testbed } from "../../src/authoring/conformance/testbed.ts";
 import { everyEffect } from "../effects/watch.ts";
-import type { More } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
-import type { Scenario, Scenarios } from "./steps.ts";
-import type { Testbed } from "./testbed.ts";
+import type { Scenarios } from "./steps.ts";
 
-/** The state of one scenario. */
-export class Scene {
-  /** The host of each role. */
-  readonly roles: Map<string, string>;
-  /** Hosts whose member does not serve, because of a fault. */
-  readonly down = new Set<string>();
-  /** At the start of the scenario, by host. A step that expects a new id deletes the entry. */
-  readonly ids = new Map<string, string>();
-  /** At the start of the scenario, by host. */
-  readonly newestAside = new Map<string, string | undefined>();
-  /** The processes when `remember` was last called, by host. */
-  readonly processes = new Map<string, string | undefined>();
-  more: More = {};
-  /** The plugin has refused a feature that it lacks, so the remaining steps do not apply. */
-  isOver = false;
+export type { Scene } from "../../src/authoring/conformance/scene.ts";
 
-  /** `members` begins with the leader. */
-  constructor(readonly suite: Suite, public members: readonly string[]) {
-    const hosts = [...members, ...suite.bed.hosts.filter((host) => !members.includes(host))];
-    const names = ["leader", "follower", "other", "spare", "fifth"];
-    this.roles = new Map(hosts.map((host, at) => [names[at] ?? host, host]));
+export class Suite extends SharedSuite {
+  constructor(override readonly adapter: Adapter, bed: Testbed) {
+    super(adapter, bed);
   }
 
-  get bed(): Testbed {
-    return this.suite.bed;
-  }
-  /** The hosts of these roles; `all` stands for the first three. */
-  hosts(roles: string): readonly string[] {
-    return roles.replace("all", "leader follower other").split(" ").filter((role) => role !== "")
-      .map((role) => this.roles.get(role) ?? assert.fail(`no host has the role ${role}`));
-  }
-  host(role: string): string {
-    return this.hosts(role)[0] ?? assert.fail("no role");
-  }
-  /** Replaces `$service`, and each `$ROLE` with its host. */
-  fill(text: string): string {
-    return text.replace(/\$([a-z]+)/g, (_, word) => word === "service" ? this.bed.service : this.host(word));
-  }
-  configure(members: readonly string[], more: More): void {
-    this.members = members;
-    this.more = more;
-    this.bed.configure(members, more);
-  }
-  /** Waits until a member that has no fault acknowledges a write. */
-  async write(): Promise<void> {
-    const serving = this.members.filter((host) => !this.down.has(host));
-    // `recover` scenarios keep the follower, which therefore must have the write.
-    const host = serving.find((one) => one === this.host("follower")) ?? serving[0] ?? assert.fail();
-    await this.bed.until(`${host} acknowledges a write`, () => this.bed.write(host));
-  }
-}
-
-export class Suite {
-  /** The cases and effects that have occurred, and the features whose refusal was checked. */
-  readonly seen = { cases: new Set<string>(), effects: new Set<string>(), refused: new Set<string>() };
-  /** Undefined while the hosts are empty. */
-  #members: readonly string[] | undefined;
-  #isBroken = false;
-  #isSpoilt = false;
-
-  constructor(readonly adapter: Adapter, readonly bed: Testbed) {}
-
-  /** Plays each scenario as a step of this test. After a failure, the next one gets a new cluster. */
   async play(t: Deno.TestContext, scenarios: Scenarios, onPass?: (name: string) => void): Promise<void> {
     for (const [name, scenario] of Object.entries(scenarios)) {
-      this.#isBroken = !await t.step(name, () => this.#play(scenario));
-      if (!this.#isBroken) onPass?.(name);
+      if (await t.step(name, () => this.playOne(scenario))) onPass?.(name);
     }
-    if (this.#members !== undefined && !this.#isBroken) await this.bed.mustHaveWrites(this.#members, true);
+    await this.finish();
   }
 
   mustHaveSeenEachEffect(): void {
     assert.deepEqual(everyEffect.filter((does) => !this.seen.effects.has(does)), this.adapter.neverDeclares);
-  }
-
-  async #play({ steps, empty, installed, losesWrites, spoilsHosts }: Scenario): Promise<void> {
-    const { bed } = this, version = installed?.(this.adapter.simulator.versions);
-    if (this.#isSpoilt && !this.#isBroken && this.#members) await bed.mustHaveWrites(this.#members, true);
-    if (this.#isBroken || this.#isSpoilt || version !== undefined || (empty && this.#members !== undefined)) {
-      await bed.reset(version);
-      this.#members = undefined;
-    }
-    this.#isSpoilt = spoilsHosts === true;
-    const scene = empty ? new Scene(this, bed.hosts.slice(0, 3)) : await this.#begin();
-    scene.configure(scene.members, {});
-    if (losesWrites) await bed.mustHaveWrites(scene.members, true);
-    for (const step of steps) if (!scene.isOver) await step(scene);
-    if (empty !== "throughout") await this.#judge(scene);
-  }
-
-  async #begin(): Promise<Scene> {
-    const { bed } = this, members = this.#members ?? bed.hosts.slice(0, 3);
-    if (this.#members === undefined) {
-      bed.configure(members, {});
-      const { code, text } = await bed.run(["apply"]);
-      assert.equal(code, 0, text);
-    }
-    const leader = await bed.leader(members);
-    const scene = new Scene(this, [leader, ...members.filter((host) => host !== leader)]);
-    for (const host of members) scene.ids.set(host, await bed.memberId(host));
-    for (const host of bed.hosts) scene.newestAside.set(host, (await bed.setAside(host)).at(-1));
-    await scene.write();
-    return scene;
-  }
-
-  async #judge(scene: Scene): Promise<void> {
-    const { bed } = this, { members, ids } = scene;
-    assert.equal(members.length, 3, "a scenario ends with three members");
-    await bed.mustBe(members);
-    await bed.mustHaveWrites(members, false);
-    for (const host of members.filter((one) => ids.has(one))) {
-      assert.equal(await bed.memberId(host), ids.get(host), `${host} keeps its id`);
-    }
-    await bed.mustBeSteady();
-    this.#members = members;
   }
 }

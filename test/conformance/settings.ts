@@ -8,7 +8,7 @@ import { Managed } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
 import type { Scene } from "./scene.ts";
 import * as step from "./steps.ts";
-import { applies, fault, scenario, type Scenarios, type Step, withSite } from "./steps.ts";
+import { applies, asBefore, fault, scenario, type Scenarios, type Step, withSite } from "./steps.ts";
 
 /** How one service keeps its settings. In shell text, `$pid`, `$host` and `$address` are the member's. */
 interface Profile {
@@ -99,26 +99,23 @@ async function stateOf(site: Managed, host: string, p: Profile | undefined): Pro
   return [...fixed, ...p === undefined ? [] : (await on(site, host, p, p.read)).split("\n")].sort();
 }
 
-/** On real hosts, this member has the same listening sockets and settings after these steps as before. */
-export const asBefore = (role: string, ...steps: readonly Step[]): Step =>
-  steps.some(step.isFault) ? step.asFault(compared(role, steps)) : compared(role, steps);
-const compared = (role: string, steps: readonly Step[]): Step => async (s) => {
-  const { site } = s.bed, host = s.host(role), profile = profileOf(s.suite.adapter);
-  const before = site && await stateOf(site, host, profile);
-  for (const one of steps) await one(s);
-  if (site === undefined) return;
-  // A broker in the same process opens its ports later.
-  let after: readonly string[] = [];
-  for (
-    let tries = s.suite.adapter.mustBeReleased ? 60 : 1;
-    tries > 0 && after.join() !== before?.join();
-    tries--
-  ) {
-    after = await stateOf(site, host, profile);
-    if (after.join() !== before?.join()) await new Promise((resolve) => setTimeout(resolve, 1_000));
-  }
-  assert.deepEqual(after, before, `the sockets and settings of ${host}`);
-};
+/** Notes the sockets and settings of a member, and returns the check that they are the same. */
+export async function noteSettings(
+  site: Managed,
+  adapter: Adapter,
+  host: string,
+): Promise<() => Promise<void>> {
+  const profile = profileOf(adapter), before = await stateOf(site, host, profile);
+  return async () => {
+    // A broker in the same process opens its ports later.
+    let after: readonly string[] = [];
+    for (let tries = adapter.mustBeReleased ? 60 : 1; tries > 0 && after.join() !== before.join(); tries--) {
+      after = await stateOf(site, host, profile);
+      if (after.join() !== before.join()) await new Promise((resolve) => setTimeout(resolve, 1_000));
+    }
+    assert.deepEqual(after, before, `the sockets and settings of ${host}`);
+  };
+}
 
 const shell = (role: string, p: Profile, script: string): Step =>
   withSite(Managed, (site, s) => on(site, s.host(role), p, script));

@@ -32,10 +32,11 @@ import { Manager, type Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { World } from "../../src/sim/world.ts";
-import { watchChanges, type WatchedChange } from "../effects/watch.ts";
+import type { WatchedChange } from "../../src/authoring/conformance/effects.ts";
+import { watchChanges } from "../effects/watch.ts";
 import { type More, serviceConfig } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
-import type { Fault, Result, Testbed } from "./testbed.ts";
+import type { Fault, Result, Testbed } from "../../src/authoring/conformance/testbed.ts";
 import { finished, newRun, switchOn } from "../sim/runs.ts";
 
 const HOUR_MS = 3_600_000;

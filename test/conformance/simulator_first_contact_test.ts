@@ -9,9 +9,9 @@ import { simulatedAdapters } from "./adapters/simulated.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
 import { Simulator } from "./simulator.ts";
-import * as step from "./steps.ts";
-import { type Scenario, scenario, type Scenarios, type Step } from "./steps.ts";
-import type { Fault, Result } from "./testbed.ts";
+import * as step from "../../src/authoring/conformance/steps.ts";
+import { type Scenario, scenario, type Scenarios, type Step } from "../../src/authoring/conformance/steps.ts";
+import type { Fault, Result } from "../../src/authoring/conformance/testbed.ts";
 
 const { applies, becomes, converges, fault, faultEnds, isFault, refuses, rejoined } = step;
 

@@ -10,6 +10,7 @@ import { TLS } from "../../../lab/tls.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { Site } from "../../lab/kit.ts";
 import { etcdOptions } from "../../sim/subject.ts";
+import { watchChanges } from "../../../src/authoring/conformance/steps.ts";
 import type { Adapter } from "../adapter.ts";
 import { onHosts } from "../scenarios.ts";
 import * as step from "../steps.ts";
@@ -109,7 +110,7 @@ export const etcdAdapter = (
       installed: (versions) => versions.at(-1),
       ...scenario(
         config({ version: "3.6", policy: { upgrade: { downgrade: true } } }),
-        async (s) => assert.deepEqual(await step.watchChanges(s, 1), ["downgrade"]),
+        async (s) => assert.deepEqual(await watchChanges(s, 1), ["downgrade"]),
         config({ version: "3.7" }),
         applies("upgrade"),
       ),

@@ -82,6 +82,13 @@ class Directory extends Managed {
   }
 }
 
+/** Boots a lab of this name, on whose hosts metad is installed. */
+export async function metadHosts(name: string, hosts: number): Promise<Managed> {
+  const site = new Directory(await labUp({ name, hosts }));
+  await site.prepare();
+  return site;
+}
+
 export const metadAdapter: Adapter = {
   name: "metad",
   lacks: {
@@ -97,9 +104,5 @@ export const metadAdapter: Adapter = {
   keepsIds: false,
   scenarios: {},
   simulator: { plugin: metad, options: {}, versions: [] },
-  async up(hosts) {
-    const site = new Directory(await labUp({ name: "conf-metad", hosts }));
-    await site.prepare();
-    return site;
-  },
+  up: (hosts) => metadHosts("conf-metad", hosts),
 };

@@ -86,7 +86,9 @@ Deno.test("the release suite has the default run, each service, each model and a
     ...jobsOf(["mutants"], true).map(({ name }) => name),
   ];
   assert.deepEqual(wanted.filter((one) => !names.some((name) => name.startsWith(one))), []);
-  const scenarios = Deno.readTextFileSync(new URL("test/conformance/scenarios.ts", root));
+  const scenarios = ["test", "src/authoring"].map((folder) =>
+    Deno.readTextFileSync(new URL(`${folder}/conformance/scenarios.ts`, root))
+  ).join("");
   const keys = second.flatMap(({ args }) => /^--only=(.*)/.exec(args.at(-1) ?? "")?.[1]?.split(",") ?? []);
   assert.deepEqual(keys.filter((key) => !scenarios.includes(`"${key}: `)), []);
 });

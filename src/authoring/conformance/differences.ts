@@ -19,13 +19,17 @@
  *
  * @module
  */
-import type { NodeFacts } from "../../src/model/node.ts";
-import type { Member, Observation } from "../../src/model/observation.ts";
-import type { Effect } from "../../src/playbook/dsl/effect.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { Member, Observation } from "../../model/observation.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
 
 export interface Difference {
   /** E.g. `n1.latch`. */
   readonly field: string;
+  /** The parts of `field`. A member has the name of its node, if it has one. */
+  readonly about: "node" | "member" | "cluster";
+  readonly name: string;
+  readonly fact: string;
   readonly predicted: unknown;
   readonly observed: unknown;
 }
@@ -44,21 +48,28 @@ export function differences(
     if (o === undefined || !o.reached || !p.reached) return [];
     const installs = effect?.does === "configures" && effect.node === p.node && effect.program !== undefined;
     return [
-      ...compare(p.node, nodeFields(p, p.node === leaving), nodeFields(o, p.node === leaving)),
-      ...(installs ? compare(p.node, { installed: p.installed }, { installed: o.installed }) : []),
+      ...compare("node", p.node, nodeFields(p, p.node === leaving), nodeFields(o, p.node === leaving)),
+      ...(installs ? compare("node", p.node, { installed: p.installed }, { installed: o.installed }) : []),
     ];
   });
   // Who the members of a stopped cluster are is not known before it runs.
   if (predicted.state !== "held" || predicted.members.length === 0) return nodes;
   if (observed.state !== "held") {
-    return [...nodes, { field: "state", predicted: predicted.state, observed: observed.state }];
+    return [...nodes, {
+      field: "state",
+      about: "cluster",
+      name: "",
+      fact: "state",
+      predicted: predicted.state,
+      observed: observed.state,
+    }];
   }
   const nameOf = (m: Member) => m.node ?? m.id;
   const names = new Set([...predicted.members, ...observed.members].map(nameOf));
   const members = [...names].flatMap((name): readonly Difference[] => {
     const [p, o] = [predicted, observed].map((seen) => seen.members.find((m) => nameOf(m) === name));
     const led = effect?.does === "movesLeaderFrom" && p?.id === effect.member;
-    return compare(`member ${name}`, memberFields(p, p, led), memberFields(o, p, led));
+    return compare("member", name, memberFields(p, p, led), memberFields(o, p, led));
   });
   return [...nodes, ...members];
 }
@@ -71,10 +82,18 @@ type Fields = Readonly<Record<string, unknown>>;
 const isOpen = (value: unknown): boolean =>
   value === "unknown" || (typeof value === "string" && value.startsWith("<"));
 
-function compare(of: string, predicted: Fields, observed: Fields): readonly Difference[] {
+function compare(
+  about: "node" | "member",
+  name: string,
+  predicted: Fields,
+  observed: Fields,
+): readonly Difference[] {
+  const of = about === "node" ? name : `member ${name}`;
   return Object.keys({ ...predicted, ...observed }).flatMap((key) => {
     const [p, o] = [predicted[key], observed[key]];
-    return isOpen(p) || p === o ? [] : [{ field: `${of}.${key}`, predicted: p, observed: o }];
+    return isOpen(p) || p === o
+      ? []
+      : [{ field: `${of}.${key}`, about, name, fact: key, predicted: p, observed: o }];
   });
 }
 

@@ -1,11 +1,21 @@
 /**
- * What a scenario needs of its hosts. `simulator.ts` and `real_hosts.ts` implement it.
+ * What a scenario needs of its hosts. The simulator, the test hosts and `quorate check --on` implement it.
  *
  * @module
  */
-import type { Happening } from "../../src/model/event.ts";
-import type { WatchedChange } from "../effects/watch.ts";
-import type { Managed, More } from "../lab/managed.ts";
+import type { Happening } from "../../model/event.ts";
+import type { WatchedChange } from "./effects.ts";
+
+/** The keys of a service in the config, besides its plugin and its members. */
+export interface More {
+  readonly policy?: object;
+  readonly options?: object;
+  readonly version?: string | undefined;
+  readonly spares?: readonly string[];
+}
+
+/** Throws unless something that was noted earlier has the expected state now. */
+export type LaterCheck = () => Promise<void>;
 
 export type Fault =
   /** The service is stopped cleanly. */
@@ -44,7 +54,7 @@ export interface Result {
 
 export interface Testbed {
   /** Left out: the hosts are simulated. */
-  readonly site?: Managed;
+  readonly isReal?: true;
   readonly hosts: readonly string[];
   readonly service: string;
 
@@ -60,7 +70,7 @@ export interface Testbed {
   /** Runs Quorate with these arguments. */
   run(args: readonly string[]): Promise<Result>;
   /** Kills `apply` when this step is done. */
-  killAfter(step: string): Promise<void>;
+  killAfter?(step: string): Promise<void>;
   /** Makes the due changes, and compares each command with its declared effect. Left out: effects are not checked. */
   readonly watchChanges?: ((most: number) => Promise<readonly WatchedChange[]>) | undefined;
   /** From now on another management node runs the commands. It has no stored state. */
@@ -68,7 +78,7 @@ export interface Testbed {
   /** `apply` succeeds, reports nothing and changes nothing. */
   mustBeSteady(): Promise<void>;
 
-  // The judge. It does not use Quorate.
+  // The judge
   /** Exactly these hosts have a voter, each serves, and all are of one cluster. */
   mustBe(members: readonly string[]): Promise<void>;
   leader(among: readonly string[]): Promise<string>;
@@ -76,6 +86,12 @@ export interface Testbed {
   write(host: string): Promise<boolean>;
   /** The cluster has every acknowledged write. `isLast`: a client that writes all the time is stopped and judged too. */
   mustHaveWrites(members: readonly string[], isLast: boolean): Promise<void>;
+  /** Makes a write through this host's member. It must be gone later. */
+  writeToLose?(host: string): Promise<LaterCheck>;
+  /** Notes the sockets and settings of this host's member. They must be the same later. */
+  noteSettings?(host: string): Promise<LaterCheck>;
+  /** The files and units that a backup has left on this host. */
+  backupRemains?(host: string): Promise<string>;
   memberId(host: string): Promise<string>;
   /** Left out on real hosts, where `deno task upgrades` changes versions. */
   version?(host: string): string | undefined;

@@ -1,0 +1,326 @@
+/**
+ * The words in which scenarios are written. An argument `roles` lists roles with spaces between them. In a command line or a
+ * pattern, `$ROLE` stands for the host of that role, and `$service` for the service.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { mismatches } from "./effects.ts";
+import type { Scene } from "./scene.ts";
+import type { Fault, More, Result } from "./testbed.ts";
+import type { Feature } from "./traits.ts";
+
+export type Step = (scene: Scene) => void | Promise<void>;
+
+export interface Scenario {
+  readonly steps: readonly Step[];
+  /** The other testbed cannot play it. A comment in the table says why. */
+  readonly only?: "simulator" | "hosts";
+  /** The hosts have no cluster at first, or never get one. */
+  readonly empty?: "at first" | "throughout";
+  /** Picks the version with which a new simulated cluster begins. */
+  readonly installed?: (versions: readonly string[]) => string | undefined;
+  /** It may lose the newest writes, so the client that writes all the time is judged before it. */
+  readonly losesWrites?: true;
+  /** It leaves settings on the hosts, so the next scenario gets a new cluster. */
+  readonly spoilsHosts?: true;
+}
+/** By name. A name begins with a key and a colon. */
+export type Scenarios = Readonly<Record<string, Scenario>>;
+
+export const scenario = (...steps: readonly Step[]): Scenario => ({ steps });
+export const inTurn = (...steps: readonly Step[]): Step => async (scene) => {
+  for (const step of steps) await step(scene);
+};
+
+export const ifOnHosts = (step: Step): Step => (s) => s.bed.isReal && step(s);
+
+// ---- the config -------------------------------------------------------------------------------------------------------
+
+export const members = (roles: string): Step => (s) => s.configure(s.hosts(roles), s.more);
+/** Replaces all keys of the service but `members`. */
+export const config =
+  ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): Step => (s) =>
+    s.configure(s.members, { ...more, ...spares && { spares: s.hosts(spares) } });
+
+export const mayReplaceDeadHost: Step = (s) =>
+  s.configure(s.members, { ...s.more, options: s.suite.adapter.toReplaceDeadHost ?? {} });
+
+// ---- faults -----------------------------------------------------------------------------------------------------------
+
+const faultSteps = new WeakSet<Step>();
+/** Marks a step that causes a fault. */
+const asFault = (step: Step): Step => (faultSteps.add(step), step);
+export const isFault = (step: Step): boolean => faultSteps.has(step);
+
+const HARMLESS: readonly Fault[] = [
+  "startedByHand",
+  "startsLate",
+  "unmanaged",
+  "latchLost",
+  "marksLost",
+  "oldData",
+];
+
+/** If a majority is left, it then acknowledges a write that these hosts miss. */
+export const fault = (kind: Fault, roles: string): Step => asFault(causes(kind, roles));
+const causes = (kind: Fault, roles: string): Step => async (s) => {
+  const hosts = s.hosts(roles);
+  await Promise.all(hosts.map((host) => s.bed.cause(kind, host)));
+  if (HARMLESS.includes(kind) || s.ids.size === 0) return;
+  hosts.forEach((host) => s.down.add(host));
+  const serving = s.members.filter((host) => !s.down.has(host));
+  if (serving.length > s.members.length / 2) return await s.write();
+  // Until the others have noticed the fault, they report a quorum.
+  for (const host of serving) await s.bed.until("writes stop", async () => !await s.bed.write(host));
+};
+
+export const faultEnds = (kind: Fault, roles: string): Step => async (s) => {
+  for (const host of s.hosts(roles)) {
+    await s.bed.end(kind, host);
+    s.down.delete(host);
+  }
+};
+
+export const anotherManager: Step = (s) => s.bed.switchManager();
+/** `apply` is killed when this step is done. The hosts of `cutOff` are cut off at once. */
+export const killedAfter = (step: string, cutOff = ""): Step => async (s) => {
+  assert.ok(s.bed.killAfter, "this testbed cannot kill a run");
+  await s.bed.killAfter(s.fill(step));
+  for (const host of s.hosts(cutOff)) await s.bed.cause("cutOff", host);
+};
+/** The role `leader` goes to the host that leads now. */
+export const findLeader: Step = async (s) => {
+  const [before, now] = [s.host("leader"), await s.bed.leader(s.members)];
+  for (const [role, host] of s.roles) if (host === now) s.roles.set(role, before);
+  s.roles.set("leader", now);
+};
+
+// ---- commands ---------------------------------------------------------------------------------------------------------
+
+/** A command of Quorate has not done what a scenario expects. `what` is a clause about the command. */
+export class WrongResult extends Error {
+  constructor(readonly what: string, { text }: Pick<Result, "text">) {
+    super(`the command ${what}\n${text}`);
+  }
+}
+
+async function run(s: Scene, line: string): Promise<Result> {
+  const result = await s.bed.run(
+    [...s.fill(line).matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
+  );
+  for (const e of result.events) {
+    if (e.event === "changeDone") s.suite.seen.cases.add(e.case);
+    if (e.event === "quorumLost") s.suite.seen.cases.add("quorumLost");
+  }
+  return result;
+}
+
+function expect(s: Scene, result: Result, code: number, patterns: readonly string[]): void {
+  if (result.code !== code) throw new WrongResult(`exited with ${result.code}, not with ${code}`, result);
+  const missing = patterns.map((pattern) => s.fill(pattern)).find((pattern) =>
+    !new RegExp(pattern, "s").test(result.text)
+  );
+  if (missing !== undefined) throw new WrongResult(`printed nothing that matches ${missing}`, result);
+}
+
+/** The command exits with this code, and its output matches each pattern. */
+export const exits = (code: number, line: string, ...patterns: readonly string[]): Step => async (s) =>
+  expect(s, await run(s, line), code, patterns);
+
+/** The same, and it changes nothing on any host. */
+export const leavesAlone =
+  (code: number, line: string, ...patterns: readonly string[]): Step => async (s) => {
+    const before = await s.bed.fingerprint();
+    await exits(code, line, ...patterns)(s);
+    assert.equal(await s.bed.fingerprint(), before, `\`${s.fill(line)}\` has changed a host`);
+  };
+
+/** `apply` refuses by this rule, and changes nothing. */
+export const refuses = (rule: string, evidence: string): Step =>
+  leavesAlone(rule === "S19" ? 4 : 3, "apply", `"rule":"${rule}"`, evidence);
+
+/** If the plugin lacks this feature, the command is refused as its adapter declares. `cleanUp` then ends the scenario. */
+export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[]): Step => async (s) => {
+  const [code, message] = s.suite.adapter.lacks[feature] ?? [];
+  if (code === undefined || message === undefined) return;
+  await inTurn(leavesAlone(code, line, message), ...cleanUp)(s);
+  s.suite.seen.refused.add(feature);
+  s.isOver = true;
+};
+
+function mustBeCases(s: Scene, done: readonly string[], expected: readonly string[], text: string): void {
+  // A static ensemble restarts for its new member list, old data accumulates, and a replacement may end as its second half.
+  const incidental = ["repairConfig", "prune", ...expected.includes("replace") ? ["add", "remove"] : []];
+  // A member that keeps running without its vote loses its latch in a change of its own.
+  if (s.suite.adapter.mustBeReleased) incidental.push("retire");
+  // Where Quorate issues the certificates, a host gets its own before it joins.
+  if (s.suite.adapter.tls?.isAlwaysIssued) incidental.push("certificates");
+  if (s.suite.adapter.hasTasks) incidental.push("task");
+  const relevant = done.filter((kind) => expected.includes(kind) || !incidental.includes(kind));
+  const [found, wanted] = [[...new Set(relevant)].join(", "), expected.join(", ")];
+  if (found !== wanted) throw new WrongResult(`ran the cases [${found}], not [${wanted}]`, { text });
+}
+const casesOf = ({ events }: Result): string[] =>
+  events.flatMap((e) => e.event === "changeDone" ? e.case : []);
+
+/** Makes at most so many of the due changes, if the testbed checks effects. Returns their cases. */
+export async function watchChanges(s: Scene, most = 30): Promise<readonly string[]> {
+  const { adapter: { deviations = [] }, seen } = s.suite;
+  const watched = await s.bed.watchChanges?.(most) ?? [];
+  for (const change of watched) {
+    assert.deepEqual(
+      mismatches(change).filter((line) => !deviations.some((known) => known.test(line))),
+      [],
+      change.why,
+    );
+    seen.cases.add(change.case);
+    change.steps.forEach(({ does }) => seen.effects.add(does));
+  }
+  return watched.map((change) => change.case);
+}
+
+/** One `apply` reaches the config by changes of these cases, in this order. Each command has its declared effect. */
+export const applies = (...cases: readonly string[]): Step => async (s) => {
+  const watched = await watchChanges(s);
+  const result = await run(s, "apply");
+  expect(s, result, 0, []);
+  mustBeCases(s, [...watched, ...casesOf(result)], cases, result.text);
+  s.members.forEach((host) => s.down.delete(host));
+};
+
+/** Runs of `apply`, as a timer starts them, reach the config. These cases are among their changes. */
+export const converges = (...cases: readonly string[]): Step => async (s) => {
+  const done: string[] = [];
+  let text = "";
+  await s.bed.until("apply reaches the config", async () => {
+    const result = await run(s, "apply");
+    done.push(...casesOf(result));
+    text += result.text;
+    const isReached = result.events.some((e) => e.event === "runEnded" && /steady|converged/.test(e.outcome));
+    return isReached && cases.every((kind) => done.includes(kind));
+  }).catch((error: Error) => {
+    throw new WrongResult(`did not reach the config: ${error.message}`, { text: text.slice(-4000) });
+  });
+  s.members.forEach((host) => s.down.delete(host));
+};
+
+/** The config gets these members, and `apply` makes them the cluster by changes of these cases. */
+export const becomes = (roles: string, ...cases: readonly string[]): Step =>
+  inTurn(members(roles), applies(...cases), serve(roles));
+
+/** Each member is upgraded through all later versions of the adapter, or downgraded through all earlier ones. */
+export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (s) => {
+  const versions = s.suite.adapter.simulator?.versions ?? [],
+    policy = { upgrade: { downgrade: kind === "downgrade" } };
+  // A plugin without versions must refuse any.
+  const [, ...path] = versions.length < 2
+    ? ["", "1.0"]
+    : kind === "upgrade"
+    ? versions
+    : versions.toReversed();
+  for (const version of path) {
+    await inTurn(config({ version, policy }), needs(kind, "apply", config({})))(s);
+    if (s.isOver) return;
+    await applies(kind)(s);
+    for (const host of s.members) assert.equal(s.bed.version?.(host), version);
+  }
+};
+
+// ---- checks -----------------------------------------------------------------------------------------------------------
+
+/** Exactly these hosts have a voter, and each serves. */
+export const serve = (roles: string): Step => (s) => s.bed.mustBe(s.hosts(roles));
+export const steady: Step = (s) => s.bed.mustBeSteady();
+export const writes: Step = (s) => s.write();
+
+export const leads = (role: string): Step => async (s) =>
+  assert.equal(await s.bed.leader(s.members), s.host(role), `${s.host(role)} is not the leader`);
+
+export const stopped = (role: string): Step => async (s) => {
+  assert.equal(await s.bed.process(s.host(role)), undefined, `the service still runs on ${s.host(role)}`);
+  s.down.add(s.host(role));
+};
+
+/** The host is fenced, and has data that is set aside. */
+export const retired = (role: string): Step => async (s) => {
+  const isFenced = inTurn(() => s.bed.mustBeFenced(s.host(role)), hasDataAside(role));
+  await (s.suite.adapter.mustBeReleased?.(role) ?? isFenced)(s);
+  s.ids.delete(s.host(role));
+};
+
+/** More data was set aside on the host during this scenario. */
+export const hasDataAside = (role: string): Step => async (s) =>
+  assert.notEqual(
+    (await s.bed.setAside(s.host(role))).at(-1),
+    s.newestAside.get(s.host(role)),
+    `no data was set aside on ${s.host(role)}`,
+  );
+
+/** The member has a new id, unless the service keeps ids. */
+export const rejoined = (role: string): Step => async (s) => {
+  const host = s.host(role), before = s.ids.get(host), now = await s.bed.memberId(host);
+  assert.equal(
+    now === before,
+    s.suite.adapter.keepsIds ?? now === before,
+    `${host} was ${before}, and is ${now}`,
+  );
+  s.ids.set(host, now);
+};
+export const newCluster: Step = (s) => s.ids.clear();
+
+export const remember: Step = async (s) => {
+  for (const host of s.members) s.processes.set(host, await s.bed.process(host));
+};
+
+/** Since `remember`, exactly these of the members without a fault have a new process. */
+export const restarted = (roles: string): Step => async (s) => {
+  for (const host of s.members.filter((one) => !s.down.has(one))) {
+    const isNew = await s.bed.process(host) !== s.processes.get(host);
+    assert.equal(isNew, s.hosts(roles).includes(host), `${host} was ${isNew ? "" : "not "}restarted`);
+  }
+};
+
+/** A write is acknowledged, and is gone after these steps. */
+export const losesAWrite = (...steps: readonly Step[]): Step => async (s) => {
+  const mustBeLost = await s.bed.writeToLose?.(s.host("leader"));
+  await inTurn(...steps)(s);
+  await mustBeLost?.();
+};
+
+/** After these steps, the member has the same sockets and settings as before, if the testbed can read them. */
+export function asBefore(role: string, ...steps: readonly Step[]): Step {
+  const compared: Step = async (s) => {
+    const mustBeSame = await s.bed.noteSettings?.(s.host(role));
+    await inTurn(...steps)(s);
+    await mustBeSame?.();
+  };
+  return steps.some(isFault) ? asFault(compared) : compared;
+}
+
+export const leavesNoBackupFiles: Step = async (s) => {
+  for (const host of s.members) {
+    const remains = await s.bed.backupRemains?.(host);
+    assert.ok(remains === "", `the backup has left this on ${host}: ${remains}`);
+  }
+};
+
+/** The command succeeds with one change on each member, and the former leader comes last. */
+export const rollsOver = (line: string): Step => async (s) => {
+  const result = await run(s, line);
+  expect(s, result, 0, []);
+  const subjects = result.events.flatMap((e) => e.event === "changeDone" ? e.subject : []);
+  const hosts = subjects.map((subject) => subject.split(" ").at(-1));
+  if (hosts.toSorted().join() === s.members.toSorted().join() && hosts.at(-1) === s.host("leader")) return;
+  throw new WrongResult(
+    `changed ${hosts.join(", ")}, not each member once with ${s.host("leader")} last`,
+    result,
+  );
+};
+
+/** `apply` deletes the older of the two directories of the fault `oldData`, and keeps the newest of each cluster. */
+export const prunes = (role: string): Step => async (s) => {
+  const [, newer, ...own] = await s.bed.setAside(s.host(role));
+  await applies("prune")(s);
+  assert.deepEqual(await s.bed.setAside(s.host(role)), [newer, ...own.slice(-1)]);
+};

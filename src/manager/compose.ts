@@ -5,6 +5,7 @@
  */
 import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
+import type { Fleet } from "../model/fleet.ts";
 import type { Request } from "../model/request.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore } from "../state/store.ts";
@@ -46,13 +47,13 @@ type OneReading = Pick<Outside, "onSlowHosts">;
 export function compose(
   services: readonly Chosen[],
   stateDir: string,
-  { ssh }: { readonly ssh?: Surroundings } = {},
+  { ssh, fleet: given }: { readonly ssh?: Surroundings; readonly fleet?: Fleet } = {},
   onFallback?: OnFallback,
   reading?: OneReading,
 ): Composed {
   const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
   const configs = [...new Set(services.map(({ config }) => config))];
-  const fleets = sharedFleets(configs.map((config) => config.nodes), {
+  const fleets = given ? configs.map(() => given) : sharedFleets(configs.map((config) => config.nodes), {
     holder,
     triesOnce: reading !== undefined,
     ...(ssh === undefined ? {} : { surroundings: ssh }),

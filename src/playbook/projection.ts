@@ -24,6 +24,7 @@ export function project(seen: Observation, effect: Effect): Observation {
   switch (effect.does) {
     case "nothing":
     case "maintains":
+    case "tests":
     case "pauses":
       return seen;
     case "configures":

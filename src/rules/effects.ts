@@ -26,6 +26,7 @@ import { leaderLast } from "./s11_leader_last.ts";
 import { forbidsPrune } from "./s14_prune.ts";
 import { forbidsRebuild, forbidsSetAside } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
+import { testsOnlyTestService } from "./test_hosts.ts";
 
 /** The objections to an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Objection | undefined {
@@ -74,6 +75,8 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
       return notInMaintenance(seen, effect.node);
     case "provisions":
       return provisionsFencedOnly(seen, effect.node);
+    case "tests":
+      return testsOnlyTestService(seen, effect.node);
     case "forgets":
       return stillExists(seen, effect.cluster);
     case "prunes":

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Fleet } from "../../model/fleet.ts";
 import type { Surroundings } from "../../ssh/config/endpoint.ts";
 import type { Stream } from "../cli.ts";
 import { crash } from "./uncaught_errors.ts";
@@ -19,6 +20,8 @@ export interface Around {
   readonly ask: ((question: string) => string | null) | undefined;
   /** The files and variables that SSH uses. Default: those of the user. */
   readonly ssh?: Surroundings;
+  /** The connections to the nodes, for a command that runs within another one. Default: it opens its own. */
+  readonly fleet?: Fleet;
 }
 
 export interface Signals {

@@ -131,6 +131,7 @@ export function scopeOfEffect(effect: Effect, on: Where, seen: Observation): Sco
     case "fences":
       return memberOn(seen, effect.node) === undefined ? host(effect.node) : "all";
     case "provisions":
+    case "tests":
       return host(effect.node);
     case "starts":
       return votesByItself(effect) ? "all" : host(effect.node);

@@ -171,8 +171,8 @@ async function observeFor(execution: Execution, { effect, on }: Step): Promise<O
 
 /** Facts that contradict each other prove nothing (S2, S3), and votes can be counted only while a quorum is seen (S24). */
 function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
-  // Forgetting a cluster is what ends a conflict between its latches and another cluster.
-  const conflict = effect.does === "forgets" ? undefined : seen.conflicts[0];
+  // Forgetting a cluster is what ends a conflict between its latches and another cluster. A test cluster is cleaned up in any state.
+  const conflict = effect.does === "forgets" || effect.does === "tests" ? undefined : seen.conflicts[0];
   return conflict ?? forbidsWithoutQuorum(seen, effect);
 }
 

@@ -79,6 +79,8 @@ export type Effect =
   | { readonly does: "maintains"; readonly node: string; readonly reboots?: true }
   /** Does anything to a node that is fenced, and has no data: the config's `provision` command. */
   | { readonly does: "provisions"; readonly node: string }
+  /** Does anything to the service on a host that `quorate check --on` has found empty. The rules refuse it for a real service. */
+  | { readonly does: "tests"; readonly node: string }
   /** Deletes the latch of a cluster that was destroyed, so that a new one may be formed (S1). */
   | { readonly does: "forgets"; readonly node: string; readonly cluster: string }
   /** Stops the process, and sees that none is left and that none comes back. */

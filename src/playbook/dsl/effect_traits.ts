@@ -30,6 +30,7 @@ const TRAITS: Readonly<Record<Effect["does"], Traits>> = {
   reboots: { fields: ["node"], scope: "interrupts", irreversible: true, parallel: false },
   maintains: { fields: ["node"], scope: "host", irreversible: true, parallel: false },
   provisions: { fields: ["node"], scope: "host", irreversible: false, parallel: false },
+  tests: { fields: ["node"], scope: "host", irreversible: false, parallel: false },
   forgets: { fields: ["node", "cluster"], scope: "host", irreversible: true, parallel: false },
   fences: { fields: ["node"], scope: "host", irreversible: true, parallel: false },
   unfences: { fields: ["node"], scope: "files", irreversible: false, parallel: true },

@@ -210,8 +210,9 @@ function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | und
       return sh`raft_remove ${e.member}`;
     case "movesLeaderFrom":
       return sh`raft_transfer ${e.member}`;
-    // It runs on the management node.
+    // The first runs on the management node, and the rules refuse the second.
     case "provisions":
+    case "tests":
       return undefined;
     // Any command has the next three effects on a simulated host. No URL drifts in this model.
     case "pauses":

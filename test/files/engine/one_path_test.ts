@@ -4,6 +4,8 @@ import { codeOf, files } from "../imports.ts";
 
 /** The files outside the runner that send a command, and why none of these commands affects a member. */
 const HARMLESS: Record<string, string> = {
+  "src/authoring/conformance/effects.ts": "passes the commands of the runner on, and checks their effects",
+  "src/authoring/on_hosts/partial_fleet.ts": "passes the scripts of others on",
   "src/features/adopt/connections.ts": "passes the scripts of others on",
   "src/features/adopt/probe.ts": "reads how a service was set up",
   "src/features/audit/tool_cache.ts": "deletes the copies of tools that its own checks have made",

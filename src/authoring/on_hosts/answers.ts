@@ -1,0 +1,85 @@
+/**
+ * Shows the raw answers of a node beside what the plugin makes of them. It changes nothing.
+ *
+ * @module
+ */
+import { askOn, nodeChecks } from "../../engine/facts/node_checks.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { HostNode } from "../../model/node.ts";
+import { scrubbed } from "../../model/scrub.ts";
+import type { Asks, Service } from "../../playbook/contract/plugin.ts";
+import { hang, type Line } from "../../report/lines.ts";
+
+const ASK_MS = 60_000;
+
+/** The node check; then `askPeers` if the member lists its peers, or the survey if it has data and does not run. */
+export async function answerLines(
+  { service, outside: { fleet, clock } }: ServiceRun,
+  node: HostNode,
+): Promise<{ readonly lines: readonly Line[]; readonly reached: boolean }> {
+  let answers: Asks = {};
+  const recording: Service = { ...service, read: (asks, on) => service.read(answers = asks, on) };
+  const { reached, trouble, view, data, process } = await nodeChecks(fleet, clock).check(
+    recording,
+    node,
+    true,
+  );
+  const lines: Line[] = [[["bold", `Answers of ${node.name}`]]];
+  if (!reached) {
+    return { lines: [...lines, ...hang("  none: ", trouble?.detail ?? "no answer", "red")], reached };
+  }
+
+  const own = new Set(service.check(node).match(/(?<=\b(?:ask|tell) +['"]?)[\w.-]+/g));
+  const reading = service.read(notingUse(answers, own), node);
+  lines.push(
+    ...section(
+      Object.fromEntries(Object.entries(answers).filter(([name]) => own.has(name))),
+      "read",
+      reading,
+    ),
+  );
+  lines.push(
+    ...hang(
+      "  Quorate concludes: ",
+      scrubbed(`process: ${process}; data: ${data.state}${data.why ? ` (${data.why})` : ""}`),
+    ),
+  );
+
+  const add = async (text: string, reader: string, read: (asks: Asks) => unknown): Promise<void> => {
+    if (text === "") return;
+    const asks = await askOn(fleet, service, node, text, ASK_MS);
+    lines.push(...asks === undefined ? [[`  ${reader} got no answer`]] : section(asks, reader, read(asks)));
+  };
+  const peers = view?.members?.filter(({ id }) => id !== view.identity?.memberId) ?? [];
+  if (peers.length > 0) {
+    await add(service.askPeers(peers, node), "readPeers", (asks) => service.readPeers(asks, peers));
+  }
+  const { survey } = service;
+  if (survey !== undefined && process === "no" && data.state === "present") {
+    await add(survey.ask(node, []), "survey.read", (asks) => survey.read(asks, []));
+  }
+  return { lines, reached };
+}
+
+/** Adds each answer that is read to `names`. A plugin may also ask within its shell functions, or read Quorate's own answers. */
+const notingUse = (asks: Asks, names: Set<string>): Asks =>
+  new Proxy(asks, {
+    get(target, name) {
+      names.add(String(name));
+      return target[String(name)];
+    },
+  });
+
+function section(asks: Asks, reader: string, result: unknown): readonly Line[] {
+  const stream = (label: string, text: string): readonly Line[] =>
+    text.trim() === "" ? [] : hang(`    ${label}  `, scrubbed(text));
+  return [
+    ...Object.entries(asks).flatMap(([name, { code, out, err }]): readonly Line[] => [
+      ["  ", ["cyan", `ask ${name}`], code === "timedOut" ? ": timed out" : `: exit code ${code}`],
+      ...stream("stdout", out),
+      ...stream("stderr", err),
+    ]),
+    ["  ", ["cyan", reader], " returns"],
+    ...hang("    ", scrubbed(Deno.inspect(result, { depth: 6, breakLength: 120, colors: false }))),
+  ];
+}

@@ -1,0 +1,37 @@
+# The faults of the scenarios. Each runs after reservation_holds, which sets $unit.
+
+# Kills the process, and keeps systemd from starting it again.
+fault_crash() {
+	drop=/run/systemd/system/$unit.d/zz-quorate-crash.conf
+	mkdir -p -- "${drop%/*}" && printf '[Service]\nRestart=no\n' >"$drop" && systemd_reload || return
+	sv_kill "$unit"
+	fault_await_exit || quorate_fail "$unit is still active after its processes were killed" || return
+	rm -- "$drop" && systemd_reload
+}
+
+fault_await_exit() {
+	for _ in $(seq 100); do
+		case $(sv_value "$unit" SubState) in dead | failed | auto-restart) return ;; esac
+		sleep 0.2
+	done
+	return 1
+}
+
+# Starts the unit if a boot would. A fence makes that start fail.
+fault_boot() {
+	sv_reset "$unit"
+	[ "$(sv_value "$unit" UnitFileState)" != enabled ] || timeout 5 systemctl start -- "$unit" || :
+}
+
+fault_start_empty() {
+	reservation_kill && reservation_wipe || return
+	timeout 5 systemctl start -- "$unit" 2>/dev/null
+	fault_await_exit ||
+		quorate_fail "$unit runs on an empty disk, where it may vote without its data. Name the data in the plugin's dataFiles, so that Quorate guards the start"
+}
+
+# DIR: adds two old directories of data that was set aside.
+fault_old_data() {
+	dir=$(quorate_real_path "$1") && quorate_enter "${dir%/*}/" || return
+	for day in 1 2; do mkdir -p -- "./${dir##*/}.quorate-2020010${day}T000000Z-c1-m1" || return; done
+}

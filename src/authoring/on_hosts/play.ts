@@ -1,0 +1,119 @@
+/**
+ * Plays the scenarios on reserved hosts, and collects the evidence for each failure.
+ *
+ * @module
+ */
+import type { Plugin } from "../../playbook/contract/define_plugin.ts";
+import { hang, type Line } from "../../report/lines.ts";
+import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";
+import { messageOf } from "../../state/state_error.ts";
+import { Suite } from "../conformance/scene.ts";
+import { WrongResult } from "../conformance/steps.ts";
+import { answerLines } from "./answers.ts";
+import { HostTestbed, type Invoked, type TestSite, WrongEffect } from "./host_testbed.ts";
+import { lackingFor, type Selected } from "./selection.ts";
+import { HostFailure } from "./test_host.ts";
+
+export interface Played {
+  readonly key: string;
+  readonly result: "passed" | "failed" | "skipped" | "not run";
+  /** What the scenario tests, or why it was left out. */
+  readonly text: string;
+  /** The number of commands that had their declared effect. */
+  readonly compared?: number;
+  readonly ms?: number;
+  readonly evidence?: readonly Line[];
+}
+
+/** After a failure, the next scenario begins with a new cluster. */
+export async function* play(
+  site: TestSite,
+  plugin: Plugin,
+  scenarios: readonly Selected[],
+): AsyncGenerator<Played> {
+  const { run, stop } = site;
+  const { clock } = run.outside;
+  const bed = new HostTestbed(site);
+  const suite = new Suite({ lacks: {}, hasTasks: (run.service.tasks ?? []).length > 0 }, bed);
+  let canBootstrap = true;
+
+  async function playOne({ key, title, scenario }: Selected): Promise<Played> {
+    const lacking = lackingFor(key, plugin, run);
+    if (lacking !== undefined) return { key, result: "skipped", text: `optional for a plugin; ${lacking}` };
+    if (!canBootstrap) return { key, result: "not run", text: "it needs the bootstrap" };
+    const startedAt = clock.now();
+    bed.compared = 0;
+    try {
+      stop.throwIfAborted();
+      await suite.playOne(scenario);
+      return { key, result: "passed", text: title, compared: bed.compared, ms: clock.now() - startedAt };
+    } catch (error) {
+      if (stop.aborted) return { key, result: "not run", text: "the check was interrupted" };
+      canBootstrap = key !== "bootstrap";
+      return {
+        key,
+        result: "failed",
+        text: title,
+        compared: bed.compared,
+        ms: clock.now() - startedAt,
+        evidence: await evidenceOf(error, bed),
+      };
+    }
+  }
+  for (const scenario of scenarios) yield await playOne(scenario);
+}
+
+/** The clean-up deletes the cluster, so the answers of the host in question are read now. */
+async function evidenceOf(error: unknown, { lastRun, site: { run } }: HostTestbed): Promise<readonly Line[]> {
+  const { lines, host } = explain(error, lastRun);
+  const node = run.target.nodes.find(({ name }) => name === host) ?? run.target.nodes[0];
+  return node === undefined ? lines : [...lines, ...(await answerLines(run, node)).lines];
+}
+
+function explain(
+  error: unknown,
+  lastRun: HostTestbed["lastRun"],
+): { readonly lines: readonly Line[]; readonly host: string | undefined } {
+  if (error instanceof WrongEffect) {
+    const { step, differences } = error.watched;
+    const started = lastRun?.events.filter((event) => event.event === "stepStarted").findLast((event) =>
+      event.step.id === step
+    );
+    const shown = (value: unknown): string => String(value ?? "missing");
+    const found = differences.map(({ field, observed, predicted }) =>
+      `${field} is ${shown(observed)}, but should be ${shown(predicted)}`
+    );
+    return {
+      host: started?.on,
+      lines: [
+        ...hang("  error  ", error.message, "red"),
+        ...started === undefined
+          ? []
+          : [...hang("  where  ", started.on), ...hang("  ran    ", started.command ?? "")],
+        ...hang("  found  ", found.join("\n")),
+      ],
+    };
+  }
+  if (error instanceof WrongResult && lastRun !== undefined) {
+    return {
+      host: lastRun.events.find((event) => event.event === "stepFailed")?.failure.on,
+      lines: [
+        ...hang("  ", `\`quorate ${lastRun.args.join(" ")}\` ${error.what}`, "red"),
+        ...problemsOf(lastRun),
+      ],
+    };
+  }
+  return {
+    lines: hang("  error  ", messageOf(error), "red"),
+    host: error instanceof HostFailure ? error.host : undefined,
+  };
+}
+
+function problemsOf({ events, text }: Invoked): readonly Line[] {
+  const problems = events.flatMap((event): readonly Line[] => {
+    if (event.event === "stepFailed") return [[`  step   ${event.step.id}`], ...failureBlock(event.failure)];
+    if (event.event === "refused") return refusalBlock(event.refusals);
+    return event.event === "quorumLost" ? refusalBlock([event.refusal]) : [];
+  });
+  return problems.length > 0 ? problems : hang("  output ", text.trimEnd().split("\n").slice(-20).join("\n"));
+}

@@ -1,0 +1,24 @@
+/**
+ * Only `quorate check --on` may cause faults and delete data.
+ *
+ * @module
+ */
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The name of the service that such a check creates. Its shell functions have the same name in their paths. */
+export const TEST_SERVICE = "quorate-check";
+
+/**
+ * No quorum rule applies to a test cluster, because its faults are meant to cost the quorum. Each such command also verifies on its
+ * node that the check has found the host empty, and has reserved it.
+ */
+export function testsOnlyTestService({ service }: Observation, node: string): Refusal | undefined {
+  if (service === TEST_SERVICE) return undefined;
+  return {
+    rule: "playbook",
+    evidence: `a step on ${node} has the effect \`tests\`, which only \`quorate check --on\` may use`,
+    unblock: "declare what the step really does",
+    reason: { kind: "wrongStep", step: "unknown" },
+  };
+}

@@ -28,6 +28,7 @@ import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
+import { clientConfig } from "./settings/mon_host.ts";
 
 export { cephMonPhases, cephMonTable } from "./operations.ts";
 export { default as cephMonPlaybook } from "./playbook.ts";
@@ -87,6 +88,7 @@ export const cephMon = definePlugin({
     configuration: { effective: monitorEffective(options) },
     inspection: {
       ports: () => portsOf(options),
+      clientConfig,
       comparison: storeComparison,
       fatalLine,
       // The epoch is odd during an election, and even after it.

@@ -25,6 +25,7 @@ import { ShortWaits } from "./short_waits.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
 import { completedKey, failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
+import { reportClients } from "./client_review.ts";
 
 /** A change that one run completes this often does not last, so it counts as failed. */
 const SAME_CHANGE_LIMIT = 3;
@@ -55,6 +56,7 @@ export async function runLoop(
   try {
     const ending = await new Loop(state, observer, spares).run();
     const assessed = observer.assessEnd();
+    if (assessed !== undefined) reportClients(state, assessed);
     // Reports name the last change of a failed run as its cause. The retry of a failed join takes the snapshot.
     if (ending.outcome !== "failed") await takeOwedSnapshot(state);
     return { ...ending, changed: state.changed, assessed };

@@ -30,6 +30,7 @@ import { reusedSnapshot } from "./spares.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
+import { warnOfStranding } from "./client_review.ts";
 
 /** The change is complete, the nodes must be checked again, or the run ends. */
 type ChangeResult = "done" | "checkAgain" | (Ending & { readonly failure?: Failure });
@@ -87,6 +88,7 @@ async function carryOut(state: RunState, { change, seen, steps }: Candidate): Pr
     const error = damageError(seen.nodes[name]);
     if (error) state.emit({ event: "warned", text: `the data on ${name} seems to be damaged: ${error}` });
   }
+  warnOfStranding(state, change, seen);
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
   const end = await execute(state, change, seen, steps);

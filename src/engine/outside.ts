@@ -74,6 +74,8 @@ export interface ServiceRun {
   readonly request?: Request | undefined;
   /** Only for a command with `--accept`. */
   readonly accepted?: Acceptances | undefined;
+  /** The operator says that the clients have the addresses of the desired members. */
+  readonly clientsUpdated?: boolean | undefined;
   /** The run adds the other members to the cluster that its `recover` or `restore` has started. */
   readonly afterRecovery?: true;
   /** With scheduled backups: reads their current state. */

@@ -10,6 +10,7 @@ import type { Quorum } from "./quorum.ts";
 import type { TestedPath } from "./path_matrix.ts";
 import type { Refusal } from "./refusal.ts";
 import type { SettingChange } from "./settings.ts";
+import type { Stranding } from "./clients.ts";
 
 /** The result of one check of a service. */
 export interface CheckResult {
@@ -61,6 +62,8 @@ export interface PlannedChange {
   readonly settings?: readonly SettingChange[];
   /** What to change in another tool that owns files of the members. Left out: nothing. */
   readonly otherOwner?: readonly string[];
+  /** Left out: it leaves every known client with enough addresses (S31). */
+  readonly clients?: Stranding;
   readonly quorumAfter: Quorum;
 }
 

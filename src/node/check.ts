@@ -17,8 +17,10 @@ import dataFilesShell from "./data_files.sh" with { type: "text" };
 import settingsShell from "./settings.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";
 import { withTaskChecks } from "./task_checks.ts";
+import connectionsShell from "./connections.sh" with { type: "text" };
+import { askConnections } from "./connections.ts";
 
-const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}`;
+const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}\n${connectionsShell}`;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -34,7 +36,7 @@ export const checkScript = (services: readonly Service[], node: HostNode): strin
   script(
     services.map((s) => ({
       service: placedOn(s, node),
-      text: `look\n${
+      text: `look\n${askConnections(s, node)}\n${
         withTaskChecks(s, node, s.check(node))
       }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
         quote(node.address)

@@ -25,6 +25,7 @@ import { type Fence, readFence, readIntent, readLatch, readStarted } from "./mar
 import { readTaskChecks } from "./task_checks.ts";
 import { readMaintenance } from "./maintenance_mark.ts";
 import { otherEndpointNotices } from "./other_endpoint.ts";
+import { readConnections } from "./connections.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -46,6 +47,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const latch = outdatedBy(readLatch(asks.latch), service, asks, sight, isSpared);
   const process = processOf(asks.pids, unit);
   const disk = readDisk(asks, service);
+  const connections = readConnections(asks, unit.name);
   const unwritable = disk?.readOnly ? undefined : asks.unwritable?.out;
   const clockOffsetMs = offsetOf(document, clock);
   const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
@@ -75,6 +77,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     ...sight.startsAtNewAddress && { startsAtNewAddress: true },
     ...readHostAddresses(asks),
+    ...connections && { connections },
     ...sight.impostor && { impostor: sight.impostor },
     ...sight.volatile && { volatile: sight.volatile },
     ...sight.otherTool && { otherTool: sight.otherTool },

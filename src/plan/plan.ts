@@ -20,6 +20,7 @@ import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask, tasksBeside } from "../classify/tasks.ts";
 import { hostChange, stepsFor } from "./requests.ts";
+import { strandedBy } from "../rules/clients/s31_last_address.ts";
 
 /** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
 const MOST_CHANGES = 128;
@@ -51,7 +52,8 @@ export function planService(
       verdict = { kind: "refused", refusals: [bad] };
       break;
     }
-    changes.push(planned);
+    const clients = strandedBy({ target, seen, memory, judge: service }, change);
+    changes.push({ ...planned, ...clients && { clients } });
     const prepared = provisionedBy(change);
     if (prepared !== undefined) {
       provisioned.push(prepared);

@@ -4,12 +4,13 @@
  * @module
  */
 import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "./headline.ts";
-import type { Event } from "../model/event.ts";
+import { ASSESSED, type Event } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { count } from "./format.ts";
 import { duration } from "../model/duration.ts";
 import type { Line } from "./lines.ts";
+import { isAboutClients } from "../model/clients.ts";
 
 type End = Extract<Event, { readonly event: "runEnded" }>;
 
@@ -40,6 +41,9 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
   const problem = headlineOf(refusals);
   const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
+  const butClients: Line = e[ASSESSED]?.assessment.problems.some(isAboutClients)
+    ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]
+    : [];
   if (recovered && outcome !== "quorumLost") {
     const next = outcome === "converged"
       ? undefined
@@ -55,9 +59,9 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
   }
   switch (outcome) {
     case "steady":
-      return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`];
+      return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`, ...butClients];
     case "converged":
-      return [["green", `${service}: converged ${after}`], why];
+      return [["green", `${service}: converged ${after}`], why, ...butClients];
     case "yielded":
       return [`${service}: skipped, another run has the lock${why}`];
     case "failed":

@@ -14,7 +14,8 @@ import type { Impact } from "./impact.ts";
 import { hang, type Line, type Span, type Style } from "./lines.ts";
 import type { Observation } from "../model/observation.ts";
 import { damageError } from "../model/member_process.ts";
-import { COLUMNS, wrap } from "./wrap.ts";
+import { COLUMNS, wrapAroundCommands } from "./wrap.ts";
+import { strandingText } from "../model/client_text.ts";
 
 /** How many members a change adds, alters and removes. */
 export function tallyOf(change: Change): readonly [add: number, alter: number, remove: number] {
@@ -125,7 +126,11 @@ const INDENT = "      ";
 const LABEL = 11;
 
 const field = (label: string, text: string, style?: Style): readonly Line[] =>
-  hang(`${INDENT}${label.padEnd(LABEL)}`, wrap(text, COLUMNS - INDENT.length - LABEL).join("\n"), style);
+  hang(
+    `${INDENT}${label.padEnd(LABEL)}`,
+    wrapAroundCommands(text, COLUMNS - INDENT.length - LABEL).join("\n"),
+    style,
+  );
 
 /** One change. `verbose` names it by its case, and adds its steps. */
 export function changeText(
@@ -134,7 +139,7 @@ export function changeText(
   impact: Impact | undefined,
   verbose: boolean,
 ): readonly Line[] {
-  const { change, exact, steps, settings = [], otherOwner = [], quorumAfter } = planned;
+  const { change, exact, steps, settings = [], otherOwner = [], clients, quorumAfter } = planned;
   const [style, sign] = signOf(change);
   const named = namedChange(change);
   const stops = [...new Set(steps.flatMap((step) => step.stops ?? []))];
@@ -153,6 +158,7 @@ export function changeText(
     ...field("tolerates", toleranceOf(quorumAfter, impact)),
     ...(impact === undefined ? [] : field("clients", clientsOf(impact, quorumAfter))),
     ...(stops.length === 0 ? [] : field("warning", `also stops ${stops.join(", ")}`, "yellow")),
+    ...(clients ? field("warning", strandingText(seen.service, clients), "yellow") : []),
     ...otherOwner.flatMap((text) => field("warning", text, "yellow")),
     ...(verbose ? stepsText(steps) : []),
   ];

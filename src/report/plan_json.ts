@@ -11,6 +11,7 @@ import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { plain, type Refusal, withPreconditions } from "../model/refusal.ts";
 import type { SettingChange } from "../model/settings.ts";
+import type { Stranding } from "../model/clients.ts";
 
 export interface PlanDocument {
   readonly schemaVersion: 1;
@@ -45,6 +46,8 @@ export interface PlanDocument {
       readonly settings?: readonly SettingChange[];
       /** What to change in another tool that owns files of the members. */
       readonly otherOwner?: readonly string[];
+      /** The clients that it leaves with one member or none, and the list that they need. */
+      readonly clients?: Stranding;
       readonly quorumAfter: Quorum;
     }[];
     readonly refusals: readonly Refusal[];
@@ -78,6 +81,7 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
       steps: steps(c.steps),
       ...(c.settings && { settings: c.settings }),
       ...(c.otherOwner && { otherOwner: c.otherOwner }),
+      ...(c.clients && { clients: c.clients }),
       quorumAfter: quorum(c.quorumAfter),
     })),
     refusals: p.refusals.map(plain).map(withPreconditions),

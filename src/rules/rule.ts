@@ -35,10 +35,12 @@ export interface RuleInput {
   readonly target: Target;
   readonly seen: Observation;
   readonly memory: Memory;
-  readonly judge: Pick<Service, "forbids" | "drift" | "writes" | "certificates" | "placeOn" | "joinsAs"> & {
-    /** Why a node has refused this change earlier in this run. */
-    refused?(change: Change): Refusal | undefined;
-  };
+  readonly judge:
+    & Pick<Service, "forbids" | "drift" | "writes" | "certificates" | "placeOn" | "joinsAs" | "ports">
+    & {
+      /** Why a node has refused this change earlier in this run. */
+      refused?(change: Change): Refusal | undefined;
+    };
   /** The wall clock, in milliseconds since 1970. */
   readonly wallMs: number;
   readonly request?: Request | undefined;

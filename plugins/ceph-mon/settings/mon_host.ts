@@ -8,6 +8,13 @@ import type { MonitorStatus } from "../check/mon_status.ts";
 import { itemsOf } from "./effective.ts";
 import { ipOf, ipsOf } from "./public_network.ts";
 
+/** The daemons of Ceph's packages, such as `ceph-osd@0`. Those of cephadm have the fsid in their names, and their own files. */
+export const clientConfig = {
+  units: "ceph-[mor]*@*",
+  file: "/etc/ceph/ceph.conf",
+  key: "mon[-_ ]host",
+} as const;
+
 /** Reads the file, because a monitor reports the value that it started with. The timeout is for a shared file, as on Proxmox. */
 export const askMonHost =
   `[ -z "$pid" ] || ask mon-host 2 grep -E '^[[:space:]]*mon[-_ ]host[[:space:]]*=' /etc/ceph/ceph.conf\n`;

@@ -32,6 +32,7 @@ type ApplyFlags = RunFlags & AllowFlag & AcceptFlag & {
   readonly deadline?: number;
   readonly parallel?: number;
   readonly wait: boolean;
+  readonly clientsUpdated?: boolean;
 };
 
 export default command("apply", apply, {
@@ -48,6 +49,9 @@ export default command("apply", apply, {
     deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
     wait: toggle("If another run is working on the service, wait for that run to end"),
     retry: toggle("Try changes that have failed again at once, without the usual wait"),
+    clientsUpdated: toggle(
+      "Confirm that the clients have the new addresses, and forget those that are missing",
+    ),
     allow: allowFlag,
     accept: acceptFlag,
   },
@@ -56,7 +60,7 @@ export default command("apply", apply, {
 
 function apply(
   cli: Cli,
-  flags: ApplyFlags & { readonly retry: boolean },
+  flags: ApplyFlags & { readonly retry: boolean; readonly clientsUpdated: boolean },
   ...names: string[]
 ): Promise<number> {
   return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
@@ -93,7 +97,7 @@ export async function applyTo(
   });
   const manager = managerOf(connections.use(composed), dir, report, read);
 
-  const { wait } = flags;
+  const { wait, clientsUpdated } = flags;
   const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
   const watches = new Map(read.configs.map(({ path }) => [path, changeWatch([resolve(cli.cwd, path)])]));
   const waitOf = ({ configPath }: Composition): ApplyWait => ({
@@ -104,7 +108,8 @@ export async function applyTo(
   });
 
   const reportsWaiting = isVerbose(flags) || (wait && !flags.quiet);
-  const work: Work = (one, emit) => applyInTurn(one, waitOf(one), report, emit, reportsWaiting);
+  const work: Work = (one, emit) =>
+    applyInTurn({ ...one, clientsUpdated }, waitOf(one), report, emit, reportsWaiting);
   const pass = { stop: stop.signal, parallel: flags.parallel }, isPlain = request === undefined;
   const operator = operatorFor(cli, flags, report, read.services);
   const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator);
@@ -144,7 +149,8 @@ async function applyInTurn(
   };
   const { stop } = wait;
   const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyWithJobs(run, emit, stop));
-  if (run.request !== undefined && run.request.do !== "retry" && outcome === "yielded" && !busy) {
+  const hasRequest = run.clientsUpdated || (run.request !== undefined && run.request.do !== "retry");
+  if (hasRequest && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(
       name,

@@ -24,6 +24,8 @@ import type { Protection, ProtectionName, SpareUse } from "../../model/protectio
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
+import { clientsOf, type ClientStatus } from "./clients.ts";
+import { isAboutClients } from "../../model/clients.ts";
 
 /** One service, with the result of its check. */
 export interface CheckedService {
@@ -63,6 +65,8 @@ export interface StatusDocument {
       readonly service: string;
       readonly data: NodeFacts["data"]["state"];
     }[];
+    /** Short connections and proxies hide some. Left out: no host could list its connections. */
+    readonly clients?: readonly ClientStatus[];
     /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Left out: none was read. */
     readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
     /** Ports of voters that other voters cannot reach. Left out: none. */
@@ -167,6 +171,7 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
         data: facts?.data.state ?? "unknown",
       };
     }),
+    ...(memory?.clients && { clients: clientsOf(memory.clients, seen) }),
     ...survivingLogs(target, seen, memory),
     ...(seen.blocked === undefined
       ? {}
@@ -299,12 +304,17 @@ export const resolvesAutomatically = ({ assessment: { verdict, standing } }: Che
 const isAlarm = ({ reason }: Refusal): boolean =>
   reason?.kind === "refusesWrites" || reason?.kind === "diverged" || reason?.kind === "unstable";
 
+/** An assumed list proves nothing. */
+const harmsClients = (problem: Refusal): boolean =>
+  isAboutClients(problem) && problem.certainty !== "probable";
+
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
 export function checkCode(checked: CheckedService): number {
   const { verdict, outage, lastFailure, standing } = checked.assessment;
   if (verdict.kind === "quorumLost" || outage !== undefined) return exitCodeOf.quorumLost;
   if (lastFailure !== undefined) return exitCodeOf.refused;
   if (checked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
+  if (standing.some(harmsClients)) return exitCodeOf.refused;
   if (resolvesAutomatically(checked)) return exitCodeOf.unfinished;
   if (verdict.kind === "refused" || standing.some(isAlarm)) return exitCodeOf.refused;
   if (verdict.kind === "wait") return isTransient(checked) ? exitCodeOf.unfinished : exitCodeOf.refused;

@@ -26,6 +26,7 @@ import {
   unitText,
 } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
+import { clientLines } from "./clients.ts";
 
 /** The first row is the heading. */
 export type Table = readonly (readonly Span[])[];
@@ -102,6 +103,7 @@ export function statusText(checked: CheckedService, options: ScreenOptions = {})
     blank,
     ...columns(nodes, "  "),
     ...(verbose && checked.paths ? [blank, ...pathMatrixText(checked.paths)] : []),
+    ...(verbose ? clientLines(checked.memory?.clients, checked.seen) : []),
     blank,
     ...[...facts, ...operation].map(labelled),
     ...warningLines(warnings),

@@ -1,0 +1,76 @@
+/**
+ * The clients in `status -v` and in its JSON.
+ *
+ * @module
+ */
+import {
+  type Client,
+  type ClientRecord,
+  type ListedMembers,
+  listedMembers,
+  MOST_CLIENTS,
+} from "../../model/clients.ts";
+import { memberText, type Observation } from "../../model/observation.ts";
+import { blank, columns, type Line } from "../../report/lines.ts";
+import { wouldBeSeen } from "../../observe/clients/connected.ts";
+import { originText } from "../../model/client_text.ts";
+
+export interface ClientStatus {
+  readonly name: string;
+  readonly node?: string;
+  readonly unit?: string;
+  /** `missing`: it has not reconnected after an outage or a change of members. `gone`: it has left at another time. */
+  readonly state: "connected" | "missing" | "failed" | "gone" | "unknown";
+  readonly connectedTo: readonly string[];
+  /** ISO 8601 in UTC. */
+  readonly firstSeen: string;
+  readonly list: ListedMembers;
+}
+
+export const clientsOf = ({ clients, voters }: ClientRecord, seen: Observation): readonly ClientStatus[] =>
+  clients.map((client) => {
+    const { name, node, unit, connectedTo, firstSeenMs } = client;
+    const state = stateOf(client, seen);
+    return {
+      name,
+      ...node !== undefined && { node },
+      ...unit !== undefined && { unit },
+      state,
+      connectedTo: state === "connected" ? connectedTo : [],
+      firstSeen: new Date(firstSeenMs).toISOString(),
+      list: listedMembers(client, voters),
+    };
+  });
+
+function stateOf(client: Client, seen: Observation): ClientStatus["state"] {
+  const isListed = client.connectedTo.some((node) =>
+    seen.nodes[node]?.connections?.incoming.includes(client.name)
+  );
+  if (seen.state !== "held" || !(isListed || wouldBeSeen({ seen }, client))) return "unknown";
+  if (client.hasFailed) return "failed";
+  if (client.connectedTo.length > 0) return "connected";
+  return client.isMissing ? "missing" : "gone";
+}
+
+export function clientLines(record: ClientRecord | undefined, seen: Observation): readonly Line[] {
+  if (record === undefined) return [];
+  const rows = clientsOf(record, seen).map(({ name, state, connectedTo, list }) => [
+    name,
+    state,
+    connectedTo.join(", ") || "-",
+    `${list.members.join(", ") || "no member"} (${originText(list)})`,
+  ]);
+  const heading = ["CLIENT", "STATE", "CONNECTED TO", "STARTS FROM"].map((name) => ["dim", name] as const);
+  const unread = seen.members.filter(({ node = "" }) => !seen.nodes[node]?.connections).map(memberText);
+  const notes = [
+    rows.length === 0 && "No client was seen.",
+    rows.length >= MOST_CLIENTS && `At most ${MOST_CLIENTS} clients are recorded.`,
+    unread.length > 0 && `The connections of ${unread.join(", ")} are unknown.`,
+    "Short connections and proxies hide some clients.",
+  ];
+  return [
+    blank,
+    ...rows.length === 0 ? [] : columns([heading, ...rows], "  "),
+    [["dim", `  ${notes.filter(Boolean).join(" ")}`]],
+  ];
+}

@@ -1,0 +1,45 @@
+/**
+ * The sentences about clients that plans, runs and `status` share.
+ *
+ * @module
+ */
+import type { ListedMembers, Stranding } from "./clients.ts";
+
+const MOST_NAMED = 8;
+
+export function namesText(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED;
+  return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+export function originText({ origin, files }: ListedMembers): string {
+  if (files !== undefined) return `read from ${files.join(", ")}`;
+  return origin === "published"
+    ? "assumed: the published list"
+    : "assumed: the members when first seen or last updated";
+}
+
+/** Clients with the same list share a clause. */
+export function strandedText(stranded: Stranding["stranded"]): string {
+  const groups = Map.groupBy(stranded, (client) => {
+    const [member] = client.members;
+    return `${member === undefined ? "no member" : `only one member, ${member}`} (${originText(client)})`;
+  });
+  return [...groups].map(([list, clients]) =>
+    `${namesText(clients.map(({ name }) => name))} ${clients.length === 1 ? "lists" : "list"} ${list}`
+  ).join("; ");
+}
+
+export const updatedCommand = (service: string): string => `\`quorate apply ${service} --clients-updated\``;
+
+/** Quorate sees the update of a list that it can read. Only the operator knows about the others. */
+export function updateAdvice(service: string, { stranded, endpoints }: Stranding): string {
+  const list = endpoints === undefined ? ` from \`quorate endpoints ${service}\`` : `: \`${endpoints}\``;
+  const advice = `give ${stranded.length === 1 ? "it" : "them"} the new list${list}`;
+  return stranded.every(({ origin }) => origin === "read")
+    ? advice
+    : `${advice}, and then run ${updatedCommand(service)}`;
+}
+
+export const strandingText = (service: string, stranding: Stranding): string =>
+  `after this change, ${strandedText(stranding.stranded)}; ${updateAdvice(service, stranding)}`;

@@ -1,0 +1,131 @@
+/**
+ * The clients of a service: what a node shows about them, and what a manager remembers.
+ *
+ * @module
+ */
+import type { Problem } from "./problem.ts";
+
+/** The established TCP connections of one host on the service's ports. All addresses are canonical IP addresses. */
+export interface Connections {
+  /** The host's own ends. */
+  readonly own: readonly string[];
+  /** The addresses that are connected to this host, including those of peers. */
+  readonly incoming: readonly string[];
+  /** There are more of them than the check lists. */
+  readonly isTruncated: boolean;
+  /** The addresses that are logged in over SSH. */
+  readonly logins: readonly string[];
+  /** The connections of processes other than the member and Quorate. `program` is the unit, or else the name of the process. */
+  readonly outgoing: readonly { readonly to: string; readonly program: string; readonly isUnit: boolean }[];
+}
+
+/** The addresses with which a client starts. */
+export interface StartList {
+  /** `assumed`: the voters when the client was first seen, or the members when an operator said that it was updated. */
+  readonly origin: "read" | "assumed";
+  /** Host names and IP addresses. A name is followed by what it resolves to. */
+  readonly hosts: readonly string[];
+  /** Where it was read. */
+  readonly files?: readonly string[] | undefined;
+}
+
+/** A systemd unit on a managed host that uses the service. */
+export interface ClientUnit {
+  readonly unit: string;
+  /** `retired`: it is stopped, and does not start at boot. */
+  readonly state: "running" | "failed" | "stopped" | "retired";
+  readonly list: StartList | undefined;
+}
+
+/** A program on a managed host, or the address of any other host. */
+export interface Client {
+  /** Its identity: `patroni.service on n1`, or an IP address. */
+  readonly name: string;
+  readonly node?: string | undefined;
+  readonly unit?: string | undefined;
+  /** The members that it was connected to at the last check. */
+  readonly connectedTo: readonly string[];
+  readonly firstSeenMs: number;
+  /** Since when every check has found it connected, or since when none has. */
+  readonly sinceMs: number;
+  /** It has stayed connected for a while. */
+  readonly isRegular?: boolean | undefined;
+  /** It has not been connected since an outage, or since the removal of a member. */
+  readonly isMissing?: boolean | undefined;
+  readonly hasFailed?: boolean | undefined;
+  /** Its unit has been asked for its list. */
+  readonly isSurveyed?: boolean | undefined;
+  readonly list: StartList;
+  /** The config has `publish:`, and nothing shows that this client has another list. */
+  readonly followsPublished?: boolean | undefined;
+  /** The most voters that this list has named at one time. */
+  readonly mostListed: number;
+  /** A dead member of this list was removed, so no operator may have seen a plan. */
+  readonly lostDeadMember?: boolean | undefined;
+}
+
+/** A voter, with all its known host names and IP addresses. */
+export interface VoterAddress {
+  readonly name: string;
+  readonly hosts: readonly string[];
+  /** Identifies its process. */
+  readonly run?: string | undefined;
+  readonly isDead?: boolean | undefined;
+}
+
+export interface ClientRecord {
+  readonly clients: readonly Client[];
+  /** At the last check with a quorum. */
+  readonly voters: readonly VoterAddress[];
+  /** By node: the IP addresses that it was seen to use. */
+  readonly addresses: Readonly<Record<string, readonly string[]>>;
+  /** A check has found the quorum lost, and none has found it held since. */
+  readonly isDown?: boolean | undefined;
+  /** When a check first found the quorum held after the last outage. */
+  readonly returnedMs?: number | undefined;
+  /** The hosts have not been searched for failed units since then. */
+  readonly needsSurvey?: boolean | undefined;
+}
+
+/** A client's list, with the voters that it names. */
+export interface ListedMembers {
+  readonly origin: StartList["origin"] | "published";
+  readonly files?: readonly string[];
+  readonly members: readonly string[];
+}
+
+/** The clients that a change leaves with one member or none. */
+export interface Stranding {
+  readonly stranded: readonly (ListedMembers & { readonly name: string })[];
+  /** The list that they need. Left out: the members have no usable client address. */
+  readonly endpoints?: string;
+}
+
+/** The bound on a record. */
+export const MOST_CLIENTS = 200;
+
+/** The names of those members that the list has an address of. */
+export const listedAmong = (
+  list: Pick<StartList, "hosts">,
+  members: readonly VoterAddress[],
+): readonly string[] =>
+  members.filter(({ hosts }) => hosts.some((host) => list.hosts.includes(host))).map(({ name }) => name)
+    .sort();
+
+export function listedMembers(
+  { list, followsPublished }: Client,
+  members: readonly VoterAddress[],
+): ListedMembers {
+  const files = list.files && { files: list.files };
+  if (followsPublished) {
+    return {
+      origin: "published",
+      ...files,
+      members: members.map(({ name }) => name).sort(),
+    };
+  }
+  return { origin: list.origin, ...files, members: listedAmong(list, members) };
+}
+
+export const isAboutClients = ({ reason }: Problem): boolean =>
+  reason?.kind === "clientFailed" || reason?.kind === "clientStranded";

@@ -1,0 +1,53 @@
+/**
+ * Asks a host for its connections on the service's ports (connections.sh), and reads the answer.
+ *
+ * @module
+ */
+import type { Connections } from "../model/clients.ts";
+import type { HostNode } from "../model/node.ts";
+import { outputOf } from "../playbook/checks/answers.ts";
+import type { Asks, Service } from "../playbook/contract/plugin.ts";
+import { canonicalIp, readKernelAddress } from "../playbook/formats/ip_address.ts";
+
+/** Peer ports count too: the clients of Ceph and of Kafka use them. */
+export function askConnections(service: Pick<Service, "ports">, node: HostNode): string {
+  const ports = (service.ports?.(node) ?? []).map(({ port }) => port.toString(16).padStart(4, "0"));
+  return `look_connections '${ports.join(" ").toUpperCase()}'`;
+}
+
+/** These units start other people's programs, so their names say nothing about a client. */
+const LAUNCHER = /^(?:sshd?|crond?|atd|rc-local|supervisord?|docker|containerd)[.@]/;
+
+function unitOf(cgroup: string): string | undefined {
+  const unit = /\/([\w:.@\\-]+\.service)$/.exec(cgroup)?.[1];
+  return unit === undefined || LAUNCHER.test(unit) || cgroup.includes("/user@") ? undefined : unit;
+}
+
+/** Undefined if the host could not tell. `memberUnit` is the service's unit as systemd calls it. */
+export function readConnections(asks: Asks, memberUnit: string | undefined): Connections | undefined {
+  const lines = outputOf(asks.connections)?.split("\n").map((line) => line.split(" "));
+  // Only root sees which process has a socket.
+  if (lines === undefined || asks.rights !== undefined) return undefined;
+  const rows = (kind: string) => lines.filter(([first]) => first === kind).map((words) => words.slice(1));
+  const addresses = (kind: string): readonly string[] => [
+    ...new Set(rows(kind).flatMap(([word = ""]) => readKernelAddress(word) ?? canonicalIp(word) ?? [])),
+  ];
+  const memberGroup = rows("member")[0]?.[0];
+  const outgoing = rows("to").flatMap(([hex = "", cgroup = "", ...name]) => {
+    const to = readKernelAddress(hex);
+    const unit = unitOf(cgroup);
+    const isInMemberContainer = cgroup === memberGroup && /[0-9a-f]{32}/.test(cgroup);
+    const isOwnUnit = unit !== undefined && (unit === memberUnit || /^quorate\b/.test(unit));
+    // Any user can give a process a name with control characters.
+    const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");
+    if (to === undefined || program === "" || isInMemberContainer || isOwnUnit) return [];
+    return { to, program, isUnit: unit !== undefined };
+  });
+  return {
+    own: addresses("own"),
+    incoming: addresses("from"),
+    isTruncated: rows("more").length > 0,
+    logins: addresses("ssh"),
+    outgoing,
+  };
+}

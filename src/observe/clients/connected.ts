@@ -1,0 +1,75 @@
+/**
+ * Finds the clients among the connections of all hosts. A managed host names its own clients, so its address is none: that leaves
+ * out the peers and Quorate's queries.
+ *
+ * @module
+ */
+import { type Client, type ClientRecord, listedAmong } from "../../model/clients.ts";
+import { memberOn, memberText } from "../../model/observation.ts";
+import { isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
+import { addressOf, type Cluster, hostsOfNode, remoteHosts } from "../../rules/clients/lists.ts";
+
+export type Sighting = Pick<Client, "name" | "node" | "unit" | "connectedTo">;
+
+export const clientName = (program: string, node: string): string => `${program} on ${node}`;
+
+/** `hasLease`: the managers themselves may be connected, for the lease of `lock:`. */
+export function connectedClients(
+  cluster: Cluster,
+  record: ClientRecord,
+  hasLease: boolean,
+): readonly Sighting[] {
+  const byName = new Map<string, Sighting>();
+  for (const sighting of [...programs(cluster, record), ...otherHosts(cluster, record, hasLease)]) {
+    const members = new Set([...byName.get(sighting.name)?.connectedTo ?? [], ...sighting.connectedTo]);
+    // Another cluster may use the same port.
+    if (members.size > 0) byName.set(sighting.name, { ...sighting, connectedTo: [...members].sort() });
+  }
+  return [...byName.values()];
+}
+
+function programs(cluster: Cluster, { addresses }: ClientRecord): readonly Sighting[] {
+  const members = cluster.seen.members.map((member) => addressOf(member, cluster, addresses));
+  return Object.values(cluster.seen.nodes).flatMap(({ node, connections }) => {
+    const local = memberOn(cluster.seen, node) === undefined ? [] : [node];
+    return (connections?.outgoing ?? []).map(({ to, program, isUnit }) => ({
+      name: clientName(program, node),
+      node,
+      unit: isUnit ? program : undefined,
+      connectedTo: isLoopbackAddress(to) ? local : listedAmong({ hosts: [to] }, members),
+    }));
+  });
+}
+
+function otherHosts(
+  cluster: Cluster,
+  { addresses, voters }: ClientRecord,
+  hasLease: boolean,
+): readonly Sighting[] {
+  const { seen, target } = cluster;
+  // If a plugin names no ports, a host without a member cannot name its clients.
+  const cannotTell = (node: string): boolean => {
+    const facts = seen.nodes[node];
+    return facts?.process === "no" && facts.connections === undefined;
+  };
+  const excluded = new Set([
+    ...target.nodes.filter(({ name }) => !cannotTell(name)).flatMap((node) => hostsOfNode(node, addresses)),
+    ...seen.members.flatMap((member) => addressOf(member, cluster, addresses).hosts),
+    // The connections of a dead member outlast its removal.
+    ...voters.flatMap(({ hosts }) => hosts),
+    ...hasLease ? Object.values(seen.nodes).flatMap(({ connections }) => connections?.logins ?? []) : [],
+  ]);
+  return seen.members.flatMap((member) =>
+    remoteHosts(seen.nodes[member.node ?? ""]?.connections?.incoming ?? [])
+      .filter((address) => !excluded.has(address))
+      .map((name) => ({ name, connectedTo: [memberText(member)] }))
+  );
+}
+
+/** Whether this check would have shown a connection of the client. */
+export function wouldBeSeen({ seen }: Pick<Cluster, "seen">, { node }: Sighting): boolean {
+  if (node !== undefined) return seen.nodes[node]?.connections !== undefined;
+  return seen.members.every((member) =>
+    member.health === "unhealthy" || seen.nodes[member.node ?? ""]?.connections?.isTruncated === false
+  );
+}

@@ -1,0 +1,119 @@
+/**
+ * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. A problem sends an
+ * alert, so it needs an outage or the removal of a member as its occasion. Everything else is a warning.
+ *
+ * @module
+ */
+import type { Warning } from "../../model/assessment.ts";
+import { type Client, type ClientRecord, listedMembers } from "../../model/clients.ts";
+import type { Problem } from "../../model/problem.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { RuleInput } from "../rule.ts";
+import { desiredEndpoints, isTooShort, needsAddress } from "./lists.ts";
+import { namesText, strandedText, updateAdvice, updatedCommand } from "../../model/client_text.ts";
+
+type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
+
+/** Without a quorum, no client can connect. */
+const recordOf = ({ seen, memory }: State): ClientRecord | undefined =>
+  seen.state === "held" ? memory.clients : undefined;
+
+/** The lists come first, because a failed unit may need its new list to start. */
+export function clientProblems(state: State): readonly Refusal[] {
+  const record = recordOf(state);
+  if (record === undefined) return [];
+  return [
+    ...outdatedLists(state, record, record.clients.filter((client) => isStranded(client, record))),
+    ...failedUnits(record.clients.filter(({ hasFailed, isMissing }) => hasFailed && isMissing)),
+  ];
+}
+
+export function clientWarnings(state: State): readonly Warning[] {
+  const record = recordOf(state);
+  if (record === undefined) return [];
+  const { clients } = record;
+  const outdated = clients.filter((client) => hasOutdatedList(client, record) && !isStranded(client, record));
+  return [
+    ...outdatedLists(state, record, outdated),
+    ...failedUnits(clients.filter(({ hasFailed, isMissing }) => hasFailed && !isMissing)),
+    ...notReconnected(state, clients.filter(({ hasFailed, isMissing }) => isMissing && !hasFailed)),
+  ].map(({ evidence, unblock = "", certainty, remedies }: Problem) => ({
+    code: "client",
+    nodes: [],
+    evidence,
+    unblock,
+    ...certainty && { certainty },
+    ...remedies && { remedies },
+  }));
+}
+
+/** A list that has always had one member is the operator's choice. */
+export function hasOutdatedList(client: Client, { voters }: ClientRecord): boolean {
+  const listed = listedMembers(client, voters);
+  if (!needsAddress(client) || !isTooShort(listed, voters.length)) return false;
+  return listed.members.length < client.mostListed ||
+    (listed.members.length === 0 && listed.origin === "read");
+}
+
+/** A list that has never had a member may name a proxy. A client that was seen only briefly may never return. */
+function isStranded(client: Client, record: ClientRecord): boolean {
+  if (!hasOutdatedList(client, record) || client.mostListed === 0) return false;
+  if (client.list.origin !== "read" && !client.isRegular) return false;
+  return client.lostDeadMember === true || listedMembers(client, record.voters).members.length === 0;
+}
+
+function outdatedLists(
+  state: State,
+  { voters }: ClientRecord,
+  clients: readonly Client[],
+): readonly Refusal[] {
+  if (clients.length === 0) return [];
+  const stranded = clients.map((client) => ({ name: client.name, ...listedMembers(client, voters) }));
+  const endpoints = desiredEndpoints(state);
+  const isProven = clients.some(({ list, mostListed }) => list.origin === "read" && mostListed > 0);
+  return [{
+    rule: "S31",
+    evidence: `${strandedText(stranded)}, and may not find the cluster after a restart`,
+    certainty: isProven ? "proven" : "probable",
+    unblock: updateAdvice(state.target.service, { stranded, ...endpoints !== undefined && { endpoints } }),
+    // The names are left out, so that the alert is not repeated for each client that is updated.
+    reason: { kind: "clientStranded" },
+    preconditions: [{ kind: "changedByHand", what: "clientList" }],
+  }];
+}
+
+function failedUnits(clients: readonly Client[]): readonly Refusal[] {
+  const hosts = [...Map.groupBy(clients, ({ node = "" }) => node)].map(([node, failed]) => {
+    const units = failed.map(({ unit = "" }) => quote(unit)).join(" ");
+    return {
+      do: "run",
+      node,
+      command: `systemctl reset-failed ${units} && systemctl start ${units}`,
+    } as const;
+  });
+  const [first, ...others] = hosts;
+  if (first === undefined) return [];
+  const names = namesText(clients.map(({ name }) => name));
+  return [{
+    rule: "node",
+    evidence: clients.length === 1 ? `the client ${names} has failed` : `the clients ${names} have failed`,
+    unblock: hosts.map(({ node, command }) => `on ${node}, run \`${command}\``).join("; "),
+    reason: { kind: "clientFailed" },
+    remedies: [first, ...others],
+  }];
+}
+
+function notReconnected({ target }: State, clients: readonly Client[]): readonly Problem[] {
+  if (clients.length === 0) return [];
+  const [has, it] = clients.length === 1 ? ["has", "it"] : ["have", "them"];
+  return [{
+    evidence: `${
+      namesText(clients.map(({ name }) => name))
+    } ${has} not reconnected since the last outage or change of members`,
+    certainty: "probable",
+    unblock: `if \`quorate status\` still shows this after a minute, restart ${it}, or forget ${it} with ${
+      updatedCommand(target.service)
+    }`,
+  }];
+}

@@ -1,0 +1,26 @@
+/**
+ * Validates the clients in a manager's memory. Like memory_format.ts, it uses no schema library.
+ *
+ * @module
+ */
+
+const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
+  typeof value === "object" ? { ...value } : {};
+const isListOf = (value: unknown, test: (item: unknown) => boolean): boolean =>
+  Array.isArray(value) && value.every(test);
+const isTexts = (value: unknown): boolean => isListOf(value, (item) => typeof item === "string");
+
+/** A memory need not have a record. */
+export function isClientRecord(value: unknown): boolean {
+  if (value === undefined) return true;
+  const { clients, voters, addresses } = fieldsOf(value);
+  return isListOf(clients, isClient) && isListOf(voters, (voter) => isTexts(fieldsOf(voter).hosts)) &&
+    addresses instanceof Object && Object.values(addresses).every(isTexts);
+}
+
+function isClient(value: unknown): boolean {
+  const { name, node = "", unit = "", connectedTo, firstSeenMs, sinceMs, mostListed, list } = fieldsOf(value);
+  const { hosts, files = [] } = fieldsOf(list);
+  return [[name, node, unit], connectedTo, hosts, files].every(isTexts) &&
+    [firstSeenMs, sinceMs, mostListed].every(Number.isFinite);
+}

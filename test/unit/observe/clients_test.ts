@@ -1,0 +1,186 @@
+import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
+import { recordClients } from "../../../src/engine/client_review.ts";
+import type { RunState } from "../../../src/engine/run_state.ts";
+import { type ClientRecord, type Connections, MOST_CLIENTS } from "../../../src/model/clients.ts";
+import type { Memory } from "../../../src/model/observation.ts";
+import type { SurveyedUnit } from "../../../src/node/client_units.ts";
+import { afterUpdate, trackClients } from "../../../src/observe/clients/track.ts";
+import { strandedBy } from "../../../src/rules/clients/s31_last_address.ts";
+import { memoryOf } from "../../../src/state/memory_format.ts";
+import { cluster, down, host, input, sick, target } from "../core_samples.ts";
+import { fakeService } from "../fake_service.ts";
+
+const ALL = "n1 n2 n3 n4 n5 n6";
+const REMOTE = "192.0.2.1";
+
+interface Scene {
+  readonly members?: string;
+  readonly desired?: string;
+  readonly dead?: string;
+  readonly isLost?: true;
+  /** Differs after a restart of all members. */
+  readonly run?: string;
+  readonly from?: readonly string[];
+  /** A unit on n1, with the nodes of its list. It is connected while it runs. */
+  readonly app?: readonly [SurveyedUnit["state"], string];
+}
+
+class Manager {
+  record: ClientRecord | undefined;
+  wallMs = 0;
+  constructor(readonly config = { publishes: false, hasLease: false }) {}
+
+  /** One check, two minutes after the last. */
+  check(
+    { members = "n1 n2 n3", desired = members, dead = "", isLost, run = "first", from = [], app }: Scene,
+  ) {
+    const wanted = target(desired, ALL);
+    const connectionsOn = (node: string): Connections => ({
+      // The peers connect from addresses that the config does not have.
+      own: [`10.1.0.${node[1]}`],
+      incoming: ["127.0.0.1", "10.1.0.2", "10.0.0.6", ...from],
+      isTruncated: false,
+      logins: [REMOTE],
+      outgoing: node === "n1" && app?.[0] === "running"
+        ? [{ to: host(members.slice(0, 2)).address, program: "app.service", isUnit: true }]
+        : [],
+    });
+    const seen = cluster(wanted, members, {
+      ...isLost && { state: "lost" },
+      members: { [dead]: sick },
+      nodes: Object.fromEntries(
+        ALL.split(" ").map((node) => [
+          node,
+          { connections: connectionsOn(node), activity: { run, workBytes: 0 }, ...node === dead && down },
+        ]),
+      ),
+    });
+    const hosts = app?.[1].split(" ").map((node) => host(node).address) ?? [];
+    const list = { origin: "read", hosts, files: ["/etc/app"] } as const;
+    const units = { n1: app ? [{ unit: "app.service", state: app[0], list, isDependent: false }] : [] };
+    const check = { target: wanted, seen, wallMs: this.wallMs += 120_000, survey: { units, resolved: {} } };
+    const clients = trackClients(this.record, { ...check, ...this.config });
+    const memory = memoryOf(JSON.stringify({ attempts: {}, clients })) ??
+      assert.fail("the memory is damaged");
+    this.record = memory.clients;
+    const state = input(wanted, seen, { memory });
+    const { verdict, standing, warnings } = assess(state);
+    return {
+      state,
+      verdict,
+      names: clients?.clients.map(({ name }) => name) ?? [],
+      alerts: standing.map(({ reason }) => reason?.kind),
+      warnings: warnings.filter(({ code }) => code === "client").map(({ evidence }) => evidence).join("\n"),
+      stranding: verdict.kind === "change" ? strandedBy(state, verdict.change) : undefined,
+    };
+  }
+}
+
+Deno.test("peers, managed hosts and a manager with a lease are no clients", () => {
+  assert.deepEqual(new Manager().check({ from: [REMOTE] }).names, [REMOTE]);
+  assert.deepEqual(new Manager({ publishes: false, hasLease: true }).check({ from: [REMOTE] }).names, []);
+});
+
+Deno.test("clients that come and go cause neither an alert nor a warning, and the record is bounded", () => {
+  const manager = new Manager();
+  for (let round = 0; round < 12; round++) {
+    const from = Array.from({ length: 90 }, (_, index) => `172.16.${round >> 1}.${index}`);
+    const { alerts, warnings, names } = manager.check({
+      from: [...from, REMOTE],
+      app: [round % 2 ? "stopped" : "running", "n1"],
+    });
+    assert.deepEqual([alerts, warnings], [[], ""]);
+    assert.ok(names.length <= MOST_CLIENTS && names.includes(REMOTE));
+  }
+});
+
+Deno.test("passing clients cause no alert during an outage or the replacement of all members", () => {
+  const manager = new Manager();
+  const scenes: Scene[] = [{}, { isLost: true }, { dead: "n1" }, { members: "n3 n4 n5" }, {
+    members: "n4 n5 n6",
+  }];
+  for (const [index, scene] of scenes.entries()) {
+    assert.deepEqual(manager.check({ ...scene, from: [`172.16.0.${index}`] }).alerts, []);
+  }
+});
+
+Deno.test("an assumed list is named in the plan, forbids nothing, and is renewed by the operator", () => {
+  const manager = new Manager(), from = [REMOTE];
+  assert.equal(manager.check({ from, desired: "n2 n3 n4" }).stranding, undefined);
+  assert.deepEqual(manager.check({ from, members: "n2 n3 n4", desired: "n3 n4 n5" }).stranding, {
+    stranded: [{ name: REMOTE, origin: "assumed", members: ["n3"] }],
+    endpoints: "http://10.0.0.3:2379,http://10.0.0.4:2379,http://10.0.0.5:2379",
+  });
+  const last = manager.check({ from, members: "n3 n4 n5", desired: "n4 n5 n6" });
+  assert.deepEqual([last.stranding?.stranded[0]?.members, last.alerts], [[], []]);
+  assert.match(last.warnings, /only one member, n3 \(assumed/);
+  const { alerts, state } = manager.check({ from, members: "n4 n5 n6" });
+  assert.deepEqual(alerts, ["clientStranded"]);
+  manager.record = manager.record && afterUpdate(manager.record, state);
+  const updated = manager.check({ from, members: "n4 n5 n6" });
+  assert.deepEqual([updated.alerts, updated.warnings], [[], ""]);
+});
+
+Deno.test("the last address of a list that was read stays until the list is edited or the risk is accepted", () => {
+  const manager = new Manager(), desired = "n1 n2 n4";
+  const { verdict, state } = manager.check({ desired, app: ["running", "n3"] });
+  const risk = verdict.kind === "refused" ? verdict.refusals[0]?.risk : undefined;
+  assert.ok(risk?.rule === "S31");
+  assert.equal(assess({ ...state, seen: { ...state.seen, accepted: [risk] } }).verdict.kind, "change");
+  const edited = manager.check({ desired, app: ["running", "n1 n3 n4"] });
+  assert.deepEqual([edited.verdict.kind, edited.stranding], ["change", undefined]);
+});
+
+Deno.test("the replacement of a dead member does not wait for a client, and alerts", () => {
+  for (const list of ["n3", "n2 n3"]) {
+    const manager = new Manager(), app = ["running", list] as const;
+    assert.equal(manager.check({ app, desired: "n1 n2 n4", dead: "n3" }).stranding?.stranded.length, 1);
+    assert.deepEqual(manager.check({ app, members: "n1 n2 n4" }).alerts, ["clientStranded"]);
+  }
+});
+
+Deno.test("with publish, only a client that is seen to have another list is reported", () => {
+  const manager = new Manager({ publishes: true, hasLease: false });
+  const scene = { from: [REMOTE], app: ["running", "n1 n2 n3"] } as const;
+  manager.check(scene);
+  assert.match(
+    manager.check({ ...scene, members: "n3 n4 n5" }).warnings,
+    /^app.service on n1 lists only one[^;]*$/,
+  );
+});
+
+Deno.test("after an outage, also one between two checks, failed units and missing clients are reported", () => {
+  for (const isSeen of [true, false]) {
+    const manager = new Manager(), run = isSeen ? "first" : "second";
+    manager.check({ from: [REMOTE], app: ["running", "n1 n2"] });
+    if (isSeen) manager.check({ isLost: true });
+    const after = manager.check({ run, app: ["failed", "n1 n2"] });
+    assert.deepEqual(after.alerts, ["clientFailed"]);
+    assert.match(after.warnings, /^192.0.2.1 has not reconnected/);
+    const back = manager.check({ run, from: [REMOTE], app: ["running", "n1 n2"] });
+    assert.deepEqual([back.alerts, back.warnings], [[], ""]);
+  }
+});
+
+Deno.test("a failed unit is found without a history, and alerts only after an outage", () => {
+  const app = ["failed", "n1 n2"] as const, manager = new Manager();
+  const calm = new Manager().check({ app });
+  assert.deepEqual([calm.alerts, calm.warnings], [[], "the client app.service on n1 has failed"]);
+  assert.deepEqual(new Manager().check({ app: ["failed", "n9"] }).names, []);
+  manager.check({ isLost: true });
+  assert.deepEqual(manager.check({ app }).alerts, ["clientFailed"]);
+});
+
+Deno.test("a steady run with known clients sends no command, and writes nothing", async () => {
+  const manager = new Manager(), scene = { from: [REMOTE], app: ["running", "n1 n2"] } as const;
+  manager.check(scene);
+  const { target, seen, memory } = manager.check(scene).state;
+  const outside: object = { clock: { wall: () => 1e9 }, ask: () => assert.fail("a survey") };
+  const stored: object = { now: memory, write: (written: Memory) => assert.equal(written, memory) };
+  await recordClients(
+    { run: { target, service: fakeService, outside }, stored } as RunState,
+    seen,
+    () => ({ kind: "steady" }),
+  );
+});

@@ -31,6 +31,7 @@ import { warningsOf } from "./warnings.ts";
 import type { Copies } from "./way_out/copies.ts";
 import { failedAmong } from "./way_out/own_errors.ts";
 import { curesAlarm, lastFailureOf, waysOf } from "./ways.ts";
+import { clientProblems, clientWarnings } from "../rules/clients/reports.ts";
 
 export type { Copies };
 
@@ -53,10 +54,10 @@ export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {
     availability: availabilityOf(input),
     verdict,
     problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
-    warnings: warningsOf(seen, target.policy, problems),
+    warnings: [...warningsOf(seen, target.policy, problems), ...clientWarnings(input)],
     ways: [...waysOf(decisive.input, decisive.verdict, problems, copies), ...slowWays(seen.slow ?? [])],
     outage: outageOf(seen, verdict),
-    standing: lastingProblems(seen),
+    standing: [...lastingProblems(seen), ...clientProblems(input)],
     lastFailure: lastFailureOf(input, verdict),
   };
 }
@@ -94,7 +95,13 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
   const others = unhealthyMembers(input).filter((problem) =>
     !nodesOf(problem).some((node) => covered.includes(node))
   );
-  const all = [...decisive, ...others, ...blockedVoters(input), ...lastingProblems(input.seen)];
+  const all = [
+    ...decisive,
+    ...others,
+    ...blockedVoters(input),
+    ...lastingProblems(input.seen),
+    ...clientProblems(input),
+  ];
   return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
 }
 

@@ -23,6 +23,8 @@ import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
 import type { Spares } from "./spares.ts";
 import { remember } from "./stored_memory.ts";
+import { clientProblems } from "../rules/clients/reports.ts";
+import { recordClients } from "./client_review.ts";
 
 export class Observer {
   #lastClassified: { readonly input: Input; readonly verdict: Verdict } | undefined;
@@ -41,6 +43,7 @@ export class Observer {
     const wallMs = clock.wall();
     await this.#updateMemory(seen, counted.memory, wallMs);
     state.window.open(seen, state.stored.now, clock.wall());
+    await recordClients(state, seen, () => this.classify(seen));
     this.#report(seen, wallMs, clock.now() - startedAt);
     return seen;
   }
@@ -109,6 +112,8 @@ export class Observer {
     outside.onObserved?.(seen);
     outside.onChecked?.(seen, outage);
     const shown = withFlapping({ seen, memory: stored.now, target, wallMs });
-    emit(observedEvent(shown, verdict.kind, durationMs, outage));
+    const event = observedEvent(shown, verdict.kind, durationMs, outage);
+    const ofClients = clientProblems({ seen, memory: stored.now, target, judge: this.state.run.service });
+    emit({ ...event, troubles: [...event.troubles ?? [], ...ofClients] });
   }
 }

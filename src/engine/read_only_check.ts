@@ -32,6 +32,7 @@ import { stepsFor } from "../plan/requests.ts";
 import { changedSettingsNotices } from "../rules/reports/changed_settings.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
+import { beginClientSurvey } from "./facts/client_survey.ts";
 
 /** The input of `classify` and `assess`. `mayWait`: a condition that may pass is still worth a wait. */
 export const inputOf = (
@@ -59,14 +60,16 @@ export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
   const [observed, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   const { seen: checked } = await withStability(view, observed, stored);
   // Restarts the counts of downtime that `apply` would restart.
-  const { memory, warnings } = run.target.spares === undefined
+  const { memory: remembered, warnings } = run.target.spares === undefined
     ? { memory: stored, warnings: [] }
     : await readReturns(run, checked, stored, stored);
   const wallMs = run.outside.clock.wall();
 
-  const inspector = new ReadOnlyInspector(view, memory, checked);
+  const clientSurvey = await beginClientSurvey(run, checked, remembered);
+  const inspector = new ReadOnlyInspector(view, clientSurvey.early, checked);
   const inspected = await classifyAndInspect(run, inspector);
   const { input, verdict, spareNotices } = await withFullAdvice(run, inspector, inspected);
+  const memory = await clientSurvey.complete;
   const backups = await backupStatusOf(run, verdict);
   const notices: readonly Notice[] = [
     ...maintenanceNotices(input.seen),
@@ -90,7 +93,7 @@ export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
     wallMs,
     target: input.target,
     verdict,
-    assessment: assessVerdict({ ...input, seen: { ...input.seen, ...additions } }, verdict),
+    assessment: assessVerdict({ ...input, memory, seen: { ...input.seen, ...additions } }, verdict),
     ...network?.tested && { testedPaths: network.tested },
     ...Object.keys(lacking).length > 0 && { lacking },
   };

@@ -7,6 +7,7 @@
 import type { Trouble } from "./fleet.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
+import type { Connections } from "./clients.ts";
 
 /** A host of the config. */
 export interface HostNode {
@@ -215,6 +216,7 @@ export interface Notice {
     | "version"
     | "reach"
     | "network"
+    | "client"
     | "unit"
     | "tool"
     | "spare"
@@ -324,6 +326,8 @@ export interface NodeFacts {
   readonly data: DataFacts;
   /** The last fatal log line of a service that has failed, shortened. */
   readonly lastError?: string;
+  /** Left out: the host could not list them. */
+  readonly connections?: Connections;
   /** What the running process does. */
   readonly activity?: Activity;
   /**

@@ -17,6 +17,7 @@ import type { Risk } from "./risk.ts";
 import type { SettingsRecord, WrittenSetting } from "./settings.ts";
 import type { Counters, Stability } from "./stability.ts";
 import type { Tri } from "./tri.ts";
+import type { ClientRecord } from "./clients.ts";
 
 /** A member of the record, joined with what is known of it. */
 export interface Member {
@@ -187,6 +188,8 @@ export interface Memory {
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** By node and key: the settings that Quorate has corrected. */
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
+  /** Who uses the service, and with which addresses (S31). */
+  readonly clients?: ClientRecord;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
   /** It holds back changes until `apply --retry` (S13). */

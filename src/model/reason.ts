@@ -43,6 +43,12 @@ export interface Reasons {
   };
   /** A removal would stop these units for good. */
   readonly stopsDependents: { readonly node: string; readonly units: readonly string[] };
+  /** `node` is the last member in the lists of these clients. */
+  readonly lastAddress: { readonly node: string; readonly clients: readonly string[] };
+  /** Removals have left clients with one member in their lists, or none. */
+  readonly clientStranded: Readonly<Record<never, never>>;
+  /** Units that use the service have failed, and have not been connected since an outage or a removal. */
+  readonly clientFailed: Readonly<Record<never, never>>;
   /** The config names no such host, so nobody can look at it or fence it. */
   readonly notInConfig: { readonly node: string; readonly cluster?: string | undefined };
   /** A person named a host that is no node of the config and was no voter. */

@@ -55,6 +55,12 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `${reason.node} ${reason.outages > 1 ? "keeps failing" : "has just recovered"}`;
     case "unstable":
       return "the cluster is unstable";
+    case "lastAddress":
+      return `${reason.node} is the last member that a client knows`;
+    case "clientStranded":
+      return "a client needs the new addresses";
+    case "clientFailed":
+      return "a client has failed";
     case "backupMissing":
       return "a backup has failed or is overdue";
     case "certificateExpires":

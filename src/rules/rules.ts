@@ -21,6 +21,7 @@ import { paused, readOnly } from "./s23_paused.ts";
 import { noAgreedData } from "./s27_diverged.ts";
 import { waitsForStability } from "./s30_unstable.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
+import { removesLastAddress } from "./clients/s31_last_address.ts";
 
 export const rules: Rule[] = [
   // `recover` and `forget` resolve such doubts, and have their own proofs. Work on a host touches no data.
@@ -48,6 +49,7 @@ export const rules: Rule[] = [
   { about: "change", check: mightNotReturn, only: ["loop"] },
 
   { about: "policy", check: notAllowed, only: ["loop", "certificates"] },
+  { about: "policy", check: removesLastAddress, only: ["loop"], risk: "strandedClient" },
   { about: "policy", check: reliesOnRecoveredVoter, only: ["loop"] },
   { about: "policy", check: waitsForStability, only: ["loop"], risk: "instability" },
 

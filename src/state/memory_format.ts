@@ -5,6 +5,7 @@
  * @module
  */
 import type { Memory } from "../model/observation.ts";
+import { isClientRecord } from "./client_record_format.ts";
 
 /** Undefined if the text is damaged. */
 export function memoryOf(text: string): Memory | undefined {
@@ -24,7 +25,7 @@ export function isMemory(value: unknown): value is Memory {
   const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {}, settings = {} } =
     value;
   return isUndeclared(value["undeclared"]) && isWritten(value["written"] ?? {}) && Array.isArray(replaced) &&
-    isRecord(down) && isCounters(value["counters"]) &&
+    isRecord(down) && isClientRecord(value["clients"]) && isCounters(value["counters"]) &&
     isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
     Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
     isRecord(outages) &&

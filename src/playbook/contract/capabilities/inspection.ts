@@ -11,6 +11,11 @@ export interface InspectionCapability {
   ports?(node: HostNode): readonly ServicePort[];
   /** Makes the count of elections more exact (S30). */
   readonly elections?: ElectionTraits;
+  /**
+   * For clients whose units do not name the file with the members' addresses. `units` is a shell pattern, and `key` an extended
+   * regular expression for the name in a line `NAME = HOST, HOST`.
+   */
+  readonly clientConfig?: { readonly units: string; readonly file: string; readonly key: string };
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;

@@ -25,7 +25,7 @@ import { ShortWaits } from "./short_waits.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
 import { completedKey, failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
-import { reportClients } from "./client_review.ts";
+import { recordClients, reportClients } from "./client_review.ts";
 
 /** A change that one run completes this often does not last, so it counts as failed. */
 const SAME_CHANGE_LIMIT = 3;
@@ -238,6 +238,10 @@ class Loop {
     const { run } = this.state;
     if (run.outside.publish === undefined || isExclusive(run.request)) return [];
     const refusal = await publish(run, seen);
+    // Publishing may have corrected the lists that the run would otherwise report.
+    if (this.state.changed > 0 || run.afterRecovery) {
+      await recordClients(this.state, seen, () => ({ kind: "steady" }));
+    }
     return refusal === undefined ? [] : [refusal];
   }
 

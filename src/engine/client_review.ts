@@ -45,7 +45,9 @@ function isSurveyDue(record: ClientRecord, classify: () => Verdict): boolean {
   if (verdict.kind !== "steady" && verdict.kind !== "refused") return false;
   if (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S31")) return true;
   return record.needsSurvey === true ||
-    units.some((client) => !client.isSurveyed || client.isMissing || hasOutdatedList(client, record));
+    units.some((client) =>
+      !client.isSurveyed || client.isMissing || (client.mostListed > 0 && hasOutdatedList(client, record))
+    );
 }
 
 export function warnOfStranding({ run, stored, emit }: Reviewing, change: Change, seen: Observation): void {

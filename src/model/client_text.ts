@@ -12,8 +12,9 @@ export function namesText(names: readonly string[]): string {
   return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
-export function originText({ origin, files }: ListedMembers): string {
+export function originText({ origin, files, isLocal }: ListedMembers): string {
   if (files !== undefined) return `read from ${files.join(", ")}`;
+  if (isLocal) return "assumed: it connects to localhost";
   return origin === "published"
     ? "assumed: the published list"
     : "assumed: the members when first seen or last updated";

@@ -25,6 +25,8 @@ export interface StartList {
   readonly origin: "read" | "assumed";
   /** Host names and IP addresses. A name is followed by what it resolves to. */
   readonly hosts: readonly string[];
+  /** The client connects over the loopback interface, so only the member on its own host is assumed. */
+  readonly isLocal?: true;
   /** Where it was read. */
   readonly files?: readonly string[] | undefined;
 }
@@ -91,6 +93,7 @@ export interface ClientRecord {
 export interface ListedMembers {
   readonly origin: StartList["origin"] | "published";
   readonly files?: readonly string[];
+  readonly isLocal?: true;
   readonly members: readonly string[];
 }
 
@@ -124,7 +127,12 @@ export function listedMembers(
       members: members.map(({ name }) => name).sort(),
     };
   }
-  return { origin: list.origin, ...files, members: listedAmong(list, members) };
+  return {
+    origin: list.origin,
+    ...files,
+    ...list.isLocal && { isLocal: true },
+    members: listedAmong(list, members),
+  };
 }
 
 export const isAboutClients = ({ reason }: Problem): boolean =>

@@ -94,6 +94,6 @@ function listOf(lines: readonly string[], node: HostNode): StartList | undefined
   return {
     origin: "read",
     hosts: [...new Set(hosts)].sort(),
-    files: [...new Set(entries.flatMap(([, file]) => file ?? []))],
+    files: [...new Set(entries.flatMap(([, file]) => file?.replace(/\p{Cc}/gu, "?") ?? []))],
   };
 }

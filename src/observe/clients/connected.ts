@@ -9,7 +9,9 @@ import { memberOn, memberText } from "../../model/observation.ts";
 import { isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import { addressOf, type Cluster, hostsOfNode, remoteHosts } from "../../rules/clients/lists.ts";
 
-export type Sighting = Pick<Client, "name" | "node" | "unit" | "connectedTo">;
+export type Sighting = Pick<Client, "name" | "node" | "unit" | "connectedTo"> & {
+  readonly usesLoopback?: boolean;
+};
 
 export const clientName = (program: string, node: string): string => `${program} on ${node}`;
 
@@ -36,6 +38,7 @@ function programs(cluster: Cluster, { addresses }: ClientRecord): readonly Sight
       name: clientName(program, node),
       node,
       unit: isUnit ? program : undefined,
+      usesLoopback: isLoopbackAddress(to),
       connectedTo: isLoopbackAddress(to) ? local : listedAmong({ hosts: [to] }, members),
     }));
   });

@@ -149,14 +149,25 @@ function failedDependents({ survey, voters, removed }: Interval): readonly Sight
   );
 }
 
-const newClient = (sighting: Sighting, { wallMs, voters, isAftermath }: Interval): Client => ({
-  ...sighting,
-  firstSeenMs: wallMs,
-  sinceMs: wallMs,
-  isMissing: isAftermath,
-  list: { origin: "assumed", hosts: remoteHosts(voters.flatMap(({ hosts }) => hosts)) },
-  mostListed: 0,
-});
+function newClient(
+  { usesLoopback, ...sighting }: Sighting,
+  { wallMs, voters, isAftermath }: Interval,
+): Client {
+  const isLocal = usesLoopback === true && sighting.connectedTo.length === 1;
+  const assumed = voters.filter(({ name }) => !isLocal || name === sighting.node);
+  return {
+    ...sighting,
+    firstSeenMs: wallMs,
+    sinceMs: wallMs,
+    isMissing: isAftermath,
+    list: {
+      origin: "assumed",
+      hosts: remoteHosts(assumed.flatMap(({ hosts }) => hosts)),
+      ...isLocal && { isLocal },
+    },
+    mostListed: 0,
+  };
+}
 
 function withConnections(client: Client, connectedTo: readonly string[], interval: Interval): Client {
   const { wallMs, hadOutage, removed, isAftermath, voters } = interval;
@@ -181,7 +192,7 @@ function withUnit(client: Client, interval: Interval): Client {
   const unit = unitOf(client, interval);
   if (unit === undefined) return { ...client, isSurveyed: true };
   // If the list cannot be read any more, the last reading is only an assumption.
-  const list: StartList = unit.list ?? { origin: "assumed", hosts: client.list.hosts };
+  const list: StartList = unit.list ?? { ...client.list, origin: "assumed", files: undefined };
   const isEdited = list.hosts.join() !== client.list.hosts.join();
   const hasFailed = unit.state === "failed";
   return {
@@ -199,7 +210,8 @@ function withList(client: Client, { voters, removed, publishes }: Interval): Cli
   const hasLostDead = listedAmong(client.list, removed.filter(({ isDead }) => isDead)).length > 0;
   return {
     ...client,
-    followsPublished: publishes && (client.list.origin === "assumed" || listed === voters.length),
+    followsPublished: publishes && !client.list.isLocal &&
+      (client.list.origin === "assumed" || listed === voters.length),
     mostListed: Math.max(client.mostListed, listed),
     lostDeadMember: listed < 2 && (client.lostDeadMember === true || hasLostDead),
   };
@@ -217,7 +229,10 @@ function isKept(client: Client, interval: Interval): boolean {
 export function afterUpdate(record: ClientRecord, { target }: Cluster): ClientRecord {
   const hosts = remoteHosts(target.desired.flatMap((node) => hostsOfNode(node, record.addresses)));
   const clients = record.clients.map((client): Client => {
-    const list: StartList = client.list.origin === "read" ? client.list : { origin: "assumed", hosts };
+    const usesOwnMember = client.list.isLocal && target.desired.some(({ name }) => name === client.node);
+    const list: StartList = client.list.origin === "read" || usesOwnMember
+      ? client.list
+      : { origin: "assumed", hosts };
     return {
       ...client,
       list,

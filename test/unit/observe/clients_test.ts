@@ -184,3 +184,25 @@ Deno.test("a steady run with known clients sends no command, and writes nothing"
     () => ({ kind: "steady" }),
   );
 });
+
+Deno.test("a program that connects to localhost is assumed to know only the member on its host", () => {
+  const wanted = target("n1 n2 n4", ALL), outgoing = [{ to: "127.0.0.1", program: "api", isUnit: false }];
+  const connections = { own: [], incoming: [], isTruncated: false, logins: [], outgoing };
+  const seen = cluster(wanted, "n1 n2 n3", { nodes: { n2: { connections }, n3: { connections } } });
+  const clients = trackClients(undefined, {
+    target: wanted,
+    seen,
+    wallMs: 0,
+    publishes: true,
+    hasLease: false,
+  });
+  const state = input(wanted, seen, { memory: { attempts: {}, ...clients && { clients } } });
+  const { verdict } = assess(state);
+  assert.ok(verdict.kind === "change");
+  assert.deepEqual(strandedBy(state, verdict.change)?.stranded, [{
+    name: "api on n3",
+    origin: "assumed",
+    isLocal: true,
+    members: [],
+  }]);
+});

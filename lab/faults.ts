@@ -5,8 +5,9 @@
  */
 import type { Host, OnOptions } from "./host.ts";
 import { attach, dropConnections, forget, limit, silence, unsilence } from "./net.ts";
+import { archiveOfMissing } from "./packages.ts";
 import { MGMT, type Place } from "./place.ts";
-import { type Finished, until } from "./process.ts";
+import { type Finished, sh, until } from "./process.ts";
 import { provide } from "./setup.ts";
 import type { EtcdVersion } from "./versions.ts";
 
@@ -55,6 +56,18 @@ export class Faults {
   /** As `must`, on these hosts at once. */
   each(hosts: readonly string[], script: string): Promise<string[]> {
     return Promise.all(hosts.map((host) => this.must(host, script)));
+  }
+
+  /** Unpacks Debian's packages and their dependencies on these hosts. The packages' scripts do not run. */
+  async unpack(hosts: readonly string[], packages: readonly string[]): Promise<void> {
+    const archive = await archiveOfMissing(this.place.root, packages);
+    const extract =
+      "tar -C / -x --keep-directory-symlink --no-overwrite-dir && ldconfig && systemctl daemon-reload";
+    for (const host of hosts) {
+      const inside = [...await this.#host(host).enter(), "sh", "-c", extract];
+      await sh('exec <"$1"; shift; "$@"', [archive, ...inside], { timeoutMs: 120_000 });
+    }
+    await Deno.remove(archive);
   }
 
   /** An upgrade of the package, without its restart: the programs are others, and a member that runs goes on. */

@@ -16,6 +16,18 @@ export const debianPackages = (folder: string, ...names: readonly string[]): Pro
     MS,
   );
 
+/** Creates a tar file below `parent` with those of these packages and their dependencies that this machine lacks. Returns its path. */
+export const archiveOfMissing = async (parent: string, names: readonly string[]): Promise<string> =>
+  (await sh(
+    `folder=$(mktemp -d -p "$1"); shift; cd $folder; mkdir root
+    missing=$(apt-get install -s --no-install-recommends "$@" | awk '$1 == "Inst" && $3 !~ /^\\[/ { print $2 }')
+    [ -z "$missing" ] || apt-get download $missing >&2
+    for name in $missing; do dpkg-deb -x \${name}_*.deb root; done
+    tar -C root -cf $folder.tar .; rm -r $folder; echo $folder.tar`,
+    [parent, ...names],
+    { timeoutMs: 300_000 },
+  )).trim();
+
 /**
  * All packages of a folder as another version; what sha256sum prints of these. `edit`: shell text that changes the unpacked files
  * of each, in whose root it runs.

@@ -1,30 +1,20 @@
 /** A real OSD has a newer map than the only monitor that is left. */
 import assert from "node:assert/strict";
+import { createOsds } from "../../lab/ceph/osds.ts";
 import { dataOf } from "../../lab/ceph/witness.ts";
-import { sh } from "../../lab/process.ts";
 import { FieldMonitors } from "./ceph_field_kit.ts";
 import { furtherTest } from "./scope.ts";
-
-const DOWNLOAD = `mkdir -p "$1/root" && cd "$1" &&
-  apt-get download ceph-osd $(apt-get install -s --no-install-recommends ceph-osd | awk '$1 == "Inst" && $3 !~ /^\\[/ { print $2 }') >&2 &&
-  for file in *.deb; do dpkg-deb -x "$file" root; done && tar -C root -I 'gzip -1' -c . | base64`;
-
-const CREATE_OSD =
-  `set -e; base64 -d | tar -C / -xz --keep-directory-symlink --no-overwrite-dir; ldconfig; systemctl daemon-reload
-  id=$(cat /proc/sys/kernel/random/uuid); ceph osd new $id; mkdir -p /var/lib/ceph/osd/ceph-0; cd /var/lib/ceph/osd/ceph-0
-  ceph auth get-or-create osd.0 mon 'allow profile osd' osd 'allow *' >keyring; truncate -s 1G block; chown -R ceph: ..
-  ceph-osd -i 0 --mkfs --osd-uuid $id --no-mon-config --setuser ceph --setgroup ceph; systemctl start ceph-osd@0`;
 
 furtherTest(
   "Ceph: a store that is behind an OSD is refused, and the advice keeps the later pool",
   async () => {
     await using site = await FieldMonitors.field("ceph-behind", 3);
     const { lab } = site;
-    const onOsdHost = (command: string, stdin = "") => lab.must("n3", command, { stdin, timeoutMs: 180_000 });
+    const onOsdHost = (command: string) => lab.must("n3", command, { timeoutMs: 180_000 });
     const fill = (pool: string) =>
       onOsdHost(`ceph osd pool create ${pool} 2 && echo ${pool} | rados -p ${pool} put ${pool} -`);
     await site.takeOver({ conf: ["osd_pool_default_size = 1"] });
-    await onOsdHost(CREATE_OSD, await sh(DOWNLOAD, [`${lab.dir}/osd`], { timeoutMs: 120_000 }));
+    await createOsds(lab, ["n3"]);
     await fill("early");
     await site.exits(0, "backup", "ceph-mon");
     await site.unit("stop", "n3");

@@ -1,6 +1,7 @@
 /** Kafka's controllers with damaged data or without a majority, on real hosts, only with `--long`. */
 import assert from "node:assert/strict";
 import { type KafkaVersion, until } from "../../lab/mod.ts";
+import { startBroker } from "../../lab/kafka/broker.ts";
 import brokerClient from "../../lab/kafka/broker_client.py" with { type: "text" };
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
@@ -83,26 +84,11 @@ async function recovers(version: KafkaVersion): Promise<void> {
   const often = "metadata.log.max.record.bytes.between.snapshots=4096";
   for (const host of THREE) await lab.must(host, `mkdir -p /etc/kafka && echo ${often} >${site.properties}`);
   await site.formed(THREE, { nodes });
-  const startBroker =
-    "systemd-run -q --collect --unit broker /opt/kafka/bin/kafka-server-start.sh /root/broker";
-  await lab.must(
-    "n4",
-    `cat >/root/broker && kafka-storage.sh format -c /root/broker --no-initial-controllers \\
-      --cluster-id=${await site.meta("n1", "cluster.id")} && ${startBroker}`,
-    {
-      stdin: [
-        "process.roles=broker",
-        "node.id=1",
-        "controller.listener.names=CONTROLLER",
-        `listeners=PLAINTEXT://${site.address("n4")}:9092`,
-        `controller.quorum.bootstrap.servers=${THREE.map((host) => `${site.address(host)}:9093`)}`,
-        "log.dirs=/root/topics",
-        "log.cleaner.dedupe.buffer.size=4194304",
-        "auto.create.topics.enable=false",
-        "initial.broker.registration.timeout.ms=600000",
-      ].join("\n"),
-    },
-  );
+  await startBroker(lab, "n4", {
+    id: 1,
+    cluster: await site.meta("n1", "cluster.id"),
+    controllers: THREE.map((host) => `${site.address(host)}:9093`),
+  });
   await broker("create kept 1 1");
   await broker("produce kept before");
   await note("n1", "before");

@@ -16,7 +16,7 @@ while [ -d conf ]; do
   echo $! >pid
   wait
 done`;
-/** As docs/maintenance.md advises. Without the pause, the signal would stop PostgreSQL and give up the leader key. */
+/** As docs/clients.md advises. Without the pause, the signal would stop PostgreSQL and give up the leader key. */
 const RESTART = `set -e; cd "$0"; [ -e pid ] || exit 0
 export HOME=$0 PYTHONPATH=$0/usr/lib/python3/dist-packages
 ctl() { /usr/bin/python3 usr/bin/patronictl -c conf "$@" db; }

@@ -55,7 +55,8 @@ export function etcdConsequences(source: RecoverySource): Consequences {
         `must lock or register again. ${
           behind.isExact ? "" : "The exact age of the data is unknown. "
         }Longer leases and all ` +
-        "other keys may name a former leader: check the roles in clients such as Patroni",
+        "other keys may name a former leader, and any client can take a free lock. With clients such as Patroni, " +
+        "first stop all except the last primary, and start them when it leads again",
       ],
     ],
   };

@@ -36,12 +36,12 @@ export function bootstrapObjections(
     return isStarted(facts) && typeof facts?.data.identity === "object" &&
       facts.data.identity.clusterId === memory.clusterId;
   });
+  const orRestore = hasRestore ? `. If a backup is left, run \`quorate restore ${target.service}\`` : "";
   const traces = target.nodes.flatMap((node) =>
     tracesOn(target.service, node, seen.nodes[node.name], wanted.has(node.name))
   )
-    .map((refusal) => withForgetRemedy(target, seen, refusal));
+    .map((refusal) => withAdviceForLostData(target, seen, refusal, orRestore));
   const restore = quorate("restore", target.service, "--dry-run");
-  const orRestore = hasRestore ? `. If a backup is left, run \`quorate restore ${target.service}\`` : "";
   // Quorate reports that the data has vanished only if every host was checked, and none has a trace of it.
   if (traces.length === 0 && target.policy.existing) {
     const startEmpty = { do: "set", key: "existing", value: false } as const;
@@ -68,13 +68,24 @@ export function bootstrapObjections(
   }];
 }
 
-/** `quorate forget` is a remedy for a latch only if nothing else is left of its cluster. */
-function withForgetRemedy(target: Target, seen: Observation, refusal: Refusal): Refusal {
+/** If only the latches of a cluster are left, its members cannot be started. It can only be restored or forgotten. */
+function withAdviceForLostData(
+  target: Target,
+  seen: Observation,
+  refusal: Refusal,
+  orRestore: string,
+): Refusal {
   const { reason } = refusal;
-  if (reason?.kind === "latched" && judgeForget(target, seen, reason.cluster).refusals.length === 0) {
-    return { ...refusal, remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)] };
+  if (reason?.kind !== "latched" || judgeForget(target, seen, reason.cluster).refusals.length > 0) {
+    return refusal;
   }
-  return refusal;
+  return {
+    ...refusal,
+    evidence: `${refusal.evidence}, but has none of its data`,
+    unblock: `find out where the data went${orRestore}. If the cluster was destroyed on purpose, run ` +
+      `\`quorate forget ${target.service} --cluster-id ${reason.cluster}\``,
+    remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)],
+  };
 }
 
 /** Why this host does not prove that the cluster is absent. */

@@ -23,9 +23,11 @@ import { own, rehearsed } from "../../authoring/extensions.ts";
 import { configFormat, plugins, serviceOf } from "../../manager/registry.ts";
 import { KIND } from "../version.ts";
 import { oneArgument } from "../flags.ts";
+import { type HostFlags, hostFlags, requireConsistent } from "../check_on_hosts/flags.ts";
 import { command } from "../command.ts";
 
 export default command("check", check, {
+  flags: hostFlags,
   positional: oneArgument({
     parse: String,
     placeholder: "FILE",
@@ -33,7 +35,8 @@ export default command("check", check, {
   }),
 });
 
-export async function check(cli: Cli, flags: GlobalFlags, file: string): Promise<number> {
+export async function check(cli: Cli, flags: HostFlags, file: string): Promise<number> {
+  requireConsistent(flags);
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   const tell = (problems: readonly Problem[]): number => {
     const colour = coloured(cli, cli.err, flags);
@@ -60,6 +63,10 @@ export async function check(cli: Cli, flags: GlobalFlags, file: string): Promise
   if (typed.length > 0 || result.problems.some(({ severity }) => severity === "error")) {
     return tell(result.problems);
   }
+  if (flags.on !== undefined) {
+    tell(result.problems);
+    return await (await import("../check_on_hosts/check_on_hosts.ts")).checkOnHosts(cli, flags, file, found);
+  }
   report(cli, flags, file, found);
   tell(result.problems);
   if (!flags.quiet) say(cli, flags, summary(file, result));
@@ -77,6 +84,7 @@ function summary(file: string, { checked, unchecked }: Checked): readonly Line[]
     [["green", `${file} passed the checks that need no host`]],
     ...list("checked:", hasCompiler ? [...checked, "its types"] : checked),
     ...list("not checked:", hasCompiler ? unchecked : [...unchecked, NO_COMPILER]),
+    [`To test its commands on empty hosts, run \`quorate check ${file} --on HOSTS\``],
   ];
 }
 

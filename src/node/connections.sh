@@ -3,11 +3,12 @@
 
 # PORTS: in hexadecimal. Without any, those on which the member listens; the kernel lists listeners first. The open files of
 # all processes are searched only if a connection is not the member's. Quorate's own queries are descendants of sshd.
+# Of two cgroup hierarchies, the unused one has the path /, which sorts first.
 look_connections() {
 	# shellcheck disable=SC2016
 	ask connections 1 awk -v ports="$1" -v pid="$pid" -v ssh="${SSH_CLIENT-}" '
 	function say(s){if(!said[s]++)print s}
-	function field(p,f,re, s,r){f="/proc/" p "/" f;while((getline s<f)>0)if(sub(re,"",s)&&!r)r=s;close(f);return r}
+	function field(p,f,re, s,r){f="/proc/" p "/" f;while((getline s<f)>0)if(sub(re,"",s)&&s>r "")r=s;close(f);return r}
 	function group(p){return field(p,"cgroup","^(0:|.*=systemd):")}
 	function scan(p, c){c="ls -l /dev/null /proc/" p "/fd";while((c|getline)>0)if(/fd:$/)p=a[split($0,a,"/")-1];else by[$NF]=p}
 	function table(f){while((getline<f)>0){

@@ -21,7 +21,7 @@ async function connectionsOf(ports: readonly number[], sockets: readonly string[
     host.write(`proc/${pid}/status`, `PPid:\t${parent}\n`);
     host.write(
       `proc/${pid}/cgroup`,
-      pid === 20 ? `2:cpu:/\n1:name=systemd:/${group}\n0::/\n` : `0::/${group}\n`,
+      pid === 20 ? `2:cpu:/\n1:name=systemd:/${group}\n0::/\n` : `1:name=systemd:/\n0::/${group}\n`,
     );
     host.write(`proc/${pid}/fd/0`, "");
     for (const inode of inodes) Deno.symlinkSync(`socket:[${inode}]`, host.path(`proc/${pid}/fd/${inode}`));

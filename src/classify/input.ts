@@ -31,8 +31,9 @@ export interface Judge extends
 }
 
 /** The plugin says that it does not support a command. */
-export const lacks = (judge: Judge & Partial<Pick<Service, Part>>, part: Part): boolean =>
-  part in judge && judge[part] === undefined;
+export const lacks = (judge: Judge & Partial<Pick<Service, Part | "lacks">>, part: Part): boolean =>
+  (part in judge && judge[part] === undefined) ||
+  (part === "survey" && (judge.lacks?.recover.length ?? 0) > 0);
 type Part = "survey" | "cannotRestore";
 
 export interface Input {

@@ -63,7 +63,8 @@ export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
     ports: () => [{ port: options.port, use: "peer" }],
     ...spec.restore && { survey: surveyOf(spec, options), cannotRestore: () => undefined },
     innerScripts: sample ? sampleScripts(spec, onNode(spec, sample, options)) : {},
-    lacks: missingFunctions(spec),
   };
-  return { ...derived, ...spec.override?.describe?.(derived) };
+  const own = spec.override?.describe?.(derived) ?? {};
+  const hasOwnRecovery = (own.recovery?.survey ?? own.survey ?? derived.survey) !== derived.survey;
+  return { ...derived, ...!hasOwnRecovery && { lacks: missingFunctions(spec) }, ...own };
 }

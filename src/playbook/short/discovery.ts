@@ -23,7 +23,9 @@ interface Setup {
   readonly problem?: SetupProblem;
 }
 
-const dataDirOf = (asks: Asks, pid: string): string | undefined => linesOf(asks[`data.${pid}`]?.out)[0];
+/** The deepest candidate counts, because a name such as `log` also exists in /var. */
+const dataDirOf = (asks: Asks, pid: string): string | undefined =>
+  linesOf(asks[`data.${pid}`]?.out).toSorted((a, b) => b.length - a.length)[0];
 
 /** Another service may run the same binary. So a process counts only in the expected unit, or with the service's data open. */
 const ownProcesses = (spec: Spec, asks: Asks, wishes: Wishes): ReturnType<typeof processesOf> =>

@@ -20,7 +20,7 @@ type Context = PlanContext<BaseOptions>;
 type Operations = AllOperations<Context>;
 
 /** It does not depend on the order in the config, so a resumed bootstrap cannot create a second cluster. */
-const founderOf = ({ desired }: Context): HostNode | undefined =>
+export const founderOf = ({ desired }: Context): HostNode | undefined =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1)[0];
 
 function joinOfNewCluster(

@@ -11,7 +11,7 @@ import { standardTable } from "../standard/playbook.ts";
 import { recoveryPhases } from "../standard/recovery.ts";
 import { type PlanContext, planContext } from "../standard/steps.ts";
 import { defineTable } from "../standard/table.ts";
-import { firstStartOperations } from "./first_start.ts";
+import { firstStartOperations, founderOf } from "./first_start.ts";
 import { layoutOf } from "./identity.ts";
 import { latchBeforeStop, membershipOperations } from "./membership.ts";
 import { missingFunctions, newCluster, snapshotOperation } from "./recovery.ts";
@@ -37,11 +37,18 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
     const withIds = latchBeforeStop(spec, change.member, context);
     return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);
   };
+  /** The founder starts first, because the others join it. */
+  const startNew = (change: ChangeOf<"bootstrap">, context: Context) => {
+    const founder = change.nodes.filter(({ name }) => name === founderOf(context)?.name);
+    const others = change.nodes.filter((node) => !founder.includes(node));
+    return [founder, others].flatMap((nodes) => phases.startNew({ ...change, nodes }, context));
+  };
   const { upload, fenceAll, prepareData, activate, startAlone } = recoveryPhases(
     operations.layout,
     (change: ChangeOf<"recover" | "restore">, context: Context) => newCluster(spec, change, context),
   );
-  const { task, ...table } = standardTable(phases, operations), missing = missingFunctions(spec);
+  const { task, ...table } = standardTable({ ...phases, startNew }, operations),
+    missing = missingFunctions(spec);
   const derived: Cases<RaftFacts> = defineTable<RaftFacts, Context>({ operations })({
     ...table,
     ...operations.transfer && { task },

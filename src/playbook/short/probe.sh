@@ -1,15 +1,15 @@
 # Finds the members of a service in the short form for `--from`, and changes nothing; see discovery.ts.
 
-# PID PATTERN: prints the data directory of a process: the nearest directory above an open file in which PATTERN matches. With
+# PID PATTERN: prints for each open file of a process the nearest directory above it in which PATTERN matches. With
 # $raft_shares_dir, that very file must be open.
 # shellcheck disable=SC2086 # The pattern is expanded.
 raft_find_data() {
 	readlink "/proc/$1"/fd/* | grep '^/' | grep -vE '^/(dev|proc|sys|run|var/log)/' | while IFS= read -r path; do
 		[ -z "$raft_shares_dir" ] || [ "${path##*/}" = "$2" ] || continue
 		while path=${path%/*} && [ -n "$path" ]; do
-			for file in "$path"/$2; do [ ! -e "$file" ] || { printf '%s\n' "$path"; exit; }; done
+			for file in "$path"/$2; do [ ! -e "$file" ] || { printf '%s\n' "$path"; break 2; }; done
 		done
-	done
+	done | sort -u
 }
 
 # PROCESS UNIT PATTERN DIR

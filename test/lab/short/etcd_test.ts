@@ -38,7 +38,7 @@ releaseTest("the short form manages a service with learners, whose files show no
   const members = await survivesChanges(site), config = site.config(members);
   assert.doesNotMatch(await site.prints(config, 0, "backup metadata -v"), /restore the snapshot/);
   assert.match(
-    await site.prints(config, 1, "recover metadata"),
+    await site.prints(config, 1, "recover metadata --dry-run"),
     /it has no `restore` and no `backupOffline`/,
   );
 
@@ -51,7 +51,7 @@ releaseTest("the short form manages a service with learners, whose files show no
 
 releaseTest("the short form manages and restores a service that has no cluster id", async () => {
   await using site = await siteWith("unnamed_plugin.ts");
-  const members = await survivesChanges(site), config = site.config(members);
+  const members = await survivesChanges(site), config = site.config(members, { policy: { deadAfter: "3s" } });
   await site.put("n4", "kept", "yes");
   await site.exits(config, 0, "backup metadata");
   await site.lab.each(members.slice(0, 2), `systemctl stop etcd && rm -r ${site.data}/*`);

@@ -113,6 +113,7 @@ Deno.test("the host and the port are found in each kind of URL", () => {
 
 Deno.test("one founder creates the cluster, whatever the order of the members", () => {
   const { steps } = planCase({ plugin: ovsdb, members: ["n3", "n1", "n2"] }, "bootstrap");
+  assert.equal(steps.find(({ id }) => id.startsWith("start-new"))?.id, "start-new:n1");
   assert.deepEqual(steps.filter(({ command }) => command?.includes("create-cluster")).map(({ id }) => id), [
     "start-new:n1",
   ]);
@@ -166,7 +167,10 @@ Deno.test("an override replaces one part, and keeps the others", () => {
 });
 
 Deno.test("adoption takes the process that has the data, not another one of the same binary", () => {
-  const asks = { processes: said("7 host sb.service\n8 host nb.service\n"), "data.8": said("/srv/ovn\n") };
+  const asks = {
+    processes: said("7 host sb.service\n8 host nb.service\n"),
+    "data.8": said("/srv\n/srv/ovn\n"),
+  };
   const found = ovsdb.adopt?.read([{ name: "n1", asks, member: memberAt("a", "tcp:10.9.0.1:7000") }], {});
   assert.deepEqual(found?.options, [{ unit: "nb.service", dataDir: "/srv/ovn", port: 7000 }]);
   assert.deepEqual(found.addresses, ["10.9.0.1"]);

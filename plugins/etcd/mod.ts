@@ -41,7 +41,6 @@ import { orKubeadm } from "./kubeadm/adopt.ts";
 import { unsupportedForPods } from "./kubeadm/forbids.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
-import { diskLatency } from "./check/disk_latency.ts";
 import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 import { etcdConsequences } from "./recovery/clients.ts";
@@ -135,7 +134,6 @@ export const etcd = definePlugin({
     inspection: {
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
-      diagnostics: diskLatency(options),
       fatalLine: etcdFatalLine,
       elections: { lacksPreVote: (version) => /^3\.[0-4]\./.test(version) },
     },

@@ -8,6 +8,7 @@ import { viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { adopt, type Adopting } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
+import { ratesOf, withRates } from "../features/diagnosis/slow.ts";
 import { EXPLAIN_LIMIT_MS } from "../features/diagnosis/time_limit.ts";
 import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
 import { compose } from "../manager/compose.ts";
@@ -17,6 +18,7 @@ import type { ServicePlan } from "../model/plan.ts";
 import { diagnosisText } from "../report/diagnosis_text.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { pathMatrixText } from "../report/path_matrix.ts";
+import { ratesText } from "../report/rates_text.ts";
 import { type Cli, errorLine, EXIT, printDocument, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { selectServices } from "./config.ts";
 import { firstAnswers } from "./first_answers.ts";
@@ -93,13 +95,14 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
 }
 
 async function explanationOf(run: ServiceRun, seen: Observation, node: HostNode, dir: string | undefined) {
-  const [diagnoses, paths] = await Promise.all([
+  const [diagnoses, paths, rates] = await Promise.all([
     diagnosesOf(run, seen, dir, [node], EXPLAIN_LIMIT_MS),
     measurePaths(run, seen),
+    seen.nodes[node.name]?.process === "yes" ? ratesOf(run, seen) : new Map(),
   ]);
-  const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = withPaths(
-    diagnoses,
-    paths,
+  const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = withRates(
+    withPaths(diagnoses, paths, seen),
+    rates,
     seen,
   );
   const { name, plugin } = run.service;
@@ -139,6 +142,7 @@ async function report(
         headline,
       ],
       ...diagnosisText(diagnosis),
+      ...diagnosis.rates === undefined ? [] : [blank, ...ratesText(diagnosis.node, diagnosis.rates)],
       ...paths === undefined ? [] : [blank, ...pathMatrixText(paths)],
     ]);
   await printDocument(cli, flags, { schemaVersion: 1, checked: new Date().toISOString(), services }, text);

@@ -17,6 +17,7 @@ import type { StatusResult } from "../features/status/many_services.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
 import { withKeyStoreExpiry } from "../features/diagnosis/key_stores.ts";
+import { ratesOnSymptom, withRates, withSlowMembers } from "../features/diagnosis/slow.ts";
 import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
 import { measurePaths } from "../engine/facts/path_matrix.ts";
 
@@ -32,7 +33,7 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   try {
     const checked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, paths, found, { record: { unsent } }] = await Promise.all([
+    const [seen, uptimes, readiness, paths, found, rates, { record: { unsent } }] = await Promise.all([
       withDiagnostics(run, checked.seen).then((one) =>
         results === "stored" ? one : withKeyStoreExpiry(run, one)
       ),
@@ -40,12 +41,13 @@ export async function checkStatus(
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
       measurePaths(run, checked.seen, checked.testedPaths),
       diagnosesOf(run, checked.seen, dir),
+      ratesOnSymptom(run, checked.seen),
       openSentRecord(dir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    const diagnoses = withPaths(found, paths, seen);
-    const assessment = reassess(run, { ...checked, seen });
+    const diagnoses = withRates(withPaths(found, paths, seen), rates, seen);
+    const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) });
     return {
       plugin,
       target,

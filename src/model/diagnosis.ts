@@ -1,5 +1,5 @@
 /**
- * The evidence about one member that is not healthy: what differs on its host, and what the member itself says. It is plain data
+ * The evidence about one member that is unhealthy or slow: what differs on its host, and what the member itself says. It is plain data
  * without secrets, and no safety rule reads it.
  *
  * @module
@@ -31,12 +31,51 @@ export interface Lead {
   readonly isFatal?: true;
 }
 
+export type Resource = "disk" | "CPU" | "memory" | "network" | "JVM" | "process";
+
+/** A rate in which one member is much worse than its peers. */
+export interface Bottleneck {
+  readonly resource: Resource;
+  /** Such as "the disk of n2". */
+  readonly subject: string;
+  /** The value, with those of the peers. */
+  readonly evidence: string;
+  /** More work, or another program on the host, may cause the same value. */
+  readonly isIndirect?: true;
+}
+
+/** One rate of all members. */
+export interface MeasuredRate {
+  readonly name: string;
+  readonly resource: Resource;
+  readonly label: string;
+  /** A share is between 0 and 1. */
+  readonly unit: "share" | "ms";
+  /** A node is left out if its value is unknown. */
+  readonly byNode: Readonly<Record<string, number>>;
+  /** The nodes whose value can slow a member down. */
+  readonly high: readonly string[];
+}
+
+/** How one member compares with the others over the same interval. */
+export interface Rates {
+  readonly seconds: number;
+  /** The members that may be running, including this one. */
+  readonly nodes: readonly string[];
+  /** Empty in the events of a run. */
+  readonly values: readonly MeasuredRate[];
+  /** The likeliest cause first. Empty: this member does not stand out. */
+  readonly bottlenecks: readonly Bottleneck[];
+}
+
 export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
   readonly findings: readonly Finding[];
   /** Left out: no finding points to a cause. */
   readonly lead?: Lead;
+  /** Left out: there was no symptom, or the member does not run. */
+  readonly rates?: Rates;
   /** The healthy peers that the host was compared with. In an outage, a finding names the unhealthy ones. */
   readonly peers: readonly string[];
   /** When the healthy state that the host was compared with was recorded, as ISO 8601 in UTC. Left out: there is none. */

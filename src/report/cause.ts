@@ -5,6 +5,7 @@
  */
 import type { Diagnosis, Lead } from "../model/diagnosis.ts";
 import type { Certainty, Problem } from "../model/problem.ts";
+import { nothingStandsOut } from "./rates_text.ts";
 
 /** A lead, with all nodes that have it. */
 interface SharedLead extends Lead {
@@ -14,9 +15,49 @@ interface SharedLead extends Lead {
 const MOST_LEADS = 2;
 const MOST_QUOTED_WORDS = 18;
 
-/** Why these nodes are unhealthy, in whole sentences. Without `nodes`, it considers all. Undefined if nothing points to a cause. */
+/**
+ * Why these nodes are unhealthy, in whole sentences. Without `nodes`, it considers all. A slow member counts in any case, because it
+ * makes others fail. Undefined if nothing points to a cause, and nothing was measured.
+ */
 export function causeOf(diagnoses: readonly Diagnosis[], nodes: readonly string[] = []): Problem | undefined {
-  const leads = sharedLeads(diagnoses.filter(({ node }) => nodes.length === 0 || nodes.includes(node)));
+  const own = diagnoses.filter(({ node }) => nodes.length === 0 || nodes.includes(node));
+  const lead = causeInLeads(sharedLeads(own));
+  const known = [
+    ...slowCauses(own, "direct"),
+    ...lead === undefined || lead.certainty === "unknown" ? [] : [lead],
+    ...slowCauses(diagnoses.filter((one) => !own.includes(one)), "direct"),
+  ];
+  if (known.length > 0) return joined(known);
+
+  const rates = own.find((one) => one.rates !== undefined)?.rates;
+  if (rates === undefined) return lead;
+  const weak = slowCauses(diagnoses, "indirect");
+  if (weak.length > 0) return joined([lead ?? UNKNOWN, ...weak]);
+  return joined([lead ?? UNKNOWN, { evidence: nothingStandsOut(rates) }]);
+}
+
+const UNKNOWN: Problem = { certainty: "unknown", evidence: "Unknown." };
+
+function joined(causes: readonly Problem[]): Problem {
+  const shown = causes.slice(0, MOST_LEADS);
+  return {
+    ...shown[0],
+    nodes: [...new Set(shown.flatMap(({ nodes = [] }) => nodes))],
+    evidence: shown.map(({ evidence }) => evidence).join(" "),
+  };
+}
+
+/** The first bottleneck of each member, if it is of this kind. */
+const slowCauses = (diagnoses: readonly Diagnosis[], kind: "direct" | "indirect"): readonly Problem[] =>
+  diagnoses.flatMap(({ node, rates }): readonly Problem[] => {
+    const first = rates?.bottlenecks[0];
+    if (first === undefined || (first.isIndirect ? "indirect" : "direct") !== kind) return [];
+    const guess = `${first.isIndirect ? "Possibly" : "Probably"} ${first.subject}`;
+    const evidence = `${guess}: over ${rates?.seconds} s, ${first.evidence}.`;
+    return [{ nodes: [node], certainty: "probable", evidence }];
+  });
+
+function causeInLeads(leads: readonly SharedLead[]): Problem | undefined {
   // A running member also logs errors about the faults of the others, so its log counts only if nothing else is known.
   const telling = leads.filter((lead) => certaintyOf(lead) !== "unknown");
   const shown = telling.length > 0 ? telling.slice(0, MOST_LEADS) : leads.slice(0, 1);

@@ -97,7 +97,7 @@ furtherTest("planned work on three etcd members", async (t) => {
     assert.deepEqual(await boots(), [1, 0, 1]);
   });
 
-  await t.step("hosts warns about automatic restarts, and status reads the disk's latency", async () => {
+  await t.step("hosts warns about automatic restarts", async () => {
     await site.lab.must(
       "n1",
       `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
@@ -119,7 +119,6 @@ furtherTest("planned work on three etcd members", async (t) => {
       `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
     );
     assert.deepEqual((await codes())[0], []);
-    assert.doesNotMatch(await must(0, "status", "-v"), /latency is not checked/);
   });
 
   await t.step("a reboot that is killed at each step reboots no host twice", async () => {

@@ -4,7 +4,7 @@
  * @module
  */
 import { withCertificates } from "../../features/certs/job.ts";
-import { diagnosesOf } from "../../features/diagnosis/unhealthy.ts";
+import { findingsWithRates } from "../../features/diagnosis/slow.ts";
 import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { Request } from "../../model/request.ts";
 import { StateError } from "../../state/store.ts";
@@ -68,8 +68,7 @@ export async function showRuns(
     const one = await planOf(run);
     // A dry run is about its request, and only text shows the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
-    const diagnoses = await diagnosesOf(run, one.seen, stateDir(cli, flags));
-    return { ...one, diagnoses: diagnoses.filter(({ findings }) => findings.length > 0) };
+    return { ...one, diagnoses: await findingsWithRates(run, one.seen, stateDir(cli, flags)) };
   }));
   const plans = found.filter((one): one is ShownPlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);

@@ -15,6 +15,7 @@ import type { DataCopy } from "../../model/audit.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
+import { ratesOnSymptom, withRates, withSlowMembers } from "../diagnosis/slow.ts";
 import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
 
 export interface Examined {
@@ -42,14 +43,19 @@ export async function examine(
   if (assessment.availability === "notCreated") return { seen, assessment, diagnoses: [] };
   const isDown = assessment.availability !== "serving" ||
     assessment.standing.some(({ reason }) => reason?.kind === "diverged");
-  const [diagnoses, surveyed] = await Promise.all([
+  const [found, rates, surveyed] = await Promise.all([
     diagnose(run, seen, dir),
+    ratesOnSymptom(run, seen),
     isDown ? survey(run, seen) : undefined,
   ]);
-  if (surveyed === undefined) return { seen, assessment, diagnoses };
+  const diagnoses = withRates(found, rates, seen);
+  const measured = { ...checked, seen: withSlowMembers(seen, rates) };
+  if (surveyed === undefined) {
+    return { seen, assessment: measured.seen.slow ? reassess(run, measured) : assessment, diagnoses };
+  }
   return {
     seen,
-    assessment: reassess(run, checked, { ...snapshots, surveyed }),
+    assessment: reassess(run, measured, { ...snapshots, surveyed }),
     diagnoses,
     copies: copiesOf(run, seen, surveyed, snapshots.snapshot),
   };

@@ -10,8 +10,9 @@ import type { Failure, Happening } from "../../model/event.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 import { healthyIndex } from "./record.ts";
+import { findingsWithRates, isUnstable } from "./slow.ts";
 import { inTime, LIMIT_MS } from "./time_limit.ts";
-import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
+import { unhealthyNodes } from "./unhealthy.ts";
 
 /** The nodes may have to be checked again first. */
 const CHECK_MS = 2_000;
@@ -37,10 +38,11 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
   if (end === undefined) return code;
   const isInSync = end.outcome === "steady" || end.outcome === "converged";
   const follow = async (last: Observation): Promise<readonly Diagnosis[]> => {
-    if (isInSync && unhealthyNodes(run, last).length === 0) {
+    if (isInSync && unhealthyNodes(run, last).length === 0 && !isUnstable(last)) {
       return await recordIfDue(run, last, dir).then(() => []);
     }
-    return await diagnoseLeft(run, isStale ? await viewOf(run).observe() : last, dir, failure);
+    const { stability } = last, current = isStale ? await viewOf(run).observe() : last;
+    return await diagnoseLeft(run, { ...current, ...stability && { stability } }, dir, failure);
   };
   const diagnoses = seen === undefined || stop.aborted || run.outside.ask === undefined
     ? []
@@ -75,11 +77,17 @@ async function diagnoseLeft(
   );
   const key = `${dir} ${run.service.name}`, last = recent.get(key), atMs = run.outside.clock.now();
   if (failure === undefined && last?.stamp === stamp && atMs - last.atMs < REUSE_MS) return last.diagnoses;
-  const diagnoses = (await diagnosesOf(run, seen, dir, nodes)).filter(({ findings }) => findings.length > 0)
-    .map((one) => ({ ...one, findings: one.findings.slice(0, SUMMARY_LINES) }));
+  const diagnoses = (await findingsWithRates(run, seen, dir, nodes)).map(summarized);
   recent.set(key, { stamp, atMs, diagnoses });
   return diagnoses;
 }
+
+/** The journal and the alerts keep only what stands out. */
+const summarized = ({ rates, ...diagnosis }: Diagnosis): Diagnosis => ({
+  ...diagnosis,
+  findings: diagnosis.findings.slice(0, SUMMARY_LINES),
+  ...rates !== undefined && rates.bottlenecks.length > 0 && { rates: { ...rates, values: [] } },
+});
 
 const DAY_MS = 86_400_000;
 /** A younger process has not proven much, so it does not replace a recorded state. */

@@ -1,6 +1,5 @@
-/** The pure parts of planned work: marks, client addresses, zones and disk latency. */
+/** The pure parts of planned work: marks, client addresses and zones. */
 import assert from "node:assert/strict";
-import { diskLatency } from "../../../plugins/etcd/check/disk_latency.ts";
 import { type EndpointFormat, endpointsText } from "../../../src/model/endpoints.ts";
 import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";
 import { withMaintenance } from "../../../src/observe/maintenance.ts";
@@ -74,15 +73,4 @@ Deno.test("zones whose loss ends the quorum are named, now and after the change"
     /survives the loss of any one zone\n.*no longer survives the loss of zone a$/,
   );
   assert.equal(texts([0, 1, 3], [0, 1, 2]), "the quorum does not survive the loss of zone a");
-});
-
-Deno.test("a slow disk is reported from 1,000 writes on", () => {
-  const bucket = (le: string, count?: number) =>
-    `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${count}`;
-  const texts = (...counts: number[]) => {
-    const buckets = ["0.008", "0.016", "+Inf"].map((le, at) => bucket(le, counts[at]));
-    return diskLatency({} as never).read({ latency: answer(buckets.join("\n")) }).map(({ text }) => text);
-  };
-  assert.match(texts(980, 1000, 1000).join(), /log writes is 12 ms/);
-  assert.deepEqual([...texts(995, 1000, 1000), ...texts(1, 10, 10)], []);
 });

@@ -1,0 +1,89 @@
+/**
+ * Decides when the rates of the members are measured, and adds them to the diagnoses. A steady run does not even load that code.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../../engine/outside.ts";
+import type { Diagnosis, Finding, Rates } from "../../model/diagnosis.ts";
+import type { HostNode } from "../../model/node.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import { RATE_SECONDS } from "./time_limit.ts";
+import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
+
+/** By node. Empty: nothing was measured. */
+type MemberRates = ReadonlyMap<string, Rates>;
+
+export const isUnstable = (seen: Observation): boolean => seen.stability?.unstable !== undefined;
+
+/** Whether the node check shows something that slowness could explain. It does not explain a process that is stopped. */
+const hasSymptom = (run: ServiceRun, seen: Observation): boolean =>
+  isUnstable(seen) || unhealthyNodes(run, seen).some(({ name }) => {
+    const activity = seen.nodes[name]?.activity;
+    return activity !== undefined && !activity.stopped;
+  });
+
+export async function ratesOf(
+  run: ServiceRun,
+  seen: Observation,
+): Promise<MemberRates> {
+  if (run.outside.ask === undefined) return new Map();
+  const { measureRates } = await import("./rates/measure.ts");
+  return await measureRates(run, seen, RATE_SECONDS);
+}
+
+/** For `status` and `audit`. If the node check shows no symptom, they ask the hosts for one. */
+export async function ratesOnSymptom(run: ServiceRun, seen: Observation): Promise<MemberRates> {
+  if (run.outside.ask === undefined) return new Map();
+  const { hostsShowSymptom } = await import("./rates/measure.ts");
+  return hasSymptom(run, seen) || await hostsShowSymptom(run, seen) ? await ratesOf(run, seen) : new Map();
+}
+
+/** For a run and its plan, which ask the hosts nothing without a symptom: the diagnoses that have a finding. */
+export async function findingsWithRates(
+  run: ServiceRun,
+  seen: Observation,
+  dir: string,
+  nodes?: readonly HostNode[],
+): Promise<readonly Diagnosis[]> {
+  const [diagnoses, rates] = await Promise.all([
+    diagnosesOf(run, seen, dir, nodes),
+    hasSymptom(run, seen) ? ratesOf(run, seen) : new Map(),
+  ]);
+  return withRates(diagnoses, rates, seen).filter(({ findings }) => findings.length > 0);
+}
+
+const isSlow = ({ bottlenecks }: Rates): boolean => bottlenecks.some(({ isIndirect }) => !isIndirect);
+
+const isHealthy = (seen: Observation, node: string): boolean => memberOn(seen, node)?.health === "healthy";
+
+/** Marks the healthy members that are slow, so that the assessment reports them. */
+export function withSlowMembers(seen: Observation, all: MemberRates): Observation {
+  const slow = [...all].filter(([node, rates]) => isSlow(rates) && isHealthy(seen, node));
+  return slow.length === 0 ? seen : { ...seen, slow: slow.map(([node]) => node) };
+}
+
+/** A healthy member gets a diagnosis only if it is slow, or if its rates may explain a problem. */
+export function withRates(
+  diagnoses: readonly Diagnosis[],
+  all: MemberRates,
+  seen: Observation,
+): readonly Diagnosis[] {
+  const added = [...all].flatMap(([node, rates]): readonly Diagnosis[] => {
+    const mayExplain = isUnstable(seen) || (diagnoses.length > 0 && rates.bottlenecks.length > 0);
+    if (diagnoses.some((one) => one.node === node) || !(isSlow(rates) || mayExplain)) return [];
+    const peers = rates.nodes.filter((peer) => peer !== node && isHealthy(seen, peer));
+    return [{ node, findings: [], peers, gaps: [] }];
+  });
+  return [...diagnoses, ...added].map((one) => {
+    const rates = all.get(one.node);
+    if (rates === undefined) return one;
+    const found = rates.bottlenecks.map(({ subject, evidence }): Finding => ({
+      kind: "differs",
+      topic: "rate",
+      text: `${subject}, over ${rates.seconds} s: ${evidence}`,
+    }));
+    // The further rates are mostly effects of the first, so they do not displace the other findings.
+    const leading = isSlow(rates) ? 1 : 0;
+    return { ...one, rates, findings: found.toSpliced(leading, 0, ...one.findings) };
+  });
+}

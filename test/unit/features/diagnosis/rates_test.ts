@@ -1,0 +1,135 @@
+/** From the counters of three hosts to the cause on the first screen. */
+import assert from "node:assert/strict";
+import type { ServiceRun } from "../../../../src/engine/outside.ts";
+import { ratesOnSymptom, withRates, withSlowMembers } from "../../../../src/features/diagnosis/slow.ts";
+import type { Diagnosis } from "../../../../src/model/diagnosis.ts";
+import type { Observation } from "../../../../src/model/observation.ts";
+import { causeOf } from "../../../../src/report/cause.ts";
+import { documentOf, nodes, runOf } from "./answers.ts";
+
+/** By section, its lines. `1>2` is a counter that is 1 before the interval, and 2 after it. */
+type Sections = Readonly<Record<string, string>>;
+type Hosts = Readonly<Record<string, Sections | "silent">>;
+
+const pressure = (name: string, total: string): string =>
+  `${name} some avg10=0 avg60=0 avg300=0 total=${total}`;
+const socket = (to: number, counters = "", acked = "1>900"): string =>
+  `[::]:1 [::ffff:10.0.0.${to}]:2380 bytes_acked:${acked} data_segs_out:5000>5050 ${counters}\n`;
+const STALL = { samples: "0 S 7:1\n100 S 7:1\n200 S 7:1\n300 S\n400 S" };
+const QUIET: Sections = {
+  clock: "1000>1500",
+  cpu: "cpu 0>100 0 0 0>400 0 0 0 0 0 0",
+  threads: "/proc/7/task/7/schedstat:0>9 0>100000000 0>100",
+  pressure: ["own-memory", "host-io"].map((name) => pressure(name, "9000000")).join("\n"),
+  quotas: "30 0 0",
+  disk: "log 10>110 90000>90200",
+  jvm: "safepoints 9000000000",
+  samples: "0 S\n5 S",
+};
+
+/** `unhealthy` is the diagnosis of a running member that fails the health check. */
+async function screenOf(hosts: Hosts, unhealthy?: Diagnosis) {
+  let requests = 0;
+  const base = runOf((node) => {
+    requests++;
+    const own = hosts[node];
+    if (own === "silent") return Promise.resolve({ kind: "lost" });
+    const { samples = "", ...sections }: Sections = { ...QUIET, sockets: socket(1), ...own };
+    const text = Object.entries(sections).map(([name, lines]) => `@@ ${name}\n${lines}\n`).join("");
+    const side = (group: string): string => text.replaceAll(/(\d+)>(\d+)/g, group);
+    const stdout = documentOf({ before: side("$1"), samples, after: side("$2") });
+    return Promise.resolve({ kind: "exited", stdout });
+  });
+  const run: ServiceRun = { ...base, outside: { ...base.outside, ask: () => assert.fail() } };
+  const facts = { reached: true, process: "yes", activity: { run: "7@1" } };
+  const seen = {
+    state: "held",
+    nodes: Object.fromEntries(nodes.map(({ name }) => [name, facts])),
+    members: nodes.map(({ name }) => ({
+      node: name,
+      health: name === unhealthy?.node ? "unhealthy" : "healthy",
+    })),
+  } as unknown as Observation;
+  const rates = await ratesOnSymptom(run, seen);
+  const diagnoses = withRates(unhealthy ? [unhealthy] : [], rates, seen);
+  const cause = causeOf(diagnoses, unhealthy && [unhealthy.node])?.evidence ?? "";
+  return { cause, slow: withSlowMembers(seen, rates).slow ?? [], requests };
+}
+
+const N3: Diagnosis = { node: "n3", findings: [], peers: [], gaps: [] };
+const NOTHING = "Unknown. In 5 s, no member's disk, CPU, memory or network stood out.";
+
+Deno.test("each rate names the member and the resource, although all members are healthy", async () => {
+  const cases: readonly (readonly [Sections, RegExp])[] = [
+    [STALL, /disk of n2: .* 50% of the time \(n1, n3: 0%\), once for at least 2.0 s/],
+    [{ disk: "log 10>20 0>3000" }, /disk of n2: .* 300 ms on average \(n1, n3: 2.0 ms\)/],
+    [{ quotas: "30 0 0\n20 0>50 0>40" }, /CPU of n2: .* quota .* 80%/],
+    [{ cpu: "cpu 0>100 0 0 0>200 0 0 0 0>200 0>50 0" }, /CPU of n2: .* 40% .* steal/],
+    [{ threads: "7/schedstat:0 0>900000000 0>10" }, /CPU of n2: .* 90 ms/],
+    [{ ...STALL, pressure: pressure("own-memory", "0>3000000") }, /memory of n2: .* 60%/],
+    [{ jvm: "safepoints 0>2000000000" }, /JVM of n2: .* 40%/],
+    [{ samples: "0 T\n5 S" }, /process of n2: .* signal/],
+    [{ sockets: socket(1, "retrans:0/2>12") }, /network between n2 and n1: .* 10 of 50/],
+    [{ sockets: socket(1, "retrans:0/0>9") + socket(3, "retrans:1/0>5") }, /network of n2: .* 14 of 100/],
+  ];
+  for (const [n2, expected] of cases) {
+    const { cause, slow } = await screenOf({ n2 });
+    assert.match(cause, expected);
+    assert.deepEqual(slow, ["n2"]);
+  }
+});
+
+Deno.test("the member that loses packets is named, and not the peers that retransmit them", async () => {
+  const sockets = socket(2, "retrans:0/0>9") + socket(1);
+  assert.deepEqual((await screenOf({ n1: { sockets }, n2: "silent", n3: { sockets } })).slow, ["n2"]);
+});
+
+Deno.test("a quota is named even if the peers have no CPU controller", async () => {
+  const { cause } = await screenOf({
+    n1: { quotas: "" },
+    n2: { quotas: "20 0>50 0>50" },
+    n3: { quotas: "" },
+  });
+  assert.match(cause, /CPU of n2: .* throttled it in 100% of the periods\.$/);
+});
+
+Deno.test("without a symptom, nothing is measured", async () => {
+  assert.deepEqual(await screenOf({}), { cause: "", slow: [], requests: 3 });
+});
+
+Deno.test("short flushes, old or reset counters, late segments and a cut link do not stand out", async () => {
+  const harmless: readonly Sections[] = [
+    { samples: "0 S 7:1\n5 S 7:9\n10 S 7:20" },
+    { disk: "log 10>110 4294967000>50", quotas: "30 90>9 80>8" },
+    { disk: "log 10>110 0>1500", quotas: "30 0>2 0>1" },
+    { sockets: socket(1, "retrans:0/900") },
+    { sockets: socket(1, "retrans:0/0>9 dsack_dups:0>9") },
+    { sockets: socket(1) + socket(3, "retrans:1/0>9", "5") },
+  ];
+  for (const n2 of harmless) assert.equal((await screenOf({ n2 }, N3)).cause, NOTHING);
+});
+
+Deno.test("what was not read is not called normal", async () => {
+  const { cause } = await screenOf({ n1: { pressure: "" }, n3: "silent" }, N3);
+  assert.equal(
+    cause,
+    "Unknown. In 5 s, no member's disk, CPU or network stood out. Not compared: memory, n3.",
+  );
+  assert.match((await screenOf({ n2: "silent", n3: "silent" }, N3)).cause, /could not be compared/);
+});
+
+Deno.test("two slow members are both named, and a rate that is high on all is reported", async () => {
+  assert.deepEqual((await screenOf({ n1: STALL, n2: STALL })).slow, ["n1", "n2"]);
+  const { cause } = await screenOf({ n1: STALL, n2: STALL, n3: STALL }, N3);
+  assert.equal(cause, `${NOTHING} High on n1, n2, n3: time in stalled I/O, up to 50%.`);
+});
+
+Deno.test("pressure on a host is no problem, and displaces no other cause", async () => {
+  const hosts = { n2: { pressure: pressure("host-io", "0>4000000") } };
+  const { cause, slow } = await screenOf(hosts, N3);
+  assert.match(cause, /^Unknown. Possibly the disk of n2/);
+  assert.deepEqual(slow, []);
+  const explained = { ...N3, lead: { suspect: "a route is missing" } };
+  assert.equal((await screenOf(hosts, explained)).cause, "Probably on n3: a route is missing.");
+  assert.match((await screenOf({ n2: STALL }, explained)).cause, /missing. Probably the disk of n2/);
+});

@@ -31,7 +31,7 @@ import { warningsOf } from "./warnings.ts";
 import type { Copies } from "./way_out/copies.ts";
 import { failedAmong } from "./way_out/own_errors.ts";
 import { curesAlarm, lastFailureOf, waysOf } from "./ways.ts";
-import { clientProblems, clientWarnings } from "../rules/clients/reports.ts";
+import { clientProblems, clientWarnings, shownClientProblems } from "../rules/clients/reports.ts";
 
 export type { Copies };
 
@@ -54,7 +54,7 @@ export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {
     availability: availabilityOf(input),
     verdict,
     problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
-    warnings: [...warningsOf(seen, target.policy, problems), ...clientWarnings(input)],
+    warnings: [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)],
     ways: [...waysOf(decisive.input, decisive.verdict, problems, copies), ...slowWays(seen.slow ?? [])],
     outage: outageOf(seen, verdict),
     standing: [...lastingProblems(seen), ...clientProblems(input)],
@@ -100,7 +100,7 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
     ...others,
     ...blockedVoters(input),
     ...lastingProblems(input.seen),
-    ...clientProblems(input),
+    ...shownClientProblems(input),
   ];
   return all.filter((problem, at) => !all.slice(0, at).some((earlier) => isSameRefusal(earlier, problem)));
 }

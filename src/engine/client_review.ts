@@ -26,7 +26,7 @@ export async function recordClients(
   const { run, stored } = state;
   const checked = checkedClients(run, seen, stored.now);
   if (checked === undefined) return;
-  const { clients: record = checked } = isSurveyDue(checked, classify)
+  const { clients: record = checked } = isSurveyDue(checked, state.changed > 0, classify)
     ? await withSurveyedClients(run, seen, stored.now)
     : {};
   // The operator cannot have spoken for the clients that this run's own changes disconnect.
@@ -37,14 +37,13 @@ export async function recordClients(
 }
 
 /** No repair waits for a survey, and a steady run makes one only for a new unit, or while a unit is reported. */
-function isSurveyDue(record: ClientRecord, classify: () => Verdict): boolean {
+function isSurveyDue(record: ClientRecord, hasChanged: boolean, classify: () => Verdict): boolean {
   const units = record.clients.filter(({ unit }) => unit !== undefined);
   if (units.length === 0 && !record.needsSurvey) return false;
   const verdict = classify();
   if (verdict.kind === "change") return units.length > 0 && removesLiveVoter(verdict.change);
   if (verdict.kind !== "steady" && verdict.kind !== "refused") return false;
-  if (verdict.kind === "refused" && verdict.refusals.some(({ rule }) => rule === "S31")) return true;
-  return record.needsSurvey === true ||
+  return hasChanged || verdict.kind === "refused" || record.needsSurvey === true ||
     units.some((client) =>
       !client.isSurveyed || client.isMissing || (client.mostListed > 0 && hasOutdatedList(client, record))
     );

@@ -47,7 +47,7 @@ export interface Reasons {
   readonly lastAddress: { readonly node: string; readonly clients: readonly string[] };
   /** Removals have left clients with one member in their lists, or none. */
   readonly clientStranded: Readonly<Record<never, never>>;
-  /** Units that use the service have failed, and have not been connected since an outage or a removal. */
+  /** Units that use the service have failed. */
   readonly clientFailed: Readonly<Record<never, never>>;
   /** The config names no such host, so nobody can look at it or fence it. */
   readonly notInConfig: { readonly node: string; readonly cluster?: string | undefined };

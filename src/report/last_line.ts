@@ -41,7 +41,7 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
   const problem = headlineOf(refusals);
   const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
-  const butClients: Line = e[ASSESSED]?.assessment.problems.some(isAboutClients)
+  const butClients: Line = e[ASSESSED]?.assessment.standing.some(isAboutClients)
     ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]
     : [];
   if (recovered && outcome !== "quorumLost") {

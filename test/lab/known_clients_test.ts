@@ -9,6 +9,7 @@ import { metadAdapter } from "../conformance/adapters/metad.ts";
 import { dynamicZooKeeper } from "../conformance/adapters/zookeeper.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
+import { atTerminal } from "./at_terminal.ts";
 
 /** Its connections overlap, because some services close idle ones. It gives up when one is refused. */
 const startClient = (site: Managed, host: string, unit: string, endpoint: string): Promise<string> =>
@@ -73,20 +74,27 @@ for (const { adapter, test } of services) {
     const repair = await site.prints(config, 0, "apply");
     assert.ok(repair.includes(`${site.address("n5")} has not reconnected`), repair);
     assert.match(Deno.readTextFileSync(alerts), /app\.service on n2 has failed/);
-    const status = await site.prints(config, 3, "status --check -v");
-    console.log(repair, status, Deno.readTextFileSync(alerts));
+    assert.match(await site.prints(config, 3, "status --check -v"), /app\.service on n2 +failed/);
     await lab.must("n2", /on n2, run `(.*?)`/.exec(repair)?.[1] ?? assert.fail(repair));
     await site.exits(config, 0, "apply --clients-updated");
     assert.doesNotMatch(await site.prints(config, 0, "status"), /reconnected|has failed/);
 
     editConfig(config, (one) => one.members = ["n1", "n2", "n4"]);
     const refused = await site.prints(config, 3, "apply");
-    console.log(refused);
     assert.match(refused, /app\.service on n2 lists no member.*--accept S31/s);
     assert.ok(refused.includes(third.replace(site.address("n3"), site.address("n4"))), refused);
     if (test !== releaseTest) return;
 
-    await lab.kill("n3");
+    const accepted = await atTerminal(site, config, "apply --accept S31", (word) => word);
+    assert.equal(accepted.code, 0, accepted.text);
+    assert.match(await site.prints(config, 3, "status --check"), /app\.service on n2 lists no member/);
+    await startClient(site, "n2", "app", third.replace(site.address("n3"), site.address("n4")));
+    await site.applied(config);
+    await site.exits(config, 0, "status --check");
+
+    Deno.removeSync(alerts);
+    await lab.kill("n4");
+    editConfig(config, (one) => one.members = THREE);
     assert.match(
       await site.prints(config, 0, "apply"),
       /after this change, app\.service on n2 lists no member/,

@@ -1,6 +1,6 @@
 /**
- * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. A problem sends an
- * alert, so it needs an outage or the removal of a member as its occasion. Everything else is a warning.
+ * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. Only an outage or the
+ * removal of a member is an occasion for an alert.
  *
  * @module
  */
@@ -19,32 +19,41 @@ type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
 const recordOf = ({ seen, memory }: State): ClientRecord | undefined =>
   seen.state === "held" ? memory.clients : undefined;
 
+/** The problems that send an alert. A unit that has failed at another time may have its own reasons. */
+export const clientProblems = (state: State): readonly Refusal[] =>
+  problemsWith(state, ({ isMissing }) => isMissing === true);
+
+/** The problems on the first screen. Without a history, as in `audit --from`, nothing shows why a unit has failed. */
+export const shownClientProblems = (state: State): readonly Refusal[] => problemsWith(state, () => true);
+
 /** The lists come first, because a failed unit may need its new list to start. */
-export function clientProblems(state: State): readonly Refusal[] {
+function problemsWith(state: State, failureCounts: (client: Client) => boolean): readonly Refusal[] {
   const record = recordOf(state);
   if (record === undefined) return [];
   return [
     ...outdatedLists(state, record, record.clients.filter((client) => isStranded(client, record))),
-    ...failedUnits(record.clients.filter(({ hasFailed, isMissing }) => hasFailed && isMissing)),
+    ...failedUnits(record.clients.filter((client) => client.hasFailed && failureCounts(client))),
   ];
 }
 
-export function clientWarnings(state: State): readonly Warning[] {
+/** The warnings that `problems` do not already state. */
+export function clientWarnings(state: State, problems: readonly Problem[]): readonly Warning[] {
   const record = recordOf(state);
   if (record === undefined) return [];
   const { clients } = record;
-  const outdated = clients.filter((client) => hasOutdatedList(client, record) && !isStranded(client, record));
+  const named = problems.flatMap(({ reason }) => reason?.kind === "lastAddress" ? reason.clients : []);
+  const outdated = clients.filter((client) =>
+    hasOutdatedList(client, record) && !isStranded(client, record) && !named.includes(client.name)
+  );
   return [
     ...outdatedLists(state, record, outdated),
-    ...failedUnits(clients.filter(({ hasFailed, isMissing }) => hasFailed && !isMissing)),
     ...notReconnected(state, clients.filter(({ hasFailed, isMissing }) => isMissing && !hasFailed)),
-  ].map(({ evidence, unblock = "", certainty, remedies }: Problem) => ({
+  ].map(({ evidence, unblock = "", certainty }: Problem) => ({
     code: "client",
     nodes: [],
     evidence,
     unblock,
     ...certainty && { certainty },
-    ...remedies && { remedies },
   }));
 }
 
@@ -74,7 +83,7 @@ function outdatedLists(
   const isProven = clients.some(({ list, mostListed }) => list.origin === "read" && mostListed > 0);
   return [{
     rule: "S31",
-    evidence: `${strandedText(stranded)}, and may not find the cluster after a restart`,
+    evidence: `among the clients, ${strandedText(stranded)}, and may not find the cluster after a restart`,
     certainty: isProven ? "proven" : "probable",
     unblock: updateAdvice(state.target.service, { stranded, ...endpoints !== undefined && { endpoints } }),
     // The names are left out, so that the alert is not repeated for each client that is updated.

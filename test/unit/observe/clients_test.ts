@@ -146,7 +146,7 @@ Deno.test("with publish, only a client that is seen to have another list is repo
   manager.check(scene);
   assert.match(
     manager.check({ ...scene, members: "n3 n4 n5" }).warnings,
-    /^app.service on n1 lists only one[^;]*$/,
+    /^among the clients, app.service on n1 lists only one[^;]*$/,
   );
 });
 
@@ -166,7 +166,10 @@ Deno.test("after an outage, also one between two checks, failed units and missin
 Deno.test("a failed unit is found without a history, and alerts only after an outage", () => {
   const app = ["failed", "n1 n2"] as const, manager = new Manager();
   const calm = new Manager().check({ app });
-  assert.deepEqual([calm.alerts, calm.warnings], [[], "the client app.service on n1 has failed"]);
+  assert.deepEqual([calm.alerts, assess(calm.state).problems[0]?.evidence], [
+    [],
+    "the client app.service on n1 has failed",
+  ]);
   assert.deepEqual(new Manager().check({ app: ["failed", "n9"] }).names, []);
   manager.check({ isLost: true });
   assert.deepEqual(manager.check({ app }).alerts, ["clientFailed"]);

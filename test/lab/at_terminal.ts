@@ -1,0 +1,28 @@
+/** An operator who answers the questions of `--accept`. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { quote } from "../../src/playbook/dsl/render.ts";
+import type { Managed } from "./managed.ts";
+
+const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
+
+/** Runs a command at a terminal. Each of `answers` gets the word of one question, and returns what is typed. */
+export async function atTerminal(
+  site: Managed,
+  config: string,
+  line: string,
+  ...answers: readonly ((word: string) => string | Promise<string>)[]
+): Promise<{ readonly code: number; readonly text: string }> {
+  const words = [Deno.execPath(), "run", "-q", "-A", "--no-check", MAIN, "-c", config, "--state", site.state];
+  const keyboard = new TransformStream<Uint8Array<ArrayBuffer>>(), keys = keyboard.writable.getWriter();
+  const command = `TERM=dumb ${words.map(quote).join(" ")} ${line}`;
+  const running = site.lab.spawn(["script", "-qec", command, "/dev/null"], { stdin: keyboard.readable });
+  for (const [at, answer] of answers.entries()) {
+    const question = new RegExp(`^(?:[^]*?accept this risk\\?){${at + 1}}[^]*?once, type (\\S+) \\(`);
+    const [, word = ""] = await running.says(question, 240_000);
+    await keys.write(new TextEncoder().encode(`${await answer(word)}\r`));
+  }
+  const { code, stdout } = await running.exited;
+  assert.equal(stdout.match(/accept this risk\?/g)?.length ?? 0, answers.length, stdout);
+  return { code, text: stdout };
+}

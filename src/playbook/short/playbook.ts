@@ -37,6 +37,9 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
     const withIds = latchBeforeStop(spec, change.member, context);
     return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);
   };
+  /** No data is set aside for a repair that would be refused. */
+  const mayRejoin = (_: ChangeOf<"rebuild">, context: Context) =>
+    operations.snapshot(context).filter(({ action }) => action.do === "refuse");
   /** The founder starts first, because the others join it. */
   const startNew = (change: ChangeOf<"bootstrap">, context: Context) => {
     const founder = change.nodes.filter(({ name }) => name === founderOf(context)?.name);
@@ -52,7 +55,13 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
   const derived: Cases<RaftFacts> = defineTable<RaftFacts, Context>({ operations })({
     ...table,
     ...operations.transfer && { task },
-    rebuild: [phases.transfer, latchIfMissing, phases.fence, phases.setAside],
+    rebuild: [
+      ...spec.backup ? [] : [mayRejoin],
+      phases.transfer,
+      latchIfMissing,
+      phases.fence,
+      phases.setAside,
+    ],
     ...missing.recover.length === 0 && { recover: [fenceAll, prepareData, activate, startAlone] },
     ...missing.restore.length === 0 && { restore: [upload, fenceAll, prepareData, activate, startAlone] },
   });

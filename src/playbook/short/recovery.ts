@@ -65,7 +65,11 @@ export const snapshotOperation = (spec: Spec): AllOperations<Context>["snapshot"
     const evidence =
       `the plugin ${spec.name} has no \`backup\`, so no snapshot can be taken before the change`;
     const unblock = "add `backup` to the plugin, or set policy.backup: false";
-    return given(context.backup, () => [step("snapshot", refuse("S18", evidence, unblock))]);
+    const reason = { kind: "wrongStep", step: "snapshot" } as const;
+    return given(
+      context.backup,
+      () => [step("snapshot", refuse({ rule: "S18", evidence, unblock, reason }))],
+    );
   }
   return snapshotSteps(context, leaving, "snapshot", (file, node) => ({
     title: takeTitle(spec),

@@ -47,7 +47,7 @@ export function onDefaultModel(plugin: Service, target: Target): Subject {
 function modelFor(plugin: Service, target: Target): Model {
   const stepsOf = (kind: Case): readonly Step[] => {
     const { seen, change } = sampleCase({ ...target, desired: target.nodes }, kind);
-    return plugin.steps(change, { seen, desired: target.nodes, backup: true, joinTimeoutMs: 0 });
+    return plugin.steps(change, { seen, desired: target.nodes, backup: false, joinTimeoutMs: 0 });
   };
   const isRefused = (kind: Case): boolean => stepsOf(kind).some(({ action }) => action.do === "refuse");
   const lacking: readonly (Feature | false)[] = [

@@ -127,6 +127,7 @@ Deno.test("placeholders become the addresses of the voter and of the leader", ()
 Deno.test("a missing function is named", () => {
   const plugin = raftService(minimal), { steps } = planCase({ plugin }, "add", { node: "n4" });
   assert.equal(steps.length, 1);
+  assert.deepEqual(planCase({ plugin }, "rebuild").ids, ["snapshot"]);
   assert.match(JSON.stringify(steps), /has no `backup`/);
   assert.equal(missingFor("restore", bound({ plugin }).service), "it has no `restore`");
   assert.equal(missingFor("recover", bound({ plugin: metad }).service), "it has no `survey`");

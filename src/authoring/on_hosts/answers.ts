@@ -29,6 +29,12 @@ export async function answerLines(
     return { lines: [...lines, ...hang("  none: ", trouble?.detail ?? "no answer", "red")], reached };
   }
 
+  lines.push(
+    ...hang(
+      "  Quorate concludes: ",
+      scrubbed(`process: ${process}; data: ${data.state}${data.why ? ` (${data.why})` : ""}`),
+    ),
+  );
   const own = new Set(service.check(node).match(/(?<=\b(?:ask|tell) +['"]?)[\w.-]+/g));
   const reading = service.read(notingUse(answers, own), node);
   lines.push(
@@ -36,12 +42,6 @@ export async function answerLines(
       Object.fromEntries(Object.entries(answers).filter(([name]) => own.has(name))),
       "read",
       reading,
-    ),
-  );
-  lines.push(
-    ...hang(
-      "  Quorate concludes: ",
-      scrubbed(`process: ${process}; data: ${data.state}${data.why ? ` (${data.why})` : ""}`),
     ),
   );
 

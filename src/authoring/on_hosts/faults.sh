@@ -11,7 +11,7 @@ fault_crash() {
 
 fault_await_exit() {
 	for _ in $(seq 100); do
-		case $(sv_value "$unit" SubState) in dead | failed | auto-restart) return ;; esac
+		case $(sv_value "$unit" SubState) in dead | failed | auto-restart) return 0 ;; esac
 		sleep 0.2
 	done
 	return 1

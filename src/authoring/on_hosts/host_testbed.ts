@@ -90,8 +90,24 @@ export class HostTestbed implements Testbed {
       latchLost: sh`quorate_unmark ${TEST_SERVICE} latch`,
       oldData: sh`fault_old_data ${host.service.dataDir}`,
     };
-    await host.change(fault, commands[fault] ?? assert.fail(`cannot cause the fault ${fault}`));
     if (fault === "poweredOff") this.#down.add(name);
+    await host.change(fault, commands[fault] ?? assert.fail(`cannot cause the fault ${fault}`));
+    if (fault === "poweredOff" && this.#down.size === 1) await this.#mustBeSeenDown(name);
+  }
+
+  /** A service with learners can replace a member of unknown health, but no spare would ever take its place (S4). */
+  #mustBeSeenDown(host: string): Promise<void> {
+    return this.#await(async () => {
+      const seen = await this.#observe();
+      if (seen.state !== "held") return `the plugin sees no quorum while only ${host} is down`;
+      const member = memberOn(seen, host);
+      assert.ok(
+        !member?.needsAskPeers,
+        `Quorate cannot find out that the member on ${host} is down: add \`askPeers\` and \`readPeers\` to the plugin`,
+      );
+      if (member === undefined || member.health === "unhealthy") return undefined;
+      return `the member on ${host} is down, but its health is "${member.health}": check \`askPeers\` and \`readPeers\``;
+    });
   }
 
   async end(fault: Fault, host: string): Promise<void> {

@@ -8,7 +8,7 @@ import { hang, type Line } from "../../report/lines.ts";
 import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { Suite } from "../conformance/scene.ts";
-import { WrongResult } from "../conformance/steps.ts";
+import { writes, WrongResult } from "../conformance/steps.ts";
 import { answerLines } from "./answers.ts";
 import { HostTestbed, type Invoked, type TestSite, WrongEffect } from "./host_testbed.ts";
 import { lackingFor, type Selected } from "./selection.ts";
@@ -45,7 +45,10 @@ export async function* play(
     bed.compared = 0;
     try {
       stop.throwIfAborted();
-      await suite.playOne(scenario);
+      // A faulty --write or --read would otherwise fail each later scenario, after a long wait.
+      await suite.playOne(
+        key === "bootstrap" ? { ...scenario, steps: [...scenario.steps, writes] } : scenario,
+      );
       return { key, result: "passed", text: title, compared: bed.compared, ms: clock.now() - startedAt };
     } catch (error) {
       if (stop.aborted) return { key, result: "not run", text: "the check was interrupted" };
@@ -110,8 +113,13 @@ function explain(
 }
 
 function problemsOf({ events, text }: Invoked): readonly Line[] {
+  const failed = events.find((event) => event.event === "stepFailed");
+  if (failed !== undefined) {
+    // The failure's own advice is about a cluster that no longer exists.
+    const next = "compare the command with the answers below, and correct the plugin or the host";
+    return [[`  step   ${failed.step.id}`], ...failureBlock({ ...failed.failure, next })];
+  }
   const problems = events.flatMap((event): readonly Line[] => {
-    if (event.event === "stepFailed") return [[`  step   ${event.step.id}`], ...failureBlock(event.failure)];
     if (event.event === "refused") return refusalBlock(event.refusals);
     return event.event === "quorumLost" ? refusalBlock([event.refusal]) : [];
   });

@@ -44,11 +44,15 @@ import { nodesOf, scenarioKeysOf } from "./arguments.ts";
 import type { HostFlags } from "./flags.ts";
 import { invoke } from "./invoke.ts";
 
-interface Check extends Pick<TestSite, "run" | "hosts" | "invoke"> {
+interface Check extends Pick<TestSite, "run" | "hosts"> {
   readonly cli: Cli;
   readonly flags: HostFlags;
   readonly file: string;
+  invokeIn(folder: string): TestSite["invoke"];
 }
+
+/** The check itself stores nothing, and the runs of its scenarios get temporary state directories. */
+const NO_STATE = "/dev/null";
 
 /** `chosen` is the author's service, or a sample that uses the file. */
 export async function checkOnHosts(
@@ -60,15 +64,11 @@ export async function checkOnHosts(
   const nodes = nodesOf(flags, chosen);
   const keys = scenarioKeysOf(flags);
   await using resources = new AsyncDisposableStack();
-  const folder = resources.adopt(
-    await Deno.makeTempDir({ prefix: "quorate-check-" }),
-    (path) => Deno.remove(path, { recursive: true }),
-  );
   // The answers of a real cluster depend on its own marks, which are stored under the name of its service.
   const subject = flags.answers && flags.config !== undefined
     ? chosen
-    : await testService(cli, flags, folder, chosen, nodes);
-  const [run] = resources.use(compose([subject], `${folder}/state`, cli, viaSsh(cli, flags))).runs();
+    : await testService(cli, flags, chosen, nodes);
+  const [run] = resources.use(compose([subject], NO_STATE, cli, viaSsh(cli, flags))).runs();
   if (run === undefined) throw new TypeError("Cannot check on hosts: the config has no service");
   if (flags.answers) return await showAnswers(cli, flags, run, nodes);
   if (run.service.supervisor !== undefined) {
@@ -85,7 +85,7 @@ export async function checkOnHosts(
     file,
     run,
     hosts: nodes.map((node) => resources.use(new TestHost(run, subject.service, node, emitFor(node)))),
-    invoke: (line) =>
+    invokeIn: (folder) => (line) =>
       invoke(cli, line, { folder, onEvent, config: testConfig(chosen, nodes, line.members, line.more) }),
   };
   try {
@@ -95,14 +95,19 @@ export async function checkOnHosts(
   }
 }
 
+function temporaryFolder(): Disposable & { readonly path: string } {
+  const path = Deno.makeTempDirSync({ prefix: "quorate-check-" });
+  return { path, [Symbol.dispose]: () => Deno.removeSync(path, { recursive: true }) };
+}
+
 async function testService(
   cli: Cli,
   flags: HostFlags,
-  folder: string,
   chosen: Chosen,
   nodes: readonly NodeConfig[],
 ): Promise<Chosen> {
-  const path = `${folder}/quorate.yaml`;
+  using folder = temporaryFolder();
+  const path = `${folder.path}/quorate.yaml`;
   const members = nodes.slice(0, 3).map(({ name }) => name);
   await Deno.writeTextFile(path, testConfig(chosen, nodes, members, {}), { mode: 0o600 });
   const { config, service } = await selectService(cli, { ...flags, config: path });
@@ -142,9 +147,11 @@ async function prove(check: Check, { service }: Chosen, keys: readonly string[])
   const played: Played[] = [];
   let isClean: boolean;
   try {
+    using folder = temporaryFolder();
+    const site = { run: check.run, hosts, client, stop: stop.signal, invoke: check.invokeIn(folder.path) };
     for (const host of hosts) if (!stop.signal.aborted) await host.reserve();
     if (!flags.quiet) print(cli, flags, [[], TABLE_HEAD]);
-    for await (const one of play({ ...check, client, stop: stop.signal }, service.plugin, selected(keys))) {
+    for await (const one of play(site, service.plugin, selected(keys))) {
       played.push(one);
       if (!flags.quiet) print(cli, flags, [tableRow(one)]);
     }

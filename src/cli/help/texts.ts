@@ -325,6 +325,8 @@ export const manual = {
     examples: [
       ["check playbook.ts", "runs every case with sample members"],
       ["check -c quorate.yaml playbook.ts", "with the members and options of your service"],
+      ["check plugin.ts --on t1,t2,t3,t4", "plays the cases on four empty hosts"],
+      ["check plugin.ts --on t1 --answers", "shows what the plugin reads there"],
     ],
   },
   types: {

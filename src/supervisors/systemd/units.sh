@@ -21,13 +21,26 @@ quorate_boot() {
 			rm -f -- "$quorate_link/$quorate_name" "$quorate_link/$2" || return
 		done
 	else
+		set -- "$1" /etc/systemd/system/*.service
 		SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" 2>/dev/null ||
 			timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" || return
+		[ "$1" != enable ] || systemd_check_new_aliases "$quorate_name" " $* " || return
 	fi
 	# systemctl does not flush its links. A member that a power cut leaves disabled would count as stopped by an operator.
 	set -- /etc/systemd/system
 	for quorate_link in "$1"/*.wants "$1"/*.requires; do [ ! -d "$quorate_link" ] || set -- "$@" "$quorate_link"; done
 	quorate_sync "$@"
+}
+
+# UNIT FORMER: FORMER lists the unit files before UNIT was enabled. Another unit may name a new alias, as Debian's ovn-northd does, and
+# systemd then has it loaded as a missing unit. At the next reload, systemd 252 may give the running unit that one's state, and later
+# crash. So a running unit does not get such an alias, and a stopped one is reloaded at once.
+systemd_check_new_aliases() {
+	for quorate_link in /etc/systemd/system/*.service; do
+		case $2 in *" $quorate_link "*) continue ;; esac
+		[ -L "$quorate_link" ] && [ -n "$(timeout 10 systemctl list-units --all --no-legend --state=not-found -- "${quorate_link##*/}")" ] || continue
+		case $(sv_state "$1") in inactive | failed) systemd_reload ;; *) rm -f -- "$quorate_link" ;; esac || return
+	done
 }
 
 # UNIT: a target has it started. Where something else does, it is enabled once more, which changes nothing.

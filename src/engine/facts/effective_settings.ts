@@ -24,7 +24,9 @@ export async function readEffectiveSettings(
   const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
   if (pid === undefined || member === undefined) return undefined;
   const { effective } = service;
-  const text = `pid=${pid}\n${effective?.ask(node) ?? ""}\nask sockets 0 look_sockets "$pid"\n`;
+  // Right after a start, the check may have seen only a wrapper script, which listens on nothing.
+  const askSockets = 'quorate_is_shell "$pid" || ask sockets 0 look_sockets "$pid"';
+  const text = `pid=${pid}\n${effective?.ask(node) ?? ""}\n${askSockets}\n`;
   const asks = await outside.ask?.(service, node, text, TIMEOUT_MS) ?? {};
   const ownPorts = service.ports?.(node).map(({ port }) => port) ?? [];
   const sockets = readSockets(asks.sockets, ownPorts);

@@ -14,7 +14,7 @@ import type { Member, Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Adopting, From, Refused } from "./adopt.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
-import { readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
+import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
 import {
   addressOf,
   hostsOfMembers,
@@ -66,7 +66,7 @@ export async function findMembers(
       configs.names[reached.findIndex(({ place }) => place === host.place)] ?? "";
     const record = await readRecord(outside, plugin, configs.texts);
     if (!("kind" in record)) {
-      const notes = first === undefined ? [] : [outNote(first)];
+      const notes = first === undefined || onlyFollowersAsked(first) ? [] : [outNote(first)];
       // A member that has moved to another address may show no id: it does not answer, and its data may be unreadable. S3 checks it later.
       const memberOn = (host: Host): Member | undefined =>
         record.find((m) => m.node === nodeOf(host)) ??

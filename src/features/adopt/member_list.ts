@@ -117,7 +117,7 @@ export async function readRecord(
   // A member that has a leader and refuses Quorate is no outage, and a config without the credentials would be useless.
   const isLockedOut =
     nodes.some((n) => n.view?.local === "yes" && n.view.pristine !== "yes" && !hasSilentLeader(n)) &&
-    !nodes.some(isOut) && causesIn(seen) === undefined && !hasExpired(seen);
+    !nodes.some(isOut) && !onlyFollowersAsked(seen) && causesIn(seen) === undefined && !hasExpired(seen);
   return isLockedOut ? unreadList(seen, adopt) : { kind: "memberOut", seen };
 }
 
@@ -159,6 +159,17 @@ export const hasExpired = ({ nodes }: Observation): boolean =>
 
 /** The member on this node is known to serve no reads. */
 export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || view?.linearizable === "no";
+
+/** In some services only the leader can prove the quorum. Each checked member has answered in full, and follows another host. */
+export function onlyFollowersAsked({ nodes }: Observation): boolean {
+  const views = Object.values(nodes).flatMap(({ view }) => view ?? []);
+  const asked = views.map(({ identity }) => identity?.memberId);
+  return views.length > 0 &&
+    views.every(({ local, linearizable, trouble, toQuery, members = [], leaderId }) =>
+      local === "yes" && linearizable === "unknown" && trouble === undefined && toQuery === undefined &&
+      members.some(({ id }) => id === leaderId) && !asked.includes(leaderId)
+    );
+}
 
 /** It answers Quorate, but its leader does not. Without a majority, a Kafka controller keeps returning to its dead leader. */
 const hasSilentLeader = ({ view }: NodeFacts): boolean =>

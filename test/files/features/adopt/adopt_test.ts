@@ -321,6 +321,18 @@ Deno.test("if the named member is out, the member list is read from the others",
   assert.match(end.remarks[0]?.evidence ?? "", /^the other members hold the quorum.*n1: no leader$/);
 });
 
+Deno.test("a follower that cannot prove the quorum leads to its leader, and is not reported as out", async () => {
+  const members = [1, 2, 3].map((n) => member(n)), identity = { clusterId: "c1", memberId: "a1" };
+  const follower = nodeSays({ local: "yes", linearizable: "unknown", identity, leaderId: "a2", members });
+  const plan = (text: string) =>
+    text.includes("\n  n2: {")
+      ? onlyServing(["n1", "n2", "n3"])(text)
+      : planned({ ...follower, state: "unknown" });
+  const { end } = await adopting({ hosts: three, plan }, "n1");
+  assert.match(textOf(end), /members: \[n1, n2, n3\]/);
+  assert.doesNotMatch(JSON.stringify(end.remarks), /hold the quorum/);
+});
+
 /** The same etcd, as the probe finds it in a unit that is stopped. */
 const stoppedOn = (n: number, peers = ""): Reply => {
   const answers = Object.entries(etcdOn(n, "0")).map(([key, out]) => [key.replace(".77", ".01"), out]);

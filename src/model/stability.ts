@@ -69,6 +69,8 @@ export interface VoterCounters {
   readonly run?: string;
   /** The automatic restarts since the last manual start. Left out: its supervisor does not count them. */
   readonly restarts?: number;
+  /** The line that the last manager has left in the lock file of its node. */
+  readonly lock?: string;
 }
 
 /** Disturbances count together within this time, and a service is stable again after this time without any. */

@@ -83,12 +83,13 @@ const votersOf = (seen: Observation): Counters["voters"] =>
   Object.fromEntries(
     voters(seen).flatMap(({ node, id, health }) => {
       if (node === undefined) return [];
-      const { activity, unit } = seen.nodes[node] ?? {};
+      const { activity, unit, lock } = seen.nodes[node] ?? {};
       const counters: VoterCounters = {
         id,
         isHealthy: health === "healthy",
         ...activity && { run: activity.run },
         ...unit?.restarts !== undefined && { restarts: unit.restarts },
+        ...typeof lock === "object" && { lock: lock.line },
       };
       return [[node, counters] as const];
     }),

@@ -14,6 +14,7 @@ import {
   type Logged,
   TOO_MANY_ELECTIONS,
   TOO_MANY_EXITS,
+  totalOf,
   WINDOW_MS,
 } from "../../model/stability.ts";
 
@@ -29,8 +30,9 @@ export interface Interval {
 const RELEASE_MS = 10_000;
 /** An election this soon after a manual start belongs to that start. */
 const JOIN_MS = 10_000;
-/** Ceph holds an election when a monitor is lost, and one or two when it returns. */
+/** Ceph holds an election when a monitor is lost, and one or two when it returns. They count as one. */
 const ELECTIONS_OF_A_CRASH = 3;
+const CRASH_MS = 20_000;
 /** Logs have whole seconds, and a check reads its counters a moment before it ends. */
 const LOG_PRECISION_MS = 2_000;
 
@@ -50,8 +52,7 @@ export function needsLogs(interval: Interval): boolean {
 /** The oldest first. */
 export function disturbancesIn(interval: Interval, logged: Logged | undefined): readonly Disturbance[] {
   const exits = Object.keys(interval.now.voters).flatMap((node) => datedExits(interval, node, logged));
-  const crashes = exits.filter(({ node = "" }) => interval.now.voters[node]?.restarts !== undefined)
-    .reduce((sum, { count }) => sum + count, 0);
+  const crashes = exits.filter(({ node = "" }) => interval.now.voters[node]?.restarts !== undefined);
   return [...exits, ...datedElections(interval, crashes, logged)].sort((one, other) => one.atMs - other.atMs);
 }
 
@@ -65,7 +66,8 @@ export function workedUntil(interval: Interval): number {
   const freeTimes = Object.keys(now.voters).flatMap((node) => {
     const lock = seen.nodes[node]?.lock ?? "unknown";
     if (lock === "unknown") return [];
-    return lock === "held" ? 0 : Math.max(0, lock.freeMs);
+    if (lock === "held") return 0;
+    return lock.line === before?.voters[node]?.lock ? Infinity : Math.max(0, lock.freeMs);
   }).sort((one, other) => one - other);
   const releasedMs = now.atMs - (freeTimes[Math.floor(freeTimes.length / 2)] ?? Infinity);
   return releasedMs > startOf(interval) + (before?.wasWorking ? RELEASE_MS : 0) ? releasedMs : -Infinity;
@@ -103,26 +105,35 @@ function mayBeInflated({ before, now, seen, traits }: Interval): boolean {
 
 function datedElections(
   interval: Interval,
-  crashes: number,
+  crashes: readonly Disturbance[],
   logged: Logged | undefined,
 ): readonly Disturbance[] {
   const { before, now } = interval;
   const terms = termsOf(interval);
   const plannedMs = plannedUntil(interval);
-  const oncePerCrash = (count: number): number =>
-    Math.max(Math.min(count, crashes), count - crashes * (ELECTIONS_OF_A_CRASH - 1));
 
-  const times = lastOf(logged?.electionsMs.filter((atMs) => isWithin(interval, atMs)) ?? [], terms);
+  // The logs begin a moment before the interval, so they may repeat the last election that was counted.
+  const countedMs = before?.recent.findLast(({ kind }) => kind === "election")?.atMs ?? -Infinity;
+  const isNew = (atMs: number): boolean => isWithin(interval, atMs) && atMs > countedMs + LOG_PRECISION_MS;
+  const times = lastOf(logged?.electionsMs.filter(isNew) ?? [], terms);
   if (times.length > 0) {
     const unplanned = times.filter((atMs) => atMs > plannedMs + LOG_PRECISION_MS);
-    return lastOf(unplanned, oncePerCrash(unplanned.length))
+    const byCause = Map.groupBy(unplanned, (atMs) => crashBefore(atMs, crashes) ?? atMs);
+    return [...byCause.values()].flatMap((same) => same.toSpliced(1, ELECTIONS_OF_A_CRASH - 1))
       .map((atMs) => ({ kind: "election", count: 1, sinceMs: atMs, atMs }));
   }
+
   // Without their times, the elections may be old, or may all belong to the planned work.
   if (before === undefined || plannedMs > -Infinity || terms === 0) return [];
-  const count = mayBeInflated(interval) ? Math.min(terms, Math.max(1, crashes)) : oncePerCrash(terms);
-  return [{ kind: "election", count, sinceMs: before.atMs, atMs: now.atMs }];
+  const ofCrashes = Math.min(terms, totalOf(crashes, "exit"));
+  const others = mayBeInflated(interval) ? 0 : Math.max(0, terms - ofCrashes * ELECTIONS_OF_A_CRASH);
+  return [{ kind: "election", count: Math.max(1, ofCrashes + others), sinceMs: before.atMs, atMs: now.atMs }];
 }
+
+/** The latest crash that may have caused an election at this time. */
+const crashBefore = (electionMs: number, crashes: readonly Disturbance[]): Disturbance | undefined =>
+  crashes.toSorted((one, other) => other.atMs - one.atMs)
+    .find(({ sinceMs, atMs }) => electionMs >= sinceMs - LOG_PRECISION_MS && electionMs <= atMs + CRASH_MS);
 
 /** How often the voter on this node has exited. The failed starts of a member that is down belong to its one outage. */
 function exitsOf(interval: Interval, node: string): number {

@@ -29,7 +29,7 @@ const started = (run: string, restarts: number | undefined, ageMs = 0): Partial<
   activity: { run, workBytes: 0, ageMs },
   unit: { load: "loaded", active: "active", enabled: "enabled", result: "success", mainPid: 1, restarts },
 });
-const released = (freeMs: number): Partial<NodeFacts> => ({ lock: { line: "", freeMs } });
+const released = (freeMs: number): Partial<NodeFacts> => ({ lock: { line: `${freeMs}`, freeMs } });
 const won = (...minutes: number[]): Partial<Logged> => ({ electionsMs: minutes.map((one) => one * MINUTE) });
 
 class Manager {
@@ -111,6 +111,11 @@ Deno.test("after a long pause, only the rate or the logged times make a service 
 Deno.test("two epochs are one election of Ceph, and the elections of a crash count once", () => {
   assert.deepEqual(counted([{ term: 8 }], { termStep: 2 }), [3, 0]);
   assert.deepEqual(counted([{ term: 8, n3: started("second", 1) }], { termStep: 2 }), [1, 1]);
+  const logged = {
+    ...won(0.2, 0.3, 0.8, 0.9),
+    exits: [{ node: "n3", atMs: 0.1 * MINUTE, how: "exit code 1" }],
+  };
+  assert.deepEqual(counted([{ term: 10, n3: started("second", 1), logged }], { termStep: 2 }), [3, 1]);
 });
 
 Deno.test("a member that raises its term while it is cut off causes one election", () => {
@@ -130,6 +135,12 @@ Deno.test("the work of any manager is left out, but not what follows it", () => 
   assert.deepEqual(counted([{ term: 6, all: released(30_000), logged: won(0.2, 0.4, 0.7, 0.8) }]), [2, 0]);
   assert.deepEqual(counted([{ term: 9, isWorking: true }, { term: 14, all: released(59_000) }]), [5, 0]);
   assert.deepEqual(counted([{ term: 9, n3: { lock: "held" } }]), [7, 0], "one stale lock is no manager");
+});
+
+Deno.test("neither an election nor the release of a lock belongs to two intervals", () => {
+  assert.deepEqual(counted([{ term: 4, logged: won(0.99) }, { term: 6, logged: won(1, 1.5) }]), [2, 0]);
+  const slowCheck = { lock: { line: "1000", freeMs: 55_000 } };
+  assert.deepEqual(counted([{ term: 2, all: released(1000) }, { term: 3, all: slowCheck }]), [1, 0]);
 });
 
 Deno.test("an operator's restart is left out, also if its elections come a check later", () => {

@@ -112,9 +112,11 @@ function datedElections(
   const terms = termsOf(interval);
   const plannedMs = plannedUntil(interval);
 
-  // The logs begin a moment before the interval, so they may repeat the last election that was counted.
-  const countedMs = before?.recent.findLast(({ kind }) => kind === "election")?.atMs ?? -Infinity;
-  const isNew = (atMs: number): boolean => isWithin(interval, atMs) && atMs > countedMs + LOG_PRECISION_MS;
+  // The logs begin a moment before the interval, so they may repeat an election that was counted or planned.
+  const knownMs = before?.wasWorking
+    ? before.atMs
+    : before?.recent.findLast(({ kind }) => kind === "election")?.atMs ?? -Infinity;
+  const isNew = (atMs: number): boolean => isWithin(interval, atMs) && atMs > knownMs + LOG_PRECISION_MS;
   const times = lastOf(logged?.electionsMs.filter(isNew) ?? [], terms);
   if (times.length > 0) {
     const unplanned = times.filter((atMs) => atMs > plannedMs + LOG_PRECISION_MS);

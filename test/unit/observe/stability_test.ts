@@ -139,6 +139,7 @@ Deno.test("the work of any manager is left out, but not what follows it", () => 
 
 Deno.test("neither an election nor the release of a lock belongs to two intervals", () => {
   assert.deepEqual(counted([{ term: 4, logged: won(0.99) }, { term: 6, logged: won(1, 1.5) }]), [2, 0]);
+  assert.deepEqual(counted([{ term: 3, isWorking: true }, { term: 9, logged: won(0.99, 1.5) }]), [1, 0]);
   const slowCheck = { lock: { line: "1000", freeMs: 55_000 } };
   assert.deepEqual(counted([{ term: 2, all: released(1000) }, { term: 3, all: slowCheck }]), [1, 0]);
 });

@@ -195,7 +195,7 @@ const MISTAKES: readonly (readonly [name: string, edit: Edit, only: string, code
       ],
       "replace",
       1,
-      /the step remove:n\d declares.*member n\d\.recorded is no, but should be yes/s,
+      /the step remove:n\d declares.*n\d is missing from the member list/s,
     ],
   ];
 

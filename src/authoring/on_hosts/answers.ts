@@ -19,7 +19,7 @@ export async function answerLines(
 ): Promise<{ readonly lines: readonly Line[]; readonly reached: boolean }> {
   let answers: Asks = {};
   const recording: Service = { ...service, read: (asks, on) => service.read(answers = asks, on) };
-  const { reached, trouble, view, data, process } = await nodeChecks(fleet, clock).check(
+  const { reached, trouble, view, data, process, lastError } = await nodeChecks(fleet, clock).check(
     recording,
     node,
     true,
@@ -35,6 +35,7 @@ export async function answerLines(
       scrubbed(`process: ${process}; data: ${data.state}${data.why ? ` (${data.why})` : ""}`),
     ),
   );
+  if (lastError !== undefined) lines.push(...hang("  last error: ", lastError, "red"));
   const own = new Set(service.check(node).match(/(?<=\b(?:ask|tell) +['"]?)[\w.-]+/g));
   const reading = service.read(notingUse(answers, own), node);
   lines.push(

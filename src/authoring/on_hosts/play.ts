@@ -7,6 +7,7 @@ import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { hang, type Line } from "../../report/lines.ts";
 import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { messageOf } from "../../state/state_error.ts";
+import type { Difference } from "../conformance/differences.ts";
 import { Suite } from "../conformance/scene.ts";
 import { writes, WrongResult } from "../conformance/steps.ts";
 import { answerLines } from "./answers.ts";
@@ -82,10 +83,6 @@ function explain(
     const started = lastRun?.events.filter((event) => event.event === "stepStarted").findLast((event) =>
       event.step.id === step
     );
-    const shown = (value: unknown): string => String(value ?? "missing");
-    const found = differences.map(({ field, observed, predicted }) =>
-      `${field} is ${shown(observed)}, but should be ${shown(predicted)}`
-    );
     return {
       host: started?.on,
       lines: [
@@ -93,7 +90,7 @@ function explain(
         ...started === undefined
           ? []
           : [...hang("  where  ", started.on), ...hang("  ran    ", started.command ?? "")],
-        ...hang("  found  ", found.join("\n")),
+        ...hang("  found  ", differenceText(differences)),
       ],
     };
   }
@@ -110,6 +107,24 @@ function explain(
     lines: hang("  error  ", messageOf(error), "red"),
     host: error instanceof HostFailure ? error.host : undefined,
   };
+}
+
+/** If a member is missing or surplus, its other differences only follow from that. */
+function differenceText(differences: readonly Difference[]): string {
+  const listed = differences.filter(({ fact }) => fact === "recorded");
+  const others = differences.filter(({ about, name }) =>
+    about !== "member" || listed.every((one) => one.name !== name)
+  );
+  return [
+    ...listed.map(({ name, observed }) =>
+      observed === "no"
+        ? `${name} is missing from the member list`
+        : `${name} is in the member list, but should not be`
+    ),
+    ...others.map(({ field, observed, predicted }) =>
+      `${field} is ${observed ?? "missing"}, but should be ${predicted ?? "missing"}`
+    ),
+  ].join("\n");
 }
 
 function problemsOf({ events, text }: Invoked): readonly Line[] {

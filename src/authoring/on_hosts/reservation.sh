@@ -109,6 +109,8 @@ reservation_restore() (
 		[ -z "$keep" ] || [ ! -e "$path.$keep" ] || echo "note: kept $path.$keep"
 		[ -e "$item/former" ] || while path=${path%/*} && [ ${#path} -gt ${#existing} ]; do rmdir -- "$path" 2>/dev/null; done
 	done
+	# An interrupted backup leaves a timer.
+	quorate_scratch_remove /var/lib/quorate/quorate-check/backup || exit
 	cd / && rm -rf --one-file-system /var/lib/quorate/quorate-check "/var/lib/quorate/.trial/$unit" &&
 		rm -f -- "/etc/systemd/system/$unit.d"/*quorate* "/run/systemd/system/$unit.d"/*quorate* || exit
 	[ -e "$record/had-drop-ins" ] || rmdir -- "/etc/systemd/system/$unit.d" 2>/dev/null

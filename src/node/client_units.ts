@@ -11,7 +11,7 @@ import { quote, terse } from "../playbook/dsl/render.ts";
 import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
 import shell from "./client_units.sh" with { type: "text" };
 
-export interface UnitQuery {
+interface UnitQuery {
   /** The units that are known to be clients. */
   readonly units: readonly string[];
   readonly ports: readonly number[];

@@ -44,6 +44,8 @@ export async function* play(
     if (!canBootstrap) return { key, result: "not run", text: "it needs the bootstrap" };
     const startedAt = clock.now();
     bed.compared = 0;
+    // After `recover`, Quorate may ask which cluster's backup to restore. Another manager has only the new one.
+    if (key === "restore") bed.switchManager();
     try {
       stop.throwIfAborted();
       // A faulty --write or --read would otherwise fail each later scenario, after a long wait.

@@ -103,7 +103,7 @@ export function readerFindings(subject: Subject, scripts: readonly Script[]): re
   if (subject.service.askPeers.length > 0 || scripts.some(({ name }) => name === "askPeers")) return findings;
   return [...findings, {
     severity: "warning",
-    message: "the plugin has no askPeers, so it cannot replace a member whose host is down",
+    message: "the plugin has no askPeers, so it may fail to replace a member whose host is down",
     hint: "add askPeers and readPeers, which ask a healthy member about the others",
   }];
 }

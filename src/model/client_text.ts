@@ -36,10 +36,15 @@ export const updatedCommand = (service: string): string => `\`quorate apply ${se
 /** Quorate sees the update of a list that it can read. Only the operator knows about the others. */
 export function updateAdvice(service: string, { stranded, endpoints }: Stranding): string {
   const list = endpoints === undefined ? ` from \`quorate endpoints ${service}\`` : `: \`${endpoints}\``;
-  const advice = `give ${stranded.length === 1 ? "it" : "them"} the new list${list}`;
+  // Patroni takes a scheme for a part of the host name.
+  const scheme = /^\w+:\/\//.exec(endpoints ?? "")?.[0];
+  const form = scheme === undefined ? "" : ` (without \`${scheme}\` if the old list has none)`;
+  // The warning ends when the file is edited, but the process may still have the old list.
+  const advice = `give ${stranded.length === 1 ? "it" : "them"} the new list${list}${form}, ` +
+    "and restart each client that does not follow the members";
   return stranded.every(({ origin }) => origin === "read")
     ? advice
-    : `${advice}, and then run ${updatedCommand(service)}`;
+    : `${advice}; then run ${updatedCommand(service)}`;
 }
 
 export const strandingText = (service: string, stranding: Stranding): string =>

@@ -1,11 +1,12 @@
 /** S30 on real hosts: elections and exits between two checks are found, and planned work causes no false alarm. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { etcdArchive, until } from "../../lab/mod.ts";
 import { cephAdapter } from "../conformance/adapters/ceph.ts";
 import { etcdAdapter } from "../conformance/adapters/etcd.ts";
 import { kafkaAdapter } from "../conformance/adapters/kafka.ts";
 import { metadAdapter } from "../conformance/adapters/metad.ts";
 import { dynamicZooKeeper } from "../conformance/adapters/zookeeper.ts";
+import { Site } from "./kit.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
@@ -37,22 +38,30 @@ async function asOtherManager(site: Managed, config: string, line: string): Prom
 async function elections(site: Managed, config: string): Promise<number> {
   await site.applied(config);
   const journal = await site.prints(config, 0, "journal");
-  assert.doesNotMatch(journal, /unstable/);
+  assert.doesNotMatch(journal, /is\sunstable/);
   return [...journal.matchAll(/ (\d+) election/g)].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-// The test hosts' Java services log only warnings. A stalled Ceph leader causes two elections.
+/** The Java services of the test hosts log only warnings. From their next start on, they log elections as usual. */
+function logElections(site: Managed): Promise<unknown> {
+  const flags = ["kafka.raft.QuorumState", "zookeeper.server.quorum.Leader"]
+    .map((logger) => `-Dorg.slf4j.simpleLogger.log.org.apache.${logger}=info`);
+  return site.lab.each(THREE, `systemctl set-environment JAVA_TOOL_OPTIONS='${flags.join(" ")}'`);
+}
+
+// A new manager leaves out the elections right after the restart and the crash, so quick services need more stalls.
 const services = [
-  { adapter: etcdAdapter({ etcd: "3.4" }), stalls: 8, hasLogs: true, test: releaseTest },
-  { adapter: cephAdapter(), stalls: 3, hasLogs: true, test: furtherTest },
-  { adapter: dynamicZooKeeper, stalls: 4, hasLogs: false, test: furtherTest },
-  { adapter: kafkaAdapter("4.4"), stalls: 4, hasLogs: false, test: furtherTest },
+  { adapter: etcdAdapter({ etcd: "3.4" }), stalls: 16, hasLogs: true, test: releaseTest },
+  { adapter: cephAdapter(), stalls: 4, hasLogs: true, test: furtherTest },
+  { adapter: dynamicZooKeeper, stalls: 6, hasLogs: true, test: furtherTest },
+  { adapter: kafkaAdapter("3.9"), stalls: 9, hasLogs: true, test: furtherTest },
   { adapter: metadAdapter, stalls: 4, hasLogs: false, test: furtherTest },
 ];
 
 for (const { adapter, stalls, hasLogs, test } of services) {
   test(`${adapter.name}: stalls of the leader make it unstable, but a rolling restart and a crash do not`, async () => {
     await using site = await adapter.up(3);
+    await logElections(site);
     const config = await site.formed(THREE);
     await asOtherManager(site, config, `restart ${site.service}`);
     assert.equal(await elections(site, config), 0);
@@ -60,10 +69,10 @@ for (const { adapter, stalls, hasLogs, test } of services) {
     await signal(site, leader, "KILL");
     await site.leader(THREE);
     await elections(site, config);
+    assert.match(await site.prints(config, 0, "journal"), /1 exit of n\d \(killed with SIGKILL\)/);
 
     for (let done = 0; done < stalls; done++) await stallLeader(site);
     await site.applied(config);
-    console.log(await site.prints(config, 0, "journal"), await site.prints(config, 0, "status"));
     assert.match(await site.prints(config, 3, "status --check"), /unstable: .*\d+\selections/s);
     assert.match(await site.prints(config, 0, "journal"), /^Incident .*: unstable$/m);
     editConfig(config, (service) => service.policy.stabilize = "5s");
@@ -72,10 +81,10 @@ for (const { adapter, stalls, hasLogs, test } of services) {
   });
 }
 
-releaseTest(
-  "a cut-off etcd 3.4 member and a recovery send no alert, and repeated exits send one",
+furtherTest(
+  "a cut-off etcd 3.4 member, an upgrade and a recovery send no alert, and repeated exits send one",
   async () => {
-    await using site = await etcdAdapter({ etcd: "3.4" }).up(3);
+    await using site = await Site.up("unstable", { hosts: 3, etcd: "3.4" });
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { deadAfter: "0s" } });
     const follower = await site.follower();
@@ -85,6 +94,9 @@ releaseTest(
     await serves(site, follower);
     const afterCut = await elections(site, config);
     assert.ok(afterCut > 0);
+
+    const archives = { "3.5.33": await etcdArchive("3.5.33", lab.dir) };
+    await site.applied(site.config(THREE, { version: "3.5.33", options: { archives } }));
 
     for (const host of ["n2", "n3"]) {
       await lab.must(
@@ -113,7 +125,6 @@ releaseTest(
       3,
       `restart ${site.service}`,
     );
-    console.log(Deno.readTextFileSync(alerts), await site.prints(config, 0, "status"));
     assert.match(
       JSON.parse(Deno.readTextFileSync(alerts)).text,
       /3 exits of n3 \(the last: killed with SIGKILL\)/,

@@ -1,0 +1,121 @@
+/**
+ * The plugin of the guide, with the executable and Debian's OVN. `ovn-nbctl` is the judge.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { type Lab, labUp } from "../../lab/mod.ts";
+import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../../lab/ovsdb.ts";
+import { editConfig, mustExit, policy, THREE } from "../lab/managed.ts";
+import { releaseTest } from "../lab/scope.ts";
+import { build, root, scratch } from "./kit.ts";
+
+const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
+const STATUS = "ovs-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound";
+const NBCTL = "ovn-nbctl --no-leader-only --timeout 10";
+const SOUTHBOUND =
+  "systemctl show -p MainPID,ActiveState ovn-ovsdb-server-sb && stat -c %i /var/lib/ovn/ovnsb_db.db";
+
+/** Runs a command that must exit with this code, and returns its output. `line` is split at its spaces, and `more` is not. */
+type Quorate = (code: number, line: string, ...more: readonly string[]) => Promise<string>;
+
+/** Fills the home of an author, who has only the executable, the example, and SSH access to hosts with OVN. */
+async function authorAt(home: string, lab: Lab): Promise<Quorate> {
+  const [executable] = await Promise.all([build(home), installOvsdb(lab)]);
+  Deno.writeTextFileSync(`${home}/ovsdb.ts`, Deno.readTextFileSync(`${root}examples/ovsdb/ovsdb.ts`));
+  Deno.mkdirSync(`${home}/.ssh`);
+  for (const name of ["id_ed25519", "known_hosts"]) {
+    Deno.copyFileSync(`${lab.dir}/${name}`, `${home}/.ssh/${name}`);
+  }
+  const env = [
+    "env",
+    "-C",
+    home,
+    `HOME=${home}`,
+    `QUORATE_STATE=${home}/state`,
+    `QUORATE_CACHE=${home}/cache`,
+  ];
+  return async (expected, line, ...more) => {
+    const { code, stdout, stderr } = await lab.exec([...env, executable, ...line.split(" "), ...more], {
+      timeoutMs: 900_000,
+    });
+    mustExit({ code, out: stdout, err: stderr }, expected, line);
+    return stdout + stderr;
+  };
+}
+
+/** Exactly these hosts are the members, and each has exactly these switches. */
+async function mustHave(lab: Lab, members: readonly string[], switches: readonly string[]): Promise<void> {
+  const addresses = lab.hosts.filter(({ name }) => members.includes(name)).map(({ address }) => address);
+  for (const host of members) {
+    assert.deepEqual((await lab.must(host, STATUS)).match(/(?<= at tcp:)[\d.]+/g)?.sort(), addresses.sort());
+    assert.deepEqual((await lab.must(host, `${NBCTL} ls-list`)).match(/(?<=\()\w+/g)?.sort(), switches);
+  }
+}
+
+releaseTest(
+  "the example adopts a cluster that was made by hand, repairs it, and brings it back",
+  async () => {
+    await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
+    const home = scratch(), quorate = await authorAt(home, lab);
+    await formOvsdbByHand(lab, THREE);
+    await lab.must("n1", `${NBCTL} ls-add first && systemctl start ovn-ovsdb-server-sb`);
+    await lab.awaits("n1", "test -S /run/ovn/ovnsb_db.sock");
+    const southbound = await lab.must("n1", SOUTHBOUND);
+
+    // n1 has created the cluster, so n3 is a follower, which cannot prove the quorum.
+    const from = `--from root@${lab.hosts[2]?.address} --service ./ovsdb.ts`;
+    // The exit code is 1, because a test host may not read its packet filter.
+    assert.match(await quorate(1, `explain n2 ${from}`), /ovsdb \(ovsdb\): n2 .*healthy/);
+    assert.match(await quorate(0, `init ${from}`), /lists the 3 members/);
+    const config = editConfig(
+      `${home}/quorate.yaml`,
+      (service) => service.policy = { ...policy, deadAfter: "3s" },
+    );
+    await quorate(0, "apply");
+    assert.equal(await quorate(0, "apply"), "");
+
+    // Without the start guard, OVN's script would create a second cluster on the first node.
+    await lab.must("n1", `${WIPE} && ! systemctl start ${OVSDB_UNIT}`);
+    await lab.awaits("n2", `${NBCTL} --may-exist ls-add second`);
+    await quorate(0, "apply");
+    await mustHave(lab, THREE, ["first", "second"]);
+    assert.doesNotMatch(await quorate(0, "backup ovsdb -v"), /linearizable|private network/);
+
+    await lab.must("n1", `${NBCTL} ls-add third`);
+    await lab.each(["n2", "n3"], WIPE);
+    await lab.awaits("n1", `${STATUS} | grep -q 'Leader: unknown'`);
+    await quorate(0, "recover ovsdb --yes-lose-writes");
+    await mustHave(lab, THREE, ["first", "second", "third"]);
+
+    await lab.each(THREE, WIPE);
+    await quorate(0, "restore ovsdb --yes-lose-writes");
+    await mustHave(lab, THREE, ["first", "second", "third"]);
+
+    const members = ["n2", "n3", "n4"];
+    editConfig(config, (service, all) => {
+      all.nodes.n4 = { host: lab.hosts[3]?.address };
+      service.members = members;
+    });
+    await quorate(0, "apply");
+    await mustHave(lab, members, ["first", "second", "third"]);
+    await lab.must("n1", "cd /var/lib/ovn && ls .quorate-*/ovnnb_db.db && test ! -e ovnnb_db.db");
+    assert.equal(await lab.must("n1", SOUTHBOUND), southbound, "the other database in that directory");
+    assert.match(await quorate(2, `audit ${from}`), /ovsdb: serving, with 3 of 3/);
+  },
+);
+
+releaseTest("the example passes check --on under a writing client", async () => {
+  await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
+  const quorate = await authorAt(scratch(), lab);
+  const hosts = lab.hosts.map(({ address }) => `root@${address}`).join();
+  const client = [
+    ...["--write", `${NBCTL} --may-exist ls-add $key`],
+    ...["--read", `${NBCTL} get Logical_Switch $key name`],
+  ];
+  assert.match(
+    await quorate(0, `check ovsdb.ts --on ${hosts} --yes-destroy-data`, ...client),
+    /passed \d+ scenarios/,
+  );
+  assert.deepEqual(await lab.each([...THREE, "n4"], "ls -A /var/lib/ovn"), ["", "", "", ""]);
+});

@@ -33,7 +33,15 @@ Deno.test("what is said never to be said is never said, and the rest is", () => 
   )
     .map((s) => s.split("\n")[0]);
   const said = new Set(
-    ["src/rules", "src/classify", "src/engine", "src/observe", "src/plan", "plugins/etcd"].flatMap((folder) =>
+    [
+      "src/rules",
+      "src/rules/clients",
+      "src/classify",
+      "src/engine",
+      "src/observe",
+      "src/plan",
+      "plugins/etcd",
+    ].flatMap((folder) =>
       [...Deno.readDirSync(new URL(folder, root))].filter((e) => e.name.endsWith(".ts")).flatMap((e) =>
         [...read(`${folder}/${e.name}`).matchAll(/"(S\d+)"/g)].map(([, name]) => name)
       )

@@ -8,6 +8,7 @@ import { type Change, disturbs } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { instabilityText, minutes, sumsOf, TOO_MANY_EXITS, totalOf, WINDOW_MS } from "../model/stability.ts";
+import { CERTIFICATES } from "../playbook/certificates.ts";
 import { waitShare } from "./quorum/s06_recent_outage.ts";
 import type { RuleInput } from "./rule.ts";
 
@@ -61,6 +62,8 @@ function isPlannedStop(change: Change): boolean {
     case "repairConfig":
       return !change.mayStop;
     case "task": {
+      // Instability may outlast the old certificates, and their expiry would cost the quorum. The quorum rules still apply.
+      if (change.task === CERTIFICATES) return false;
       // A transfer of the leadership may be the remedy, and the end of a maintenance brings a vote back.
       const { requested, cures } = change;
       return requested === undefined

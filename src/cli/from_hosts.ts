@@ -8,7 +8,7 @@ import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.t
 import { type Connections, connections } from "../features/adopt/connections.ts";
 import { type Named, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
-import { nodeChecks } from "../engine/facts/node_checks.ts";
+import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
@@ -110,9 +110,10 @@ export async function searchOf(
     const store = remembers
       ? own.outside.store
       : { ...own.outside.store, readMemory: () => Promise.resolve({ attempts: {} }) };
+    const ask = askOn.bind(undefined, shared);
     const run = {
       ...own,
-      outside: { ...own.outside, store, fleet: shared, checks: nodeChecks(shared, clock), onSlowHosts },
+      outside: { ...own.outside, store, fleet: shared, ask, checks: nodeChecks(shared, clock), onSlowHosts },
     };
     const checked = await checkReadOnly(run);
     checks.set(checked.seen, { run, checked });

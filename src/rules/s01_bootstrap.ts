@@ -85,6 +85,8 @@ function withAdviceForLostData(
     unblock: `find out where the data went${orRestore}. If the cluster was destroyed on purpose, run ` +
       `\`quorate forget ${target.service} --cluster-id ${reason.cluster}\``,
     remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)],
+    ...orRestore !== "" &&
+      { loses: "with `restore`, any write that the backup lacks; with `forget`, all data of the cluster" },
   };
 }
 

@@ -15,7 +15,7 @@ emptyFolder.test("a folder of configs: a broken file ends with 78 where the othe
   // What a service came to is worse than a slip in a file.
   const applied = await run("apply", "-c", "conf.d");
   assert.equal(applied.code, 3, applied.err);
-  assert.match(applied.err, /conf\.d\/b\.yaml:\d+:\d+: error: [\s\S]*metadata: no host can be reached/);
+  assert.match(applied.err, /conf\.d\/b\.yaml:\d+:\d+: error: [\s\S]*metadata: state unknown/);
   const named = await run("apply", "-c", "conf.d", "locks");
   assert.equal(named.code, 78);
   assert.match(named.err, /there is no service locks in conf\.d/);
@@ -42,7 +42,7 @@ emptyFolder.test("services of all files are applied; a deadline that is over is 
   const both = await run("apply", "-c", "conf.d", "--parallel", "1");
   assert.equal(both.code, 3);
   for (const name of ["metadata", "locks"]) {
-    assert.match(both.err, new RegExp(`^${name}: no host can be reached`, "m"));
+    assert.match(both.err, new RegExp(`^${name}: state unknown`, "m"));
   }
   const late = await run("apply", "-c", "conf.d", "--deadline", "1ms", "--jitter", "5ms");
   assert.equal(late.code, 5);

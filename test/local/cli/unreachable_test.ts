@@ -11,6 +11,7 @@ withConfig.test("status ends with 0 once it could look, and has the shape of the
   assert.deepEqual([service.name, service.plugin, service.quorum], ["metadata", "etcd", "unknown"]);
   assert.deepEqual(service.nodes[3], { name: "n4", reachable: false, service: "unknown", data: "unknown" });
   assert.deepEqual(Object.keys(service).sort(), [
+    "assessment",
     "case",
     "members",
     "name",
@@ -26,23 +27,23 @@ withConfig.test("status ends with 0 once it could look, and has the shape of the
 withConfig.test("status names the nodes that could not be reached", async ({ run }) => {
   const { code, out } = await run("status");
   assert.equal(code, 0);
-  assert.match(out, /metadata \(etcd\): quorum unknown/);
-  assert.match(out, /! n4: not reached: /);
+  assert.match(out, /^metadata: state unknown/);
+  assert.match(out, /n1, n2, n3, n4 cannot be reached/);
 });
 
 withConfig.test("plan of a refusal ends with 3 in every format", async ({ run }) => {
   for (const format of ["text", "json", "yaml", "sh"]) {
     const { code, out } = await run("plan", "-o", format);
     assert.equal(code, 3, format);
-    assert.match(out, /\breach\b/, format);
+    assert.match(out, format === "text" ? /cannot be reached/ : /\breach\b/, format);
   }
 });
 
 withConfig.test("apply refuses, says so on stderr, and leaves one run in the journal", async ({ run }) => {
   const { code, out, err } = await run("apply");
   assert.deepEqual([code, out], [3, ""]);
-  assert.match(err, /^metadata: no host can be reached\n/);
-  assert.match(err, /\n {2}fix {4}/);
+  assert.match(err, /^metadata: state unknown/);
+  assert.match(err, /\nNext +First check the network/);
   const listed = /^\S+ \S+Z {2}([0-9a-f]{8}) {2}metadata {2}refused {2}\d+\.\d s {2}reach: .*\n$/.exec(
     (await run("journal")).out,
   );
@@ -113,7 +114,7 @@ withConfig.test("a reader that goes away ends nothing with an error", async ({ s
 withConfig.test("a state directory that cannot be made stops no check, and the refusal is reported all the same", async ({ run }) => {
   const { code, err } = await run("apply", "--state", "/sys/quorate");
   assert.equal(code, 3);
-  assert.match(err, /^metadata: no host can be reached\n {2}reach /m);
+  assert.match(err, /^Problem .* cannot be reached/m);
   assert.match(err, /the journal in \S+ could not be written/);
 });
 
@@ -162,7 +163,7 @@ withConfig.test("a damaged memory keeps status from looking, and what is advised
   const [, advised = ""] =
     /members with `quorate (status --state DIR)`, where DIR is an empty folder/.exec(out) ?? [];
   const looked = await run(...advised.replace("DIR", `${dir}/none`).split(" "));
-  assert.deepEqual([looked.code, looked.out.includes("metadata (etcd): quorum unknown")], [0, true]);
+  assert.deepEqual([looked.code, looked.out.includes("metadata: state unknown")], [0, true]);
 });
 
 withConfig.test("restore refuses what is no snapshot, and fails where there is none: no rule said no to that", async ({ run, dir, write }) => {

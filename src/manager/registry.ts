@@ -57,7 +57,7 @@ export const configFormat: ConfigFormat = {
 };
 
 /** A service bound to its plugin, and its target. */
-export interface Bound {
+interface Bound {
   readonly service: Service;
   readonly target: Target;
 }

@@ -8,7 +8,7 @@ import type { Counters, ElectionTraits, Logged, Stability, VoterCounters } from 
 import { disturbancesIn, type Interval, needsLogs, startOf, workedUntil } from "./interval.ts";
 import { stabilityOf } from "./window.ts";
 
-export interface Check {
+interface Check {
   readonly seen: Observation;
   readonly wallMs: number;
   readonly stored: Counters | undefined;
@@ -17,7 +17,7 @@ export interface Check {
   readonly isWorking: boolean;
 }
 
-export interface Counted {
+interface Counted {
   readonly stability: Stability;
   /** The stored object, if nothing has to be written. */
   readonly counters: Counters | undefined;

@@ -116,6 +116,7 @@ quorate_rename_aside() (
 # was set aside is only printed if the data of the same name is missing.
 quorate_asides() {
 	for quorate_aside in "$1".quorate-*-*-* "$1"/.quorate-*-*-*; do
+		[ -z "${quorate_only_file-}" ] || [ -e "$quorate_aside/$quorate_only_file" ] || continue
 		[ ! -d "$quorate_aside" ] || [ -L "$quorate_aside" ] || printf '%s\n' "$quorate_aside"
 	done
 	[ -n "${quorate_log_dir-}" ] && quorate_log=$(readlink -m -- "$quorate_log_dir") || return 0

@@ -57,3 +57,9 @@ onHost.test("on a mount point, dot files are set aside too, but not the file sys
   assert.equal((await run(host, readable, `mountpoint() { :; }; ${SET_ASIDE}`)).err, "");
   assert.deepEqual(asideIn(host), [".vote", "nb.db"]);
 });
+
+onHost.test("in a shared directory, the data that another service has set aside is not listed", async (host) => {
+  for (const name of [".quorate-1-c1-a1/nb.db", ".quorate-2-c2-b1/sb.db"]) host.write(`data/${name}`, "a1");
+  const { out } = await run(host, { ...readable, sharesDir: true }, "quorate_asides $dir");
+  assert.equal(out, `${host.path("data/.quorate-1-c1-a1")}\n`);
+});

@@ -156,6 +156,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     forecast: () => undefined,
     writes: () => ({}),
     leaderPorts: () => [],
+    writtenFiles: () => [],
     sampleSettings: () => ({}),
     sampleDetails: () => ({}),
     ports: () => [],

@@ -77,9 +77,9 @@ export class TestHost implements AsyncDisposable {
   async reserve(): Promise<void> {
     await this.#takeLock();
     const { unit, process } = this.service;
-    const files = [this.run.service.settingsFile?.path ?? [], this.#exclusive("path")].flat().filter((path) =>
-      !this.directories.includes(path)
-    );
+    const { settingsFile, writtenFiles } = this.run.service;
+    const files = [settingsFile?.path ?? [], writtenFiles?.(this.node) ?? [], this.#exclusive("path")].flat()
+      .filter((path) => !this.directories.includes(path));
     await this.#step(
       "reserve",
       sh`reservation_make ${this.#token} ${unit} ${process} ${this.#ports} ${

@@ -206,6 +206,9 @@ export interface ServiceCore {
   /** Samples of the shell text that its commands pass to another shell, by the function that returns each. `check` tests their syntax. */
   readonly innerScripts?: Readonly<Record<string, string>>;
 
+  /** The files of settings that its steps write on a node. `check --on` restores them. */
+  readonly writtenFiles?: (node: HostNode) => readonly string[];
+
   /** Its tests on a node. Left out: only the unit, the folders and the free space are tested. */
   readonly nodeTests?: readonly NodeTest[];
 

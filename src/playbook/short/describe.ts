@@ -11,7 +11,7 @@ import { endpointOf, onNode } from "./endpoints.ts";
 import { DISK_ID, shellOf } from "./identity.ts";
 import { derivedOf } from "./membership.ts";
 import { missingFunctions, surveyOf } from "./recovery.ts";
-import { sampleScripts } from "./scripts.ts";
+import { sampleScripts, writtenFiles } from "./scripts.ts";
 import type { RaftFacts, Spec } from "./spec.ts";
 
 export const optionsOf = ({ unit, data, port, options }: Spec) =>
@@ -62,6 +62,7 @@ export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
     ...peerQuestions(spec, facts),
     ports: () => [{ port: options.port, use: "peer" }],
     ...spec.restore && { survey: surveyOf(spec, options), cannotRestore: () => undefined },
+    writtenFiles: (node) => writtenFiles(spec, onNode(spec, node, options)),
     innerScripts: sample ? sampleScripts(spec, onNode(spec, sample, options)) : {},
   };
   const own = spec.override?.describe?.(derived) ?? {};

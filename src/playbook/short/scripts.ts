@@ -6,11 +6,12 @@
  */
 import { type Command, derived, type Late, memberId, sh, type Text } from "../dsl/command.ts";
 import { renderCommand } from "../dsl/render.ts";
-import type { BaseOptions, FirstStart, OnNode, Spec } from "./spec.ts";
+import type { BaseOptions, FirstStart, OnNode, OnVoter, Spec } from "./spec.ts";
 import { kindOf, validateFirstStart } from "./validate.ts";
 
 const PLACEHOLDER = /~late~([^~]+)~/;
 const ID_OF = "id-of.";
+const FIRST_STARTS = ["create", "join", "restore"] as const;
 // deno-fmt-ignore
 const PLAIN_COMMANDS = ["status", "quorumRead", "register", "promote", "remove", "transfer", "backup", "backupOffline"] as const;
 
@@ -69,8 +70,11 @@ export function writeSettings(
   ];
 }
 
-/** Every command of the author with sample arguments, by the name of its function. */
-export function sampleScripts(spec: Spec, node: OnNode<BaseOptions>): Readonly<Record<string, string>> {
+type AnyArgument = Parameters<Spec["create"]>[0] & Parameters<Spec["join"]>[0] & OnVoter<BaseOptions> & {
+  readonly file: string;
+};
+
+function sampleArgument(node: OnNode<BaseOptions>): AnyArgument {
   const cluster = {
     members: [node],
     peers: [node.url],
@@ -78,13 +82,25 @@ export function sampleScripts(spec: Spec, node: OnNode<BaseOptions>): Readonly<R
     token: "1",
     leaderAddress: node.address,
   };
-  const on = { ...node, ...cluster, member: { ...node, id: "1" }, file: "/backup" };
+  return { ...node, ...cluster, member: { ...node, id: "1" }, file: "/backup" };
+}
+
+/** The paths that `env` and `files` write on this node. */
+export const writtenFiles = (spec: Spec, node: OnNode<BaseOptions>): readonly string[] =>
+  FIRST_STARTS.flatMap((name) => {
+    const result = spec[name]?.(sampleArgument(node)) ?? {};
+    return isCommand(result) ? [] : Object.keys(result.files ?? {});
+  }).concat(spec.envFile ?? []);
+
+/** Every command of the author with sample arguments, by the name of its function. */
+export function sampleScripts(spec: Spec, node: OnNode<BaseOptions>): Readonly<Record<string, string>> {
+  const on = sampleArgument(node);
   const commands = new Map<string, Command | undefined>();
   for (const name of ["clusterId", "memberId", "logEnd"] as const) {
     commands.set(`data.${name}`, spec.data[name]);
   }
   for (const name of PLAIN_COMMANDS) commands.set(name, spec[name]?.(on));
-  for (const name of ["create", "join", "restore"] as const) {
+  for (const name of FIRST_STARTS) {
     const result = spec[name]?.(on), start = result && firstStartOf(spec, name, result);
     commands.set(name, start?.beforeStart).set(`afterStart of ${name}`, start?.afterStart);
   }

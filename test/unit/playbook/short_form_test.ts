@@ -187,3 +187,12 @@ Deno.test("the printed table of a custom plugin gives the same steps", () => {
   }
   assert.throws(() => withTable(ovsdb, { add: ["jion"] }), /has no phase jion/);
 });
+
+Deno.test("the files that a first start writes are named, so that a check on hosts restores them", () => {
+  const plugin = raftService({
+    ...minimal,
+    envFile: "/etc/default/minimal",
+    join: ({ name }) => ({ files: { [`/etc/${name}.conf`]: "" } }),
+  });
+  assert.deepEqual(bound({ plugin }).service.writtenFiles?.(N1), ["/etc/n1.conf", "/etc/default/minimal"]);
+});

@@ -6,6 +6,7 @@
  */
 import type { Problem } from "../../config/config.ts";
 import { caseNames } from "../../model/change.ts";
+import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import type { Modules } from "../load/modules.ts";
 import { literal, spotOf, stackSpot, textOfError } from "../load/source_positions.ts";
 import { spotOfRow, variantsOf } from "../load/validate_with_samples.ts";
@@ -47,7 +48,10 @@ export async function checkWithoutHosts(
 
   const refused = caseNames.filter((kind) =>
     kind !== "quorumLost" && variants.filter(({ change }) => change.case === kind).every(isRefused)
-  );
+  ).map((kind) => {
+    const missing = kind === "recover" || kind === "restore" ? missingFor(kind, service) : undefined;
+    return missing === undefined ? kind : `${kind} (${missing})`;
+  });
   const binaries = calls.binaries.filter((name) =>
     files.some((file) => spotOfText(modules.textOf(file), name))
   );

@@ -28,7 +28,7 @@ export const cases: Readonly<Record<Case, CaseDescription>> = {
   remove: {
     when: "a member is no longer under `members:`",
     does:
-      "transfers leadership, removes the member, stops its service permanently, and renames its data directory",
+      "transfers leadership if the service can, removes the member, stops its service permanently, and renames its data directory",
   },
   replace: {
     when: "one member must be removed and one node must be added",

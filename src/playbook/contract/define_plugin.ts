@@ -57,7 +57,7 @@ export interface Plugin {
    */
   bind(to: Binding, playbook?: Cases<unknown>): Service;
   /** Its own playbook, for `withTable`. */
-  readonly playbook?: Cases<never>;
+  readonly playbook?: Cases<never> | undefined;
   /** Must finish before `bind` or `adopt` is used. The config loader calls it for each plugin that a config uses. */
   load?(): Promise<void>;
   /** Its playbook upgrades members, so a service can have `version:`. */

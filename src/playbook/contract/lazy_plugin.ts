@@ -7,7 +7,7 @@ import type { Plugin } from "./define_plugin.ts";
 
 /**
  * Stands in for the plugin that `load` returns. `known` is all that the config parser and the help need; it must have every
- * member of that plugin but `bind`, `adopt` and `unsupportedOptions`. Those need `load`; without it, `bind` throws TypeError.
+ * member of that plugin but `bind`, `adopt`, `playbook` and `unsupportedOptions`. Those need `load`; without it, `bind` throws TypeError.
  */
 export function lazyPlugin(known: Omit<Plugin, "bind" | "load">, load: () => Promise<Plugin>): Plugin {
   let loaded: Plugin | undefined;
@@ -15,6 +15,9 @@ export function lazyPlugin(known: Omit<Plugin, "bind" | "load">, load: () => Pro
     ...known,
     get adopt() {
       return loaded?.adopt;
+    },
+    get playbook() {
+      return loaded?.playbook;
     },
     unsupportedOptions: (to) => loaded?.unsupportedOptions?.(to),
     async load() {

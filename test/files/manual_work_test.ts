@@ -9,7 +9,7 @@ const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = 
     /CHANGING_MEMBERS|movingDataAside|short outage|one server at a time|follow the same leader/,
   ],
   "restarts a working member": [
-    /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each|all)\b/i,
+    /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each(?! client)|all)\b/i,
     /oneAtATime|ONE_AT_A_TIME|withRestarts|outage|clients can wait|Before each restart/,
   ],
   "takes a member's data away": [

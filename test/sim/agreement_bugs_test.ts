@@ -35,7 +35,7 @@ const bugs: readonly Mutant[] = [
     "every command hides the problems",
     invariants.shown,
     "classify/assess",
-    "const problems = problemsOf(input, next);",
+    "const problems = problemsOf(input, decisive.verdict);",
     "const problems = [];",
   ),
   bug(
@@ -49,8 +49,8 @@ const bugs: readonly Mutant[] = [
     "advice before adoption ends at the latches",
     invariants.promise,
     "classify/assess",
-    "ways: waysOf(retried ?? input, next, problems, copies)",
-    "ways: wayOut(input, verdict, copies).ways",
+    "waysOf(decisive.input, decisive.verdict, problems, copies)",
+    "waysOf(input, verdict, [], copies)",
   ),
 ];
 

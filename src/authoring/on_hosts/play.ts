@@ -133,7 +133,7 @@ function problemsOf({ events, text }: Invoked): readonly Line[] {
   const failed = events.find((event) => event.event === "stepFailed");
   if (failed !== undefined) {
     // The failure's own advice is about a cluster that no longer exists.
-    const next = "compare the command with the answers below, and correct the plugin or the host";
+    const next = "read the answers below, and correct the plugin or the host; -v prints each command";
     return [[`  step   ${failed.step.id}`], ...failureBlock({ ...failed.failure, next })];
   }
   const problems = events.flatMap((event): readonly Line[] => {

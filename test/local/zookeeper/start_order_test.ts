@@ -7,6 +7,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import { startOrder } from "../../../src/rules/s27_start_order.ts";
 import { cluster, clusterId, holds, input, latch, masked, target } from "../../unit/core_samples.ts";
 import { answered, Host } from "../../unit/node/host.ts";
+import { shellFor } from "../../../src/node/shell.ts";
 
 const shared = { newestLog: { first: 1n, last: 9n } }, alone = { newestLog: { first: 10n, last: 12n } };
 const running = { process: "yes", fenced: "no" } as const;
@@ -66,7 +67,9 @@ Deno.test("the end of a log is found before the space that is allocated ahead", 
   await Deno.mkdir(`${host.root}/version-2`);
   const read = async () =>
     newestLogIn({
-      "log-range": answered((await host.sh(`${zookeeperShell}\nzk_log_range ${host.root}`)).out),
+      "log-range": answered(
+        (await host.sh(`${shellFor("zk_log_range", zookeeperShell)}\nzk_log_range ${host.root}`)).out,
+      ),
     });
   assert.deepEqual(await read(), { newestLog: { first: 0n, last: 0n } }, "no client has ever connected");
   for (const count of [1, 3, 50_000]) {

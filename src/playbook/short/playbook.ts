@@ -40,7 +40,7 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
   /** No data is set aside for a repair that would be refused. */
   const mayRejoin = (_: ChangeOf<"rebuild">, context: Context) =>
     operations.snapshot(context).filter(({ action }) => action.do === "refuse");
-  /** The founder starts first, because the others join it. */
+  /** The founder is listed first, because the others join it. The engine may still run these steps at the same time. */
   const startNew = (change: ChangeOf<"bootstrap">, context: Context) => {
     const founder = change.nodes.filter(({ name }) => name === founderOf(context)?.name);
     const others = change.nodes.filter((node) => !founder.includes(node));

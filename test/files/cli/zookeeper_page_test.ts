@@ -49,6 +49,6 @@ emptyFolder.test("init --service with a name that no plugin has says which there
 emptyFolder.test("the help names the plugins that there are", async ({ run }) => {
   assert.match(
     (await run("init", "--help")).out,
-    /etcd or zookeeper or ceph-mon or kafka-kraft[^[]+\[default:\s+etcd;\s+with/,
+    /etcd, zookeeper, ceph-mon, kafka-kraft[^[]+\[default:\s+etcd;\s+with/,
   );
 });

@@ -188,7 +188,7 @@ export interface Memory {
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** By node and key: the settings that Quorate has corrected. */
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
-  /** Who uses the service, and with which addresses (S31). */
+  /** The clients of the service, and the addresses that they have (S31). */
   readonly clients?: ClientRecord;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];

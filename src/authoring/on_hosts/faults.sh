@@ -33,5 +33,10 @@ fault_start_empty() {
 # DIR: adds two old directories of data that was set aside.
 fault_old_data() {
 	dir=$(quorate_real_path "$1") && quorate_enter "${dir%/*}/" || return
-	for day in 1 2; do mkdir -p -- "./${dir##*/}.quorate-2020010${day}T000000Z-c1-m1" || return; done
+	for day in 1 2; do
+		old=./${dir##*/}.quorate-2020010${day}T000000Z-c1-m1
+		mkdir -p -- "$old" || return
+		# In a shared directory, old data counts as the service's only if it has the service's file.
+		[ -z "$quorate_only_file" ] || [ -e "$old/$quorate_only_file" ] || (set -C && : >"$old/$quorate_only_file") || return
+	done
 }

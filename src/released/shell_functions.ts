@@ -10,6 +10,7 @@ export const keptFunctions: string = kept;
 
 /** By its former name, the function that takes the same arguments today. */
 export const renamedFunctions: ReadonlyMap<string, string> = new Map([
+  ["ceph_connects", "quorate_is_open"],
   ["container_try", "container_preflight"],
   ["etcd_trial", "etcd_preflight_start"],
   ["etcd_trial_files", "etcd_preflight_files"],

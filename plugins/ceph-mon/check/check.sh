@@ -259,9 +259,3 @@ ceph_cluster() {
 		esac
 	done
 }
-
-# HOST PORT: 0 where something takes a connection there within 2 s, 1 where nothing does.
-ceph_connects() {
-	perl -MIO::Socket::IP -e '
-		exit !IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1], Timeout => 2)' "$1" "$2"
-}

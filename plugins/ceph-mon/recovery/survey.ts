@@ -29,7 +29,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
         'ask stored-osds 0 ceph_stored_osds "$dir" &',
         `ask local-osds 0 ceph_local_osds ${isConfirmed ? "all" : "running"} &`,
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
-        ...askPorts("ceph_connects", silent, ports),
+        ...askPorts("quorate_is_open", silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({

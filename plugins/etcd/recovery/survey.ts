@@ -125,8 +125,12 @@ function membersOf({ members, version }: Asks): Pick<Surveyed, "members"> {
   return { members: hasRoles ? stored : stored.map((m) => ({ ...m, role: "voter" })) };
 }
 
-/** Silence has to be proven: a certificate or a password that is refused is an answer. */
+/** Silence has to be proven: a certificate or a password that is refused is an answer, and a failed lookup tests nothing. */
 function answers(asked: Asks[string] | undefined): boolean {
+  // etcdctl retries these until its deadline.
+  if (/dial tcp.*(lookup |connect: (permission denied|operation not permitted))/.test(asked?.err ?? "")) {
+    return true;
+  }
   const silent = /deadline exceeded|connection refused|no route to host|i\/o timeout|reset by peer/;
   return asked === undefined || !(asked.code === "timedOut" || (asked.code !== 0 && silent.test(asked.err)));
 }

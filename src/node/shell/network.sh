@@ -70,18 +70,24 @@ quorate_reaches_one() {
 	shift 2
 	for quorate_peer; do
 		quorate_endpoint "$quorate_peer"
-		quorate_is_open "$quorate_host" "$quorate_port"
-		case $? in 0) return 0 ;; 2) quorate_untested=yes ;; esac
+		quorate_said=$(quorate_connect "$quorate_host" "$quorate_port" 3) || quorate_untested=yes
+		[ "$quorate_said" != open ] || return 0
 	done
 	quorate_peer=''
 	[ -z "$quorate_untested" ] || return 0
 	quorate_refuse "$node reaches no $quorate_what" "let $node and the $quorate_whom reach each other on these ports"
 }
 
-# HOST PORT: succeeds if something accepts a connection there. 1: nothing does. 2: this node cannot test it.
+# HOST PORT: succeeds if something accepts a connection there. 1: the port is closed, or the host is silent. 2: this node cannot test
+# it. Silence does not prove that a host is off, so a recovery also needs --gone (S19). But a host that is off gives no other answer.
 quorate_is_open() {
-	quorate_said=$(quorate_connect "$1" "$2" 3) || return 2
-	[ "$quorate_said" = open ]
+	case $(quorate_connect "$1" "$2" 3) in
+	open) return 0 ;;
+	refused | 'no route to host') return 1 ;;
+	# The time may have been spent on the name.
+	'timed out') quorate_resolve "$1" >/dev/null && return 1 ;;
+	esac
+	return 2
 }
 
 # HOST PORT SECONDS: prints "open", "refused", or the error. Returns 2 if this node has no program to test with.

@@ -8,7 +8,7 @@ import { lastErrorOf } from "./answers.ts";
 import type { Asked, Asks, Surveyed } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 
-/** Lines that probe these ports of the unreachable hosts. The shell function `connects HOST PORT` returns 1 if nothing listens. */
+/** Lines that probe these ports of the unreachable hosts. `connects HOST PORT` has the exit statuses of `quorate_is_open`. */
 export const askPorts = (
   connects: string,
   silent: readonly HostNode[],
@@ -18,7 +18,7 @@ export const askPorts = (
     ports.map((port) => `ask ${quote(`host.${n.name}.${port}`)} 0 ${connects} ${quote(n.address)} ${port} &`)
   );
 
-/** The hosts of {@linkcode askPorts} for which it is not proven that nothing listens. */
+/** The hosts of {@linkcode askPorts} that answer, or that could not be tested. */
 export const answeringHosts = (
   asks: Asks,
   silent: readonly HostNode[],

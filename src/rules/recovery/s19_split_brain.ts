@@ -176,9 +176,10 @@ function unreachableHost(
   if (witnesses.length > 0) {
     return {
       rule: "S19",
-      evidence: `${node} cannot be reached from here, but ${witnesses.join(", ")} can reach it, ` +
-        "so it may still serve together with other members",
-      unblock: `make ${node} reachable over SSH, so that it can be fenced`,
+      evidence: `${node} cannot be reached from here, but ${witnesses.join(", ")} can reach it ` +
+        "or cannot test its ports, so it may still serve together with other members",
+      unblock: `make ${node} reachable over SSH, so that it can be fenced. If it is gone for good, ` +
+        `check that ${witnesses.join(", ")} can resolve its address and may connect to it`,
       reason: { kind: "reachedByOthers", node, by: witnesses },
     };
   }

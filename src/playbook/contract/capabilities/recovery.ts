@@ -66,7 +66,7 @@ export interface Surveyed {
   readonly revision?: bigint;
   /** A readable file in the data directory, by its relative path, that `restore` accepts as a snapshot. */
   readonly database?: string;
-  /** The unreachable hosts on which the service answers this node. */
+  /** The unreachable hosts on which the service answers this node, or which this node cannot test. */
   readonly answering: readonly string[];
   /** The id of the cluster whose data is prepared beside the node's own (`readyIn`), `none`, or `unknown`. */
   readonly ready?: string;

@@ -1,0 +1,49 @@
+/** A survey does not take a port that it cannot test for a closed one (S19). */
+import assert from "node:assert/strict";
+import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
+import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
+import { shellFor } from "../../../src/node/shell.ts";
+import { host as nodeNamed } from "../../unit/core_samples.ts";
+import { options } from "../../unit/etcd/options.ts";
+import { onHost } from "./on_host.ts";
+
+/** What the attempt to connect does, the status of `quorate_is_open`, and the result of a join's preflight. */
+const ATTEMPTS = [
+  ["exit 0", "0 passes"],
+  ["echo 'connect: Connection refused'; exit 1", "1 refuses"],
+  ["echo 'connect: No route to host'; exit 1", "1 refuses"],
+  ["exit 124", "1 refuses"],
+  ["echo 'n3: Name or service not known'; exit 1", "2 refuses"],
+  ["echo 'n3: Temporary failure in name resolution'; exit 1", "2 refuses"],
+  ["echo 'connect: Permission denied'; exit 1", "2 refuses"],
+] as const;
+
+onHost.test("an unknown name or a prohibited connection says nothing about the port", async (host) => {
+  const outputOf = async (command: string): Promise<string> =>
+    (await host.sh(`${shellFor(command, "")}${command}`)).out.trim();
+  const attempt = (connects: string, resolves = "echo 127.0.0.3 STREAM"): void =>
+    void host.program("timeout", `case $2 in getent) ${resolves} ;; *) ${connects} ;; esac`);
+  const both = `quorate_is_open n3 2181; open=$?
+    (quorate_reaches_one a b n3:2181) >/dev/null && echo $open passes || echo $open refuses`;
+  for (const [connects, expected] of ATTEMPTS) {
+    attempt(connects);
+    assert.equal(await outputOf(both), expected, connects);
+  }
+  attempt("exit 124", "exit 124");
+  assert.equal(await outputOf(both), "2 refuses", "the time was spent on the name");
+});
+
+Deno.test("Ceph's survey uses that test too", () => {
+  const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
+  assert.match(survey.ask(nodeNamed("n1"), [nodeNamed("n3")], false), / quorate_is_open \S+ 3300 /);
+});
+
+Deno.test("etcd's survey finds the reason behind the deadline of etcdctl", () => {
+  const answering = (reason: string): readonly string[] => {
+    const err = `transport: Error while dialing dial tcp${reason}\n(context deadline exceeded)\n`;
+    return etcdSurvey(options).read({ "host.n3": { code: 1, out: "", err } }, [nodeNamed("n3")]).answering;
+  };
+  assert.deepEqual(answering(" 10.0.0.3:2379: connect: connection refused"), []);
+  assert.deepEqual(answering(" 10.0.0.3:2379: connect: permission denied"), ["n3"]);
+  assert.deepEqual(answering(": lookup n3: no such host"), ["n3"]);
+});

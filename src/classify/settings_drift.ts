@@ -80,7 +80,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   const facts = node && input.seen.nodes[node.name];
   // An unfinished bootstrap writes its own latches.
   if (node === undefined || !facts?.reached || isInBootstrap(facts)) return [];
-  const { settings, peerUrl, mayStop, firstStart = {}, shared, awaited } = input.judge.drift(
+  const { settings, peerUrl, mayStop, repairs, firstStart = {}, shared, awaited } = input.judge.drift(
     facts,
     node,
     member,
@@ -107,6 +107,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
       settings,
       ...peerUrl !== undefined && { peerUrl },
       ...mayStop && { mayStop },
+      ...repairs && { repairs },
       latchOnly: false,
     });
   }

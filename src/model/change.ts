@@ -51,6 +51,8 @@ export interface Changes {
      * its full size (S19).
      */
     readonly mayStop?: true;
+    /** The restart is a part of a repair, or a repair needs it first (S30). */
+    readonly repairs?: true;
   };
   /** A member runs an earlier version than `version:` of the config asks for. */
   readonly upgrade: VersionChange;

@@ -60,7 +60,7 @@ function isPlannedStop(change: Change): boolean {
     case "remove":
       return change.why === undefined;
     case "repairConfig":
-      return !change.mayStop;
+      return !change.mayStop && !change.repairs;
     case "task": {
       // Instability may outlast the old certificates, and their expiry would cost the quorum. The quorum rules still apply.
       if (change.task === CERTIFICATES) return false;

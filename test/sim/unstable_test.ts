@@ -2,16 +2,21 @@
 import assert from "node:assert/strict";
 import type { Adapter } from "../conformance/adapter.ts";
 import { simulatedAdapters } from "../conformance/adapters/simulated.ts";
+import { staticZooKeeper } from "../conformance/adapters/zookeeper.ts";
 import { Simulator } from "../conformance/simulator.ts";
 
 const THREE = ["n1", "n2", "n3"];
 const policy = { stabilize: "5s", deadAfter: "0s" };
 
 class Cluster extends Simulator {
-  static async formed(adapter: Adapter, version = adapter.simulator.versions.at(-1)): Promise<Cluster> {
+  static async formed(
+    adapter: Adapter,
+    version = adapter.simulator.versions.at(-1),
+    members = THREE,
+  ): Promise<Cluster> {
     const cluster = new Cluster(adapter, version);
     await cluster.reset();
-    cluster.configure(THREE, { policy });
+    cluster.configure(members, { policy });
     await cluster.exits(0, "apply");
     return cluster;
   }
@@ -24,9 +29,9 @@ class Cluster extends Simulator {
     assert.doesNotMatch(await this.exits(0, line) + await this.exits(0, "status"), /unstable/);
   }
   async stallLeader(): Promise<void> {
-    const leader = await this.leader(THREE);
+    const leader = await this.leader(this.hosts);
     await this.cause("frozen", leader);
-    await this.leader(THREE);
+    await this.leader(this.hosts);
     await this.end("frozen", leader);
   }
 }
@@ -83,3 +88,20 @@ for (const adapter of simulatedAdapters) {
     await cluster.staysStable("apply");
   });
 }
+
+Deno.test("a static ensemble finishes the removal of a dead server while it is unstable", async () => {
+  const staying = ["n1", "n2", "n4", "n5"];
+  const cluster = await Cluster.formed(staticZooKeeper, undefined, [...staying, "n3"]);
+  for (let stalls = 0; stalls < 4; stalls++) {
+    await cluster.stallLeader();
+    await cluster.exits(0, "apply");
+  }
+  assert.match(await cluster.exits(3, "status --check"), /unstable/);
+  await cluster.cause("poweredOff", "n3");
+  cluster.configure(staying, { policy });
+  await cluster.killAfter("remove:n3");
+  assert.match(await cluster.exits(0, "apply"), /repairConfig/);
+  await cluster.mustBe(staying);
+  cluster.configure(staying, { policy, options: { settings: { tickTime: "3000" } } });
+  assert.match(await cluster.exits(3, "apply"), /"rule":"S30","name":"instability"/);
+});

@@ -61,7 +61,8 @@ export const hasNoneToSpare = (seen: Observation): boolean =>
 
 /**
  * Marks the drift of a member that may be corrected with a pause: a new list, or the word `conf`, without which no list can be
- * changed. Other settings wait, because a server that did not start with them would take the quorum with it.
+ * changed. Other settings wait, because a server that did not start with them would take the quorum with it. Without a
+ * pause, the same two settings do not wait for a stable service (S30) if they finish or permit a repair.
  */
 export function withPause(drift: Drift, member: Member, s: Situation): Drift {
   const { seen, options } = s;
@@ -71,5 +72,8 @@ export function withPause(drift: Drift, member: Member, s: Situation): Drift {
   if (words !== undefined && lacksConf && (growsAgain(seen) || options.allowPause && hasNoneToSpare(seen))) {
     return { settings: { [WORDS]: words }, mayStop: true };
   }
-  return drift.shared && pauses(s) ? { ...drift, mayStop: true } : drift;
+  if (drift.shared && pauses(s)) return { ...drift, mayStop: true };
+  const hasFailedServer = voters(seen).some((m) => m.health === "unhealthy" && !m.maintenance);
+  const repairs = drift.shared || (words !== undefined && lacksConf && hasFailedServer);
+  return repairs ? { ...drift, repairs } : drift;
 }

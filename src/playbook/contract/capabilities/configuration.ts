@@ -81,6 +81,8 @@ export interface Drift {
   readonly awaited?: true;
   /** The other members depend on this setting, so it is also written for a member that is to be removed. */
   readonly shared?: true;
+  /** The restart is a part of a repair, or a repair needs it first. So it does not wait while the service is unstable (S30). */
+  readonly repairs?: true;
   /**
    * The restart may stop the service: the member serves no clients, the config allows a pause, or the service was just recovered
    * and still grows to its full size (S19).

@@ -5,6 +5,7 @@
  */
 import { objectionsToRunning } from "../classify/objections.ts";
 import type { Change, KeptSnapshot } from "../model/change.ts";
+import { strandingText } from "../model/client_text.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
@@ -12,10 +13,12 @@ import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Consequences, RecoverySource, Surveyed } from "../playbook/contract/plugin.ts";
+import { strandedByRecovery } from "../rules/clients/s31_last_address.ts";
 import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_member_database.ts";
 import { cannotBeginOn } from "../rules/recovery/s19_new_cluster.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
+import { StateError } from "../state/state_error.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { End, Held } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -134,7 +137,7 @@ export async function propose(
     change,
     seen,
     logs: logsOf(begins, seen, estimates),
-    consequences,
+    consequences: isFirst ? await withStrandedClients(run, seen, consequences) : consequences,
     planned,
     certificates,
     certificateSteps,
@@ -187,6 +190,26 @@ function consequencesOf(
   if ((change.case !== "recover" && change.case !== "restore") || change.decided) return {};
   return service.consequences?.({ ...facts, case: change.case, node: change.node, behind: change.behind }) ??
     {};
+}
+
+/** Only the stored memory knows the clients. An unreadable one must not hold up a recovery. */
+async function withStrandedClients(
+  { service, target, outside }: ServiceRun,
+  seen: Observation,
+  consequences: Consequences,
+): Promise<Consequences> {
+  try {
+    const memory = await outside.store.readMemory();
+    const stranding = strandedByRecovery({ target, judge: service, seen, memory });
+    if (stranding === undefined) return consequences;
+    return {
+      ...consequences,
+      clients: [...consequences.clients ?? [], strandingText(target.service, stranding)],
+    };
+  } catch (error) {
+    if (error instanceof StateError) return consequences;
+    throw error;
+  }
 }
 
 /** The databases that `restore` could start from, the newest first. */

@@ -48,6 +48,28 @@ export function strandedBy(
   return { stranded, ...endpoints !== undefined && { endpoints } };
 }
 
+/** The same for a recovery or a restore, after which only the desired nodes join. */
+export function strandedByRecovery(
+  input: Pick<RuleInput, "target" | "seen" | "memory" | "judge">,
+): Stranding | undefined {
+  const { target, memory: { clients: record } } = input;
+  if (record === undefined) return undefined;
+  const after = target.desired.map((node) =>
+    record.voters.find(({ name }) => name === node.name) ??
+      { name: node.name, hosts: hostsOfNode(node, record.addresses) }
+  );
+  const stranded = record.clients.filter(needsAddress).flatMap((client) => {
+    const listed = listedMembers(client, after);
+    const losesMember = listedMembers(client, record.voters).members.some((one) =>
+      !listed.members.includes(one)
+    );
+    return losesMember && isTooShort(listed, after.length) ? { name: client.name, ...listed } : [];
+  });
+  if (stranded.length === 0) return undefined;
+  const endpoints = desiredEndpoints(input);
+  return { stranded, ...endpoints !== undefined && { endpoints } };
+}
+
 /** Only a list that was read can forbid a change: an assumed one may be wrong. */
 export function removesLastAddress(input: RuleInput, change: Change): Refusal | undefined {
   if (!removesLiveVoter(change)) return undefined;

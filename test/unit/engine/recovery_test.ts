@@ -8,7 +8,9 @@ import {
   recoveryChange,
   type RecoveryMethod,
 } from "../../../src/engine/recovery_proposal.ts";
+import type { Memory } from "../../../src/model/observation.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
+import { StateError } from "../../../src/state/state_error.ts";
 import { clusterId, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";
@@ -104,6 +106,27 @@ Deno.test("a dry run takes no lock and changes nothing", async () => {
     0,
     [],
   ]);
+});
+
+Deno.test("the proposal names stranded clients, and an unreadable memory does not hold it up", async () => {
+  const { given, how } = lost(yes, "n1 n2"), { outside } = given;
+  const clientsWith = async (readMemory: () => Promise<Memory>): Promise<string | undefined> => {
+    const found = await proposeRecovery({
+      ...given,
+      outside: { ...outside, store: { ...outside.store, readMemory } },
+    }, how);
+    assert.ok("begins" in found);
+    return found.consequences.clients?.join();
+  };
+  const voters = ["n1", "n2", "n3"].map((name) => ({ name, hosts: [host(name).address] }));
+  const list = { origin: "read", hosts: [host("n3").address] } as const;
+  const app = { name: "app", connectedTo: ["n3"], firstSeenMs: 0, sinceMs: 0, list, mostListed: 1 };
+  const clients = { clients: [app], voters, addresses: {} };
+  assert.match(
+    await clientsWith(() => Promise.resolve({ attempts: {}, clients })) ?? "",
+    /app lists no member/,
+  );
+  assert.equal(await clientsWith(() => Promise.reject(new StateError("damaged"))), undefined);
 });
 
 // https://github.com/etcd-io/etcd/issues/11949

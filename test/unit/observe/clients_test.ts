@@ -6,7 +6,7 @@ import { type ClientRecord, type Connections, MOST_CLIENTS } from "../../../src/
 import type { Memory } from "../../../src/model/observation.ts";
 import type { SurveyedUnit } from "../../../src/node/client_units.ts";
 import { afterUpdate, trackClients } from "../../../src/observe/clients/track.ts";
-import { strandedBy } from "../../../src/rules/clients/s31_last_address.ts";
+import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, down, host, input, sick, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
@@ -208,4 +208,13 @@ Deno.test("a program that connects to localhost is assumed to know only the memb
     isLocal: true,
     members: [],
   }]);
+});
+
+Deno.test("a recovery names the clients whose members do not return", () => {
+  const manager = new Manager(), from = [REMOTE];
+  manager.check({ from });
+  const strandedWith = (desired: string) =>
+    strandedByRecovery(manager.check({ isLost: true, desired }).state)?.stranded;
+  assert.equal(strandedWith("n1 n2 n4"), undefined);
+  assert.deepEqual(strandedWith("n1 n4 n5"), [{ name: REMOTE, origin: "assumed", members: ["n1"] }]);
 });

@@ -47,8 +47,18 @@ function highText({ label, unit, byNode, high }: MeasuredRate): string {
 /** For `explain`, whose findings already name the bottlenecks. */
 export const ratesText = (node: string, rates: Rates): readonly Line[] => [
   ...ratesTable(rates),
-  ...rates.bottlenecks.length > 0 ? [] : [[`  No known rate of ${node} stands out.`]],
+  ...rates.bottlenecks.length > 0 ? [] : [[
+    wasCompared(node, rates)
+      ? `  No known rate of ${node} stands out.`
+      : `  The rates of ${node} could not be compared.`,
+  ]],
 ];
+
+/** The peers measure the links of a member even if its own host has not answered. */
+const wasCompared = (node: string, { values }: Rates): boolean =>
+  values.some(({ resource, byNode }) =>
+    resource !== "network" && Object.hasOwn(byNode, node) && Object.keys(byNode).length > 1
+  );
 
 /** One row for each rate, and one column for each member. */
 function ratesTable({ seconds, nodes, values }: Rates): readonly Line[] {

@@ -5,7 +5,16 @@
  */
 import type { Bottleneck, MeasuredRate, Rates } from "../../../model/diagnosis.ts";
 import { rateText } from "../../../report/rates_text.ts";
-import { isLossy, type Link, linksOf, lossOf, lossyMember, type Owners, splitAt } from "./links.ts";
+import {
+  isLossy,
+  LEAST_SHARE,
+  type Link,
+  linksOf,
+  lossOf,
+  lossyMember,
+  type Owners,
+  splitAt,
+} from "./links.ts";
 import { FACTOR, type Rate, RATE_LIST, type RateName } from "./rates.ts";
 import type { Reading } from "./reading.ts";
 
@@ -83,13 +92,15 @@ function lossAt(node: string, links: readonly Link[]): readonly Bottleneck[] {
   const lossy = lossyMember(links);
   if (lossy?.node !== node) return [];
   const { own, others } = splitAt(node, links);
-  const affected = links.filter(({ ends, resent }) => ends.includes(node) && resent > 0);
+  const affected = links.filter((link) => link.ends.includes(node) && lossOf(link) >= LEAST_SHARE);
   const peers = affected.flatMap(({ ends }) => ends).filter((end) => end !== node);
   const compared = others.segments === 0 ? "" : ` (other links: ${others.resent} of ${others.segments})`;
   return [{
     resource: "network",
-    // One link does not show which of its ends has the fault.
-    subject: peers.length === 1 ? `the network between ${node} and ${peers[0]}` : `the network of ${node}`,
+    // One link does not show which of its ends has the fault. Without other links, the whole network may have it.
+    subject: peers.length === 1 || others.segments === 0
+      ? `the network between ${node} and ${peers.join(", ")}`
+      : `the network of ${node}`,
     evidence:
       `${own.resent} of ${own.segments} TCP segments to and from ${node} were retransmitted${compared}`,
   }];

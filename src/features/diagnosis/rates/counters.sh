@@ -61,8 +61,8 @@ rates_counters() {
 		}'
 }
 
-# Prints lines of TIME STATE THREAD:WRITES…, with each thread that is in fsync, in fdatasync or in an uninterruptible wait. WRITES is
-# its count of write calls, which tells one long wait from many short ones.
+# Prints lines of TIME STATE THREAD:CALLS…, with each thread that is in fsync, in fdatasync or in an uninterruptible wait. CALLS is
+# its count of reads and writes, which tells one long wait from many short ones. A `?` says that the kernel does not show that count.
 rates_samples() (
 	cd "/proc/$own_pid/task" || exit
 	case $(uname -m) in x86_64) flush='|^7[45] 0x' ;; aarch64) flush='|^8[23] 0x' ;; *) flush='' ;; esac
@@ -71,8 +71,10 @@ rates_samples() (
 	while read -r line <../stat; do
 		line=${line##*) }
 		printf '%s %s' "$now" "${line%% *}"
+		[ -r ../io ] || printf ' ?'
 		for file in $(grep -lE "[)] D $flush" -- */stat */syscall); do
-			{ read -r _ && read -r _ && read -r _ && read -r _ writes; } <"${file%/*}/io" && printf ' %s:%s' "${file%/*}" "$writes"
+			{ read -r _ && read -r _ && read -r _ reads && read -r _ writes; } <"${file%/*}/io" &&
+				printf ' %s:%s' "${file%/*}" $((reads + writes))
 		done
 		echo
 		[ "$now" -lt "$end" ] || exit 0

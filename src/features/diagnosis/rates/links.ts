@@ -16,7 +16,8 @@ export interface Link {
 /** By IP address, the node that has it. */
 export type Owners = ReadonlyMap<string, string>;
 
-const LEAST_RESENT = 3, LEAST_SHARE = 0.02;
+const LEAST_RESENT = 3;
+export const LEAST_SHARE = 0.02;
 
 export function linksOf(
   readings: readonly Pick<Reading, "node" | "traffic">[],

@@ -32,6 +32,8 @@ type Counters = ReadonlyMap<string, readonly Row[]>;
 const TICK_MS = 10;
 /** The mean of fewer events says little. */
 const LEAST_EVENTS = 5;
+/** counters.sh lists no more connections than this. */
+const MOST_SOCKETS = 200;
 
 const rowsOf = (text = ""): readonly Row[] =>
   text.split("\n").filter((line) => line.trim() !== "").map((line) => line.trim().split(/\s+/));
@@ -83,7 +85,7 @@ export function readingOf(node: string, asks: Asks): Reading | undefined {
       hostMemoryPressure: pressure("host-memory"),
       hostIoPressure: pressure("host-io"),
     },
-    traffic: trafficOf(before.get("sockets"), after.get("sockets")),
+    traffic: trafficOf(before.get("sockets"), comparable(before.get("sockets"), after.get("sockets"))),
     earlier: {
       rates: {
         cpuPressure: recent("own-cpu"),
@@ -119,13 +121,15 @@ function throttledOf(groups: readonly (readonly number[])[]): number | undefined
 /** Unlike the total wait, the mean wait of a thread does not grow with the work of a member, so a leader compares with followers. */
 function cpuWaitOf(threads: readonly (readonly number[])[]): number | undefined {
   const waitedMs = sum(threads.map(([, waitedNs = NaN]) => waitedNs)) / 1e6;
-  return ratio(waitedMs, sum(threads.map(([, , runs = NaN]) => runs)));
+  const runs = sum(threads.map(([, , count = NaN]) => count));
+  return runs < LEAST_EVENTS ? undefined : ratio(waitedMs, runs);
 }
 
 /** A stall is a wait that two samples in a row show. A busy member flushes all the time, but on a fast disk never that long. */
 function stallsIn(
   samples: readonly Row[],
 ): { readonly stalled: number | undefined; readonly longestStallMs: number } {
+  if (samples.some((sample) => sample.includes("?"))) return { stalled: undefined, longestStallMs: 0 };
   let since = new Map<string, number>(), stalls = 0, longestStallMs = 0;
   for (const [time, , ...waits] of samples) {
     const nowMs = Number(time) * TICK_MS;
@@ -141,9 +145,17 @@ function stallsIn(
 const countIn = (row: Row | undefined, name: string): number =>
   Number(row?.find((word) => word.startsWith(`${name}:`))?.split(/[:/]/).at(-1) ?? 0);
 
+const isSameSocket = (one: Row, other: Row): boolean => one[0] === other[0] && one[1] === other[1];
+
+/** If the first list has timed out or was cut, a connection that it lacks may be old, and its counters cover more than the interval. */
+function comparable(before: readonly Row[] = [], after: readonly Row[] = []): readonly Row[] {
+  const isWhole = before.length > 0 && before.length < MOST_SOCKETS;
+  return isWhole ? after : after.filter((row) => before.some((old) => isSameSocket(old, row)));
+}
+
 function trafficOf(before: readonly Row[] = [], after: readonly Row[] = []): readonly Traffic[] {
   return after.flatMap((row) => {
-    const [local, remote = ""] = row, old = before.find((one) => one[0] === local && one[1] === remote);
+    const [, remote = ""] = row, old = before.find((one) => isSameSocket(one, row));
     const grown = (name: string): number => countIn(row, name) - countIn(old, name);
     const address = canonicalIp(remote.replace(/:\d+$/, "").replaceAll(/[[\]]|::ffff:/g, ""));
     // A connection that delivers nothing is idle or cut. The path matrix reports a cut.

@@ -1,10 +1,13 @@
 /** From the counters of three hosts to the cause on the first screen. */
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../../src/engine/outside.ts";
+import { readingOf } from "../../../../src/features/diagnosis/rates/reading.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../../../../src/features/diagnosis/slow.ts";
 import type { Diagnosis } from "../../../../src/model/diagnosis.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
 import { causeOf } from "../../../../src/report/cause.ts";
+import { ink } from "../../../../src/report/lines.ts";
+import { ratesText } from "../../../../src/report/rates_text.ts";
 import { documentOf, nodes, runOf } from "./answers.ts";
 
 /** By section, its lines. `1>2` is a counter that is 1 before the interval, and 2 after it. */
@@ -132,4 +135,57 @@ Deno.test("pressure on a host is no problem, and displaces no other cause", asyn
   const explained = { ...N3, lead: { suspect: "a route is missing" } };
   assert.equal((await screenOf(hosts, explained)).cause, "Probably on n3: a route is missing.");
   assert.match((await screenOf({ n2: STALL }, explained)).cause, /missing. Probably the disk of n2/);
+});
+
+Deno.test("a connection that the first reading has missed does not count with its whole life", () => {
+  const asked = (clock: number, sockets: string) => ({
+    code: 0,
+    out: `@@ clock\n${clock}\n@@ sockets\n${sockets}`,
+    err: "",
+  });
+  const old = "[::]:1 10.0.0.1:2380 bytes_acked:900 data_segs_out:5000 retrans:0/900";
+  const trafficAfter = (before: string) =>
+    readingOf("n2", { before: asked(0, before), samples: asked(0, ""), after: asked(500, old) })?.traffic
+      .length;
+  assert.equal(trafficAfter(""), 0, "ss has timed out");
+  assert.equal(trafficAfter("[::]:2 10.0.0.3:2380\n".repeat(200)), 0, "the list was cut");
+  assert.equal(trafficAfter("[::]:2 10.0.0.3:2380"), 1, "the connection is new");
+});
+
+Deno.test("one late wake-up does not make a member slow", async () => {
+  assert.equal((await screenOf({ n2: { threads: "7/schedstat:0 0>90000000 0>1" } }, N3)).cause, NOTHING);
+});
+
+Deno.test("a member is not blamed for a loss that its links do not pin on it", async () => {
+  const lossy = socket(1, "retrans:0/0>9");
+  const everywhere = await screenOf({ n2: { sockets: lossy }, n3: { sockets: lossy } });
+  assert.match(everywhere.cause, /network between n1 and n2, n3:/);
+  const stray = socket(3, "retrans:0/0>1").replace("5050", "5150");
+  const oneLink = await screenOf({
+    n2: { sockets: lossy + stray },
+    n3: { sockets: socket(1).replace("5050", "9000") },
+  });
+  assert.match(oneLink.cause, /network between n2 and n1:/);
+});
+
+Deno.test("without I/O accounting, the stalls are unknown", async () => {
+  const { cause } = await screenOf({ n2: { samples: "0 S ?\n5 S ?", disk: "", pressure: "" } }, N3);
+  assert.match(cause, /Not compared: disk/);
+});
+
+Deno.test("explain does not clear a member that was not compared", () => {
+  const textOf = (byNode: Readonly<Record<string, number>>): string => {
+    const value = {
+      name: "writeMs",
+      resource: "disk",
+      label: "latency",
+      unit: "ms",
+      byNode,
+      high: [],
+    } as const;
+    return ink(ratesText("n2", { seconds: 5, nodes: ["n1", "n2"], values: [value], bottlenecks: [] }), false);
+  };
+  assert.match(textOf({ n1: 2, n2: 2 }), /No known rate of n2 stands out/);
+  assert.match(textOf({ n1: 2 }), /The rates of n2 could not be compared/);
+  assert.match(textOf({ n2: 900 }), /The rates of n2 could not be compared/);
 });

@@ -175,7 +175,7 @@ async function fullDisk(lab: Lab): Promise<void> {
   await kill(lab, "n4");
   const full = await lab.on(CRON, apply);
   assert.equal(full.code, 4, full.stderr);
-  assert.match(full.stderr, /the quorum is lost\n {2}state {2}Cannot write \S+: no room is left/);
+  assert.match(full.stderr, /the quorum is lost\.\n\nProblem {2}Cannot write \S+: no room is left/);
   assert.match(full.stderr, /the journal in \/mnt\/state could not be written/);
   assert.notEqual((await lab.on("n4", "systemctl is-active etcd")).code, 0, "nothing was touched");
   await lab.must(

@@ -11,7 +11,7 @@ import { type Operation, walk, type Walker } from "./chain.ts";
 import { type Cost, cost } from "./client.ts";
 import { applyBy, configure, shippedOf } from "./manager.ts";
 import { median, type Row, within } from "./rows.ts";
-import { timeline } from "./timeline.ts";
+import { timelineOfRun } from "./timeline.ts";
 
 type By = "ours" | "older" | "careful" | "bare";
 
@@ -98,7 +98,7 @@ function rowsOf(what: string, costs: ReadonlyMap<By, readonly Cost[]>): readonly
   }));
   const middle = mine.toSorted((a, b) => a.ms - b.ms)[Math.floor(mine.length / 2)];
   if (middle !== undefined && rows.some((row) => within(row) === false)) {
-    console.log(`\n${what}: where ${Math.round(median(ms("ours")))} ms go\n${timeline(middle)}`);
+    console.log(`\n${what}: where ${Math.round(median(ms("ours")))} ms go\n${timelineOfRun(middle)}`);
   }
   return rows;
 }

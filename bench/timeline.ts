@@ -1,5 +1,5 @@
 /**
- * Where the time of an `apply -o json` goes.
+ * Where the time of a run goes.
  *
  * @module
  */
@@ -12,30 +12,44 @@ import { applyBy, configure, quorateOf, warmTree } from "./manager.ts";
 import type { Row } from "./rows.ts";
 import type { Span } from "./traced.ts";
 
-/** One line an event: when it came, and how long what it ends had taken, in milliseconds. */
-export const timeline = (cost: Cost, spans: readonly Span[] = []): string =>
-  [...eventsOf(cost), ...spans.filter(({ from, to }) => to - from > 1).map((s) => spanLine(cost, s))]
-    .toSorted((a, b) => a.at - b.at).map(({ text }) => text).join("\n");
+/** Times of day, in milliseconds. */
+type Period = Pick<Span, "from" | "to">;
 
 interface Line {
   readonly at: number;
   readonly text: string;
 }
 
-function eventsOf({ stdout, startedAt, ms }: Cost): readonly Line[] {
-  const lines = stdout.trim().split("\n").flatMap((text): readonly Line[] => {
-    const event: Event = JSON.parse(text);
+/** One line for each event and wait in this period: when it came, and how long it took, in milliseconds. Waits are indented. */
+export function timeline({ from, to }: Period, events: readonly Event[], spans: readonly Span[]): string {
+  const ofEvents = events.flatMap((event): readonly Line[] => {
     if (event.event === "stepStarted" || event.event === "stepWaiting") return [];
     const took = "ms" in event ? event.ms : undefined;
     const id = "step" in event && typeof event.step === "object" ? event.step.id : "";
-    return [line(Date.parse(event.time) - startedAt, took, `${event.event} ${id}`)];
+    return [line(Date.parse(event.time) - from, took, `${event.event} ${id}`)];
   });
-  return [...lines, line(ms, undefined, "the process has ended")];
+  const ofSpans = spans.filter((span) => span.to - span.from > 1)
+    .map((span) => line(span.from - from, span.to - span.from, `    ${span.on.padEnd(3)} ${span.what}`));
+  return [...ofEvents, ...ofSpans, line(to - from, undefined, "end")]
+    .filter(({ at }) => at >= 0 && at <= to - from)
+    .toSorted((a, b) => a.at - b.at).map(({ text }) => text).join("\n");
 }
 
-/** Indented, at the time when it began. */
-const spanLine = ({ startedAt }: Cost, { from, to, on, what }: Span): Line =>
-  line(from - startedAt, to - from, `    ${on.padEnd(3)} ${what}`);
+/** The timeline of an `apply -o json`. */
+export function timelineOfRun({ stdout, startedAt, ms }: Cost, spans: readonly Span[] = []): string {
+  const events: readonly Event[] = stdout.trim().split("\n").map((text) => JSON.parse(text));
+  return timeline({ from: startedAt, to: startedAt + Math.ceil(ms) }, events, spans);
+}
+
+const THIS_TREE = fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");
+
+/** The command that runs the source of a tree, and writes its spans to a file when it exits. */
+export function traced(file: string, tree: string = THIS_TREE): readonly string[] {
+  return [...quorateOf(tree).slice(0, -1), fileURLToPath(new URL("traced.ts", import.meta.url)), tree, file];
+}
+
+export const readSpans = async (file: string): Promise<readonly Span[]> =>
+  JSON.parse(await Deno.readTextFile(file));
 
 function line(at: number, took: number | undefined, what: string): Line {
   const cells = [
@@ -48,19 +62,16 @@ function line(at: number, took: number | undefined, what: string): Line {
 /** Prints one timeline of each change of members, with all that was waited for on each node: of this tree, or of an older one. */
 export async function timelines(against?: string): Promise<readonly Row[]> {
   if (against !== undefined) await warmTree(against);
-  const tree = against ?? fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");
   await using lab = await labUp({ name: "bench-line", hosts: 5 });
   const spans = `${lab.dir}/spans.json`;
-  const traced = [...quorateOf(tree).slice(0, -1), fileURLToPath(new URL("traced.ts", import.meta.url))];
   for (const count of [2, undefined]) {
     const state = `state-${crypto.randomUUID()}`;
     const carryOut = async ({ what, members }: Operation): Promise<void> => {
       const config = await configure(lab, { metadata: members });
-      const ran = await applyBy([...traced, tree, spans], lab, config, state, "-o", "json");
+      const ran = await applyBy(traced(spans, against), lab, config, state, "-o", "json");
       // The first of them fill caches.
       if (count !== undefined) return;
-      const waits: readonly Span[] = JSON.parse(await Deno.readTextFile(spans));
-      console.log(`\n${what}: ${Math.round(ran.ms)} ms\n${timeline(ran, waits)}`);
+      console.log(`\n${what}: ${Math.round(ran.ms)} ms\n${timelineOfRun(ran, await readSpans(spans))}`);
     };
     const failed = await walk([{ name: "it", lab, carryOut }], 0, count);
     failed.forEach((why) => console.log(`the timelines end here: ${why}`));

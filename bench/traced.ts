@@ -36,10 +36,13 @@ function wrap(
 }
 
 const spans: Span[] = [];
-/** Whose word a script is: the check of a node, or the functions and the command of a step. */
+/** Names a script by its questions, or by its last line. */
 function scriptText(script: unknown): string {
   const text = String(script);
-  if (text.includes("\ncheck </dev/null\n")) return text.includes("ask peer.") ? "ask peers" : "look";
+  // The functions that all such scripts share follow the questions.
+  const [own = ""] = text.split("\n) >/dev/null 2>&1 &\n");
+  const questions = new Set([...own.matchAll(/^\s*ask ([\w-]+)/gm)].map(([, name]) => name));
+  if (questions.size > 0) return `ask ${[...questions].slice(-5).join(" ")}`;
   return (text.trimEnd().split("\n").at(-1) ?? "").slice(0, 100);
 }
 

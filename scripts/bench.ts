@@ -23,6 +23,7 @@ interface Options {
   readonly megabytes?: number | undefined;
   readonly kinds?: readonly Kind[] | undefined;
   readonly selection: Selection;
+  readonly hasTimelines?: boolean | undefined;
 }
 type Bench = (options: Options) => Promise<readonly Row[]>;
 
@@ -41,8 +42,8 @@ const benches: Readonly<Record<string, Bench>> = {
   "memory-200": async ({ rounds }) => await (await import("../bench/memory.ts")).memory(rounds),
   "plan-1000": async ({ rounds }) => await (await import("../bench/plan.ts")).plan(rounds),
   "operations": async (options) => await (await import("../bench/operations.ts")).operations(options),
-  "repair": async ({ rounds, selection }) =>
-    await (await import("../bench/repair/mod.ts")).repair(selection, rounds),
+  "repair": async ({ rounds, selection, hasTimelines }) =>
+    await (await import("../bench/repair/mod.ts")).repair(selection, { hasTimelines }, rounds),
   "links": async ({ rounds }) => await (await import("../bench/links/mod.ts")).links(rounds),
   "scale": async ({ rounds, hosts, kinds }) =>
     await (await import("../bench/scale.ts")).scale(rounds, hosts, kinds),
@@ -58,7 +59,7 @@ const benches: Readonly<Record<string, Bench>> = {
 
 function refuse(problem: string): never {
   console.error(`${problem}
-deno task bench [NAME…] [--rounds N] [--against DIR] [--service LIST] [--size LIST] [--kind LIST] [--hosts N]
+deno task bench [NAME…] [--rounds N] [--against DIR] [--service LIST] [--size LIST] [--kind LIST] [--hosts N] [--timelines]
 NAME is one of: ${Object.keys(benches).join(", ")}`);
   Deno.exit(64);
 }
@@ -75,7 +76,15 @@ const text = { type: "string" } as const;
 const { values, positionals } = parseArgs({
   args: Deno.args,
   allowPositionals: true,
-  options: { rounds: text, against: text, service: text, size: text, kind: text, hosts: text },
+  options: {
+    rounds: text,
+    against: text,
+    service: text,
+    size: text,
+    kind: text,
+    hosts: text,
+    timelines: { type: "boolean" },
+  },
 });
 const unknown = positionals.find((name) => benches[name] === undefined);
 if (unknown !== undefined) refuse(`there is no benchmark "${unknown}"`);
@@ -97,7 +106,15 @@ const load = (): string => Deno.loadavg().map((one) => one.toFixed(1)).join(" ")
 for (const [name, bench] of Object.entries(benches)) {
   if (!isSelected(name)) continue;
   console.log(`── ${name} (load ${load()} on ${navigator.hardwareConcurrency} cores)`);
-  const rows = await bench({ rounds, against, hosts, megabytes, kinds, selection }).catch((error: Error) => {
+  const rows = await bench({
+    rounds,
+    against,
+    hosts,
+    megabytes,
+    kinds,
+    selection,
+    hasTimelines: values.timelines,
+  }).catch((error: Error) => {
     // A benchmark that lacks something says so in a plain `Error`. Any other kind is a fault, and keeps its stack.
     console.error(`${name} has failed: ${error.constructor === Error ? error.message : error.stack}`);
     Deno.exitCode = 1;

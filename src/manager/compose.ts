@@ -7,7 +7,8 @@ import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Request } from "../model/request.ts";
-import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
+import { askOn, type Checks, nodeChecks } from "../engine/facts/node_checks.ts";
+import { withPeerRenewal } from "../engine/facts/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";
 import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
@@ -68,7 +69,7 @@ export function compose(
     runs(request, only) {
       fleets[0]?.renew?.();
       const byConfig = new Map(
-        shared.map((one) => [one.config, { ...one, checks: nodeChecks(one.fleet, clock) }]),
+        shared.map((one) => [one.config, { ...one, checks: checksOf(one.fleet, reading !== undefined) }]),
       );
       return services.flatMap(({ config, service: one }) => {
         const around = byConfig.get(config);
@@ -131,6 +132,12 @@ export function compose(
       await Promise.all([fleets[0]?.close(), ...shared.map(({ leases }) => leases?.close())]);
     },
   };
+}
+
+/** New checks, which share nothing with earlier ones. */
+export function checksOf(fleet: Fleet, readsOnce = false): Checks {
+  const checks = nodeChecks(fleet, clock);
+  return readsOnce ? checks : withPeerRenewal(checks, clock);
 }
 
 export const clock: Clock = {

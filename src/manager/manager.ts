@@ -6,7 +6,6 @@
  */
 import { applyWithJobs, jobs } from "./jobs.ts";
 import type { Config } from "../config/config.ts";
-import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
 import { type Event, type Happening, withAllPreconditions } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
@@ -15,7 +14,7 @@ import { changeWatch } from "../state/file_stamp.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import type { EndedPass, JobPass, Work } from "../features/job.ts";
 import { besideRepairs, type Rounds } from "./beside_repairs.ts";
-import { clock, type Composed, type Composition } from "./compose.ts";
+import { checksOf, clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 import { runLog } from "./run_log.ts";
 import { whileRepairing } from "./while_repairing.ts";
@@ -173,7 +172,7 @@ export class Manager {
 
 const withOwnChecks = (run: Composition): Composition => ({
   ...run,
-  outside: { ...run.outside, checks: nodeChecks(run.outside.fleet, clock) },
+  outside: { ...run.outside, checks: checksOf(run.outside.fleet) },
 });
 
 /** The configs and the files of their services. */

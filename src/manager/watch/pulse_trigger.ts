@@ -14,7 +14,8 @@ import { Pulse, type Sign } from "./pulse.ts";
 
 /** A sign takes at most three of these intervals to show. Shorter ones would cost an idle host more than the passes do. */
 const SAMPLE_MS = 1_500;
-const SILENT_MS = 2 * SAMPLE_MS;
+/** A sample starts no process, so it is overdue soon. A search for the members' processes asks the supervisor. */
+const SILENT_MS = { sample: SAMPLE_MS, search: 2 * SAMPLE_MS } as const;
 
 /** Defines `answer`. A line that is not empty makes it search for the processes that it lacks. */
 function pulseScript(services: readonly ServiceRun["service"][], node: HostNode): string {
@@ -69,8 +70,9 @@ export class PulseTrigger {
       });
     while (!stop.aborted) {
       const asked = dialog.ask(this.#shouldSearch ? "search" : "");
+      const silentMs = this.#shouldSearch ? SILENT_MS.search : SILENT_MS.sample;
       this.#shouldSearch = false;
-      const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), SILENT_MS);
+      const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), silentMs);
       const samples = (await asked)?.split(";");
       clearTimeout(overdue);
       // The exit trigger reports a lost connection.

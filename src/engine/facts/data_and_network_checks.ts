@@ -29,6 +29,7 @@ import {
 } from "./network_paths.ts";
 import type { PathResult } from "./port_probe.ts";
 import type { View } from "./view.ts";
+import type { WritePathQuery } from "./write_paths.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
 const ROUNDS = 3;
@@ -179,21 +180,26 @@ export async function checkNetwork(
   const paths = pathsBetween(service, ends);
   const recorded = wrongEndpoints(service, target.nodes, seen);
   const running = joining.filter((name) => seen.nodes[name]?.process !== "no");
-  const result = paths.length === 0
-    ? { blocked: [], untested: [], outside: [] }
-    : await outside.checks.paths(service, { paths, joiners, listen, running });
+  const peerPaths = declaredOrRecordedPaths(service, ends).filter(({ use }) => use === "peer");
+  const testWrites = async (query: WritePathQuery) => await outside.checks.writePaths?.(service, query);
+  const [result, early] = await Promise.all([
+    paths.length === 0
+      ? { blocked: [], untested: [], outside: [] }
+      : outside.checks.paths(service, { paths, joiners, listen, running }),
+    // The proof before a stop connects to the ports, so it waits until those that are blocked are known.
+    beforeStop ? undefined : testWrites({ paths: peerPaths, toProve: [] }),
+  ]);
   const leader = seen.members.find((member) => member.leader)?.node;
   const unconnected = withoutAlternatives(paths, result.blocked);
 
   // A path that accepts connections may still lose full-size packets.
   const isAmongVoters = ({ from, to }: Path): boolean => !joining.includes(from) && !joining.includes(to);
-  const open = declaredOrRecordedPaths(service, ends).filter(({ use, from, to }) =>
-    use === "peer" && !unconnected.some((path) => path.use === use && path.from === from && path.to === to)
-  );
-  const toProve = beforeStop ? open.filter(isAmongVoters) : [];
+  const isOpen = ({ use, from, to }: Path): boolean =>
+    !unconnected.some((path) => path.use === use && path.from === from && path.to === to);
+  const open = peerPaths.filter(isOpen);
   const { lossy = [], unproven = [] } =
-    await outside.checks.writePaths?.(service, { paths: open, toProve }) ?? {};
-  const all = [...unconnected, ...lossy];
+    (beforeStop ? await testWrites({ paths: open, toProve: open.filter(isAmongVoters) }) : early) ?? {};
+  const all = [...unconnected, ...lossy.filter(isOpen)];
   // Large packets are lost whichever end has opened the connection, so nothing bridges such a path.
   const blocked = all.filter(isAmongVoters)
     .map((path): BlockedPath =>

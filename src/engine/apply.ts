@@ -55,6 +55,7 @@ export async function runLoop(
   const observer = new Observer(state, spares);
   try {
     const ending = await new Loop(state, observer, spares).run();
+    await observer.finish();
     const assessed = observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
     // Reports name the last change of a failed run as its cause. The retry of a failed join takes the snapshot.

@@ -18,7 +18,7 @@ import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
-import { withStability } from "./facts/stability.ts";
+import { StabilityCounter } from "./facts/stability.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
 import type { Spares } from "./spares.ts";
@@ -28,8 +28,11 @@ import { recordClients } from "./client_review.ts";
 
 export class Observer {
   #lastClassified: { readonly input: Input; readonly verdict: Verdict } | undefined;
+  readonly #counter: StabilityCounter;
 
-  constructor(readonly state: RunState, readonly spares: Spares) {}
+  constructor(readonly state: RunState, readonly spares: Spares) {
+    this.#counter = new StabilityCounter(state.view);
+  }
 
   /** Checks the nodes, and records and reports the result. */
   async observe(): Promise<Observation> {
@@ -38,7 +41,10 @@ export class Observer {
     const startedAt = clock.now();
     let seen = await this.#checkNodes();
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
-    const counted = await withStability(state.view, seen, state.stored.now, state.end.hasActed);
+    const counted = await this.#counter.count(seen, state.stored.now, {
+      isWorking: state.end.hasActed,
+      isUrgent: () => repairsDeadMember(this.classify(seen)),
+    });
     seen = counted.seen;
     const wallMs = clock.wall();
     await this.#updateMemory(seen, counted.memory, wallMs);
@@ -62,6 +68,12 @@ export class Observer {
     const { configured, stored, window, unable, request, grace, startedWithoutQuorum } = this.state;
     const input = inputOf(configured, seen, stored.now, !grace.isOver, window.removals);
     return { ...input, judge: unable.judge(input.judge), startedWithoutQuorum, request };
+  }
+
+  /** Stores what was still being counted when the run ended. */
+  async finish(): Promise<void> {
+    const { stored } = this.state;
+    await stored.write(await this.#counter.finish(stored.now));
   }
 
   /** Assesses the state in which the run ends, without another check. Undefined if the run has classified nothing. */
@@ -116,4 +128,10 @@ export class Observer {
     const ofClients = clientProblems({ seen, memory: stored.now, target, judge: this.state.run.service });
     emit({ ...event, troubles: [...event.troubles ?? [], ...ofClients] });
   }
+}
+
+/** The change concerns a member that is down, so it is no planned stop (S30). */
+function repairsDeadMember(verdict: Verdict): boolean {
+  if (verdict.kind !== "change") return false;
+  return "member" in verdict.change && verdict.change.member?.health === "unhealthy";
 }

@@ -4,31 +4,85 @@
  * @module
  */
 import { memberOn, type Memory, type Observation } from "../../model/observation.ts";
-import type { Logged } from "../../model/stability.ts";
+import type { Logged, Stability } from "../../model/stability.ts";
 import { disturbanceQuestion, readDisturbances } from "../../node/disturbance_log.ts";
 import { countDisturbances, logsNeededSince } from "../../observe/stability/count.ts";
+import { stabilityOf } from "../../observe/stability/window.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "./view.ts";
 
-/** Returns the observation with its stability, and the memory to store. `isWorking`: this run has changed something. */
-export async function withStability(
-  view: View,
-  seen: Observation,
-  memory: Memory,
-  isWorking = false,
-): Promise<{ readonly seen: Observation; readonly memory: Memory }> {
-  const { service, outside: { clock } } = view.run;
-  const wallMs = clock.wall();
-  const check = { seen, wallMs, stored: memory.counters, traits: service.elections, isWorking };
-  const sinceMs = logsNeededSince(check);
-  const logged = sinceMs === undefined ? undefined : await readLogs(view.run, seen, sinceMs, wallMs);
-  const { stability, counters } = countDisturbances(check, logged);
-  view.includeStability(stability);
-  return {
-    seen: { ...seen, stability },
-    memory: counters === undefined || counters === memory.counters ? memory : { ...memory, counters },
-  };
+type Counted = ReturnType<typeof countDisturbances>;
+
+/** Returns the observation with its stability, and the memory to store. */
+export const withStability = (view: View, seen: Observation, memory: Memory): Promise<WithStability> =>
+  new StabilityCounter(view).count(seen, memory, { isWorking: false, isUrgent: () => false });
+
+interface WithStability {
+  readonly seen: Observation;
+  readonly memory: Memory;
 }
+
+interface Situation {
+  /** This run has changed something. */
+  readonly isWorking: boolean;
+  /** A change is due that does not depend on the count (S30). It does not wait for the logs. */
+  isUrgent(): boolean;
+}
+
+/** Counts after each check of one run. */
+export class StabilityCounter {
+  /** The count of an earlier check, whose logs are read beside a repair. */
+  #postponed: Promise<Counted> | undefined;
+
+  constructor(readonly view: View) {}
+
+  async count(seen: Observation, memory: Memory, situation: Situation): Promise<WithStability> {
+    const { run } = this.view;
+    const { isWorking, isUrgent } = situation;
+    // The check that follows the locks still precedes the repair.
+    if (this.#postponed !== undefined && !isWorking && isUrgent()) return this.#asStored(seen, memory);
+    const earlier = await this.#takePostponed();
+    const stored = earlier?.counters ?? memory.counters;
+    const wallMs = run.outside.clock.wall();
+    const check = { seen, wallMs, stored, traits: run.service.elections, isWorking };
+    const sinceMs = logsNeededSince(check);
+    const logs = sinceMs === undefined ? undefined : readLogs(run, seen, sinceMs, wallMs);
+    if (logs !== undefined && earlier === undefined && isUrgent()) {
+      this.#postponed = logs.then((logged) => countDisturbances(check, logged));
+      // Its error is thrown where the result is taken.
+      this.#postponed.catch(() => {});
+      return this.#asStored(seen, memory);
+    }
+    const counted = countDisturbances(check, await logs);
+    const added = [...earlier?.stability.added ?? [], ...counted.stability.added];
+    return this.#include(seen, { ...counted.stability, added }, withCounters(memory, counted));
+  }
+
+  /** At the end of a run: adds a postponed count that no later check has taken. */
+  async finish(memory: Memory): Promise<Memory> {
+    return withCounters(memory, await this.#takePostponed());
+  }
+
+  /** Until the postponed count is taken, a service that was unstable stays so. */
+  #asStored(seen: Observation, memory: Memory): WithStability {
+    const wallMs = this.view.run.outside.clock.wall();
+    return this.#include(seen, stabilityOf(memory.counters?.recent ?? [], [], wallMs), memory);
+  }
+
+  #include(seen: Observation, stability: Stability, memory: Memory): WithStability {
+    this.view.includeStability(stability);
+    return { seen: { ...seen, stability }, memory };
+  }
+
+  #takePostponed(): Promise<Counted> | undefined {
+    const postponed = this.#postponed;
+    this.#postponed = undefined;
+    return postponed;
+  }
+}
+
+const withCounters = (memory: Memory, { counters }: Partial<Counted> = {}): Memory =>
+  counters === undefined || counters === memory.counters ? memory : { ...memory, counters };
 
 async function readLogs(
   { service, target, outside: { checks } }: ServiceRun,

@@ -1,0 +1,27 @@
+/** The logs that date an exit only explain it, so they are read beside the repair. */
+import assert from "node:assert/strict";
+import { totalOf } from "../../../src/model/stability.ts";
+import { world } from "./world.ts";
+
+Deno.test("a repair begins before the logs have answered, and its run still counts the elections", async () => {
+  const w = world("n1 n2 n3");
+  await w.apply();
+  w.now += 60_000;
+  w.term += 2n;
+  const atStart: boolean[] = [];
+  const answer = Promise.withResolvers<undefined>();
+  let isAsked = false, hasAnswered = false;
+  w.onRun = () => {
+    atStart.push(isAsked && !hasAnswered);
+    hasAnswered = true;
+    answer.resolve(undefined);
+  };
+  w.kill("n3");
+  const logs = () => {
+    isAsked = true;
+    return answer.promise;
+  };
+  assert.equal((await w.apply(w.runWith({ checks: { logs } }))).outcome, "converged");
+  assert.equal(atStart[0], true);
+  assert.equal(totalOf(w.memory.counters?.recent ?? [], "election"), 2);
+});

@@ -17,12 +17,17 @@ const STATUS_ROUNDS = 3;
 const LOGOUT_MS = 200;
 const BREAK = `systemctl stop etcd; chown -R root: /var/lib/etcd/default; ! systemctl start etcd`;
 
-/** `against`: a tree of Quorate without the diagnosis, which runs in turns with this one. */
+/** `against`: the source of another version, which runs in turns with this one. */
 export async function diagnosis(rounds = 15, against?: string): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-cause", hosts: HOSTS.length });
   const config = await configure(lab, { metadata: HOSTS });
   const treeOf = (program: readonly string[], state: string) => {
-    const costs = { manager: [] as number[], host: [] as number[], status: [] as number[] };
+    const costs = {
+      manager: [] as number[],
+      host: [] as number[],
+      healthy: [] as number[],
+      status: [] as number[],
+    };
     return { program, state, ...costs };
   };
   const ours = treeOf(await shipped(lab), "state");
@@ -46,8 +51,10 @@ export async function diagnosis(rounds = 15, against?: string): Promise<readonly
 
   const timed = async ({ program, state }: typeof ours, ...args: readonly string[]) =>
     await cost(lab, [...program, ...args, "-c", config, "--state", `${lab.dir}/${state}`]);
-  const healthy: number[] = [], explain: number[] = [];
-  for (let round = 0; round < STATUS_ROUNDS; round++) healthy.push((await timed(ours, "status")).ms);
+  const explain: number[] = [];
+  for (let round = 0; round < STATUS_ROUNDS; round++) {
+    for (const tree of trees) tree.healthy.push((await timed(tree, "status")).ms);
+  }
   await lab.must("n3", BREAK);
   for (let round = 0; round < STATUS_ROUNDS; round++) {
     for (const tree of trees) tree.status.push((await timed(tree, "status")).ms);
@@ -58,23 +65,24 @@ export async function diagnosis(rounds = 15, against?: string): Promise<readonly
 
   const beside = (
     what: string,
-    of: "manager" | "host" | "status",
-    budget: NonNullable<Row["budget"]>,
+    of: "manager" | "host" | "healthy" | "status",
+    budget?: Row["budget"],
   ): Row => ({
     what,
     unit: "ms",
     ours: ours[of],
-    ...older && { peer: { name: against ?? "", values: older[of] }, budget },
+    ...older && { peer: { name: "other version", values: older[of] }, ...budget && { budget } },
   });
   const overHealthy = {
     unit: "ms",
-    peer: { name: "status, all healthy", values: healthy },
+    peer: { name: "status, all healthy", values: ours.healthy },
     budget: { plus: 3_000 },
   } as const;
   return [
-    beside("steady run: the manager's CPU", "manager", { times: 1.05 }),
-    beside("steady run: a host's CPU", "host", { times: 1.05 }),
-    beside("status, one member broken", "status", { plus: 3_000 }),
+    beside("steady run: the manager's CPU", "manager", { times: 1 }),
+    beside("steady run: a host's CPU", "host", { times: 1 }),
+    beside("status, all healthy", "healthy"),
+    beside("status, one member broken", "status"),
     { what: "status, one member broken", ours: ours.status, ...overHealthy },
     { what: "explain of that member", ours: explain, ...overHealthy },
   ];

@@ -7,7 +7,7 @@
 import { DATA } from "../test/lab/kit.ts";
 import { cost } from "./client.ts";
 import { Cluster } from "./cluster.ts";
-import { quorate } from "./manager.ts";
+import { shipped, shippedOf } from "./manager.ts";
 import { restoreScript, sshFlags } from "./restore_script.ts";
 import type { Row } from "./rows.ts";
 
@@ -17,22 +17,16 @@ interface Recovery {
   readonly allMs: number;
 }
 
-export async function recover(rounds = 3, megabytes = 600): Promise<readonly Row[]> {
+/** `against`: the source of another version, which takes turns too. */
+export async function recover(rounds = 3, megabytes = 600, against?: string): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-recover");
   const { site, dir, members } = cluster, ssh = sshFlags(cluster), file = `${dir}/db`;
   await cluster.fill(megabytes);
   // Watching the outage for `deadAfter` is waiting by design, which the guide leaves to its operator.
   const config = await cluster.config({ deadAfter: "0s" });
-  const command = quorate(
-    "recover",
-    "metadata",
-    "-c",
-    config,
-    "--state",
-    site.state,
-    "-v",
-    "--yes-lose-writes",
-  );
+  const program = await shipped(site.lab);
+  const older = against === undefined ? undefined : await shippedOf(against, `${site.lab.dir}/older`);
+  const flags = ["-c", config, "--state", site.state];
   const script = `ssh ${ssh} n1 'systemctl stop etcd; mv ${DATA} /root/old'
     scp ${ssh} n1:/root/old/member/snap/db ${file}
     ${restoreScript(cluster, file, "--skip-hash-check")}`;
@@ -43,23 +37,28 @@ export async function recover(rounds = 3, megabytes = 600): Promise<readonly Row
     await site.mustBe(...members);
     return { firstMs: Math.min(...served) - ran.startedAt, allMs: Math.max(...served) - ran.startedAt };
   };
-  const ours: Recovery[] = [], theirs: Recovery[] = [];
-  for (let round = 0; round < rounds; round++) {
-    ours.push(await afterLoss(command));
-    theirs.push(await afterLoss(["bash", "-euo", "pipefail", "-c", script]));
-    // The script has made another cluster, which Quorate adopts.
+  const byQuorate = async (version: readonly string[]): Promise<Recovery> => {
+    // Each recovery makes another cluster, which the next version adopts.
     await site.lab.each(members, `rm -rf /var/lib/quorate /root/old ${DATA}.quorate-*`);
     await site.lab.mustExec(["rm", "-rf", site.state]);
-    await site.apply(config);
+    await cost(site.lab, [...version, "apply", ...flags]);
+    return await afterLoss([...version, "recover", "metadata", ...flags, "-v", "--yes-lose-writes"]);
+  };
+  const ours: Recovery[] = [], documented: Recovery[] = [], previous: Recovery[] = [];
+  for (let round = 0; round < rounds; round++) {
+    ours.push(await byQuorate(program));
+    if (older !== undefined) previous.push(await byQuorate(older));
+    documented.push(await afterLoss(["bash", "-euo", "pipefail", "-c", script]));
   }
-  const rowOf = (what: string, key: keyof Recovery): Row => ({
-    what: `recovery of ${megabytes} MB: ${what}`,
-    unit: "ms",
-    ours: ours.map((one) => one[key]),
-    peer: { name: "documented commands", values: theirs.map((one) => one[key]) },
-  });
-  return [
-    { ...rowOf("the first member serves", "firstMs"), budget: { times: 1 } },
-    rowOf("all members serve", "allMs"),
-  ];
+  const rowsOf = (name: string, theirs: readonly Recovery[]): readonly Row[] =>
+    (["firstMs", "allMs"] as const).map((key) => ({
+      what: `recovery of ${megabytes} MB: ${
+        key === "firstMs" ? "the first member serves" : "all members serve"
+      }`,
+      unit: "ms",
+      ours: ours.map((one) => one[key]),
+      peer: { name, values: theirs.map((one) => one[key]) },
+      ...key === "firstMs" && theirs === documented && { budget: { times: 1 } },
+    }));
+  return [...rowsOf("documented commands", documented), ...older ? rowsOf("other version", previous) : []];
 }

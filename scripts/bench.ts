@@ -1,10 +1,13 @@
 /**
  * Benchmarks on real hosts of this machine: `deno task bench [NAME…] [--rounds N]`. Nothing is asserted: the table says
  * what is within its budget, and what is over. A peer is always measured in the same run, in turns with Quorate, so that
- * a busy machine is as busy for both; even so, read the load beside the numbers. `--against DIR` has `steady`, `operations`,
- * `diagnosis` and `check-cost` measure an older tree of Quorate as well, and `timeline` that one alone. `--service`, `--size` and `--kind` select
- * the rows of `repair`; each takes a list with commas. `--size` also sets the megabytes of `backup` and `recover`. `--hosts` and `--kind` set the size
- * and the faults of `scale`.
+ * a busy machine is as busy for both; even so, read the load beside the numbers.
+ *
+ * - `--against DIR` names the source of another version. `steady`, `operations`, `diagnosis`, `recover` and `check-cost` measure it
+ *   as well, `release` in place of the last release, and `timeline` alone.
+ * - `--service`, `--size` and `--kind` select the rows of `repair`; each takes a list with commas. `--timelines` prints where the time
+ *   of each repair goes.
+ * - `--size` also sets the megabytes of `backup` and `recover`. `--hosts` and `--kind` set the size and the faults of `scale`.
  *
  * @module
  */
@@ -29,6 +32,8 @@ type Bench = (options: Options) => Promise<readonly Row[]>;
 
 /** By name; what one of them needs is imported only for that one. */
 const benches: Readonly<Record<string, Bench>> = {
+  "release": async ({ rounds, against }) =>
+    await (await import("../bench/release.ts")).release(rounds, against),
   "steady": async ({ rounds, against }) => await (await import("../bench/steady.ts")).steady(rounds, against),
   "single": async ({ rounds }) => await (await import("../bench/single.ts")).single(rounds),
   "audit": async ({ rounds }) => await (await import("../bench/audit.ts")).audit(rounds),
@@ -50,8 +55,8 @@ const benches: Readonly<Record<string, Bench>> = {
   "download": async ({ rounds }) => await (await import("../bench/download.ts")).download(rounds),
   "backup": async ({ rounds, megabytes }) =>
     await (await import("../bench/backup.ts")).backup(rounds, megabytes),
-  "recover": async ({ rounds, megabytes }) =>
-    await (await import("../bench/recover.ts")).recover(rounds, megabytes),
+  "recover": async ({ rounds, megabytes, against }) =>
+    await (await import("../bench/recover.ts")).recover(rounds, megabytes, against),
   "history": async ({ rounds }) => await (await import("../bench/history.ts")).history(rounds),
   "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { attached, must } from "../lab/process.ts";
@@ -70,10 +71,20 @@ function projectOf(files: string): object {
       allowImportingTsExtensions: true,
       paths: {
         ...Object.fromEntries(own.map(([name, path]) => [name, [`${root}${path}`]])),
+        ...Object.fromEntries(Object.keys(config.imports).flatMap(exportedTypes)),
         "*": ["./node_modules/@types/*", "./node_modules/*"],
       },
     },
     files: ["deno.d.ts"],
     include: [`${root}${files}`],
   };
+}
+
+/** The compiler ignores a package's `exports` behind `paths`, so a package that names its types only there needs its own entry. */
+function exportedTypes(name: string): readonly (readonly [string, readonly string[]])[] {
+  const manifest = `${folder}/node_modules/${name}/package.json`;
+  if (!existsSync(manifest)) return [];
+  const { types, exports } = JSON.parse(Deno.readTextFileSync(manifest));
+  const file: unknown = types === undefined ? exports?.["."]?.types : undefined;
+  return typeof file === "string" ? [[name, [`./node_modules/${name}/${file}`]]] : [];
 }

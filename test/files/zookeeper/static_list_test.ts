@@ -1,5 +1,7 @@
 /** Lists of servers in files: which share a quorum, what their changes cost, and in which order they are made. */
 import assert from "node:assert/strict";
+import { WORDS } from "../../../plugins/zookeeper/manual_advice.ts";
+import { withPause } from "../../../plugins/zookeeper/static/pause.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
@@ -528,4 +530,15 @@ Deno.test("a leader whose host cannot be reached is not removed, because it cann
   );
   const removal = (id: number) => why(remove(latched, id), withNode(latched, `n${id}`, { reached: false }));
   assert.deepEqual([removal(1), removal(2)], ["S24: memberSilent member=1 node=n1", undefined]);
+});
+
+Deno.test("the restart that allows `conf` is a repair only if a server has failed (S30)", () => {
+  const repairs = (ensemble: Observation): true | undefined => {
+    const { running: _, ...details } = detailsOf(ensemble.nodes["n2"]);
+    const seen = withNode(ensemble, "n2", { details });
+    return withPause({ settings: { [WORDS]: "srvr,conf" } }, memberOf(seen, 2), { seen, nodes, options })
+      .repairs;
+  };
+  const four = seenOf([1, 2, 3, 4]);
+  assert.deepEqual([repairs(four), repairs(unwell(four, "3"))], [undefined, true]);
 });

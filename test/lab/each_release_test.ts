@@ -1,8 +1,9 @@
 /** A cluster and a state directory of each earlier release work with the current code. `older_version_test.ts` has the rest. */
 import assert from "node:assert/strict";
+import { RELEASES } from "../unit/released/releases.ts";
 import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
-import { executables, ManagementHost, RELEASES, starts, wipe } from "./older_version_kit.ts";
+import { executables, ManagementHost, starts, wipe } from "./older_version_kit.ts";
 import { furtherTest } from "./scope.ts";
 
 for (const release of RELEASES) {

@@ -8,10 +8,8 @@ import { existsSync } from "node:fs";
 import { until } from "../../lab/mod.ts";
 import { must } from "../../scripts/compile/process.ts";
 import { here, root, scratch } from "../exe/kit.ts";
+import { LAST_RELEASE } from "../unit/released/releases.ts";
 import { editConfig, type Managed, mustExit, THREE } from "./managed.ts";
-
-/** The commits of the earlier releases, the oldest first. */
-export const RELEASES = ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3", "168404fd"] as const;
 
 const HOST = "mg";
 const LIMIT_MS = 300_000;
@@ -24,7 +22,7 @@ export interface Executables {
 
 let compiled: Promise<string> | undefined;
 
-export async function executables(release: string = RELEASES[4]): Promise<Executables> {
+export async function executables(release: string = LAST_RELEASE.commit): Promise<Executables> {
   await must(["git", "-C", root, "cat-file", "-e", `${release}^{commit}`]).catch(() =>
     assert.fail(
       `This test builds commit ${release}, which git lacks here. Run it in a clone with the full history.`,

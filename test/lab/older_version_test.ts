@@ -1,9 +1,10 @@
 /**
- * The state directory, backups and nodes that an older version left work with the current code. Sources: the section Upgrade of
- * docs/install.md, and the section Upgrading of CHANGELOG.md.
+ * The state directory, history, backups and nodes that the last release left work with the current code. Sources: the section
+ * Upgrade of docs/install.md, and the sections Upgrading and Rolling back of CHANGELOG.md.
  */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
+import type { Incident } from "../../src/features/history/types.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { tls } from "./certs_etcd_kit.ts";
 import { Site } from "./kit.ts";
@@ -15,6 +16,9 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const REPAIRED = '"changeDone","case":"repairWiped"';
 const SNAPSHOTS = "/var/lib/quorate/snapshots";
 const JOURNAL = "/var/lib/quorate/journal.jsonl";
+const HISTORY = "/var/lib/quorate/history/metadata.jsonl";
+const MEMORY = "/var/lib/quorate/memory/metadata.json";
+const UNREADABLE = /damaged|cannot be read|Cannot read/;
 const IS_GUARDED = "systemctl show -p DropInPaths etcd | grep -q zz-quorate-guard.conf";
 
 async function wipeAll(site: Managed): Promise<void> {
@@ -53,7 +57,16 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     await mg.awaits(`${exe} | grep -q /var/cache/quorate/`);
     return await mg.run(exe);
   };
+  /** What the installed version reports of an incident; by default, of the newest. */
+  const incident = async (wanted?: string): Promise<Partial<Incident>> => {
+    const newest = async () => /^# Incident (\S+)/.exec(await mg.run("quorate journal -o markdown"))?.[1];
+    const { id, fromMs, toMs, ongoing, cause, reducedMs, entries }: Incident = JSON.parse(
+      await mg.run(`quorate journal ${wanted ?? await newest()} -o json`),
+    );
+    return { id, fromMs, toMs, ongoing, cause, reducedMs, entries };
+  };
   let backup = "", copy = "", aside = "", olderBuild = "";
+  let olderIncident: Partial<Incident> = {}, newerIncident: Partial<Incident> = {};
 
   const steps: Readonly<Record<string, () => Promise<void>>> = {
     "the older version forms, backs up and repairs, and leaves a node in maintenance": async () => {
@@ -72,18 +85,31 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       await repairs("n2");
       await mg.run("quorate rebuild metadata n1; quorate apply --wait");
       await allHave("later");
+      olderIncident = await incident();
+      assert.match(olderIncident.cause ?? "", /n2/);
+      assert.ok(!olderIncident.ongoing);
       aside = await lab.must("n1", `find /var/lib/etcd -maxdepth 2 -name '*.quorate-*'`);
       await mg.run("quorate maintain n3 --for 4h --reason 'new disk'");
       olderBuild = await watchBuild();
     },
     "the upgrade restarts watch and no member, and the records can be read": async () => {
       const before = await starts(site), journal = await mg.run(`cat ${JOURNAL}`);
+      const history = await mg.run(`cat ${HISTORY}`);
+      const { clusterId } = JSON.parse(await mg.run(`cat ${MEMORY}`));
+      assert.ok(clusterId);
+      await mg.run(`find ${SNAPSHOTS} /srv/copies -type f -exec sha256sum {} + >backups.sha256`);
       await lab.each(THREE, IS_GUARDED);
+      assert.equal(await watchBuild(), olderBuild);
       await mg.changeTo(current);
       assert.notEqual(await watchBuild(), olderBuild);
       await mg.run("quorate apply --wait");
       await lab.each(THREE, IS_GUARDED);
       assert.ok((await mg.run(`cat ${JOURNAL}`)).startsWith(journal));
+      assert.ok((await mg.run(`cat ${HISTORY}`)).startsWith(history));
+      assert.deepEqual(await incident(olderIncident.id), olderIncident);
+      assert.equal(JSON.parse(await mg.run(`cat ${MEMORY}`)).clusterId, clusterId);
+      await mg.run("sha256sum -c backups.sha256");
+      assert.doesNotMatch(await mg.run("quorate status; quorate journal; quorate snapshots"), UNREADABLE);
       assert.match(await mg.run("quorate status"), /new disk/);
       assert.match(await mg.run("quorate journal"), /n2/);
       assert.ok((await mg.run("quorate snapshots")).includes(copy));
@@ -98,9 +124,12 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       assert.deepEqual((await starts(site)).slice(0, 2), before.slice(0, 2));
       await mg.awaits("quorate status --check");
     },
-    "watch repairs a wiped member": async () => {
+    "watch repairs a wiped member, and continues the history": async () => {
       await repairs("n2");
       await allHave("later");
+      newerIncident = await incident();
+      assert.notEqual(newerIncident.id, olderIncident.id);
+      assert.deepEqual(await incident(olderIncident.id), olderIncident);
     },
     "certificates are renewed from the older CA folder": async () => {
       const served = (): Promise<readonly string[]> =>
@@ -124,22 +153,25 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       }
     },
     "after a rollback, the older version reads the state directory and repairs": async () => {
-      await mg.run("quorate backup metadata");
-      // A member that pauses without a stop or a start is an outage, which the older memory has no field for.
+      await mg.run("quorate backup metadata; quorate apply --wait");
+      // A crash leaves a field in the memory, and a kind of record in the history, that 0.4.0 does not know.
       const follower = /"member_id":(\d+)[^]*"leader":\1/.test(await ctl("n1", "endpoint status -w json"))
         ? "n2"
         : "n1";
-      await lab.must(follower, "systemctl kill -s STOP etcd");
-      await mg.awaits("grep -q outages /var/lib/quorate/memory/metadata.json");
-      await lab.must(follower, "systemctl kill -s CONT etcd");
+      await lab.must(follower, "systemctl kill -s KILL etcd");
+      await mg.awaits(`grep -q '"counters"' ${MEMORY} && grep -q '"what":"exit"' ${HISTORY}`);
+      await mg.awaits("quorate apply --wait");
+      await allHave("old");
       const before = await starts(site);
       await mg.changeTo(older);
       assert.equal(await watchBuild(), olderBuild);
       const said = await mg.run("quorate apply --wait; quorate status; quorate journal; quorate snapshots");
-      assert.doesNotMatch(said, /damaged|cannot be read/);
+      assert.doesNotMatch(said, UNREADABLE);
+      assert.deepEqual(await incident(olderIncident.id), olderIncident);
+      assert.equal((await incident(newerIncident.id)).cause, newerIncident.cause);
       assert.deepEqual(await starts(site), before);
       await repairs("n3");
-      await mg.run("grep former /var/lib/quorate/memory/metadata.json");
+      await mg.run(`grep former ${MEMORY}`);
       await allHave("old");
     },
     "guards that the manual's command has deleted are installed again, without a restart": async () => {

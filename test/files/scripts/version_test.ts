@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import config from "../../../deno.json" with { type: "json" };
 import npm from "../../../package.json" with { type: "json" };
 import { releaseNotes } from "../../../scripts/compile/release_notes.ts";
+import { LAST_RELEASE } from "../../unit/released/releases.ts";
 
 const changelog = Deno.readTextFileSync(new URL("../../../CHANGELOG.md", import.meta.url));
 const [newest, ...older] = [...changelog.matchAll(/^## \[(.+?)\]/gm)].map(([, name]) => name);
@@ -10,6 +12,15 @@ Deno.test("only a release has the number of a release", () => {
   if (newest !== "Unreleased") return assert.equal(config.version, newest);
   assert.match(config.version, /^\d+\.\d+\.\d+-dev$/, "between releases, set the version to NEXT-dev");
   assert.ok(!older.includes(config.version.replace("-dev", "")), "that number is already released");
+});
+
+// A release cannot contain its own commit, so the first change after it adds that.
+Deno.test("the tests of earlier releases include the last one", () => {
+  assert.equal(LAST_RELEASE.version, older[0], "see the section Release of ARCHITECTURE.md");
+  const { commit } = LAST_RELEASE;
+  const files = [`${commit}.txt`, `examples-${commit}.tar.gz`, `journal-${commit}.jsonl.gz`];
+  const folder = new URL("../../unit/released/", import.meta.url);
+  assert.deepEqual(files.filter((name) => !existsSync(new URL(name, folder))), []);
 });
 
 Deno.test("the npm package has the same version", () => assert.equal(npm.version, config.version));

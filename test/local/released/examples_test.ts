@@ -8,6 +8,7 @@ import { FakeFleet, type FakeFleetOptions } from "quorate/testing";
 import { typeProblems } from "../../../src/authoring/types/type_check.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { Author, configOf } from "../../files/authoring/load/author.ts";
+import { RELEASES } from "../../unit/released/releases.ts";
 
 async function passesThroughEveryChange(subject: FakeFleetOptions): Promise<void> {
   const fleet = new FakeFleet({ ...subject, formed: false, spares: ["n4", "n5"] });
@@ -24,13 +25,13 @@ async function passesThroughEveryChange(subject: FakeFleetOptions): Promise<void
   assert.deepEqual(await changes("n1 n2 n5"), ["remove n4"]);
 }
 
-const releases = {
+const fewerPlaybooks: Readonly<Record<string, readonly string[]>> = {
   "200c7f0": [],
   "1dabca14": ["playbook.ts"],
-  "f6d9f70e": ["playbook.ts", "task.ts"],
-  "45282dd3": ["playbook.ts", "task.ts"],
-  "168404fd": ["playbook.ts", "task.ts"],
 };
+const releases = Object.fromEntries(
+  RELEASES.map((commit) => [commit, fewerPlaybooks[commit] ?? ["playbook.ts", "task.ts"]]),
+);
 
 /** A folder with the examples of a release, and a config for each playbook. */
 function unpacked(commit: string, playbooks: readonly string[]): Author {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { incidentMarkdown, incidentText } from "../../../../src/features/history/report.ts";
 import { plainText } from "../../../../src/report/lines.ts";
+import { RELEASES } from "../../../unit/released/releases.ts";
 import { emptyFolder } from "../../cli/run.ts";
 import { cluster, CRASHED, Night, OUTAGE } from "./kit.ts";
 
@@ -70,7 +71,7 @@ emptyFolder.test("a history that cannot be read is named, and does not fail the 
 });
 
 // Each release wrote its file on real hosts: the restart of a stopped member, then a lost quorum.
-for (const release of ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3", "168404fd"]) {
+for (const release of RELEASES) {
   emptyFolder.test(`the journal of ${release} opens`, async ({ dir, run, write }) => {
     const packed = Deno.readFileSync(
       new URL(`../../../unit/released/journal-${release}.jsonl.gz`, import.meta.url),

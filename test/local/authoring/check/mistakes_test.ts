@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { playbook } from "../../../../src/cli/commands/playbook.ts";
 import { Author } from "../../../files/authoring/load/author.ts";
+import { RELEASES } from "../../../unit/released/releases.ts";
 import { checked } from "./checked.ts";
 
 function releasedPlugin(commit = "168404fd"): Author {
@@ -26,7 +27,7 @@ const textOf = ({ problems }: Awaited<ReturnType<typeof checked>>): string =>
     }`
   ).join("\n");
 
-for (const commit of ["200c7f0", "1dabca14", "f6d9f70e", "45282dd3", "168404fd"]) {
+for (const commit of RELEASES) {
   Deno.test(`check accepts the example plugin of ${commit}`, async () => {
     using author = releasedPlugin(commit);
     assert.equal(textOf(await checked(`${author.dir}/metad.ts`)), "");

@@ -1,0 +1,15 @@
+/**
+ * The earlier releases, the oldest first. Each one has its examples and a journal in this folder.
+ *
+ * @module
+ */
+const releases = [
+  { version: "0.1.0", commit: "200c7f0" },
+  { version: "0.1.0", commit: "1dabca14" },
+  { version: "0.2.0", commit: "f6d9f70e" },
+  { version: "0.3.0", commit: "45282dd3" },
+  { version: "0.4.0", commit: "168404fd" },
+] as const;
+
+export const RELEASES: readonly string[] = releases.map(({ commit }) => commit);
+export const LAST_RELEASE = releases.reduce((_, later) => later);

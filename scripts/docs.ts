@@ -18,7 +18,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
   return {
     "advisories.md": await formatted(advisoriesPage()),
     "commands.md": await formatted(await commandsPage()),
-    "config.md": await formatted(await configPage()),
+    "config.md": await formatted(configPage()),
     "cases.md": await formatted(casesPage()),
     "exports.md": await formatted(exportsPage()),
     "refusals.md": await formatted(withRuleKinds(await Deno.readTextFile(inDocs("refusals.md")))),

@@ -17,7 +17,7 @@ export function casesPage(): string {
     "`quorate explain CASE` prints the steps for your config, with their ids, nodes, guards and commands.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,
-      `Quorate does this when ${when}. It ${does}.`,
+      `Due when ${when}. Quorate ${does}.`,
       ...isCase(name) ? [phases(name)] : [],
     ]),
   ].join("\n\n");

@@ -8,6 +8,8 @@ import { type Row, usageLines } from "../../src/cli/help/layout.ts";
 import { allCommands, exits, files, variables } from "../../src/cli/help/manual_sections.ts";
 import { code, row } from "./markdown.ts";
 
+type Commands = Awaited<ReturnType<typeof allCommands>>;
+
 const list = (rows: readonly Row[]): string =>
   rows.map(([name, meaning]) => `- ${code(name.trim())}: ${meaning}`).join("\n");
 
@@ -20,14 +22,29 @@ const table = (heading: string, rows: readonly Row[]): string =>
 const isPlainOutput = ([name, meaning]: Row): boolean =>
   name.startsWith("-o,") && meaning === "The output format [default: text]";
 
+/** The flags that at least three commands have with the same meaning, each with the names of those commands. */
+function commonFlags(commands: Commands): ReadonlyMap<string, { flag: Row; users: readonly string[] }> {
+  const uses = commands.flatMap(({ name, own }) =>
+    own.filter((flag) => !isPlainOutput(flag)).map((flag) => ({ name, flag }))
+  );
+  return new Map(
+    [...Map.groupBy(uses, ({ flag }) => flag.join())].flatMap(([key, same]) =>
+      same[0] !== undefined && same.length >= 3
+        ? [[key, { flag: same[0].flag, users: same.map(({ name }) => name) }] as const]
+        : []
+    ),
+  );
+}
+
 export async function commandsPage(): Promise<string> {
   const commands = await allCommands();
+  const common = commonFlags(commands);
   const section = (wanted: string): readonly string[] =>
     commands.filter(({ name }) => name === wanted).flatMap(({ name, brief, usage, own }) => [
       `### ${name}`,
       `${brief}.`,
       ["```text", ...usageLines(name, usage, 100).map((line) => line.slice(2)), "```"].join("\n"),
-      list(own.filter((flag) => !isPlainOutput(flag))),
+      list(own.filter((flag) => !isPlainOutput(flag) && !common.has(flag.join()))),
     ]);
   return [
     "# Commands",
@@ -35,6 +52,12 @@ export async function commandsPage(): Promise<string> {
     "`quorate COMMAND --help` and `quorate man` also show examples. `-o` or `--output` chooses the output format, which is " +
     "`text` by default. Every command accepts these flags:",
     list(commands[0]?.shared ?? []),
+    "Several commands share these:",
+    list(
+      [...common.values()].map((
+        { flag: [name, meaning], users },
+      ) => [name, `${meaning} (${users.map(code).join(", ")})`]),
+    ),
     ...groups.flatMap(([heading, names]) => [
       `## ${heading.charAt(0)}${heading.slice(1).toLowerCase()}`,
       ...names.flatMap(section),

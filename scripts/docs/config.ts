@@ -10,16 +10,16 @@ import { type Part, reference } from "../../src/config/reference.ts";
 import { MAX_PROBLEMS } from "../../src/config/source_positions.ts";
 import { code, row } from "./markdown.ts";
 
-export async function configPage(): Promise<string> {
+export function configPage(): string {
   const [file, ssh, lock, node, service, policy, ...options] = reference(configFormat).map(table);
-  const example = await Deno.readTextFile(new URL("../../examples/quorate.yaml", import.meta.url));
+
   const places = candidates({ env: { HOME: "~", XDG_CONFIG_HOME: "$XDG_CONFIG_HOME" } }).map((c) =>
     code(c.path)
   );
   return [
     "# The config",
     "<!-- Made by `deno task docs` from the schema in src/config. -->",
-    "The config is one YAML file, or [a folder](fleets.md) of them. `quorate explain KEY` prints an entry of this page, and " +
+    "The config is one YAML file, such as [this example](../examples/quorate.yaml), or [a folder](fleets.md) of them. `quorate explain KEY` prints an entry of this page, and " +
     "`quorate schema` the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
     "`quorate validate` contacts no host. It prints what Quorate will do without an operator, and warns of settings without effect " +
@@ -30,11 +30,11 @@ export async function configPage(): Promise<string> {
     "`_` and `-`, and starts with a letter or digit. A version may start with `v`. Unknown keys are errors, except top-level " +
     "keys that start with `x-`, for YAML anchors.",
     `A file may have up to ${MAX_MIB} MiB, about 20,000 services. Quorate reports its first ${MAX_PROBLEMS} errors, and as many warnings.`,
-    `\`\`\`yaml\n${example.trimEnd()}\n\`\`\``,
+
     "## The file",
     file,
     "## ssh",
-    "Top-level \`ssh:\` settings apply to all nodes. A node's own \`ssh:\` overrides them. Defaults come from ssh_config.",
+    "Defaults come from ssh_config.",
     ssh,
     "## lock",
     "For two or more management nodes: see [fleets](fleets.md).",

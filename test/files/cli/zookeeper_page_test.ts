@@ -1,40 +1,32 @@
-/** What docs/zookeeper.md shows can be typed as it stands. */
+/** What docs/zookeeper.md shows is valid. `documented_commands_test.ts` runs its commands. */
 import assert from "node:assert/strict";
-import { shellOf } from "../../docs.ts";
 import { emptyFolder } from "./run.ts";
 
 const page = await Deno.readTextFile(new URL("../../../docs/zookeeper.md", import.meta.url));
 
-/** Sections whose commands are typed on a node. */
-const ON_NODES = ["More memory", "A super user", "Debian's zookeeperd", "A disk for the log"];
+const NODES =
+  "version: 1\nnodes: { n1: { host: 10.0.0.11 }, n2: { host: 10.0.0.12 }, n3: { host: 10.0.0.13 } }\n";
+const VALID = { code: 0, out: "", err: "" };
 
-emptyFolder.test("the page about ZooKeeper: its config is valid without a warning, and its commands run", async ({ run, write }) => {
-  const blocks = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, text = ""]) => text);
-  const [config = "", fixed = ""] = blocks.filter((text) => text.includes("version: 1"));
-  const options = blocks.filter((text) => text.startsWith("options:"));
+emptyFolder.test("the page about ZooKeeper: its configs are valid without a warning", async ({ run, write }) => {
+  const [services = "", ...options] = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, text = ""]) =>
+    text
+  );
+  assert.equal(options.length, 7);
+  for (const text of ["", ...options]) {
+    await write("quorate.yaml", NODES + services + text.replaceAll(/^(?=.)/gm, "    "));
+    assert.deepEqual(await run("validate", "-q"), VALID, text);
+  }
+  assert.equal((await run("init", "--service", "zookeeper", "zookeeper.yaml")).code, 0);
+  assert.deepEqual(await run("validate", "-q", "-c", "zookeeper.yaml"), VALID);
+});
+
+emptyFolder.test("explain shows the steps of a dynamic and a static ensemble", async ({ run, write }) => {
+  const config = `${NODES}services:\n  coordination:\n    plugin: zookeeper\n    members: [n1, n2, n3]\n`;
   await write("quorate.yaml", config);
-  await write("static.yaml", fixed);
-  const said: string[] = [];
-  const typed = shellOf(page).filter(({ heading }) => !ON_NODES.includes(heading));
-  for (const line of typed.flatMap(({ text }) => text.trim().split("\n"))) {
-    const [program, ...args] = line.split(" ");
-    assert.equal(program, "quorate");
-    const { code, out, err } = await run(...args);
-    assert.equal(code, 0, `${line}: ${err}`);
-    said.push(out + err);
-  }
-  assert.equal(said.length, 5);
-  assert.match(said[2] ?? "", /with its old id/);
-  assert.match(said[4] ?? "", /write the list of servers into zoo\.cfg/);
-  assert.equal(options.length, 6);
-  for (const text of options) {
-    await write(
-      "with.yaml",
-      fixed.replace(/^ +options: .*\n/m, text.replaceAll(/^/gm, "    ").trimEnd() + "\n"),
-    );
-    assert.deepEqual(await run("validate", "-q", "-c", "with.yaml"), { code: 0, out: "", err: "" }, text);
-  }
-  assert.deepEqual(await run("validate", "-q", "-c", "zookeeper.yaml"), { code: 0, out: "", err: "" });
+  assert.match((await run("explain", "repairWiped", "coordination")).out, /with its old id/);
+  await write("quorate.yaml", `${config}    options: { membership: static }\n`);
+  assert.match((await run("explain", "add", "coordination")).out, /write the list of servers into zoo\.cfg/);
 });
 
 emptyFolder.test("init --service with a name that no plugin has says which there are", async ({ run }) => {

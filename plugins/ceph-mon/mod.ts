@@ -6,7 +6,7 @@
 import { definePlugin, sh } from "quorate";
 import { adoptMonitors } from "./adopt/adopt.ts";
 import { mayNotCreate } from "./bootstrap.ts";
-import { askPeers, monitorCheck } from "./check/check.ts";
+import { askPeers, monitorCheck, rareFunctions } from "./check/check.ts";
 import { storeComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { compareClusterIds } from "./check/mon_status.ts";
@@ -57,6 +57,7 @@ export const cephMon = definePlugin({
       ...(options.createCluster ? ["ceph-authtool"] : []),
     ],
     shell,
+    rareFunctions,
     check: (node, reads) => monitorCheck(options, node, reads),
     read: (asks, node) => readMonitor(asks, monitorOn(node, options), node.name),
     claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),

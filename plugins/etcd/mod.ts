@@ -5,7 +5,7 @@
  */
 import { type Binding, broughtVersions, bySetUp, definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptEtcd } from "./adopt/adopt.ts";
-import { etcdAskPeers, etcdCheck } from "./check/check.ts";
+import { etcdAskPeers, etcdCheck, rareFunctions } from "./check/check.ts";
 import { etcdCertificates } from "./certs/files.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { leaderUrl } from "./etcdctl.ts";
@@ -98,6 +98,7 @@ export const etcd = definePlugin({
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
     shell,
+    rareFunctions: rareFunctions(options, version),
     check: (node) => etcdCheck(options, node, version),
     read: (asks, node) => readEtcd(asks, node, options, name),
     claims: (member, node) =>

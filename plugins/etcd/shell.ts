@@ -4,6 +4,7 @@
  * @module
  */
 import { diskIdShell } from "./check/disk_identity.ts";
+import check from "./check/check.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import once from "./settings/join_wrapper.sh" with { type: "text" };
 import told from "./settings/sources.sh" with { type: "text" };
@@ -22,4 +23,4 @@ import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${clients}\n${load}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;
+  `${check}\n${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${clients}\n${load}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;

@@ -13,7 +13,7 @@ import {
 } from "quorate";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
-import { givenName, zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
+import { givenName, rareFunctions, zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
 import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { derive, idToJoin, lateShell } from "./late_values.ts";
@@ -110,6 +110,7 @@ export const zookeeper = definePlugin({
     ],
     shell: `${shellOf(options)}\n${backupShell}\n${readinessShell}`,
     ...givenName(options) !== "" && { prelude: () => givenName(options) },
+    rareFunctions: rareFunctions(options),
     check: (node) => zookeeperCheck(options, node),
     read: (asks, node) => withPurgeNotice(readZooKeeper(asks, options, nodes, node)),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),

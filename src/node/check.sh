@@ -127,7 +127,11 @@ look_same_process() {
 look_hide_secrets() {
 	set --
 	for file in last-log crash-log running-log running-files log-file logged; do [ ! -s "$file.out" ] || set -- "$@" "$file.out"; done
-	[ $# -gt 0 ] || return 0
+	[ $# = 0 ] || look_filter_logs "$@"
+}
+
+# FILE…: an answer that cannot be filtered fails.
+look_filter_logs() {
 	line=$(quorate_secret_rules manifest.out)
 	has_rules=$?
 	for file; do
@@ -149,11 +153,14 @@ look_log() {
 }
 
 # What tells a wiped disk from one that is not mounted (mount_proof.ts). It is needed only where the plugin has found no data.
-# Without a mark, only the host's own list of mounts can tell.
 look_place() {
 	line=''
 	[ ! -e disk.out ] || read -r line <disk.out
-	case $line in '' | *' blank'*) ;; *) return ;; esac
+	case $line in '' | *' blank'*) look_empty_place ;; esac
+}
+
+# Without a mark, only the host's own list of mounts can tell.
+look_empty_place() {
 	mark=/var/lib/quorate/$service/latch
 	[ -e "$mark" ] || mark=${mark%/*}/started
 	[ -e "$mark" ] || {

@@ -16,6 +16,7 @@ import lookShell from "./check.sh" with { type: "text" };
 import dataFilesShell from "./data_files.sh" with { type: "text" };
 import settingsShell from "./settings.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";
+import { exitIfIncomplete, hasShortCheck, markComplete, withoutRareFunctions } from "./short_check.ts";
 import { withTaskChecks } from "./task_checks.ts";
 import connectionsShell from "./connections.sh" with { type: "text" };
 import { askConnections } from "./connections.ts";
@@ -33,20 +34,31 @@ export const tools: readonly string[] = (
 
 /** The script for these services, all of one node. */
 export const checkScript = (services: readonly Service[], node: HostNode): string =>
-  script(
-    services.map((s) => ({
-      service: placedOn(s, node),
-      text: `look\n${askConnections(s, node)}\n${
-        withTaskChecks(s, node, s.check(node))
-      }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
-        quote(node.address)
-      }`,
-    })),
-    [
-      ...tools,
-      ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...placedOn(s, node).programs]),
-    ],
-  );
+  script(partsOf(services, node), programsOf(services, node));
+
+/**
+ * The same check without the functions that healthy members do not need (short_check.ts). If it needs one of them, it prints
+ * nothing and exits with `NEEDS_FULL_CHECK`. Undefined if one of the services has no short check.
+ */
+export const shortCheckScript = (services: readonly Service[], node: HostNode): string | undefined =>
+  services.every(hasShortCheck)
+    ? script(partsOf(services, node), programsOf(services, node), short)
+    : undefined;
+
+const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] =>
+  services.map((s) => ({
+    service: placedOn(s, node),
+    text: `look\n${askConnections(s, node)}\n${
+      withTaskChecks(s, node, s.check(node))
+    }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
+      quote(node.address)
+    }`,
+  }));
+
+const programsOf = (services: readonly Service[], node: HostNode): readonly string[] => [
+  ...tools,
+  ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...placedOn(s, node).programs]),
+];
 
 /**
  * The same service, whose check may report a member without a leader at once. Usually it waits for the end of an election, which
@@ -83,32 +95,69 @@ let ours: string | undefined;
 /** What every check is made of, the same for all nodes. */
 const common = (): string => ours ??= terse(`${shellFor(checkShell, "")}${checkShell}\n`);
 
-type Asking = Pick<
-  Service,
-  "name" | "unit" | "process" | "dataDir" | "logDir" | "dataFiles" | "shell" | "supervisor"
->;
+interface Part {
+  readonly service: Pick<
+    Service,
+    | "name"
+    | "unit"
+    | "process"
+    | "dataDir"
+    | "logDir"
+    | "dataFiles"
+    | "shell"
+    | "supervisor"
+    | "rareFunctions"
+  >;
+  readonly text: string;
+}
+
+/** The shell text in which a full and a short check differ. */
+interface Form {
+  /** The functions outside the services' subshells. */
+  shared(parts: readonly Part[]): string;
+  /** The variables and functions in the subshell of one service. */
+  preamble(part: Part): string;
+  readonly beforeServices: string;
+  readonly afterServices: string;
+}
 
 /** By the functions that a check needs: the same without comments and indentation. */
 const tersed = new Map<string, string>();
 
-function functionsFor({ shell, supervisor }: Asking, text: string): string {
-  const full = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
-  return tersed.getOrInsertComputed(full, terse);
-}
+const full: Form = {
+  shared: common,
+  // The common part has systemd's functions; those of another supervisor replace them in its service's subshell.
+  preamble({ service, text }) {
+    const { shell, supervisor } = service;
+    const functions = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
+    return variablesFor(common(), service) + tersed.getOrInsertComputed(functions, terse);
+  },
+  beforeServices: "",
+  afterServices: "",
+};
 
-function script(
-  parts: readonly { readonly service: Asking; readonly text: string }[],
-  needed: readonly string[],
-): string {
+const short: Form = {
+  shared: ([first]) => first === undefined ? "" : shortFunctions("pack", first.service),
+  preamble({ service, text }) {
+    const functions = shortFunctions(text, service);
+    return variablesFor(functions + text, service) + functions;
+  },
+  beforeServices: markComplete,
+  afterServices: exitIfIncomplete,
+};
+
+const shortFunctions = (text: string, service: Part["service"]): string =>
+  tersed.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
+
+function script(parts: readonly Part[], needed: readonly string[], form: Form = full): string {
   // The folder itself is that of a service alone on its node: one process less.
   const folder = (i: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${i}"`;
-  // The common part has systemd's functions; those of another supervisor replace them in its service's subshell.
   const blocks = parts.map(({ service: s, text }, i) =>
     `(
 cd ${folder(i)} || exit
 service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
-${variablesFor(common(), s)}${functionsFor(s, text)}${text}
+${form.preamble({ service: s, text })}${text}
 ) >/dev/null 2>&1 &
 `
   );
@@ -132,14 +181,14 @@ tmp=$(mktemp -d /run/quorate.XXXXXX 2>/dev/null) || tmp=$(mktemp -d /dev/shm/quo
 tmp=$(mktemp -d) || exit
 trap 'for _ in 1 2 3 4 5; do rm -rf -- "$tmp" 2>/dev/null && break; done' EXIT
 trap 'exit 143' HUP INT TERM
-${folders}${blocks.join("")}wait
-read -r ended _ </proc/uptime
+${folders}${form.beforeServices}${blocks.join("")}wait
+${form.afterServices}read -r ended _ </proc/uptime
 printf '\\n{"quorate":1,"begun":"%s","ended":"%s","missing":[%s0],"services":[' "$begun" "$ended" "$missing"
 ${packs.join("")}printf '0]}\\n'
 trap - EXIT
 exec rm -rf -- "$tmp"
 }
-${common()}check </dev/null
+${form.shared(parts)}check </dev/null
 exit
 `;
 }

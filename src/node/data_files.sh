@@ -6,6 +6,10 @@ look_data_files() {
 	[ ! -e disk.out ] || read -r line <disk.out
 	case $line in '' | *' blank'*) ;; *) return 0 ;; esac
 	[ -s disk-free.out ] && { [ -n "$pid" ] || [ -s latch.out ] || [ -s started.out ]; } || return 0
+	look_list_data_files
+}
+
+look_list_data_files() {
 	# shellcheck disable=SC2016
 	ask data-files 2 sh -c '[ -e "$0" ] || exit 0
 		cd -- "$0" || exit

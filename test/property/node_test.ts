@@ -7,7 +7,7 @@ import type { NodeFacts } from "../../src/model/node.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { readCheck } from "../../src/node/parse.ts";
 import { checkScript } from "../../src/node/check.ts";
-import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
+import { etcdShell } from "../../plugins/etcd/shell.ts";
 import { etcdCheck } from "../../plugins/etcd/check/check.ts";
 import { Host, n1, service } from "../unit/node/host.ts";
 import { options } from "../unit/etcd/options.ts";
@@ -16,7 +16,7 @@ import { forAll } from "./for_all.ts";
 // Only for the paths, and for one run: it is gone when the tests begin.
 await using host = new Host();
 const etcd: Service = service(host, {
-  shell: diskIdShell,
+  shell: etcdShell,
   check: (n) => etcdCheck({ ...options, dataDir: host.path("data"), envFile: host.path("etc/env") }, n),
   read: (asks, n) => readEtcd(asks, n, options),
 });

@@ -15,6 +15,19 @@ export const monitorCheck = (o: CephMonOptions, n: HostNode, reads = false): str
   }\n` +
   (o.createCluster ? '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n' : "");
 
+/** The functions that the check of a monitor in the quorum does not call. */
+export const rareFunctions: readonly string[] = [
+  "ceph_addresses",
+  "ceph_check_other_socket",
+  "ceph_copy",
+  "ceph_lists",
+  "ceph_look_stopped",
+  "ceph_map_in_copy",
+  "ceph_scan",
+  "ceph_settings",
+  "quorate_pids",
+];
+
 /**
  * Without the brackets each address is tried. In brackets they are one monitor's, and a client tries v2 alone, where the first
  * monitor of a cluster that was made by hand does not listen: `monmaptool --add` gives it v1 alone.

@@ -8,7 +8,6 @@
  * @module
  */
 import { type HostNode, quote, type RecordedMember, terse } from "quorate";
-import text from "./check.sh" with { type: "text" };
 import { gatewayShell } from "./gateway.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
 import { flagOf } from "../settings/sources.ts";
@@ -40,6 +39,30 @@ etcd_check_later ${quote(o.envFile)}
 quorate_mask_answers ${quote(compared)} env.out told.out next.out later-files.out
 ${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
+
+/** The functions that the check of a healthy voter does not call. `version` is that of the config. */
+export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefined): readonly string[] => [
+  // The member is stopped, or the gateway does not prove its health.
+  "etcd_asked",
+  "etcd_election_age",
+  "etcd_find_voters",
+  "etcd_leader_metrics",
+  "etcd_listens_elsewhere",
+  "etcd_without_leader",
+  "quorate_listening",
+  "quorate_pids",
+  // Its data is missing, or has never been a part of a cluster.
+  "etcd_blank",
+  "etcd_no_data",
+  "etcd_unwritten",
+  // It is alone, its settings are wrong, or it is being upgraded.
+  "etcd_check_alone",
+  "etcd_forced",
+  "etcd_unproven",
+  "etcd_version",
+  ...ctlEnv === undefined ? ["quorate_read"] : [],
+  ...version === undefined ? ["etcd_told_unit"] : [],
+];
 
 /** Only the certificates: a key may lie in the same file. */
 function askCertificates(o: EtcdOptions): string {
@@ -73,11 +96,11 @@ export function etcdAskPeers(
   return asks.length === 0 ? "" : `${askingShell(o)}\n${asks.join("\n")}\nwait\n`;
 }
 
-const functions = `etcd_talk=${quote(terse(gatewayShell))}\n${terse(text)}`;
+const gateway = `etcd_talk=${quote(terse(gatewayShell))}\n`;
 
 /** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
 export const askingShell = (o: EtcdOptions): string =>
-  `${toolsPath(o)}${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
+  `${toolsPath(o)}${credentials(o)}\n${peerCredentials(o)}\n${gateway}`;
 
 /** The certificates that the peer port accepts. */
 function peerCredentials(o: EtcdOptions): string {

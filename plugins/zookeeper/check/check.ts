@@ -37,6 +37,22 @@ export function zookeeperCheck(o: ZooKeeperOptions, node: HostNode): string {
   }`;
 }
 
+/** The functions that the check of a healthy server does not call with these options. */
+export const rareFunctions = (o: ZooKeeperOptions): readonly string[] => [
+  // The server is stopped, or does not serve.
+  "zk_check_elsewhere",
+  "zk_check_failure",
+  "zk_epochs",
+  "zk_file_age",
+  "zk_is_loopback_name",
+  "zk_log_heads",
+  "zk_log_range",
+  // It is being upgraded.
+  "zk_age",
+  ...o.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
+  ...o.clientPortBound ? [] : ["zk_listener"],
+];
+
 /** A line of shell text with the name for the data in `options.unnamedData`, on one node or on all; empty if there is none. */
 export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node?: string): string {
   const ids = Object.entries(unnamedData).filter(([name]) => name === (node ?? name)).map(([, id]) => id);

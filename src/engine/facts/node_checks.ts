@@ -8,8 +8,9 @@ import type { Fleet, Reply } from "../../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { anyTri, type Tri } from "../../model/tri.ts";
-import { askScript, checkScript, checkTimeoutMs } from "../../node/check.ts";
+import { askScript, checkScript, checkTimeoutMs, shortCheckScript } from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
+import { NEEDS_FULL_CHECK } from "../../node/short_check.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks, Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../outside.ts";
@@ -77,19 +78,34 @@ interface Silent {
   attempt: Promise<Answer> | undefined;
 }
 
+/** The nodes that this process has checked. A fleet outlasts the passes of `watch`. */
+const checkedNodes = new WeakMap<Fleet, Set<string>>();
+
 /** The checks of real hosts. The simulator has its own implementation. */
 export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   const batches = new Map<string, { readonly services: Service[]; readonly answer: Promise<Answer> }>();
   const silent = new Map<string, Silent>();
 
-  const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
+  const checked = checkedNodes.getOrInsertComputed(fleet, () => new Set());
+
+  const run = async (node: HostNode, script: string): Promise<Answer> => {
     const sentMs = clock.wall();
-    const reply = await fleet.run(node.name, checkScript(services, node), {
-      timeoutMs: checkTimeoutMs,
-      isRepeatable: true,
-    });
-    const answer = { reply, sentMs, receivedMs: clock.wall() };
-    if (reply.kind === "exited") silent.delete(node.name);
+    const reply = await fleet.run(node.name, script, { timeoutMs: checkTimeoutMs, isRepeatable: true });
+    return { reply, sentMs, receivedMs: clock.wall() };
+  };
+
+  /**
+   * Only the first check of a node is short, because a steady run needs no other. A later one may be the first to see a fault, and
+   * a second round trip would delay the repair.
+   */
+  const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
+    const short = checked.has(node.name) ? undefined : shortCheckScript(services, node);
+    checked.add(node.name);
+    const first = short === undefined ? undefined : await run(node, short);
+    const answer = first === undefined || needsFullCheck(first.reply)
+      ? await run(node, checkScript(services, node))
+      : first;
+    if (answer.reply.kind === "exited") silent.delete(node.name);
     else silent.set(node.name, { last: answer, at: clock.now(), attempt: undefined });
     return answer;
   };
@@ -192,6 +208,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }
+
+const needsFullCheck = (reply: Reply): boolean => reply.kind === "exited" && reply.code === NEEDS_FULL_CHECK;
 
 /** Runs lines of `ask` on a node. Undefined if it gives no answer. */
 export async function askOn(fleet: Fleet, service: Service, node: HostNode, text: string, timeoutMs: number) {

@@ -181,6 +181,12 @@ export interface ServiceCore {
   readonly brings?: readonly string[];
   /** Shell functions (POSIX sh) that this plugin's checks and commands call; sent along where they are called. */
   readonly shell: string;
+  /**
+   * Functions of `shell` that the check of a healthy member does not call. The first check of a node is sent without them, and is
+   * repeated in full if it calls one. Such a call exits only its own subshell, so never list a function whose failure or empty output
+   * permits something. Left out: every check is sent in full.
+   */
+  readonly rareFunctions?: readonly string[];
   /** What runs the process. Left out: systemd. */
   readonly supervisor?: Supervisor;
   /**

@@ -7,27 +7,9 @@ import { etcdComparison } from "../../../plugins/etcd/check/comparison.ts";
 import { voterOn } from "../../unit/members.ts";
 import { answered, n1 } from "../../unit/node/host.ts";
 import { seeing } from "../../unit/etcd/sample_member.ts";
-import { EtcdHost, type Gateway, recorded } from "./host.ts";
+import { all, answer, first, healthy, log, members, read, status } from "./gateway_answers.ts";
+import { EtcdHost, type Gateway } from "./host.ts";
 import { detailsOf } from "../../../plugins/etcd/details.ts";
-
-const healthy = await recorded("3.5.30-healthy");
-
-/** The gateway gives every 64-bit number as a string. */
-const asStrings = (text: string): string => text.trim().replace(/":(\d+)/g, '":"$1"');
-const status = asStrings(healthy.status?.out ?? "").slice(1, -1).replace(/^.*"Status":(.*)\}$/, "$1");
-const read = asStrings(healthy.get?.out ?? "");
-const members = asStrings(healthy.members?.out ?? "");
-const answer = (json: string, head = `Content-Length: ${json.length}\r\n`): string =>
-  `HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n${head}\r\n${json}`;
-/** The answers before the read: the status, the alarms, and the status again. */
-const first = answer(status) + answer("{}") + answer(status);
-const all = first + answer(read) + answer(members);
-
-/** A log of the member that was recorded: cluster c8592717c8217af, member c43a67ce07cdef7a. */
-const log = Uint8Array.fromHex(
-  "040000000000008408041000000000001b00000000000085080110051a1508fa" +
-    "deb7bee0f9999dc40110afaf88e497cee4c20c0000000000",
-);
 
 async function host(gateway?: Gateway): Promise<EtcdHost> {
   const made = new EtcdHost(healthy, gateway);

@@ -1,0 +1,53 @@
+/**
+ * The short node check: the same program as the full one, in which a stub replaces each function that a healthy member does not
+ * need. A check that reaches a stub prints no document, so no fact can come from a part that was not sent. The manager then sends
+ * the full check.
+ *
+ * @module
+ */
+import type { Service } from "../playbook/contract/plugin.ts";
+import { systemd } from "../supervisors/systemd/mod.ts";
+
+/** The exit code of a short check that has reached a stub. */
+export const NEEDS_FULL_CHECK = 75;
+
+/** The part of `Service.rareFunctions` that all services share. */
+const rareCoreFunctions: readonly string[] = [
+  // The member is stopped, or does not serve.
+  "look_errors",
+  "look_filter_logs",
+  "quorate_listens_elsewhere",
+  "systemd_last_log",
+  // The plugin has found no data.
+  "look_list_data_files",
+  "look_empty_place",
+];
+
+/** Other supervisors use more of these functions for a healthy member. */
+export const hasShortCheck = ({ rareFunctions, supervisor = systemd }: Service): boolean =>
+  rareFunctions !== undefined && supervisor === systemd;
+
+/** A stub empties this file. That works in any subshell, and also on a full file system. */
+export const markComplete = 'look_complete=$tmp/.complete\necho yes >"$look_complete"\n';
+export const exitIfIncomplete = `[ -s "$look_complete" ] || exit ${NEEDS_FULL_CHECK}\n`;
+
+const giveUp = 'look_give_up() {\n\t: >"$look_complete"\n\texit 1\n}\n';
+
+/** By the plugin's shell text, and by its rare functions. The texts are long, and `shellFor` uses them as keys. */
+const known = new Map<string, Map<string, string>>();
+
+/** The functions of the check and of the plugin, followed by the stubs that replace some of them. */
+export function withoutRareFunctions(
+  checkShell: string,
+  { shell, rareFunctions = [] }: Pick<Service, "shell" | "rareFunctions">,
+): string {
+  return known.getOrInsertComputed(shell, () => new Map()).getOrInsertComputed(
+    rareFunctions.join(" "),
+    () => {
+      const stubs = [...rareCoreFunctions, ...rareFunctions].map((name) =>
+        `${name}() {\n\tlook_give_up\n}\n`
+      );
+      return `${checkShell}\n${shell}\n${giveUp}${stubs.join("")}`;
+    },
+  );
+}

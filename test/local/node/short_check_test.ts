@@ -1,0 +1,146 @@
+/** The cost of a node check, in figures that do not depend on the machine: round trips, bytes and programs. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { loadConfig } from "../../../src/config/find_file.ts";
+import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
+import { bind, configFormat } from "../../../src/manager/registry.ts";
+import type { Fleet } from "../../../src/model/fleet.ts";
+import type { HostNode } from "../../../src/model/node.ts";
+import { checkScript, shortCheckScript, tools } from "../../../src/node/check.ts";
+import { readAsks } from "../../../src/node/parse.ts";
+import { functionNames } from "../../../src/node/shell.ts";
+import { NEEDS_FULL_CHECK } from "../../../src/node/short_check.ts";
+import type { Service } from "../../../src/playbook/contract/plugin.ts";
+import { type Host, n1, service } from "../../unit/node/host.ts";
+import { all, healthy, log } from "../etcd/gateway_answers.ts";
+import { EtcdHost } from "../etcd/host.ts";
+import { onHost } from "./on_host.ts";
+
+async function configured(path: string, plugin: string): Promise<readonly [Service, HostNode]> {
+  const { config } = await loadConfig({ env: {}, cwd: "/", path }, configFormat);
+  const one = config?.services.map((s) => bind(config, s).service).find((s) => s.plugin === plugin);
+  assert.ok(one && config?.nodes[0], `${path} has no service of ${plugin}`);
+  return [one, config.nodes[0]];
+}
+
+const short = (services: readonly Service[], node = n1): string =>
+  shortCheckScript(services, node) ?? assert.fail("there is no short check");
+
+/** The most bytes of the first check of a node, and of each later one. */
+const BUDGETS = [
+  { plugin: "etcd", example: "both", first: 40_500, later: 83_500 },
+  { plugin: "zookeeper", example: "both", first: 36_500, later: 71_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 30_500, later: 51_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 76_000, later: 76_000 },
+] as const;
+
+for (const { plugin, example, first, later } of BUDGETS) {
+  Deno.test(`the checks of ${plugin} stay within their size`, async () => {
+    const path = fileURLToPath(new URL(`../../../examples/${example}.yaml`, import.meta.url));
+    const [one, node] = await configured(path, plugin);
+    const full = checkScript([one], node), sent = shortCheckScript([one], node) ?? full;
+    assert.ok(sent.length <= first, `the first check has ${sent.length} bytes`);
+    assert.ok(full.length <= later, `the full check has ${full.length} bytes`);
+    const defined = functionNames(one.shell);
+    assert.deepEqual(one.rareFunctions?.filter((name) => !defined.includes(name)) ?? [], []);
+  });
+}
+
+/** Gives the host a running member with data, which no rare function of the core is about. */
+async function runMember(host: Host, env: Readonly<Record<string, string>> = {}): Promise<void> {
+  host.unit({ LoadState: "loaded", ActiveState: "active", MainPID: `${await host.start(env)}` });
+}
+
+const withRare = (host: Host, check: string, name = "metadata"): Service =>
+  service(host, {
+    name,
+    shell: "rare() {\n\techo rare\n}\n",
+    rareFunctions: ["rare"],
+    check: () => `tell disk 'c1 m1'\n${check}`,
+  });
+
+onHost.test("a short check that needs no rare function gives the answers of the full one", async (host) => {
+  await runMember(host);
+  const one = withRare(host, "false && rare");
+  const names = async (script: string) => Object.keys(readAsks((await host.sh(script)).bytes, one) ?? {});
+  const expected = await names(checkScript([one], n1));
+  assert.ok(expected.includes("pids"));
+  assert.deepEqual(await names(short([one])), expected);
+  assert.doesNotMatch(short([one]), /echo rare/);
+});
+
+onHost.test("a short check that calls a rare function prints nothing, and leaves nothing behind", async (host) => {
+  await runMember(host);
+  Deno.mkdirSync(host.path("tmp"));
+  for (const call of ["ask a 0 rare", 'tell a "$(rare | cat)"', "(ask a 0 rare) &\nwait"]) {
+    const script = short([withRare(host, "", "other"), withRare(host, call)]);
+    const { code, out } = await host.sh(script.replaceAll("/run/quorate.", `${host.path("tmp")}/quorate.`));
+    assert.deepEqual([code, out, host.list("tmp")], [NEEDS_FULL_CHECK, "", []], call);
+  }
+});
+
+onHost.test("a node gets the full check if one of its plugins names no rare functions", (host) => {
+  assert.equal(shortCheckScript([withRare(host, ""), service(host, { name: "custom" })], n1), undefined);
+  return Promise.resolve();
+});
+
+/** Checks the host as each pass of one manager does, and records the exit code of each script. */
+function manager(host: Host, one: Service, node: HostNode, prefix = "") {
+  const codes: number[] = [];
+  const run: Fleet["run"] = async (_, script) => {
+    const { code, bytes } = await host.sh(prefix + script);
+    codes.push(code);
+    return { kind: "exited", code, stdout: bytes, stderr: new Uint8Array() };
+  };
+  const fleet = { run } as Partial<Fleet> as Fleet;
+  const clock = { now: () => 0, wall: () => Date.now(), sleep: () => Promise.resolve() };
+  return { codes, check: () => nodeChecks(fleet, clock).check(one, node) };
+}
+
+onHost.test("only the first check of a stopped member takes a second round trip", async (host) => {
+  const { codes, check } = manager(host, withRare(host, "ask a 0 rare"), n1);
+  assert.deepEqual([(await check()).process, codes], ["no", [NEEDS_FULL_CHECK, 0]]);
+  assert.deepEqual([(await check()).process, codes], ["no", [NEEDS_FULL_CHECK, 0, 0]]);
+});
+
+/** Fills a folder with programs that record their name. Nothing has a deadline, because the machine may be busy. */
+async function recordPrograms(host: Host): Promise<string> {
+  const paths = await host.sh(`for one in ${tools.join(" ")} awk bash ls; do command -v "$one"; done`);
+  const programs = new Map(
+    paths.out.trim().split("\n").map((path) => [path.split("/").at(-1), `${path} "$@"`]),
+  );
+  programs.set("systemctl", `${programs.get("cat")?.split(" ")[0]} ${host.path("unit")}`);
+  programs.set("timeout", '"$@"');
+  for (const [name, command] of programs) {
+    const skipped = name === "timeout" ? '[ "$1" != -k ] || shift 2\nshift\n' : "";
+    const text = `#!/bin/sh\necho ${name} >>${host.path("started")}\n${skipped}exec ${command}\n`;
+    Deno.chmodSync(host.write(`recorded/${name}`, text), 0o755);
+  }
+  return host.path("recorded");
+}
+
+Deno.test("the check of a healthy etcd member takes one round trip, and starts these programs", async () => {
+  await using host = new EtcdHost(healthy, () => all);
+  host.write("data/member/wal/0000000000000001-0000000000000010.wal", log);
+  host.write("etc/env", "ETCD_NAME=n1\n");
+  host.write("state/metadata/latch", "a latch\n");
+  const url = `http://127.0.0.1:${host.port}`;
+  await runMember(host, { ETCD_DATA_DIR: host.path("data"), ETCD_LISTEN_CLIENT_URLS: url });
+  const { dataDir, envFile, clientPort } = host.options();
+  const options = { dataDir, envFile, clientPort, binary: host.path(host.process) };
+  const config = JSON.stringify({
+    version: 1,
+    nodes: { n1: { host: "127.0.0.1" } },
+    services: { metadata: { plugin: "etcd", members: ["n1"], options } },
+  });
+  const [etcd, node] = await configured(host.write("quorate.yaml", config), "etcd");
+  const path = `PATH=${await recordPrograms(host)}\n`;
+  const { codes, check } = manager(host, { ...etcd, process: host.process }, node, path);
+
+  assert.deepEqual([(await check()).view?.linearizable, codes], ["yes", [0]]);
+  // Only a process with a single thread, unlike etcd, costs the readlink.
+  assert.equal(
+    host.read("started").trim().split("\n").sort().join(" "),
+    "awk base64 bash cat ls mktemp od readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",
+  );
+});

@@ -10,7 +10,7 @@ look_connections() {
 	function say(s){if(!said[s]++)print s}
 	function field(p,f,re, s,r){f="/proc/" p "/" f;while((getline s<f)>0)if(sub(re,"",s)&&s>r "")r=s;close(f);return r}
 	function group(p){return field(p,"cgroup","^(0:|.*=systemd):")}
-	function scan(p, c){c="ls -l /dev/null /proc/" p "/fd";while((c|getline)>0)if(/fd:$/)p=a[split($0,a,"/")-1];else by[$NF]=p}
+	function scan(p, c){c="exec ls -l /dev/null /proc/" p "/fd";while((c|getline)>0)if(/fd:$/)p=a[split($0,a,"/")-1];else by[$NF]=p}
 	function table(f){while((getline<f)>0){
 		ok=1;split($2,l,":");split($3,r,":");k="socket:[" $10 "]"
 		if($4=="0A"&&any&&k in by)ports=ports " " l[2]

@@ -207,7 +207,8 @@ zk_read() {
 	fi
 	od -An -v -tx1 -- "$asking.bytes" | tr -d ' \n'
 	[ ! -s "$asking.why" ] || cat -- "$asking.why" >&2
-	rm -f -- "$asking.bytes" "$asking.why"
+	# Emptied and not deleted, which would cost a process.
+	true >"$asking.bytes" 2>"$asking.why"
 	return "$zk_code"
 }
 
@@ -233,7 +234,7 @@ zk_file_age() {
 
 # PORT: to which addresses this host has connections at this port, as the kernel writes them: a follower's to its leader.
 zk_follows() {
-	sed -nE "s/^ *[0-9]+: [0-9A-F]+:[0-9A-F]{4} ([0-9A-F]+):$(printf %04X "$1") 01 .*/\1/p" /proc/net/tcp /proc/net/tcp6 2>/dev/null | sort -u
+	sed -nE "s/^ *[0-9]+: [0-9A-F]+:[0-9A-F]{4} ([0-9A-F]+):$(printf %04X "$1") 01 .*/\1/p" /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
 }
 
 # PID: the data directory that a running server has its log in.

@@ -8,12 +8,13 @@ import { Host } from "./host.ts";
 import { etcdVersion, labUp } from "./mod.ts";
 import { exists, MGMT, type Place, placeOf } from "./place.ts";
 import { attached } from "./process.ts";
+import { isProfile } from "./profiles.ts";
 import { isRelease } from "./release.ts";
 import { isKafkaVersion } from "./versions.ts";
 
 const USAGE =
   `deno task lab up [hosts] [--etcd VERSION] [--bare] [--zookeeper] [--ceph] [--kafka [VERSION]] [--base RELEASE]
-                                                     start hosts that stay (3 unless told)
+                 [--profile NAME]                    start hosts that stay (3 unless told)
 deno task lab list                                   labs and their hosts
 deno task lab shell <host>                           a root shell on a host
 deno task lab run <program> [argument …]             a program on the management side, where n1, n2, … have names
@@ -21,6 +22,7 @@ deno task lab etcd <host> <version>                  another etcd on a host; sta
 deno task lab down                                   end the hosts; nothing stays
 An etcd's version is 3.4 (unless told), 3.5, 3.6 or 3.7, or exactly one from 3.5.0 on, as 3.5.12.
 With --base trixie or forky the hosts are of Debian 13 or 14, with its etcd.
+With --profile ubuntu or rhel they have the shell and tools of Ubuntu 26.04 or a hardened RHEL 8; log in as ops.
 With --ceph they have Debian's Ceph monitor: 16.2, trixie's 18.2, or forky's 20.2.
 With --kafka they have Kafka 4.4, or 3.9, in /opt/kafka, and its commands on the PATH.
 Every command takes --name <lab>, run before its program ("lab" unless told).`;
@@ -56,13 +58,14 @@ async function up(place: Place, args: string[]): Promise<number> {
   const ceph = args.includes("--ceph") && args.splice(args.indexOf("--ceph"), 1).length > 0;
   const java = args.includes("--zookeeper") && args.splice(args.indexOf("--zookeeper"), 1).length > 0;
   const base = args.includes("--base") ? args.splice(args.indexOf("--base"), 2)[1] ?? "" : undefined;
+  const profile = args.includes("--profile") ? args.splice(args.indexOf("--profile"), 2)[1] ?? "" : undefined;
   const at = args.indexOf("--kafka");
   // A number without a dot is the number of hosts.
   const kafka = at < 0 ? undefined : args.splice(at, args[at + 1]?.includes(".") ? 2 : 1)[1] ?? "4.4";
   const hosts = Number(args.shift() ?? 3);
   if (
     (base !== undefined && !isRelease(base)) || (kafka !== undefined && !isKafkaVersion(kafka)) ||
-    etcd === undefined || !(hosts >= 1) || args.length > 0
+    (profile !== undefined && !isProfile(profile)) || etcd === undefined || !(hosts >= 1) || args.length > 0
   ) {
     console.error(USAGE);
     return 64;
@@ -77,6 +80,7 @@ async function up(place: Place, args: string[]): Promise<number> {
     ...zookeeper,
     ...base && { base },
     ...kafka && { kafka },
+    ...profile && { profile },
     keep: true,
   });
   for (const { name, address } of lab.hosts) console.log(`${name}\t${address}`);

@@ -16,6 +16,7 @@ import {
 import { cached, type Later } from "./later.ts";
 import { exists, type Place } from "./place.ts";
 import { type Finished, run, sh, until } from "./process.ts";
+import { type Profile, PROFILES } from "./profiles.ts";
 import {
   type EtcdVersion,
   type KafkaVersion,
@@ -32,6 +33,8 @@ export interface HostOptions {
   readonly zookeeper?: ZooKeeperVersion;
   /** Kafka is in /opt/kafka, with its commands on the PATH, and without a unit or a user. @default none */
   readonly kafka?: KafkaVersion;
+  /** The host has the shell and tools of another distribution, and only `ops` can become root over SSH. @default none */
+  readonly profile?: Profile;
   /** Debian's default single-member cluster was started once, as by the package's installation, and … */
   readonly pristine?: "stopped" | "running";
   /** No unit and no environment file: only etcd's programs and its user. */
@@ -49,8 +52,10 @@ export interface HostOptions {
 }
 
 /** What such hosts have in place of this machine's own packages. */
-export const laterOf = ({ etcd, zookeeper, kafka }: HostOptions): readonly Later[] =>
-  [laterEtcd(etcd), laterZooKeeper(zookeeper), laterKafka(kafka)].filter((later) => later !== undefined);
+export const laterOf = ({ etcd, zookeeper, kafka, profile }: HostOptions): readonly Later[] =>
+  [laterEtcd(etcd), laterZooKeeper(zookeeper), laterKafka(kafka), profile && PROFILES[profile]].filter((
+    later,
+  ) => later !== undefined);
 
 export interface OnOptions {
   /** @default 60000 */

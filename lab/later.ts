@@ -18,6 +18,8 @@ export interface Later {
   readonly folder: string;
   /** Debian's packages whose files in that folder go. */
   readonly packages: readonly string[];
+  /** A bash script that completes the layer with what depends on this machine's files. It runs in the layer's root. */
+  readonly finish?: string;
   /** Puts the folder into the cache unless it is there; throws with what to do where it cannot. */
   readonly provide: () => Promise<void>;
 }
@@ -56,17 +58,22 @@ export function ofLaterDebian(
   };
 }
 
-const UNPACK = `${ONE_AT_A_TIME}
-  to=$1 wanted=$2 folder=$3 suites=$4; shift 4
-  if [ -e $to ]; then exit 0; fi
-  work=$(mktemp -d); trap 'rm -rf $work' EXIT
-  mkdir -p $work/lists/partial $work/debs $work/tree
+/** Shell text that sets `$apt` to the options with which apt reads `$suites`. Their lists are stored in `$work`. */
+export const APT_OF_SUITES = `
+  mkdir -p $work/lists/partial
   for suite in $suites; do
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian $suite main"
   done >$work/sources.list
   apt="-o Dir::Etc::sourcelist=$work/sources.list -o Dir::Etc::sourceparts=- -o Dir::State::lists=$work/lists
     -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root"
-  apt-get $apt -qq update
+  apt-get $apt -qq update`;
+
+const UNPACK = `${ONE_AT_A_TIME}
+  to=$1 wanted=$2 folder=$3 suites=$4; shift 4
+  if [ -e $to ]; then exit 0; fi
+  work=$(mktemp -d); trap 'rm -rf $work' EXIT
+  ${APT_OF_SUITES}
+  mkdir $work/debs $work/tree
   for package; do
     version=$(apt-cache $apt madison $package | awk -v v=$wanted. 'index($3, v) == 1 { print $3 }' | sort -V | tail -n 1)
     (cd $work/debs && apt-get $apt -qq download $package=$version)
@@ -75,7 +82,10 @@ const UNPACK = `${ONE_AT_A_TIME}
   mkdir -p "$(dirname $to)"; rm -rf $to.part; mv $work/tree/$folder $to.part; mv -T $to.part $to`;
 
 /** A layer with that alone, above the others; files that only this machine's release has are gone in it. */
-export async function buildLater(place: Place, { name, folder, packages }: Later): Promise<void> {
+export async function buildLater(
+  place: Place,
+  { name, folder, packages, finish = ":" }: Later,
+): Promise<void> {
   const layer = laterLayer(place, name);
   if (exists(layer)) return;
   const script = `
@@ -84,6 +94,7 @@ export async function buildLater(place: Place, { name, folder, packages }: Later
     [ $# = 0 ] || dpkg -L "$@" | grep "^/$folder/" | while read -r file; do
       if [ ! -d $file ] && [ ! -e $layer.part$file ] && [ ! -L $layer.part$file ]; then mknod $layer.part$file c 0 0; fi
     done
+    (cd $layer.part; ${finish})
     mv $layer.part $layer`;
   await sh(script, [layer, cached(name), folder, ...packages]);
 }

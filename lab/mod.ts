@@ -28,6 +28,7 @@ import {
   spawn,
   type SpawnOptions,
 } from "./process.ts";
+import { PROFILES } from "./profiles.ts";
 import { provideSystem, type Release } from "./release.ts";
 import { provide, setup } from "./setup.ts";
 
@@ -93,6 +94,9 @@ let watching = false;
 export async function labUp(options: LabOptions): Promise<Lab> {
   if (options.base !== undefined && (options.zookeeper ?? options.kafka) !== undefined) {
     throw new TypeError(`Hosts of ${options.base} have no ZooKeeper or Kafka: leave out one of the two`);
+  }
+  if (options.base !== undefined && options.profile !== undefined) {
+    throw new TypeError(`Hosts of ${options.base} have no profile: leave out one of the two`);
   }
   await setup(options.etcd, options.zookeeper, options.kafka);
   const ceph = options.ceph ?? false;
@@ -188,6 +192,7 @@ export class Lab extends Faults implements AsyncDisposable {
       await setup(options.etcd, options.zookeeper, options.kafka);
     }
     if (options.blockDisk) await provide({ e2fsprogs: "formats the hosts' disks" });
+    if (options.profile !== undefined) await PROFILES[options.profile].provide();
     for (const what of laterOf(options)) await buildLater(this.place, what);
     const lines = hosts.map(({ address, name }) => `${address} ${name}\n`).join("");
     await Deno.writeTextFile(`${this.place.root}/hosts.txt`, lines, { append: true });

@@ -14,6 +14,13 @@ const conforms = (file: string, scenarios: string): Tasks => ({
   [`conformance/${file}`]: `${TEST} test/conformance/${file}_test.ts -- --only=${scenarios}`,
 });
 
+/** Each service on hosts that are like those of another distribution. */
+const onProfile = (profile: string): Tasks =>
+  Object.fromEntries(["etcd", "zookeeper", "ceph-mon", "kafka-kraft"].map((service) => [
+    `profiles/${profile}/${service}`,
+    `${TEST} test/lab/profiles_test.ts -- --long --job=${profile}/${service}`,
+  ]));
+
 export const releaseOnHosts: Tasks = {
   "explore/drawn": `task explore --seed ${SEED} --numbers 1-10`,
   "explore/kafka-kraft": `task explore --seed ${SEED} --only kafka-kraft --numbers 1-3`,
@@ -22,6 +29,8 @@ export const releaseOnHosts: Tasks = {
   ...conforms("zookeeper_static", "replaceDead,repairWiped,restart"),
   ...conforms("ceph", "replaceDead,restart,recover"),
   ...conforms("kafka", "replaceDead,startedEmpty,restart,quorumLost"),
+  ...onProfile("ubuntu"),
+  ...onProfile("rhel"),
 };
 
 export const releaseLocal: Tasks = { "deno-check": "task check", ...simulatedSeeds(0.05, " 1") };

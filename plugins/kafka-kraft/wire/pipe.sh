@@ -16,7 +16,8 @@ kafka_bash() {
 	kafka_wire
 	# The properties name the keys, so Kafka's user opens them.
 	kafka_become=$(quorate_service_unit=$kafka_unit && quorate_unit_user; echo "$quorate_become")
-	kafka_become=$kafka_become kafka_config=$kafka_config kafka_listener=$kafka_listener kafka_relay=$kafka_relay timeout -k 1 "$kafka_seconds" bash --norc -c "$kafka_variables"'
+	quorate_find_python || :
+	kafka_python=$quorate_python kafka_become=$kafka_become kafka_config=$kafka_config kafka_listener=$kafka_listener kafka_relay=$kafka_relay timeout -k 1 "$kafka_seconds" bash --norc -c "$kafka_variables"'
 		LC_ALL=C
 		set -f
 		fail() { printf "%s\n" "$*" >&2; exit 1; }
@@ -31,8 +32,8 @@ kafka_bash() {
 			[[ $protocol =~ ^(SSL|SASL_SSL|SASL_PLAINTEXT)$ ]]
 		}
 		python() {
-			hash python3 2>/dev/null || fail "cannot authenticate: TLS and SASL need python3, which is not installed"
-			exec $kafka_become python3 -IS -c "$kafka_relay" "$kafka_config" "$@"
+			[[ $kafka_python ]] || fail "cannot authenticate: TLS and SASL need python3, which is not installed"
+			exec $kafka_become $kafka_python -IS -c "$kafka_relay" "$kafka_config" "$@"
 		}
 		relay() {
 			local status

@@ -6,7 +6,7 @@ zk_unpack() (
 	if command -v unzip >/dev/null; then
 		$quorate_become unzip -p "$1" "$2"
 	else
-		$quorate_become python3 -I -c 'import fnmatch, sys, zipfile
+		quorate_find_python && $quorate_become "$quorate_python" -I -c 'import fnmatch, sys, zipfile
 jar = zipfile.ZipFile(sys.argv[1])
 for name in fnmatch.filter(jar.namelist(), sys.argv[2]): sys.stdout.buffer.write(jar.read(name))' "$1" "$2"
 	fi 2>/dev/null
@@ -14,7 +14,7 @@ for name in fnmatch.filter(jar.namelist(), sys.argv[2]): sys.stdout.buffer.write
 
 # CLASSPATH: prints each name after `zookeeper.` in its classes. X509Util puts the names for TLS together from two parts.
 zk_known_keys() (
-	command -v unzip >/dev/null || command -v python3 >/dev/null || { quorate_fail "that needs unzip or python3"; exit; }
+	command -v unzip >/dev/null || quorate_find_python || { quorate_fail "that needs unzip or python3"; exit; }
 	own=$(zk_jar "$1") || { quorate_fail "ZooKeeper is not in the class path"; exit; }
 	export LC_ALL=C
 	# The class path has wildcards.

@@ -34,3 +34,12 @@ timeout() {
 quorate_exec_timeout() {
 	if command -v gnutimeout >/dev/null; then exec gnutimeout "$@"; else exec timeout "$@"; fi
 }
+
+# Sets $quorate_python to the node's Python 3, or fails and empties it. RHEL 8 has no `python3` by default, but a Python 3.6 for its
+# own tools.
+quorate_find_python() {
+	for quorate_python in python3 /usr/libexec/platform-python ''; do
+		! command -v "$quorate_python" >/dev/null || break
+	done
+	[ -n "$quorate_python" ]
+}

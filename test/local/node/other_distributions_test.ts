@@ -72,3 +72,16 @@ onHost.test("the advised command writes only sudo settings that visudo knows", a
 Deno.test("`do case` in a command substitution has patterns that bash 4.4 can parse", () => {
   assert.deepEqual(shellFilesWith(/^(\t+).*\$\(\{?\n(\1\t.*\n)*\1\t.*do case \S+ in [^(]/m), []);
 });
+
+onHost.test("without `python3` on the PATH, the Python of RHEL 8's own tools is used", async (host) => {
+  const command = 'PATH=$PWD/bin; quorate_find_python; echo "$? $quorate_python"';
+  const platform = host.path("bin/platform-python");
+  const script = `${shellFor(command, "")}${command}`.replaceAll("/usr/libexec/platform-python", platform);
+  const found = async (): Promise<string> => (await host.sh(script)).out.trim();
+  assert.equal(await found(), "1");
+  host.program("platform-python", "");
+  assert.equal(await found(), `0 ${platform}`);
+  host.program("python3", "");
+  assert.equal(await found(), "0 python3");
+  assert.deepEqual(shellFilesWith(/(hash|-v|_become) python3/), []);
+});

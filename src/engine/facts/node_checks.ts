@@ -78,6 +78,12 @@ interface Silent {
   attempt: Promise<Answer> | undefined;
 }
 
+interface PeerReport {
+  readonly at: number;
+  /** The peers that all got no answer from the member. Undefined if it was not reported as dead. */
+  readonly deadFor?: readonly string[];
+}
+
 /** The nodes that this process has checked. A fleet outlasts the passes of `watch`. */
 const checkedNodes = new WeakMap<Fleet, Set<string>>();
 
@@ -110,8 +116,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     return answer;
   };
 
-  /** By service and member: when all peers last reported it as dead. */
-  const reportedDeadAt = new Map<string, number>();
+  /** By service and member: the last answer about it. Questions may overlap, and may go to different peers. */
+  const peerReports = new Map<string, PeerReport>();
   /**
    * Waits for a definite result from a silent node. The failure of an earlier attempt is current, but its facts would
    * be old, so after a success the check is repeated.
@@ -175,19 +181,25 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
     async peers(service, members, from, maxAgeMs) {
       const key = (member: RecordedMember) => `${service.name} ${member.id}`;
-      const isKnownDead = (member: RecordedMember) =>
-        clock.now() - (reportedDeadAt.get(key(member)) ?? -Infinity) < maxAgeMs;
+      const askedAt = clock.now(), names = from.map(({ name }) => name);
+      const isKnownDead = (member: RecordedMember) => {
+        const { at = -Infinity, deadFor } = peerReports.get(key(member)) ?? {};
+        return deadFor !== undefined && askedAt - at < maxAgeMs &&
+          names.every((name) => deadFor.includes(name));
+      };
       const toAsk = members.filter((member) => !isKnownDead(member));
       const reports = toAsk.length === 0 ? [] : await Promise.all(from.map(async (node) => {
         const asks = await askOn(fleet, service, node, service.askPeers(toAsk, node), PEERS_TIMEOUT_MS);
         return asks === undefined ? {} : service.readPeers(asks, toAsk);
       }));
       return Object.fromEntries(members.map((member) => {
-        const answer = toAsk.includes(member)
-          ? combineAnswers(reports.map((report) => report[member.id] ?? "unknown"))
-          : "no";
-        if (answer !== "no") reportedDeadAt.delete(key(member));
-        else if (toAsk.includes(member)) reportedDeadAt.set(key(member), clock.now());
+        if (!toAsk.includes(member)) return [member.id, "no"];
+        const answer = combineAnswers(reports.map((report) => report[member.id] ?? "unknown"));
+        const last = peerReports.get(key(member));
+        // A timeout takes seconds, so another question may have had a different answer meanwhile.
+        const isOverruled = last !== undefined && last.deadFor === undefined && last.at > askedAt;
+        if (answer !== "no") peerReports.set(key(member), { at: clock.now() });
+        else if (!isOverruled) peerReports.set(key(member), { at: clock.now(), deadFor: names });
         return [member.id, answer];
       }));
     },

@@ -31,13 +31,13 @@ function peer() {
   return {
     questions,
     pass: (ms: number) => now += ms,
-    ask: async (maxAgeMs: number) =>
-      (await checks.peers(service, [recorded("a3", "n3")], [host("n1")], maxAgeMs)).a3,
-    async answer(afterMs: number, given: Tri) {
+    ask: async (maxAgeMs: number, from = "n1") =>
+      (await checks.peers(service, [recorded("a3", "n3")], [host(from)], maxAgeMs)).a3,
+    async answer(afterMs: number, given: Tri, question = -1) {
       await settle();
       now += afterMs;
       answer = given;
-      questions.at(-1)!.resolve(exited(0, `\n${DOCUMENT}\n`));
+      questions.at(question)!.resolve(exited(0, `\n${DOCUMENT}\n`));
       await settle();
     },
   };
@@ -87,4 +87,23 @@ Deno.test("a fast answer is not renewed", async () => {
   const { ask, answer, questions } = peer(), first = ask(2_000);
   await answer(50, "no");
   assert.deepEqual([await first, questions.length], ["no", 1]);
+});
+
+Deno.test("a renewal does not answer for a peer that it has not asked", async () => {
+  const { ask, answer } = await afterFirstTimeout();
+  await answer(2_100, "no");
+  const next = ask(2_000, "n2");
+  await answer(10, "yes");
+  assert.equal(await next, "yes");
+});
+
+Deno.test("a renewal that times out does not overrule an answer that came meanwhile", async () => {
+  const { ask, answer } = await afterFirstTimeout();
+  const meanwhile = ask(0, "n2");
+  await answer(10, "yes");
+  assert.equal(await meanwhile, "yes");
+  await answer(2_100, "no", 1);
+  const next = ask(2_000);
+  await answer(10, "yes");
+  assert.equal(await next, "yes");
 });

@@ -5,9 +5,9 @@
  * @module
  */
 import {
-  answeringHosts,
   type Asked,
   askPorts,
+  hostsProbed,
   noLogEnd,
   outputOf,
   readyIn,
@@ -38,7 +38,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
       details: readOsdMaps(asks),
       ready: readyIn(asks.ready),
-      answering: answeringHosts(asks, silent, ports),
+      ...hostsProbed(asks, silent, ports),
     }),
   };
 };

@@ -57,8 +57,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
     ...ageOf(asks),
     details: { v2Keys: outputOf(asks.v2)?.trim() },
     ready: readyIn(asks.ready),
-    answering: silent.filter((n) => answers(asks[`host.${n.name}`]) || asks[`plain.${n.name}`]?.code === 0)
-      .map((n) => n.name),
+    ...hostsAsked(asks, silent.map((n) => n.name)),
   }),
 });
 
@@ -125,12 +124,23 @@ function membersOf({ members, version }: Asks): Pick<Surveyed, "members"> {
   return { members: hasRoles ? stored : stored.map((m) => ({ ...m, role: "voter" })) };
 }
 
-/** Silence has to be proven: a certificate or a password that is refused is an answer, and a failed lookup tests nothing. */
+/** These errors test nothing. etcdctl retries them until its deadline. */
+const UNTESTED = /dial tcp.*(lookup |connect: (permission denied|operation not permitted))/;
+
+function hostsAsked(asks: Asks, names: readonly string[]): Pick<Surveyed, "answering" | "untested"> {
+  const answersPlain = (name: string): boolean => asks[`plain.${name}`]?.code === 0;
+  const untested = names.filter((name) => {
+    const asked = asks[`host.${name}`];
+    return asked !== undefined && asked.code !== 0 && UNTESTED.test(asked.err) && !answersPlain(name);
+  });
+  const answering = names.filter((name) =>
+    untested.includes(name) || answers(asks[`host.${name}`]) || answersPlain(name)
+  );
+  return { answering, ...untested.length > 0 && { untested } };
+}
+
+/** Silence has to be proven: a certificate or a password that is refused is an answer. */
 function answers(asked: Asks[string] | undefined): boolean {
-  // etcdctl retries these until its deadline.
-  if (/dial tcp.*(lookup |connect: (permission denied|operation not permitted))/.test(asked?.err ?? "")) {
-    return true;
-  }
   const silent = /deadline exceeded|connection refused|no route to host|i\/o timeout|reset by peer/;
   return asked === undefined || !(asked.code === "timedOut" || (asked.code !== 0 && silent.test(asked.err)));
 }

@@ -4,9 +4,9 @@
  * @module
  */
 import {
-  answeringHosts,
   type Asked,
   askPorts,
+  hostsProbed,
   noLogEnd,
   outputOf,
   readyIn,
@@ -38,7 +38,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
     details: readBrokers(asks),
     caveat: CAVEAT,
     ready: readyIn(asks.ready),
-    answering: answeringHosts(asks, silent, [port]),
+    ...hostsProbed(asks, silent, [port]),
   }),
 });
 

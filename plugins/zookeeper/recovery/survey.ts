@@ -6,11 +6,11 @@
  * @module
  */
 import {
-  answeringHosts,
   type Asked,
   askPorts,
   type Asks,
   type HostNode,
+  hostsProbed,
   noLogEnd,
   outputOf,
   quote,
@@ -41,7 +41,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
       ...gapOf(asks.gap) ?? { ...logOf(asks.log), ...ageOf(asks.age) },
       ...membersOf(asks, o, nodes),
       ready: readyIn(asks.ready),
-      answering: answeringHosts(asks, silent, ports),
+      ...hostsProbed(asks, silent, ports),
     }),
   };
 };

@@ -26,6 +26,19 @@ export const answeringHosts = (
 ): readonly string[] =>
   silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1)).map((n) => n.name);
 
+/** The same hosts, and which of them could only not be tested. */
+export function hostsProbed(
+  asks: Asks,
+  silent: readonly HostNode[],
+  ports: readonly number[],
+): Pick<Surveyed, "answering" | "untested"> {
+  const answering = answeringHosts(asks, silent, ports);
+  const untested = answering.filter((name) =>
+    ports.every((port) => asks[`host.${name}.${port}`]?.code !== 0)
+  );
+  return { answering, ...untested.length > 0 && { untested } };
+}
+
 /** The result if the end of a log could not be read. Exit status 1 means that there is no data. */
 export const noLogEnd = (
   asked: Asked | undefined,

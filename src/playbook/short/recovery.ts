@@ -5,7 +5,7 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import { outputOf } from "../checks/answers.ts";
-import { answeringHosts, askPorts, noLogEnd } from "../checks/survey.ts";
+import { askPorts, hostsProbed, noLogEnd } from "../checks/survey.ts";
 import type { Survey } from "../contract/plugin.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { quote } from "../dsl/render.ts";
@@ -148,6 +148,6 @@ export const surveyOf = ({ data: { logEnd } }: Spec, { port }: BaseOptions): Sur
     const end = term && index
       ? { log: { term: BigInt(term), index: BigInt(index) } }
       : noLogEnd(asks.log, "`data.logEnd` of the plugin did not print TERM INDEX");
-    return { ...end, answering: answeringHosts(asks, silent, [port]), ready: readyIn(asks.ready) };
+    return { ...end, ...hostsProbed(asks, silent, [port]), ready: readyIn(asks.ready) };
   },
 });

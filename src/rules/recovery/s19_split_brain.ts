@@ -173,14 +173,24 @@ function unreachableHost(
     };
   }
   const witnesses = Object.keys(surveyed).filter((other) => surveyed[other]?.answering.includes(node));
+  const reaching = witnesses.filter((other) => !surveyed[other]?.untested?.includes(node));
+  if (reaching.length > 0) {
+    return {
+      rule: "S19",
+      evidence: `${node} cannot be reached from here, but ${reaching.join(", ")} can reach it, ` +
+        "so it may still serve together with other members",
+      unblock: `make ${node} reachable over SSH, so that it can be fenced`,
+      reason: { kind: "reachedByOthers", node, by: reaching },
+    };
+  }
   if (witnesses.length > 0) {
     return {
       rule: "S19",
-      evidence: `${node} cannot be reached from here, but ${witnesses.join(", ")} can reach it ` +
-        "or cannot test its ports, so it may still serve together with other members",
-      unblock: `make ${node} reachable over SSH, so that it can be fenced. If it is gone for good, ` +
-        `check that ${witnesses.join(", ")} can resolve its address and may connect to it`,
-      reason: { kind: "reachedByOthers", node, by: witnesses },
+      evidence: `${node} cannot be reached from here, and ${witnesses.join(", ")} cannot test whether it ` +
+        "still serves. Its name may be unknown there, or the connection prohibited",
+      unblock: `let ${witnesses.join(", ")} resolve ${node} and connect to it; or, if it is gone for good ` +
+        `with its disk, remove ${node} from the config, and run the command again`,
+      reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }
   if (isDeclaredGone) return undefined;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
+import { hostsProbed } from "../../../src/playbook/checks/survey.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { host as nodeNamed } from "../../unit/core_samples.ts";
 import { options } from "../../unit/etcd/options.ts";
@@ -46,4 +47,16 @@ Deno.test("etcd's survey finds the reason behind the deadline of etcdctl", () =>
   assert.deepEqual(answering(" 10.0.0.3:2379: connect: connection refused"), []);
   assert.deepEqual(answering(" 10.0.0.3:2379: connect: permission denied"), ["n3"]);
   assert.deepEqual(answering(": lookup n3: no such host"), ["n3"]);
+});
+
+Deno.test("a survey distinguishes a host that answers from one that it cannot test", () => {
+  const n3 = [nodeNamed("n3")], asked = (code: number, err = "") => ({ code, out: "", err });
+  const probed = (first: number, second: number) =>
+    hostsProbed({ "host.n3.1": asked(first), "host.n3.2": asked(second) }, n3, [1, 2]);
+  assert.deepEqual(probed(1, 1), { answering: [] });
+  assert.deepEqual(probed(2, 0), { answering: ["n3"] });
+  assert.deepEqual(probed(2, 1), { answering: ["n3"], untested: ["n3"] });
+  const byEtcd = (err: string) => etcdSurvey(options).read({ "host.n3": asked(1, err) }, n3).untested;
+  assert.deepEqual(byEtcd("dial tcp: lookup n3: no such host (context deadline exceeded)"), ["n3"]);
+  assert.equal(byEtcd("etcdserver: permission denied"), undefined);
 });

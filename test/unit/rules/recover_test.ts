@@ -112,6 +112,15 @@ Deno.test("--gone is refused for a host that another node can reach", () => {
   assert.deepEqual(reasons({ logs }), [{ kind: "reachedByOthers", node: "n3", by: ["n1"] }]);
 });
 
+Deno.test("a lost host that cannot be tested is removed from the config, unless another node reaches it", () => {
+  const n1 = { ...at(2n, 9n), answering: ["n3"], untested: ["n3"] };
+  assert.match(evidence({ logs: { n1 } }), /n1 cannot test whether .* remove n3 from the config/);
+  assert.equal(text({ on: target("n1 n2", "n1 n2 n4") }), "disk n1 fences ");
+  const logs = { n1, n4: { ...bare, answering: ["n3"] } };
+  assert.deepEqual(reasons({ logs }), [{ kind: "reachedByOthers", node: "n3", by: ["n4"] }]);
+  assert.doesNotMatch(evidence({ logs }), /config/);
+});
+
 Deno.test("--gone is refused for a host that accepts the login, although its check fails", () => {
   const nodes = { n2: { ...unreachable, heard: true } } as const;
   assert.deepEqual(reasons({ nodes }), notGone("n2"));

@@ -68,6 +68,8 @@ export interface Surveyed {
   readonly database?: string;
   /** The unreachable hosts on which the service answers this node, or which this node cannot test. */
   readonly answering: readonly string[];
+  /** Those of `answering` that have given no answer, because this node cannot test them. */
+  readonly untested?: readonly string[];
   /** The id of the cluster whose data is prepared beside the node's own (`readyIn`), `none`, or `unknown`. */
   readonly ready?: string;
   /** How long ago the data was last written, in milliseconds by the node's own clock. */

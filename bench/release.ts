@@ -6,7 +6,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { must } from "../lab/process.ts";
-import { RELEASES } from "../test/lab/older_version_kit.ts";
+import { LAST_RELEASE } from "../test/unit/released/releases.ts";
 import { diagnosis } from "./diagnosis.ts";
 import { FAULTS } from "./faults.ts";
 import { warmTree } from "./manager.ts";
@@ -36,7 +36,7 @@ export async function release(rounds = 3, against?: string): Promise<readonly Ro
 }
 
 async function lastRelease(cleanUp: AsyncDisposableStack): Promise<string> {
-  const commit = RELEASES.at(-1) ?? "";
+  const { commit } = LAST_RELEASE;
   const folder = await Deno.makeTempDir({ prefix: `quorate-${commit}-` });
   cleanUp.defer(() => Deno.remove(folder, { recursive: true }));
   const root = fileURLToPath(new URL("..", import.meta.url));

@@ -6,7 +6,9 @@
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import { type Arg, type Command, derived, memberId, sh } from "../dsl/command.ts";
-import { run } from "../dsl/step.ts";
+import { answers } from "../dsl/probe.ts";
+import { run, type Step, step, wait } from "../dsl/step.ts";
+import { node as at } from "../dsl/where.ts";
 import { holdsItsData, startNew } from "../standard/fence_latch_steps.ts";
 import { configureNewStep, configureStep } from "../standard/membership_steps.ts";
 import type { AllOperations, ChangeOf, JoinCase } from "../standard/operations.ts";
@@ -22,6 +24,16 @@ type Operations = AllOperations<Context>;
 /** It does not depend on the order in the config, so a resumed bootstrap cannot create a second cluster. */
 export const founderOf = ({ desired }: Context): HostNode | undefined =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1)[0];
+
+/** A service may try a join only once, so the other members start when the founder can accept them. */
+export function waitForFounder(spec: Spec, founder: HostNode, { options }: Context): Step {
+  const name = spec.quorumRead ? "quorumRead" : "status";
+  const question = script(name, spec[name]?.(onNode(spec, founder, options)));
+  return step("wait-founder", wait(answers(sh`raft_exec 3 / ${question}`, at(founder))), {
+    title: `wait until ${founder.name} answers, before the others join it`,
+    timeoutMs: 120_000,
+  });
+}
 
 function joinOfNewCluster(
   spec: Spec,

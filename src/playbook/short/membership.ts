@@ -1,5 +1,5 @@
 /**
- * The operations of the short form that a healthy voter runs, and the late values of their commands.
+ * The operations of the short form that change the member list or the leader, and the late values of their commands.
  *
  * @module
  */
@@ -8,14 +8,15 @@ import { formerClusters, type Member } from "../../model/observation.ts";
 import type { Service } from "../contract/plugin.ts";
 import { type Command, derived, memberId, sh } from "../dsl/command.ts";
 import { resolveWhere } from "../dsl/late_values.ts";
+import { all, member as memberWithId, recorded, running } from "../dsl/probe.ts";
 import { run, type Step } from "../dsl/step.ts";
-import { anyVoter } from "../dsl/where.ts";
+import { anyVoter, node as at } from "../dsl/where.ts";
 import { holdsItsData, latch } from "../standard/fence_latch_steps.ts";
 import { promoteStep, registerStep, removeStep, transferSteps } from "../standard/membership_steps.ts";
 import { nextLeader } from "../standard/next_leader.ts";
 import type { AllOperations } from "../standard/operations.ts";
 import type { PlanContext } from "../standard/steps.ts";
-import { endpointOf, endpointOfMember, socketOf } from "./endpoints.ts";
+import { endpointOf, endpointOfMember, onNode, socketOf } from "./endpoints.ts";
 import { layoutOf, recordsIds } from "./identity.ts";
 import { idPlaceholder, placeholder, script } from "./scripts.ts";
 import type { BaseOptions, OnVoter, RaftFacts, Spec } from "./spec.ts";
@@ -72,6 +73,20 @@ export function latchBeforeStop(spec: Spec, member: Member, context: Context): r
   return context.seen.nodes[node.name]?.latch === "none" ? latchSteps(spec, node, context) : [];
 }
 
+/** It is a removal like any other, so the same rules apply. The step of `remove` follows, and is skipped if the member has left. */
+function leaveSteps(spec: Spec, member: Member, { nodes, seen, options }: Context): readonly Step[] {
+  const node = nodes.find(({ name }) => name === member.node);
+  if (!spec.leave || !node || member.health !== "healthy" || !seen.nodes[node.name]?.reached) return [];
+  const command = sh`raft_run ${script("leave", spec.leave(onNode(spec, node, options)))}`;
+  return [{
+    ...removeStep(member, command, { retry, title: `let member ${member.id} (${node.name}) leave` }),
+    id: `leave:${node.name}`,
+    on: at(node),
+    // The process may have exited since the change was planned.
+    onlyIf: all(recorded(memberWithId(member.id)), running(node)),
+  }];
+}
+
 export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "latch"> & Partial<Operations> {
   function request(
     name: "register" | "promote" | "remove" | "transfer",
@@ -104,7 +119,11 @@ export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "l
     remove(member, context) {
       const subject = { ...endpointOfMember(member), id: member.id };
       const command = request("remove", context, subject, VOTER_EXCEPT + member.id);
-      return [...latchBeforeStop(spec, member, context), removeStep(member, command, { retry })];
+      return [
+        ...latchBeforeStop(spec, member, context),
+        ...leaveSteps(spec, member, context),
+        removeStep(member, command, { retry }),
+      ];
     },
     latch: (node, context) => latchSteps(spec, node, context),
   };

@@ -11,7 +11,7 @@ import { standardTable } from "../standard/playbook.ts";
 import { recoveryPhases } from "../standard/recovery.ts";
 import { type PlanContext, planContext } from "../standard/steps.ts";
 import { defineTable } from "../standard/table.ts";
-import { firstStartOperations, founderOf } from "./first_start.ts";
+import { firstStartOperations, founderOf, waitForFounder } from "./first_start.ts";
 import { layoutOf } from "./identity.ts";
 import { latchBeforeStop, membershipOperations } from "./membership.ts";
 import { missingFunctions, newCluster, snapshotOperation } from "./recovery.ts";
@@ -40,11 +40,21 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
   /** No data is set aside for a repair that would be refused. */
   const mayRejoin = (_: ChangeOf<"rebuild">, context: Context) =>
     operations.snapshot(context).filter(({ action }) => action.do === "refuse");
-  /** The founder is listed first, because the others join it. The engine may still run these steps at the same time. */
+  /** In a resumed bootstrap, the founder may need the members that have joined it already for its quorum. */
   const startNew = (change: ChangeOf<"bootstrap">, context: Context) => {
-    const founder = change.nodes.filter(({ name }) => name === founderOf(context)?.name);
-    const others = change.nodes.filter((node) => !founder.includes(node));
-    return [founder, others].flatMap((nodes) => phases.startNew({ ...change, nodes }, context));
+    const founder = change.nodes.find(({ name }) => name === founderOf(context)?.name);
+    const joiners = change.nodes.filter((node) =>
+      node !== founder && context.seen.nodes[node.name]?.started === "none"
+    );
+    if (spec.createsTogether || !founder || joiners.length === 0) return phases.startNew(change, context);
+    return [
+      ...phases.startNew(
+        { ...change, nodes: change.nodes.filter((node) => !joiners.includes(node)) },
+        context,
+      ),
+      waitForFounder(spec, founder, context),
+      ...phases.startNew({ ...change, nodes: joiners }, context),
+    ];
   };
   const { upload, fenceAll, prepareData, activate, startAlone } = recoveryPhases(
     operations.layout,

@@ -117,23 +117,54 @@ raft_backup() (
 	chmod 600 -- "$1/backup" && mv -fT -- "$1/backup" "$2"
 )
 
-# DIR SCRIPT: SCRIPT creates the data of a member in DIR.
+# DIR SCRIPT [SERVER ADDRESS LIVE]: SCRIPT creates the data of a member in DIR, or loads the backup into SERVER.
 raft_restore_into() {
-	raft_exec 3600 "$1" "$2" || return
+	if [ $# = 2 ]; then raft_exec 3600 "$1" "$2"; else raft_restore_online "$@"; fi || return
 	raft_has_data "$1" || quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"
 }
 
-# WORK FILE SCRIPT: restores the backup FILE, and deletes the result.
-raft_test_restore() (
-	raft_work_dir "$1" "$2" && raft_restore_into "$1/data" "$3"
+# DIR SCRIPT SERVER ADDRESS LIVE: copies the data of a temporary server to DIR. The real unit starts only on the complete data, so no
+# client sees an empty cluster, and an interrupted restore leaves none.
+raft_restore_online() (
+	scratch=$raft_work-server
+	trap 'quorate_scratch_remove "$scratch"' EXIT
+	trap 'exit 1' HUP INT PIPE TERM
+	umask 077
+	quorate_scratch_remove "$scratch" && mkdir -m 711 -- "$scratch" && mkdir -- "$scratch/restored" &&
+		quorate_give "$scratch/restored" && raft_load "$scratch" "$2" "$3" "$4" "$5" &&
+		raft_exec 3600 "$1" "cp -a --reflink=auto -- $scratch/restored/. ."
 )
 
-# WORK FILE DIR MEMBER SCRIPT: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.
+# SCRATCH SCRIPT SERVER ADDRESS LIVE: runs SERVER until SCRIPT has succeeded. A member may be running on this host, and SCRIPT would
+# replace the data of its whole cluster. So both get a private network with the node's ADDRESS, and see neither the data directory LIVE
+# nor the sockets in /run and /tmp.
+raft_load() (
+	address=$(getent ahosts "$4" | sed -n '1s/ .*//p')
+	# The server starts when its file appears, after the network is proven to be private.
+	quorate_scratch_start "$1" --property=TemporaryFileSystem=/run:mode=1777 --property=InaccessiblePaths="-$5" --setenv=PATH="$PATH" \
+		$quorate_become sh -c 'until [ -e ../server ]; do sleep 0.1; done; trap : TERM; . ../server' &&
+		nsenter -n -t "$quorate_scratch_pid" -- ip address replace "${address:-$4}" dev lo &&
+		printf '%s\n' "$3" >"$1/server.new" && chmod 644 -- "$1/server.new" && mv -- "$1/server.new" "$1/server" &&
+		quorate_scratch_await nsenter -n -m -w -t "$quorate_scratch_pid" -- timeout 3600 $quorate_become sh -c "$2" &&
+		systemctl kill -s TERM -- "$quorate_scratch.service" || exit
+	for _ in $(seq 300); do
+		[ -e "/proc/$quorate_scratch_pid" ] || exit 0
+		sleep 0.2
+	done
+	quorate_fail "\`restoreServer\` of the plugin has not exited within 60 s of SIGTERM"
+)
+
+# WORK FILE SCRIPT…: restores the backup FILE, and deletes the result.
+raft_test_restore() (
+	raft_work_dir "$1" "$2" && shift 2 && raft_restore_into "$raft_work/data" "$@"
+)
+
+# WORK FILE DIR MEMBER SCRIPT…: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.
 raft_prepare_cluster() (
 	raft_work_dir "$1" "$2" && quorate_next "$3" || exit
 	half=$quorate_next.half
 	rm -rf --one-file-system -- "$half" "$quorate_next" && quorate_private_dir "$half" && quorate_give /proc/self/fd/6/. &&
-		raft_restore_into "$half" "$5" || exit
+		(shift 4 && raft_restore_into "$half" "$@") || exit
 	raft_complete_ids "$half" "$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')" "$4" && new=$(raft_disk_id "$half") || exit
 	# Only the cluster id distinguishes a former member that returns from a member of the new cluster.
 	old=$(raft_disk_id "$3" 2>/dev/null)

@@ -46,7 +46,10 @@ function workOf(
 
 const takeTitle = ({ quorumRead }: Spec): string =>
   quorumRead ? "take a snapshot after a read through a majority" : "take a snapshot";
-const TEST_TITLE = "restore the snapshot into a temporary directory, without starting the service";
+const testTitle = ({ restoreServer }: Spec): string =>
+  restoreServer
+    ? "restore the snapshot into a temporary server in a private network"
+    : "restore the snapshot into a temporary directory, without starting the service";
 
 const take = (spec: Spec, { dir, on }: Work, file: string): Command =>
   inTurn(
@@ -57,8 +60,17 @@ const take = (spec: Spec, { dir, on }: Work, file: string): Command =>
 const restoreOf = (spec: Spec, { on }: Work): FirstStart =>
   firstStartOf(spec, "restore", spec.restore?.(on) ?? {});
 
+/** The last arguments of `raft_restore_into`. */
+function restoreArguments(spec: Spec, work: Work): Command {
+  const { on } = work, restore = script("restore", restoreOf(spec, work).beforeStart);
+  if (!spec.restoreServer) return sh`${restore}`;
+  return sh`${restore} ${
+    script("restoreServer", spec.restoreServer(on))
+  } ${on.address} ${on.options.dataDir}`;
+}
+
 const testRestore = (spec: Spec, work: Work, file: string): Command =>
-  sh`raft_test_restore ${work.dir} ${file} ${script("restore", restoreOf(spec, work).beforeStart)}`;
+  sh`raft_test_restore ${work.dir} ${file} ${restoreArguments(spec, work)}`;
 
 export const snapshotOperation = (spec: Spec): AllOperations<Context>["snapshot"] => (context, leaving) => {
   if (spec.backup === undefined) {
@@ -81,7 +93,7 @@ export function backupOf(spec: Spec): BackupCommands<RaftFacts> {
   const work = ({ node, service, options }: { node: HostNode; service: string; options: RaftFacts }): Work =>
     workOf(spec, node, { service, options: options.options }, "backup");
   return {
-    titles: { take: takeTitle(spec), verify: TEST_TITLE },
+    titles: { take: takeTitle(spec), verify: testTitle(spec) },
     data: ({ options: { options } }) => options.dataDir + (spec.data.sharesDir ? `/${spec.data.file}` : ""),
     take: (facts) => take(spec, work(facts), facts.file),
     verify: (facts) => testRestore(spec, work(facts), facts.file),
@@ -112,7 +124,7 @@ export function newCluster(
   const source = `/var/lib/quorate/${context.service}/restore-source`, id = spec.idOf?.(work.on) ?? PENDING;
   const prepare = inTurn(
     sh`quorate_data_dir ${unit} ${dataDir}`,
-    sh`raft_prepare_cluster ${work.dir} ${source} ${dataDir} ${id} ${script("restore", start.beforeStart)}`,
+    sh`raft_prepare_cluster ${work.dir} ${source} ${dataDir} ${id} ${restoreArguments(spec, work)}`,
   );
   const title = `prepare the data of a new cluster of one on ${node.name}`;
   // The settings change last, because the former cluster needs its own if the recovery is given up.
@@ -129,7 +141,7 @@ export function newCluster(
   }
   const steps = [
     putSnapshot(node, change.snapshot, source),
-    { ...loadSnapshot(node, testRestore(spec, work, source)), title: TEST_TITLE },
+    { ...loadSnapshot(node, testRestore(spec, work, source)), title: testTitle(spec) },
     prepareNewCluster(node, prepare, title),
   ];
   return { ...common, whose: change.memberId ?? "none", steps };

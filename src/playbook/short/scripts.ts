@@ -13,7 +13,9 @@ const PLACEHOLDER = /~late~([^~]+)~/;
 const ID_OF = "id-of.";
 const FIRST_STARTS = ["create", "join", "restore"] as const;
 // deno-fmt-ignore
-const PLAIN_COMMANDS = ["status", "quorumRead", "register", "promote", "remove", "transfer", "backup", "backupOffline"] as const;
+const PLAIN_COMMANDS = [
+  "status", "quorumRead", "register", "promote", "remove", "leave", "transfer", "backup", "backupOffline", "restoreServer",
+] as const;
 
 /** Stands for a value of `derived`. The value is not quoted again inside the script, so it must be a plain word. */
 export const placeholder = (key: string): string => `~late~${key}~`;

@@ -151,6 +151,8 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   create(on: OnNewNode<O> & { readonly token: string }): Command | FirstStart;
   join(on: OnJoiningNode<O>): Command | FirstStart;
   remove(on: OnVoter<O>): Command;
+  /** Makes the healthy member on this node remove itself. `remove` is then used only for other members. */
+  leave?(on: OnNode<O>): Command;
   /** Adds `member` as a learner, before its first start. */
   register?(on: OnVoter<O>): Command;
   /** Gives a learner its vote. */
@@ -164,6 +166,11 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   backupOffline?(on: OnNode<O> & { readonly file: string }): Command;
   /** Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory. */
   restore?(on: OnNode<O> & { readonly file: string }): Command | Omit<FirstStart, "afterStart">;
+  /**
+   * For a service that restores only into a running cluster: runs a new cluster of one in the foreground, on its working directory.
+   * Quorate repeats the command of `restore` until it succeeds, and stops this server. Both run in a private network.
+   */
+  restoreServer?(on: OnNode<O>): Command;
 
   /** Replaces single parts of what Quorate derives. Each function gets the derived ones. */
   readonly override?: {

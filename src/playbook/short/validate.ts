@@ -15,8 +15,9 @@ const SERVICE: Fields<Spec> = {
   name: "string", process: "string", unit: "string", port: "number", url: "function?", data: "object",
   options: "object?", programs: "object?", envFile: "string?", hasClusterId: "boolean?", idOf: "function?",
   createsTogether: "boolean?", status: "function", parse: "function", quorumRead: "function?", create: "function",
-  join: "function", remove: "function", register: "function?", promote: "function?", transfer: "function?",
-  backup: "function?", backupOffline: "function?", restore: "function?", override: "object?",
+  join: "function", remove: "function", leave: "function?", register: "function?", promote: "function?",
+  transfer: "function?", backup: "function?", backupOffline: "function?", restore: "function?",
+  restoreServer: "function?", override: "object?",
 };
 // deno-fmt-ignore
 const DATA: Fields<RaftData> = {
@@ -90,6 +91,7 @@ export function validateSpec(spec: Spec): void {
     "`promote` needs `createsTogether: true`, because all members of a new cluster must start as voters",
   );
   demand(!restore || spec.backup, "`restore` needs `backup`");
+  demand(!spec.restoreServer || restore, "`restoreServer` needs `restore`");
   // A recovery records the new ids before the first start, so that an interrupted one can continue (S19).
   demand(
     !restore || data.clusterId || spec.hasClusterId === false,

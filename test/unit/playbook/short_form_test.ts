@@ -119,6 +119,40 @@ Deno.test("one founder creates the cluster, whatever the order of the members", 
   ]);
 });
 
+Deno.test("the other members start when the founder answers, unless all create the cluster", () => {
+  const starts = (plugin: Plugin) =>
+    planCase({ plugin }, "bootstrap").steps.map(({ id }) => id).filter((id) => /^start-new|founder/.test(id));
+  assert.deepEqual(starts(ovsdb), ["start-new:n1", "wait-founder", "start-new:n2", "start-new:n3"]);
+  assert.deepEqual(starts(etcd), ["start-new:n1", "start-new:n2", "start-new:n3"]);
+});
+
+Deno.test("a healthy member leaves on its own node, as a removal that the rules judge", () => {
+  const plugin = raftService({ ...minimal, leave: ({ name }) => sh`leave ${name}` });
+  const { steps: [leave, remove] } = planCase({ plugin, backup: false }, "remove", { node: "n3" });
+  assert.deepEqual([leave?.id, leave?.on, leave?.effect, leave?.skip], ["leave:n3", "n3", "removes", false]);
+  assert.equal(leave?.command, "raft_run 'leave n3'");
+  assert.deepEqual([remove?.id, remove?.skip], ["remove:n3", true]);
+});
+
+Deno.test("an online restore loads the backup before any node is fenced", () => {
+  const plugin = raftService({
+    ...minimal,
+    hasClusterId: false,
+    idOf: ({ name }) => name,
+    backup: () => sh`save`,
+    restoreServer: () => sh`serve`,
+    restore: () => sh`load`,
+  });
+  const { steps } = planCase({ plugin }, "restore");
+  const online = steps.filter(({ command }) =>
+    / '?load'? '?serve'? n\d \/var\/lib\/minimal$/.test(command ?? "")
+  );
+  assert.deepEqual(online.map(({ id }) => id.split(":")[0]), ["load", "ready"]);
+  assert.ok(
+    steps.findIndex(({ id }) => id.startsWith("load")) < steps.findIndex(({ id }) => id.startsWith("fence")),
+  );
+});
+
 Deno.test("placeholders become the addresses of the voter and of the leader", () => {
   const { steps } = planCase({ plugin: raftService(minimal), backup: false }, "remove", { node: "n3" });
   assert.equal(steps[0]?.command?.replaceAll(/['\\]/g, ""), "raft_run remove n3 by n2 at n1");
@@ -142,6 +176,7 @@ Deno.test("a short form that cannot work is rejected with the field to correct",
     [{ remove: () => "remove" }, /`remove` must return a command/],
     [{ data: { dir: "/data", file: "/data/log" } }, /`data.file` must be a path inside/],
     [{ register: command }, /needs `promote`/],
+    [{ restoreServer: command }, /needs `restore`/],
     [{ backup: command, restore: command }, /add `data.clusterId`/],
     [{ join: () => ({ env: { A: "1" } }) }, /needs `envFile`/],
   ];

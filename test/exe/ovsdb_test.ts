@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { type Lab, labUp } from "../../lab/mod.ts";
 import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../../lab/ovsdb.ts";
 import { editConfig, mustExit, policy, THREE } from "../lab/managed.ts";
-import { releaseTest } from "../lab/scope.ts";
+import { furtherTest, releaseTest } from "../lab/scope.ts";
 import { build, root, scratch } from "./kit.ts";
 
 const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
@@ -105,17 +105,40 @@ releaseTest(
   },
 );
 
+const CLIENT = [
+  ...["--write", `${NBCTL} --may-exist ls-add $key`],
+  ...["--read", `${NBCTL} ls-list`],
+];
+const checkOn = ({ hosts }: Lab): string =>
+  `check ovsdb.ts --on ${hosts.map(({ address }) => `root@${address}`).join()} --yes-destroy-data`;
+
 releaseTest("the example passes check --on under a writing client", async () => {
   await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
   const quorate = await authorAt(scratch(), lab);
-  const hosts = lab.hosts.map(({ address }) => `root@${address}`).join();
-  const client = [
-    ...["--write", `${NBCTL} --may-exist ls-add $key`],
-    ...["--read", `${NBCTL} get Logical_Switch $key name`],
-  ];
+  const output = await quorate(0, checkOn(lab), ...CLIENT);
+  if (Deno.args.includes("--verbose")) console.log(output);
   assert.match(
-    await quorate(0, `check ovsdb.ts --on ${hosts} --yes-destroy-data`, ...client),
-    /passed \d+ scenarios/,
+    output,
+    /passed 18 scenarios.*made [1-9]\d+ acknowledged writes during the scenarios, and none was lost/s,
   );
   assert.deepEqual(await lab.each([...THREE, "n4"], "ls -A /var/lib/ovn"), ["", "", "", ""]);
 });
+
+/** `restore` fails if it can see the socket or the data of the member on its host. */
+const ONLINE = `
+  leave: () => sh\`\${appctl} cluster/leave \${DB}\`,
+  restoreServer: ({ url }) => sh\`ovsdb-tool create-cluster \${FILE} /usr/share/ovn/ovn-nb.ovsschema \${url} &&
+    ovsdb-server --unixctl=/run/own.ctl --remote=punix:/run/own.sock ./\${FILE}\`,
+  restore: ({ file }) => sh\`test ! -e /run/ovn/ovnnb_db.sock && test ! -e /var/lib/ovn/\${FILE} &&
+    ovsdb-client restore unix:/run/own.sock \${DB} <\${file}\`,`;
+
+furtherTest(
+  "a member leaves with its own command, and a backup is restored into a temporary server",
+  async () => {
+    await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
+    const home = scratch(), quorate = await authorAt(home, lab), file = `${home}/ovsdb.ts`;
+    Deno.writeTextFileSync(file, Deno.readTextFileSync(file).replace(/^ {2}restore: .*/m, () => ONLINE));
+    const output = await quorate(0, `${checkOn(lab)} --only add,backup,recover,restore -v`, ...CLIENT);
+    assert.match(output, /cluster\/leave.*into a temporary server.*passed 5 scenarios/s);
+  },
+);

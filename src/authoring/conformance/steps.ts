@@ -250,12 +250,10 @@ export const retired = (role: string): Step => async (s) => {
 };
 
 /** More data was set aside on the host during this scenario. */
-export const hasDataAside = (role: string): Step => async (s) =>
-  assert.notEqual(
-    (await s.bed.setAside(s.host(role))).at(-1),
-    s.newestAside.get(s.host(role)),
-    `no data was set aside on ${s.host(role)}`,
-  );
+export const hasDataAside = (role: string): Step => async (s) => {
+  const host = s.host(role), newest = (await s.bed.setAside(host)).at(-1);
+  assert.ok(newest !== undefined && newest !== s.newestAside.get(host), `no data was set aside on ${host}`);
+};
 
 /** The member has a new id, unless the service keeps ids. */
 export const rejoined = (role: string): Step => async (s) => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Command, sh } from "../../playbook/dsl/command.ts";
+import { sh } from "../../playbook/dsl/command.ts";
 import { HostFailure, type TestHost } from "./test_host.ts";
 
 /** Shell commands that run on the host of a member, with `$key` and `$address`. */
@@ -14,11 +14,16 @@ interface ClientCommands {
   readonly read: string;
 }
 
+/** Few enough to be read within the time limit of one question. */
+const KEYS_PER_READ = 40;
+
 export class Client {
   /** The acknowledged keys of the present cluster. */
   keys: readonly string[] = [];
   /** Why the newest write has failed. */
   error: string | undefined;
+  /** The hosts that write in the background. */
+  #writers: readonly TestHost[] = [];
 
   constructor(readonly commands: ClientCommands) {}
 
@@ -26,7 +31,7 @@ export class Client {
   async write(host: TestHost): Promise<string | undefined> {
     const key = newKey();
     try {
-      await host.change("write", withKey(this.commands.write, key, host));
+      await host.change("write", sh`client_run ${this.commands.write} ${host.node.address} ${key}`);
     } catch (error) {
       if (!(error instanceof HostFailure)) throw error;
       this.error = `--write failed on ${error.message}`;
@@ -37,30 +42,64 @@ export class Client {
     return key;
   }
 
-  /** Those of the keys that the member on this host does not return. */
-  async missing(host: TestHost, keys: readonly string[]): Promise<readonly string[]> {
-    const neverWritten = newKey();
-    const answers = new Map<string, string>();
-    const missing: string[] = [];
-    for (const key of [neverWritten, ...keys]) {
-      // A command that lists all keys needs to run only once.
-      if (answers.values().some((output) => output.includes(key))) continue;
-      const answer = await host.ask(withKey(this.commands.read, key, host));
-      if (answer === undefined) throw new HostFailure(host.name, "--read gave no answer");
-      answers.set(key, answer.code === 0 ? answer.out : "");
-      if (!answers.get(key)?.includes(key)) missing.push(key);
-    }
-    if (missing.shift() !== neverWritten) {
-      throw new HostFailure(
-        host.name,
-        "--read prints a key that was never written, so it cannot show that a write is lost",
+  /** Each of these hosts writes through its own member, until `stopWriting`. */
+  async startWriting(hosts: readonly TestHost[]): Promise<void> {
+    this.#writers = hosts;
+    await onEach(
+      hosts,
+      (host) =>
+        host.change("start-client", sh`client_start ${this.commands.write} ${host.node.address} ${newKey()}`),
+    );
+  }
+
+  /** Returns the keys that were acknowledged in the background. */
+  async stopWriting(): Promise<readonly string[]> {
+    const keys = await onEach(this.#writers, async (host) => {
+      await host.change("stop-client", sh`client_stop`);
+      const answer = await host.ask(sh`cat /var/lib/quorate/.check/keys`);
+      if (answer?.code !== 0) {
+        throw new HostFailure(host.name, "cannot read the keys that --write has written");
+      }
+      return answer.out.split("\n").filter((key) => key !== "");
+    });
+    this.#writers = [];
+    return keys.flat();
+  }
+
+  /** The hosts have been restored, which also stops their writers. */
+  reset(): void {
+    this.keys = [];
+    this.#writers = [];
+  }
+
+  /** The first of the keys that the member on this host does not return. */
+  async firstMissing(host: TestHost, keys: readonly string[]): Promise<string | undefined> {
+    for (let from = 0; from < keys.length; from += KEYS_PER_READ) {
+      const part = keys.slice(from, from + KEYS_PER_READ);
+      const answer = await host.ask(
+        sh`client_first_missing ${this.commands.read} ${host.node.address} ${newKey()} ${part}`,
       );
+      if (answer?.code === 3) {
+        throw new HostFailure(
+          host.name,
+          "--read prints a key that was never written, so it cannot show that a write is lost",
+        );
+      }
+      if (answer?.code !== 0) throw new HostFailure(host.name, "--read gave no answer");
+      if (answer.out.trim() !== "") return answer.out.trim();
     }
-    return missing;
+    return undefined;
   }
 }
 
-const newKey = (): string => `check${crypto.randomUUID().slice(0, 8)}`;
+/** Throws only when all have ended, so that no command is still running during the clean-up. */
+async function onEach<T>(
+  hosts: readonly TestHost[],
+  work: (host: TestHost) => Promise<T>,
+): Promise<readonly T[]> {
+  const results = hosts.map(work);
+  await Promise.allSettled(results);
+  return await Promise.all(results);
+}
 
-const withKey = (command: string, key: string, { node }: TestHost): Command =>
-  sh`timeout -k 1 10 env ${`key=${key}`} ${`address=${node.address}`} sh -c ${command}`;
+const newKey = (): string => `check${crypto.randomUUID().slice(0, 8)}`;

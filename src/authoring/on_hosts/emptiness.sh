@@ -14,14 +14,24 @@ empty_objections() (
 		! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$port") [^ ]+ 0A " /proc/net/tcp /proc/net/tcp6 || echo "port $port is in use"
 	done
 	quorate_name "$unit"
-	for entry in "/etc/systemd/system/$quorate_name.d"/*quorate* /var/lib/quorate/quorate-check; do
+	for entry in "/etc/systemd/system/$quorate_name.d"/*quorate* "/run/systemd/system/$quorate_name.d"/*quorate* /var/lib/quorate/quorate-check; do
 		[ ! -e "$entry" ] || echo "Quorate has managed the service here: $entry exists"
 	done
 	for dir; do
 		dir=$(quorate_real_path "$dir") && empty_directory "$dir" && empty_marks "$dir" || exit
 	done
-	empty_named_paths "$unit"
+	empty_neighbours "$unit" && empty_named_paths "$unit"
 )
+
+# UNIT: the check starts and stops it, and systemd must not stop another unit for that.
+empty_neighbours() {
+	dependents=$(sv_dependents "$1") && rivals=$(sv_show 10 "$1" Conflicts ConflictedBy) ||
+		{ quorate_fail "systemd does not report the dependencies of $1"; return; }
+	for other in $dependents; do echo "$other is active, and would stop with $1"; done
+	for other in $(printf '%s\n' "$rivals" | sed -n 's/^Conflict[A-Za-z]*=//p'); do
+		case $(sv_value "$other" ActiveState) in inactive | failed) ;; *) echo "$other may be active, and would stop when $1 starts" ;; esac
+	done
+}
 
 # DIR: it is missing or empty, and none of its former data is set aside.
 empty_directory() {

@@ -62,6 +62,8 @@ export class HostTestbed implements Testbed {
   readonly hosts: readonly string[];
   /** The number of commands that had their declared effect. */
   compared = 0;
+  /** The number of writes that were acknowledged in the background, and that each member has. */
+  concurrentWrites = 0;
   lastRun: Invoked & Pick<Invocation, "args"> | undefined;
   readonly #down = new Set<string>();
   #config: Pick<Invocation, "members" | "more"> = { members: [], more: {} };
@@ -74,7 +76,7 @@ export class HostTestbed implements Testbed {
   async reset(): Promise<void> {
     this.#down.clear();
     this.switchManager();
-    if (this.site.client) this.site.client.keys = [];
+    this.site.client?.reset();
     for (const host of this.hosts) await this.#host(host).restore();
   }
 
@@ -184,16 +186,23 @@ export class HostTestbed implements Testbed {
     return seen.state === "held" && memberOn(seen, host)?.health === "healthy";
   }
 
+  /** The client writes in the background until the next `mustHaveWrites`. */
+  async startWriting(): Promise<void> {
+    await this.site.client?.startWriting(this.hosts.map((host) => this.#host(host)));
+  }
+
+  /** Each member is asked, because one that has just joined may serve without the data. */
   async mustHaveWrites(members: readonly string[]): Promise<void> {
     const { client } = this.site;
     if (client === undefined) return;
-    const host = this.#host(members.at(-1) ?? "");
-    await this.#await(async () => {
-      const { length } = await client.missing(host, client.keys);
-      return length === 0
-        ? undefined
-        : `--read on ${host.name} does not print ${length} of ${client.keys.length} acknowledged keys`;
-    });
+    const concurrent = await client.stopWriting(), keys = [...client.keys, ...concurrent];
+    for (const name of members) {
+      await this.#await(async () => {
+        const missing = await client.firstMissing(this.#host(name), keys);
+        return missing && `--read on ${name} does not print the acknowledged key ${missing}`;
+      });
+    }
+    this.concurrentWrites += concurrent.length;
   }
 
   async writeToLose(host: string): Promise<LaterCheck> {
@@ -202,15 +211,18 @@ export class HostTestbed implements Testbed {
     await this.until(`${host} acknowledges a write`, () => this.write(host));
     const late = client.keys.slice(-1);
     client.keys = client.keys.slice(0, -1);
-    return async () =>
+    return async () => {
+      // A member that cannot be read yet would also lack the late key.
+      await this.mustHaveWrites([host]);
       assert.ok(
-        (await client.missing(this.#host(host), late)).length > 0,
+        await client.firstMissing(this.#host(host), late),
         "the restored cluster has a key that was written after the backup",
       );
+    };
   }
 
   backupRemains(host: string): Promise<string> {
-    return this.#output(host, `[ ! -e ${MARKS}/backup ] || echo ${MARKS}/backup`);
+    return this.#output(host, `for one in ${MARKS}/backup*; do [ ! -d "$one" ] || echo "$one"; done`);
   }
 
   async memberId(host: string): Promise<string> {

@@ -9,7 +9,7 @@ import { failureBlock, refusalBlock } from "../../report/refusal_text.ts";
 import { messageOf } from "../../state/state_error.ts";
 import type { Difference } from "../conformance/differences.ts";
 import { Suite } from "../conformance/scene.ts";
-import { writes, WrongResult } from "../conformance/steps.ts";
+import { type Scenario, writes, WrongResult } from "../conformance/steps.ts";
 import { answerLines } from "./answers.ts";
 import { HostTestbed, type Invoked, type TestSite, WrongEffect } from "./host_testbed.ts";
 import { lackingFor, type Selected } from "./selection.ts";
@@ -22,6 +22,8 @@ export interface Played {
   readonly text: string;
   /** The number of commands that had their declared effect. */
   readonly compared?: number;
+  /** The number of writes that were acknowledged during the scenario, and were found afterwards. */
+  readonly concurrentWrites?: number;
   readonly ms?: number;
   readonly evidence?: readonly Line[];
 }
@@ -44,15 +46,14 @@ export async function* play(
     if (!canBootstrap) return { key, result: "not run", text: "it needs the bootstrap" };
     const startedAt = clock.now();
     bed.compared = 0;
+    bed.concurrentWrites = 0;
     // After `recover`, Quorate may ask which cluster's backup to restore. Another manager has only the new one.
     if (key === "restore") bed.switchManager();
     try {
       stop.throwIfAborted();
-      // A faulty --write or --read would otherwise fail each later scenario, after a long wait.
-      await suite.playOne(
-        key === "bootstrap" ? { ...scenario, steps: [...scenario.steps, writes] } : scenario,
-      );
-      return { key, result: "passed", text: title, compared: bed.compared, ms: clock.now() - startedAt };
+      await suite.playOne(withClient(scenario, bed));
+      const { compared, concurrentWrites } = bed;
+      return { key, result: "passed", text: title, compared, concurrentWrites, ms: clock.now() - startedAt };
     } catch (error) {
       if (stop.aborted) return { key, result: "not run", text: "the check was interrupted" };
       canBootstrap = key !== "bootstrap";
@@ -67,6 +68,14 @@ export async function* play(
     }
   }
   for (const scenario of scenarios) yield await playOne(scenario);
+}
+
+/** The client writes throughout each scenario that begins with a cluster, and must keep all writes. */
+function withClient(scenario: Scenario, bed: HostTestbed): Scenario {
+  const { steps, empty, losesWrites } = scenario;
+  if (losesWrites) return scenario;
+  // A faulty --write or --read fails the bootstrap. It would otherwise fail each later scenario, after a long wait.
+  return { ...scenario, steps: empty ? [...steps, writes] : [() => bed.startWriting(), ...steps] };
 }
 
 /** The clean-up deletes the cluster, so the answers of the host in question are read now. */

@@ -86,9 +86,13 @@ export function summaryLines(file: string, played: readonly Played[], hasClient:
   }
   if (keysWith("not run").length > 0) return [blank, [["yellow", `The check of ${file} is incomplete.`]]];
   const commands = played.reduce((sum, { compared = 0 }) => sum + compared, 0);
+  const writes = played.reduce((sum, { concurrentWrites = 0 }) => sum + concurrentWrites, 0);
+  const skipped = keysWith("skipped");
   const leftOut = SCENARIO_KEYS.length - played.length;
   const unchecked = [
     ...leftOut > 0 ? [`${count(leftOut, "scenario")} that --only left out`] : [],
+    ...skipped.length > 0 ? [`${skipped.join(", ")} (skipped)`] : [],
+    ...hasClient && writes === 0 ? ["writes during a change"] : [],
     ...hasClient ? [] : ["whether writes survive (use --write and --read)"],
     "network and disk faults, reboots, upgrades, changed settings, certificates, adoption",
   ];
@@ -98,6 +102,9 @@ export function summaryLines(file: string, played: readonly Played[], hasClient:
       ["green", `${file} passed ${count(keysWith("passed").length, "scenario")}.`],
       ` ${count(commands, "command")} had the declared effect.`,
     ],
+    ...writes > 0
+      ? [[`The client made ${count(writes, "acknowledged write")} during the scenarios, and none was lost.`]]
+      : [],
     ...paragraph(`Not checked: ${unchecked.join("; ")}.`),
   ];
 }

@@ -94,7 +94,7 @@ reservation_wipe() (
 
 # TOKEN [KEEP]: returns the host to its recorded state. It stays reserved.
 reservation_restore() (
-	reservation_holds "$1" && reservation_kill || exit
+	reservation_holds "$1" && client_stop && reservation_kill || exit
 	keep=${2-}
 	[ "$(sv_value "$unit" UnitFileState)" = "$was_enabled" ] || if [ "$was_enabled" = enabled ]; then quorate_enable "$unit"; else quorate_disable "$unit"; fi || exit
 	reservation_wipe || exit

@@ -14,6 +14,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asked, Service } from "../../playbook/contract/plugin.ts";
 import { type Command, sh } from "../../playbook/dsl/command.ts";
 import { renderCommand } from "../../playbook/dsl/render.ts";
+import clientShell from "./client.sh" with { type: "text" };
 import emptinessShell from "./emptiness.sh" with { type: "text" };
 import { pluginObjections, remainsObjections, searchObjections } from "./emptiness.ts";
 import faultsShell from "./faults.sh" with { type: "text" };
@@ -194,7 +195,7 @@ const withoutPluginCode = (
   logDir,
   dataFiles,
   programs: [],
-  shell: [emptinessShell, reservationShell, faultsShell].join("\n"),
+  shell: [emptinessShell, reservationShell, faultsShell, clientShell].join("\n"),
   check: () => "",
   read: () => ({
     view: undefined,

@@ -1,5 +1,6 @@
 /** The shell functions with which `check --on` proves that a host is empty, and restores it. */
 import assert from "node:assert/strict";
+import client from "../../../src/authoring/on_hosts/client.sh" with { type: "text" };
 import emptiness from "../../../src/authoring/on_hosts/emptiness.sh" with { type: "text" };
 import reservation from "../../../src/authoring/on_hosts/reservation.sh" with { type: "text" };
 import { shellFor } from "../../../src/node/shell.ts";
@@ -7,7 +8,7 @@ import type { Host } from "../../unit/node/host.ts";
 import { onHost } from "../node/on_host.ts";
 
 const run = (host: Host, command: string) =>
-  host.sh(`${shellFor(command, `${emptiness}\n${reservation}`)}${command}`);
+  host.sh(`${shellFor(command, `${emptiness}\n${reservation}\n${client}`)}${command}`);
 const reserve = (host: Host, { dir = "data", before = "", port = "''" } = {}) =>
   run(host, `${before}\nreservation_make mine x.service ${host.process} ${port} "$PWD/etc/x" "$PWD/${dir}"`);
 const files = async (host: Host): Promise<string> =>
@@ -17,6 +18,11 @@ async function succeeds(ran: ReturnType<typeof run>): Promise<string> {
   assert.equal(code, 0, err);
   return out;
 }
+
+/** A systemctl for which x.service is stopped, and has this relation to y.service, which runs. */
+const withNeighbour = (relation: string): string =>
+  `case $* in *y.service) all='Id=y.service ActiveState=active' ;; *) all='Id=x.service ActiveState=inactive ${relation}=y.service' ;; esac
+  for one in $all; do case $* in *"\${one%=*}"*) case $* in *--value*) echo "\${one#*=}" ;; *) echo "$one" ;; esac ;; esac; done`;
 
 const OBSTACLES: Readonly<Record<string, readonly [prepare: (host: Host) => unknown, reason: RegExp]>> = {
   "an empty hidden file": [(host) => host.write("data/.x", ""), /it has \.x/],
@@ -33,6 +39,18 @@ const OBSTACLES: Readonly<Record<string, readonly [prepare: (host: Host) => unkn
   ],
   "a torn latch": [(host) => host.write("state/real/latch", ""), /cannot read .*latch/],
   "a fence": [(host) => host.write("units/x.service.d/quorate-fence.conf", ""), /has managed the service/],
+  "a drop-in in /run": [
+    (host) => host.write("run/x.service.d/zz-quorate.conf", ""),
+    /has managed the service/,
+  ],
+  "an active unit that depends on the unit": [
+    (host) => host.program("systemctl", withNeighbour("ConsistsOf")),
+    /y\.service is active, and would stop with x/,
+  ],
+  "an active unit that conflicts with the unit": [
+    (host) => host.program("systemctl", withNeighbour("ConflictedBy")),
+    /y\.service may be active, and would stop when x/,
+  ],
   "a process outside the unit": [(host) => host.start(), /runs as process/],
   "a unit that is starting": [(host) => host.unit({ ActiveState: "activating" }), /is activating/],
   "a systemd that does not answer": [(host) => host.program("systemctl", "exit 1"), /does not report/],
@@ -118,4 +136,15 @@ onHost.test("a late clean-up keeps the data and the changed settings", async (ho
   assert.deepEqual(["data", "data.kept", "etc/x.kept"].map((path) => host.list(path)), [[], [".y", "x"], [
     "x",
   ]]);
+});
+
+onHost.test("a key counts as present only if --read succeeds and prints it", async (host) => {
+  host.write("store", "k1\nk2\n");
+  const missing = (read: string, keys: string) => run(host, `client_first_missing '${read}' n1 k0 ${keys}`);
+  for (const read of ["cat store", "grep $key store"]) {
+    assert.equal(await succeeds(missing(read, "k1 k2")), "");
+    assert.equal(await succeeds(missing(read, "k1 k3 k2 k4")), "k3\n");
+  }
+  assert.equal(await succeeds(missing("cat store; false", "k1")), "k1\n");
+  assert.equal((await missing("echo $key", "k1")).code, 3);
 });

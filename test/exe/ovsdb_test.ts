@@ -13,6 +13,8 @@ import { build, root, scratch } from "./kit.ts";
 const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
 const STATUS = "ovs-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound";
 const NBCTL = "ovn-nbctl --no-leader-only --timeout 10";
+const UNREADABLE_FILTER = `{ command -v nft && ! nft list ruleset; } ||
+  { test -e /proc/net/ip_tables_names && command -v iptables-legacy-save && ! iptables-legacy-save; }`;
 const SOUTHBOUND =
   "systemctl show -p MainPID,ActiveState ovn-ovsdb-server-sb && stat -c %i /var/lib/ovn/ovnsb_db.db";
 
@@ -65,8 +67,9 @@ releaseTest(
 
     // n1 has created the cluster, so n3 is a follower, which cannot prove the quorum.
     const from = `--from root@${lab.hosts[2]?.address} --service ./ovsdb.ts`;
-    // The exit code is 1, because a test host may not read its packet filter.
-    assert.match(await quorate(1, `explain n2 ${from}`), /ovsdb \(ovsdb\): n2 .*healthy/);
+    // A test host may have a tool for its packet filter, without the right to use it. The diagnosis is then incomplete.
+    const hasGap = (await lab.on("n2", UNREADABLE_FILTER)).code === 0;
+    assert.match(await quorate(hasGap ? 1 : 0, `explain n2 ${from}`), /ovsdb \(ovsdb\): n2 .*healthy/);
     assert.match(await quorate(0, `init ${from}`), /lists the 3 members/);
     const config = editConfig(
       `${home}/quorate.yaml`,

@@ -1,5 +1,5 @@
 /**
- * The node checks of a config as files, for peers to send: the very scripts that Quorate sends.
+ * The node checks of a config as files, for peers to send: the scripts that a steady run sends.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import type { Lab } from "../lab/mod.ts";
 import { etcd } from "../plugins/etcd/mod.ts";
 import { loadConfig } from "../src/config/find_file.ts";
 import { targetsOf } from "../src/config/targets.ts";
-import { checkScript } from "../src/node/check.ts";
+import { checkScript, shortCheckScript } from "../src/node/check.ts";
 import type { Plugin } from "../src/playbook/contract/define_plugin.ts";
 import { configFormat } from "../src/manager/registry.ts";
 
@@ -24,7 +24,8 @@ export async function writeChecks(lab: Lab, path: string, plugin: Plugin = etcd)
     );
     if (services.length === 0) continue;
     const bound = services.map(({ name, options }) => plugin.bind({ name, options, nodes: config.nodes }));
-    await Deno.writeTextFile(`${lab.dir}/checks/${node.name}`, checkScript(bound, node));
+    const script = shortCheckScript(bound, node) ?? checkScript(bound, node);
+    await Deno.writeTextFile(`${lab.dir}/checks/${node.name}`, script);
     hosts.push(node.name);
   }
   return hosts;

@@ -84,6 +84,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
     found: { [SERVERS]: list(1, 2, 3, 4) },
     shared: true,
     mayStop: true,
+    repairs: true,
   });
   const change = {
     case: "repairConfig",
@@ -92,6 +93,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
     settings: drift.settings,
     latchOnly: false,
     mayStop: true,
+    repairs: true,
   } as const;
   assert.equal(why(change, half), undefined);
   assert.equal(forbidsChange(half, change), undefined, "to restart who serves nothing costs no vote");
@@ -126,6 +128,7 @@ Deno.test("where a former server leads, who cannot follow it by the recorded lis
     found: { [SERVERS]: list(1, 2, 3) },
     shared: true,
     mayStop: true,
+    repairs: true,
   });
   const change = {
     case: "repairConfig",
@@ -134,6 +137,7 @@ Deno.test("where a former server leads, who cannot follow it by the recorded lis
     settings: drift.settings,
     latchOnly: false,
     mayStop: true,
+    repairs: true,
   } as const;
   assert.equal(why(change, seen), undefined);
   assert.deepEqual(stepsOf(change, seen).map((s) => s.id), ["configure:n3", "start:n3", "wait-all"]);

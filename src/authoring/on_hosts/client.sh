@@ -5,14 +5,14 @@ client_run() {
 	timeout -k 1 10 env key="$3" address="$2" sh -c "$1"
 }
 
-# SCRIPT ADDRESS PREFIX: writes twice a second in the background, and records each key that is acknowledged.
+# SCRIPT ADDRESS PREFIX: writes every 2 s in the background, and records each key that is acknowledged.
 client_start() {
 	client_stop && : >"$record/keys" && printf '%s\n' "$1" >"$record/write" || return
 	cat >"$record/writer" <<-'END' || return
 		count=100000
 		while count=$((count + 1)); do
 			! timeout -k 1 10 env key="$2$count" address="$1" sh "${0%/*}/write" >/dev/null 2>&1 || echo "$2$count" >>"${0%/*}/keys"
-			sleep 0.5
+			sleep 2
 		done
 	END
 	# The time limit ends the writer of a check that was killed.

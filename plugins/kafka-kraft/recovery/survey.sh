@@ -50,6 +50,7 @@ kafka_log_ends() (
 	segment=''
 	for file in "$1"/*.log; do [ ! -s "$file" ] || segment=$file; done
 	[ -n "$segment" ] || exit 0
+	command -v awk >/dev/null || { quorate_fail "awk is not installed, so the metadata log cannot be read"; exit 2; }
 	end=$(kafka_segment_end "$segment" "$2") || exit 2
 	[ -n "$end" ] || { quorate_fail "$segment has no complete batch"; exit 2; }
 	printf '%s\n' "$end"

@@ -107,6 +107,19 @@ Deno.test("a torn last batch is cut off, and damage before the end of the index 
   assert.deepEqual(await run("kafka_log_ends . 63", files(log(2))), [2, ""]);
 });
 
+Deno.test("without awk, the end of a log is unknown, and the log is not reported as damaged", async () => {
+  const files = {
+    "meta.properties": "cluster.id=a\ndirectory.id=D\nnode.id=7",
+    "__cluster_metadata-0/00000000000000000000.log": "x",
+  };
+  const command =
+    `mkdir .bin && for one in cat grep ls od sed stat tr; do ln -s "$(command -v $one)" .bin; done
+    PATH=$PWD/.bin; kafka_log_ends . 2>&1`;
+  const [code, output] = await run(command, files);
+  assert.equal(code, 2);
+  assert.match(output, /^awk is not installed.*\n$/);
+});
+
 Deno.test("a log is recovered only if it names voters, and none of the last ones is a broker", async () => {
   const voters = (...ids: readonly number[]) =>
     `| offset: 1 KRaftVoters ${JSON.stringify({ version: 0, voters: ids.map((voterId) => ({ voterId })) })}`;

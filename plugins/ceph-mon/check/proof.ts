@@ -19,6 +19,9 @@ export function proofOf(
   node: string,
 ): Partial<Pick<ServiceView, "durable" | "trouble" | "writeFaults">> {
   const [, log, age] = /^(written|stale|unknown) ([\d.]+)\n$/.exec(outputOf(asked) ?? "") ?? [];
+  if (asked.code === 127 && asked.err.includes("awk")) {
+    return { durable: "unknown", trouble: "awk is not installed, so its waiting requests cannot be read" };
+  }
   if (log === undefined) return { durable: "unknown", trouble: "its admin socket has stopped answering" };
   // Requests also wait while there is no quorum.
   const waitedS = state === "peon" ? Math.min(Number(age), quorumAgeS ?? 0) : 0;

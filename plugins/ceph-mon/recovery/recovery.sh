@@ -48,6 +48,7 @@ ceph_ready() (
 # STORE [ARCHIVE [beside-osds]]: a new cluster can begin with this store. Sets before, fsid and ceph_ciphers.
 ceph_can_begin() {
 	from=$1
+	command -v awk >/dev/null || { quorate_fail "awk is not installed, so the store's OSD maps cannot be checked"; return 1; }
 	before=$(ceph_log_end "$from") || return
 	# The monitors that join would copy it up to the corrupt block, and no further.
 	why=$(ceph_patience=1800 && ceph_is_whole "$from" 2>&1) || {

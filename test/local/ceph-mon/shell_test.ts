@@ -322,3 +322,10 @@ Deno.test("the directory of an OSD is found, even if it is not activated or ceph
     assert.equal((await run(host, `mkdir -p ${host.path(osd)}; quorate_has_osds`)).code, 0, osd);
   }
 });
+
+Deno.test("without awk, a recovery names the missing program, and does not blame the store", async () => {
+  await using host = new Host();
+  const { code, err } = await run(host, `PATH=${host.path("bin")}; ceph_can_begin ${host.path("data")}`);
+  assert.equal(code, 1);
+  assert.match(err, /^awk is not installed/);
+});

@@ -8,7 +8,7 @@ import { formerClusters, type Member } from "../../model/observation.ts";
 import type { Service } from "../contract/plugin.ts";
 import { type Command, derived, memberId, sh } from "../dsl/command.ts";
 import { resolveWhere } from "../dsl/late_values.ts";
-import { all, member as memberWithId, recorded, running } from "../dsl/probe.ts";
+import { all, healthy, member as memberWithId, running } from "../dsl/probe.ts";
 import { run, type Step } from "../dsl/step.ts";
 import { anyVoter, node as at } from "../dsl/where.ts";
 import { holdsItsData, latch } from "../standard/fence_latch_steps.ts";
@@ -82,8 +82,8 @@ function leaveSteps(spec: Spec, member: Member, { nodes, seen, options }: Contex
     ...removeStep(member, command, { retry, title: `let member ${member.id} (${node.name}) leave` }),
     id: `leave:${node.name}`,
     on: at(node),
-    // The process may have exited since the change was planned.
-    onlyIf: all(recorded(memberWithId(member.id)), running(node)),
+    // The command removes whichever member runs there. The planned one may have failed or been replaced since.
+    onlyIf: all(healthy(memberWithId(member.id)), running(node)),
   }];
 }
 

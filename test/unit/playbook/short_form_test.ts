@@ -3,8 +3,11 @@ import { type Asked, type Asks, type Plugin, type RaftService, raftService, sh, 
 import { planCase } from "quorate/testing";
 import metad from "../../../examples/metad/metad.ts";
 import ovsdb from "../../../examples/ovsdb/ovsdb.ts";
+import { samplesOf } from "../../../src/plan/sample.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
+import type { Member } from "../../../src/model/observation.ts";
 import { missingFor } from "../../../src/playbook/contract/missing_functions.ts";
+import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";
 import { socketOf } from "../../../src/playbook/short/endpoints.ts";
 import { namedRows } from "../../../src/playbook/standard/named_table.ts";
 import etcd from "../../lab/short/etcd_plugin.ts";
@@ -132,6 +135,17 @@ Deno.test("a healthy member leaves on its own node, as a removal that the rules 
   assert.deepEqual([leave?.id, leave?.on, leave?.effect, leave?.skip], ["leave:n3", "n3", "removes", false]);
   assert.equal(leave?.command, "raft_run 'leave n3'");
   assert.deepEqual([remove?.id, remove?.skip], ["remove:n3", true]);
+});
+
+Deno.test("`leave` names no member, so it runs only while the planned member is healthy on its node", () => {
+  const plugin = raftService({ ...minimal, leave: () => sh`leave` });
+  const { service, target } = bound({ plugin, backup: false });
+  const { seen, change } = samplesOf(target, "remove", "n3")[0] ?? assert.fail();
+  const steps = service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 1 });
+  const guard = steps.find(({ id }) => id === "leave:n3")?.onlyIf ?? assert.fail();
+  const runsIf = (health: Member["health"]) =>
+    evaluate(guard, { ...seen, members: seen.members.map((m) => m.node === "n3" ? { ...m, health } : m) });
+  assert.deepEqual([runsIf("healthy"), runsIf("unhealthy"), runsIf("unknown")], ["yes", "no", "unknown"]);
 });
 
 Deno.test("an online restore loads the backup before any node is fenced", () => {

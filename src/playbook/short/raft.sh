@@ -127,13 +127,20 @@ raft_restore_into() {
 # client sees an empty cluster, and an interrupted restore leaves none.
 raft_restore_online() (
 	scratch=$raft_work-server
-	trap 'quorate_scratch_remove "$scratch"' EXIT
+	trap 'raft_remove_server "$scratch"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
 	umask 077
-	quorate_scratch_remove "$scratch" && mkdir -m 711 -- "$scratch" && mkdir -- "$scratch/restored" &&
+	raft_remove_server "$scratch" && mkdir -m 711 -- "$scratch" && mkdir -- "$scratch/restored" &&
 		quorate_give "$scratch/restored" && raft_load "$scratch" "$2" "$3" "$4" "$5" &&
 		raft_exec 3600 "$1" "cp -a --reflink=auto -- $scratch/restored/. ."
 )
+
+# SCRATCH: stops the temporary server, and deletes its files. The expiry timer of a running backup must stay.
+raft_remove_server() {
+	quorate_scratch_name "$1"
+	timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null
+	rm -rf --one-file-system -- "$1"
+}
 
 # SCRATCH SCRIPT SERVER ADDRESS LIVE: runs SERVER until SCRIPT has succeeded. A member may be running on this host, and SCRIPT would
 # replace the data of its whole cluster. So both get a private network with the node's ADDRESS, and see neither the data directory LIVE

@@ -63,3 +63,14 @@ onHost.test("in a shared directory, the data that another service has set aside 
   const { out } = await run(host, { ...readable, sharesDir: true }, "quorate_asides $dir");
   assert.equal(out, `${host.path("data/.quorate-1-c1-a1")}\n`);
 });
+
+onHost.test("an online restore removes its server, but not the timer that removes a backup's files", async (host) => {
+  host.program("systemctl", `echo "$*" >>${host.path("calls")}`);
+  host.write("state/short/backup-work-server/left-over", "");
+  const restore = `raft_load() { [ ! -e "$1/left-over" ] && echo a1 >"$1/restored/nb.db"; }
+    raft_work=/var/lib/quorate/short/backup-work; raft_restore_online $dir load serve n1 $dir`;
+  assert.equal((await run(host, readable, restore)).code, 0);
+  assert.deepEqual([host.list("data"), host.list("state/short")], [["nb.db"], []]);
+  const stops = host.calls().filter((call) => call.startsWith("stop"));
+  assert.deepEqual([...new Set(stops)], ["stop -- quorate-backup-short.service"]);
+});

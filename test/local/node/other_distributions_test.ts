@@ -1,7 +1,7 @@
 /** The shell functions with programs that behave as those of other distributions do. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { globSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { shellFor } from "../../../src/node/shell.ts";
 import { sudoAdvice } from "../../../src/ssh/session/exec.ts";
@@ -13,9 +13,9 @@ const outputOf = async (host: Host, command: string): Promise<string> =>
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const shellFilesWith = (pattern: RegExp): readonly string[] =>
-  globSync("{src,plugins}/**/*.sh", { cwd: root }).filter((file) =>
-    pattern.test(Deno.readTextFileSync(root + file))
-  );
+  ["src/", "plugins/"].flatMap((folder) =>
+    readdirSync(root + folder, { recursive: true, encoding: "utf8" }).map((path) => folder + path)
+  ).filter((file) => file.endsWith(".sh") && pattern.test(Deno.readTextFileSync(root + file)));
 
 /** A copy of bash that takes /dev/tcp for an ordinary path, as Flatcar's does. */
 function installBashWithoutNetwork(host: Host): void {

@@ -13,8 +13,6 @@ import { build, root, scratch } from "./kit.ts";
 const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
 const STATUS = "ovs-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound";
 const NBCTL = "ovn-nbctl --no-leader-only --timeout 10";
-const UNREADABLE_FILTER = `{ command -v nft && ! nft list ruleset; } ||
-  { test -e /proc/net/ip_tables_names && command -v iptables-legacy-save && ! iptables-legacy-save; }`;
 const SOUTHBOUND =
   "systemctl show -p MainPID,ActiveState ovn-ovsdb-server-sb && stat -c %i /var/lib/ovn/ovnsb_db.db";
 
@@ -58,7 +56,8 @@ async function mustHave(lab: Lab, members: readonly string[], switches: readonly
 releaseTest(
   "the example adopts a cluster that was made by hand, repairs it, and brings it back",
   async () => {
-    await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
+    // Without that capability, `explain` cannot read the packet filter of a host that has nft.
+    await using lab = await labUp({ name: "short-ovsdb", hosts: 4, netAdmin: true });
     const home = scratch(), quorate = await authorAt(home, lab);
     await formOvsdbByHand(lab, THREE);
     await lab.must("n1", `${NBCTL} ls-add first && systemctl start ovn-ovsdb-server-sb`);
@@ -67,9 +66,7 @@ releaseTest(
 
     // n1 has created the cluster, so n3 is a follower, which cannot prove the quorum.
     const from = `--from root@${lab.hosts[2]?.address} --service ./ovsdb.ts`;
-    // A test host may have a tool for its packet filter, without the right to use it. The diagnosis is then incomplete.
-    const hasGap = (await lab.on("n2", UNREADABLE_FILTER)).code === 0;
-    assert.match(await quorate(hasGap ? 1 : 0, `explain n2 ${from}`), /ovsdb \(ovsdb\): n2 .*healthy/);
+    assert.match(await quorate(0, `explain n2 ${from}`), /ovsdb \(ovsdb\): n2 .*healthy/);
     assert.match(await quorate(0, `init ${from}`), /lists the 3 members/);
     const config = editConfig(
       `${home}/quorate.yaml`,

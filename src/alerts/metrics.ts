@@ -224,7 +224,10 @@ function quorumHeld(
     refusal.reason?.kind === "quorumUnknown" &&
     preconditionsOf(refusal).some(({ kind }) => kind === "membersConnected")
   );
-  return isUnread ? undefined : false;
+  // A cluster that Quorate cannot identify may be this service.
+  const isUnidentified = state === "unknown" &&
+    refusals.some((r) => r.rule === "S1" && r.reason?.kind === "runs");
+  return isUnread || isUnidentified ? undefined : false;
 }
 
 type Labels = Readonly<Record<string, string>>;

@@ -16,6 +16,7 @@ import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { unidentifiedCluster } from "../rules/s01_bootstrap.ts";
 import { unknownQuorum } from "../rules/s24_unknown_quorum.ts";
 import { startOrder } from "../rules/s27_start_order.ts";
 import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
@@ -33,7 +34,9 @@ export function restartOrLost(input: Input): Verdict {
   // S1 has found traces of a cluster whose members the config does not name. That cluster may not be this service at all.
   if (verdict.kind === "refused" && unseen.every((node) => nodes[node] === undefined)) return verdict;
   // S24: members that Quorate cannot see may hold the quorum, so it is not reported as lost.
-  const refusals = [unknownQuorum(input.seen, unseen)];
+  const refusals = [
+    unidentifiedCluster(input.target, input.seen, unseen) ?? unknownQuorum(input.seen, unseen),
+  ];
   if (verdict.kind === "wait") {
     return { kind: "wait", why: "no member has reported the state of the quorum", refusals };
   }

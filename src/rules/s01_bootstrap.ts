@@ -7,7 +7,9 @@
  *
  * @module
  */
+import { findCause } from "../model/diagnosis.ts";
 import { movingDataAside, ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
+import { serves } from "../model/member_lists.ts";
 import type { HostNode, Intent, NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
@@ -15,6 +17,7 @@ import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { judgeForget } from "./s01_forget.ts";
+import { answersText } from "./s24_unknown_quorum.ts";
 
 const bootstrapRefusal = <const R extends Reason>(
   reason: R,
@@ -196,6 +199,28 @@ export function unrelatedCluster(target: Target, seen: Observation): readonly Re
       ? { preconditions: [{ kind: "configured", key: "members" }] }
       : { remedies: [{ do: "set", key: "members", value: nodes }] },
   }];
+}
+
+/**
+ * Some of `names` have served a linearizable read, so they can be queried and have a quorum. But without a latch, and without their
+ * cluster id and member list, nothing shows that their cluster is this service.
+ */
+export function unidentifiedCluster(
+  { service }: Target,
+  seen: Observation,
+  names: readonly string[],
+): Refusal | undefined {
+  const serving = names.flatMap((name) => seen.nodes[name] ?? []).filter(({ view }) => serves(view));
+  if (serving[0] === undefined) return undefined;
+  const { node, view } = serving[0];
+  return bootstrapRefusal(
+    { kind: "runs", node },
+    `a cluster serves requests, but Quorate cannot identify it on ${answersText(serving)}`,
+    `if that cluster is ${service}, ${
+      view?.trouble === undefined ? findCause(node) : `fix the problem reported for ${node}`
+    }. ` +
+      "Otherwise correct the hosts under `nodes:`",
+  );
 }
 
 /**

@@ -50,6 +50,8 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["etcd", 1248320380, "a node with 3.7 is to join during a downgrade to 3.5"],
   ["ceph-mon", 1248320109, "an operator removes a monitor during the bootstrap"],
   ["ceph-mon", 149350363, "the config lists only a monitor that has never finished its join"],
+  ["zookeeper", 931760074, "an ensemble serves before it has a name, while one server still has no leader"],
+  ["worst", 931760024, "all servers of an ensemble serve before it has a name"],
 ];
 
 for (const [service, seed, situation] of pinned) {

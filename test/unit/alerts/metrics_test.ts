@@ -97,6 +97,8 @@ Deno.test("members that run and cannot be read are no lost quorum, and end no al
   assert.deepEqual([held({ ...steady, seen: lost }), held({ ...steady, seen: lost }, blind)], [0, 0]);
   const listless = [{ ...refusal, reason: { kind: "membersUnread", nodes: ["n1"] } }] as const;
   assert.equal(held({ ...steady, seen: { ...lost, state: "unknown" }, refusals: listless }), 1);
+  const runs = [{ ...refusal, rule: "S1", reason: { kind: "runs", node: "n1" } }] as const;
+  assert.equal(held(steady, { ...steady, seen: { ...lost, state: "unknown" }, refusals: runs }), 1);
 });
 
 Deno.test("the pause before the next try of a change counts as no rule that refused", () => {

@@ -154,3 +154,18 @@ Deno.test("a cause that the plugin knows stands alone, with its declared loss or
     ]);
   }
 });
+
+Deno.test("members that serve without a latch and a cluster id are reported as unidentified, not as unqueried", () => {
+  const unnamed = running({ identity: undefined, linearizable: "yes", trouble: "it has no name" }, {
+    latch: "none",
+  });
+  const electing = running({ linearizable: "no", local: "no" }, { latch: "none" });
+  const { seen, verdict, ways } = assessed(unnamed, electing, unnamed);
+  assert.deepEqual([seen.state, outageOf(seen, verdict)], ["unknown", undefined]);
+  assert.deepEqual(verdict.kind === "refused" && verdict.refusals.map(({ evidence }) => evidence), [
+    "a cluster serves requests, but Quorate cannot identify it on n1, n3 (it has no name)",
+  ]);
+  assert.deepEqual(ways.map(({ text }) => text), [
+    "if that cluster is kv, fix the problem reported for n1. Otherwise correct the hosts under `nodes:`",
+  ]);
+});

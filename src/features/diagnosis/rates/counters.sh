@@ -67,7 +67,7 @@ rates_samples() (
 	cd "/proc/$own_pid/task" || exit
 	case $(uname -m) in x86_64) flush='|^7[45] 0x' ;; aarch64) flush='|^8[23] 0x' ;; *) flush='' ;; esac
 	rates_clock
-	end=$((now + centiseconds))
+	end=$((now + centiseconds)) taken=0
 	while read -r line <../stat; do
 		line=${line##*) }
 		printf '%s %s' "$now" "${line%% *}"
@@ -77,7 +77,8 @@ rates_samples() (
 				printf ' %s:%s' "${file%/*}" $((reads + writes))
 		done
 		echo
-		[ "$now" -lt "$end" ] || exit 0
+		# A busy host takes few samples in a brief reading, and a stall has to show in two of them.
+		[ $((taken += 1)) -lt 5 ] || [ "$now" -lt "$end" ] || exit 0
 		sleep 0.05
 		rates_clock
 	done

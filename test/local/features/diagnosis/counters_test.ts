@@ -30,3 +30,11 @@ Deno.test("a sleeping, a stopped and an exited process give different readings",
   }
   assert.equal(await read(pid), undefined);
 });
+
+Deno.test("a reading has five samples, although its time is over after the first", async () => {
+  await using node = new Host();
+  const { out } = await node.sh(`ask() { [ "$1" != samples ] || "$3"; }
+cd "$(dirname ${node.write("answers", "")})" || exit
+${ratesScript({ pid: `${Deno.pid}`, logDir: "/", peers: [], ports: [], seconds: 0 })}`);
+  assert.equal(out.trim().split("\n").length, 5);
+});

@@ -46,3 +46,7 @@ Deno.test("ceph-mon: one cluster is left, with all that the survivor or the snap
   assert.ok(begun > played.length / 3, `${begun} of ${played.length} began again`);
   await allEnd("ceph-mon", "restore", upTo(long ? 300 : 8));
 });
+
+Deno.test("static, restore: the new cluster is lost while its second server still runs as an observer", async () => {
+  await allEnd("static", "restore", [931760049]);
+});

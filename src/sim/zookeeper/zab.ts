@@ -260,7 +260,9 @@ export class Zab extends Elections<Server, Medium> {
     const votesFor = (a: Server) =>
       near(a).filter((b) => isVoter(b.list, b.id)).reduce((best, b) => better(b, best) ? b : best, s);
     const supporters = near(s).filter((q) => votesFor(q) === s);
-    if (votesFor(s) !== s || !this.#views(s).every((list) => majority(list, supporters))) return false;
+    if (votesFor(s) !== s || !this.#views(s).every((list) => this.#holdsMajority(list, supporters))) {
+      return false;
+    }
     const { disk } = s;
     disk.term = Math.max(...supporters.map((q) => q.disk.term)) + 1;
     const newest = !this.fixed && this.versionOf(disk.log.config) > this.versionOf(s.list);

@@ -6,17 +6,19 @@
 import { findCause } from "../../model/diagnosis.ts";
 import type { StepName } from "../../model/event.ts";
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
+import { ELECTION_GRACE_MS } from "../../observe/baseline.ts";
 import { evaluate } from "../../playbook/dsl/evaluate.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { hasExpired } from "../../model/certificate_expiry.ts";
 import { notKnown } from "./guard_and_rules.ts";
-import type { Execution, StepEnd } from "./step_context.ts";
+import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 import { Waiting } from "./waiting.ts";
 
 /** A service counts as exited after this long without a process. Until then, its start may only be queued. */
 const EXITED_MS = 5_000;
+const ELECTION_POLL_MS = 500;
 
 /** `next` is the step after this one. */
 export async function runWaitStep(
@@ -37,18 +39,29 @@ export async function runWaitStep(
 }
 
 async function requireCondition(
-  { run, view, emit }: Execution,
+  execution: Execution,
   step: Step,
   action: Extract<Asking, { do: "must" }>,
   name: StepName,
   next: Step | undefined,
 ): Promise<StepEnd> {
+  const { run, view, emit } = execution;
   const { clock } = run.outside;
   const startedAt = clock.now();
   emit({ event: "stepStarted", step: name, on: "everywhere" });
   // One check then shows both whether the condition holds, and whether the member that is removed next is still dead.
   if (next?.effect.does === "removes") view.recheck(next.effect.member);
-  const answer = await view.ask(action.hold);
+  let answer = await view.ask(action.hold);
+  // A missing quorum may be an election. Ceph's monitors begin one 10 s after a member has stopped, in the middle of its repair.
+  const mayBeElection = (): boolean =>
+    answer === "no" && action.hold.ask === "quorum" && clock.now() - startedAt < ELECTION_GRACE_MS;
+  while (mayBeElection()) {
+    const end = earlyEnd(execution);
+    if (end !== undefined) return end;
+    await clock.sleep(ELECTION_POLL_MS, execution.stop);
+    view.invalidate();
+    answer = await view.ask(action.hold);
+  }
   if (answer === "unknown") return { kind: "refused", refusal: notKnown(step.id, action.hold) };
   if (answer === "yes") {
     emit({ event: "stepDone", step: name, ms: clock.now() - startedAt });

@@ -213,7 +213,7 @@ export function unidentifiedCluster(
   const serving = names.flatMap((name) => seen.nodes[name] ?? []).filter(({ view }) => serves(view));
   if (serving[0] === undefined) return undefined;
   const { node, view } = serving[0];
-  return bootstrapRefusal(
+  const refusal = bootstrapRefusal(
     { kind: "runs", node },
     `a cluster serves requests, but Quorate cannot identify it on ${answersText(serving)}`,
     `if that cluster is ${service}, ${
@@ -221,6 +221,8 @@ export function unidentifiedCluster(
     }. ` +
       "Otherwise correct the hosts under `nodes:`",
   );
+  // The usual way out of this reason is to stop the service, but this one may have clients.
+  return { ...refusal, preconditions: [{ kind: "serviceWorks", node }] };
 }
 
 /**

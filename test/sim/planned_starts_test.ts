@@ -49,3 +49,10 @@ Deno.test("a plan shows the restarts that new certificates need", async () => {
   }
   if (!isRangeNamed) assert.ok(restarts > 0);
 });
+
+Deno.test("a plan lists one restart for a member that keeps failing with expired certificates", async () => {
+  const { plan, started } = await planAndRenew(931760001);
+  assert.ok(plan.certificates?.includes("restart the service on n5: it runs with expired certificates"));
+  assert.deepEqual(startsIn(plan), []);
+  assert.deepEqual(started, ["n1", "n2", "n3", "n4", "n5"]);
+});

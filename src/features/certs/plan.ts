@@ -60,7 +60,7 @@ export async function plannedSteps(
   return steps.map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
 }
 
-/** The result of a check, with the marks that the installation will leave. */
+/** The result of a check, as it will be after the installation and the restarts of expired members. */
 function afterInstallation(
   run: ManagedRun,
   { s, nodes: work, expired }: Due,
@@ -71,12 +71,16 @@ function afterInstallation(
     const facts = nodes[on.node.name], output = facts?.tasks?.[CERTIFICATES] ?? "";
     if (facts === undefined || !needsRestart(c, work, on)) continue;
     const unmarked = output.replaceAll(/^restart(ed)?=.*$/gm, "");
-    const next = expired.includes(on.node) ? unmarked : `${unmarked}\nrestart=${loadedUntil(c, on)}`;
-    nodes[on.node.name] = { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
+    const isRestarted = expired.includes(on.node);
+    const next = isRestarted ? unmarked : `${unmarked}\nrestart=${loadedUntil(c, on)}`;
+    // The restart resets the count of failed starts, which would be a reason for a second one.
+    const unit = isRestarted ? { ...facts.unit, restarts: 0 } : facts.unit;
+    nodes[on.node.name] = { ...facts, unit, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
   }
   const seen = { ...checked.seen, nodes }, { verdict, memory, target = run.target } = checked;
-  // Tasks come last, so no other verdict depends on the marks.
-  const isOpen = verdict.kind === "steady" || (verdict.kind === "change" && verdict.change.case === "task");
+  // Tasks come last, so no other verdict depends on the marks. A start of the cluster depends on the restarts.
+  const planned = verdict.kind === "change" ? verdict.change.case : verdict.kind;
+  const isOpen = planned === "steady" || planned === "task" || (planned === "restart" && expired.length > 0);
   return {
     ...checked,
     seen,

@@ -20,3 +20,10 @@ Deno.test("every invariant holds for generated configs", async () => {
   }
   if (!isRangeNamed) assert.equal(played.size, 3);
 });
+
+Deno.test("recover is advised although the config has an option that must be removed first", async () => {
+  const seed = 931760055;
+  const { violation, trace } = await playSchedule(subjectOf(generatedConfig(seed)), seed);
+  assert.equal(violation, undefined);
+  assert.match(trace.join("\n"), /operator .*"recover".*\n(.*\n)*.*options\.archives is not supported/);
+});

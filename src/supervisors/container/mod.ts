@@ -105,10 +105,11 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
     preconditions: [{ kind: "changedByHand", what: "container" }],
   });
   if (option !== undefined) {
-    return refusal(
-      `options.${option} is not supported for a service in containers`,
-      `remove options.${option}`,
-    );
+    const key = `options.${option}`;
+    return {
+      ...refusal(`${key} is not supported for a service in containers`, `remove ${key}`),
+      preconditions: [{ kind: "configured", key }],
+    };
   }
   if (change.case === "bootstrap") {
     return refusal(

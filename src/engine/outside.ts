@@ -7,6 +7,7 @@ import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Disturbance } from "../model/stability.ts";
 import type { Request } from "../model/request.ts";
 import type { Acceptances } from "../model/risk.ts";
 import type { Member, Observation, Target } from "../model/observation.ts";
@@ -58,6 +59,8 @@ export interface Outside {
   onObserved?(seen: Observation): void;
   /** Gets each check of all members, also those during a change. `outage`: the quorum is proven lost. It must not throw. */
   onChecked?(seen: Observation, outage: Refusal | undefined): void;
+  /** Gets the elections and exits that were counted after the last check of a run. It must not throw. */
+  onLateDisturbances?(added: readonly Disturbance[]): void;
   /** Gets what the other hosts have answered while a check waits for the `slow` ones. No decision may use it. */
   onSlowHosts?(seen: Observation, slow: readonly string[]): void;
   /** A fresh one-time token: 128 random bits in hex. */

@@ -36,7 +36,14 @@ export function runLog(
     onError: (error) => warn(`the history in ${dir} could not be written: ${reasonOf(error)}`),
   });
   return {
-    run: { ...run, outside: { ...run.outside, onChecked: (seen, outage) => history.checked(seen, outage) } },
+    run: {
+      ...run,
+      outside: {
+        ...run.outside,
+        onChecked: (seen, outage) => history.checked(seen, outage),
+        onLateDisturbances: (added) => history.disturbed(added),
+      },
+    },
     started() {
       const configChanges = history.started();
       const edits = configChanges.length > 0 && { configChanges };

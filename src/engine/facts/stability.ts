@@ -60,7 +60,9 @@ export class StabilityCounter {
 
   /** At the end of a run: adds a postponed count that no later check has taken. */
   async finish(memory: Memory): Promise<Memory> {
-    return withCounters(memory, await this.#takePostponed());
+    const counted = await this.#takePostponed();
+    if (counted !== undefined) this.view.run.outside.onLateDisturbances?.(counted.stability.added);
+    return withCounters(memory, counted);
   }
 
   /** Until the postponed count is taken, a service that was unstable stays so. */

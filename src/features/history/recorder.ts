@@ -8,6 +8,7 @@ import { changeTitle } from "../../model/change.ts";
 import type { Event } from "../../model/event.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import { needsOperator, type Refusal } from "../../model/refusal.ts";
+import type { Disturbance } from "../../model/stability.ts";
 import { scrubbed } from "../../model/scrub.ts";
 import { type SettingChange, settingChangeText } from "../../model/settings.ts";
 import { shortened } from "../../node/last_error.ts";
@@ -89,7 +90,11 @@ export class HistoryRecorder {
       return { records: [record], last: { ...times, cluster, ...!isSame && { reported: [] } } };
     });
     if (unchanged !== undefined) this.#noteErrors(seen, unchanged);
-    for (const { kind: what, count, sinceMs, atMs, node: member, how } of seen.stability?.added ?? []) {
+    this.disturbed(seen.stability?.added ?? []);
+  }
+
+  disturbed(added: readonly Disturbance[]): void {
+    for (const { kind: what, count, sinceMs, atMs, node: member, how } of added) {
       const times = { time: iso(this.run.wall()), since: iso(sinceMs), until: iso(atMs) };
       this.#append({ kind: "disturbance", ...times, what, count, member, how });
     }

@@ -1,6 +1,6 @@
 /** The logs that date an exit only explain it, so they are read beside the repair. */
 import assert from "node:assert/strict";
-import { totalOf } from "../../../src/model/stability.ts";
+import { type Disturbance, totalOf } from "../../../src/model/stability.ts";
 import { world } from "./world.ts";
 
 Deno.test("a repair begins before the logs have answered, and its run still counts the elections", async () => {
@@ -25,3 +25,27 @@ Deno.test("a repair begins before the logs have answered, and its run still coun
   assert.equal(atStart[0], true);
   assert.equal(totalOf(w.memory.counters?.recent ?? [], "election"), 2);
 });
+
+for (const isInterrupted of [false, true]) {
+  Deno.test(`the history gets each election once from a repair that ${isInterrupted ? "is interrupted" : "succeeds"}`, async () => {
+    const w = world("n1 n2 n3");
+    await w.apply();
+    w.now += 60_000;
+    w.term += 2n;
+    w.kill("n3");
+    if (isInterrupted) w.onRun = () => w.stop.abort();
+    const checked: Disturbance[] = [], late: Disturbance[] = [];
+    await w.apply({
+      ...w.run,
+      outside: {
+        ...w.run.outside,
+        onChecked: (seen) => checked.push(...seen.stability?.added ?? []),
+        onLateDisturbances: (added) => late.push(...added),
+      },
+    });
+    assert.deepEqual(
+      [totalOf(checked, "election"), totalOf(late, "election")],
+      isInterrupted ? [0, 2] : [2, 0],
+    );
+  });
+}

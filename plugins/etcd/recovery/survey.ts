@@ -41,6 +41,8 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
       ...silent.map((n) =>
         `ask ${quote(`host.${n.name}`)} 0 etcd_ctl ${quote(clientUrl(n, o))} 3 endpoint status -w json &`
       ),
+      // If the lookup of a name hangs, etcdctl reports only its deadline.
+      ...silent.map((n) => `ask ${quote(`address.${n.name}`)} 0 quorate_resolve ${quote(n.address)} &`),
       // TLS may not be on yet, and a failed handshake looks like silence.
       ...(o.tls === undefined ? [] : silent).map((n) =>
         `ask ${quote(`plain.${n.name}`)} 0 etcd_ctl ${
@@ -131,7 +133,8 @@ function hostsAsked(asks: Asks, names: readonly string[]): Pick<Surveyed, "answe
   const answersPlain = (name: string): boolean => asks[`plain.${name}`]?.code === 0;
   const untested = names.filter((name) => {
     const asked = asks[`host.${name}`];
-    return asked !== undefined && asked.code !== 0 && UNTESTED.test(asked.err) && !answersPlain(name);
+    if (asked === undefined || asked.code === 0 || answersPlain(name)) return false;
+    return UNTESTED.test(asked.err) || (!answers(asked) && asks[`address.${name}`]?.code !== 0);
   });
   const answering = names.filter((name) =>
     untested.includes(name) || answers(asks[`host.${name}`]) || answersPlain(name)

@@ -94,9 +94,11 @@ raft_log_end() {
 raft_connects() {
 	case $(quorate_connect_remote "$1" "$2" 2) in
 	open) return 0 ;;
-	refused | 'timed out' | 'no route to host') return 1 ;;
-	*) return 2 ;;
+	refused | 'no route to host') return 1 ;;
+	# The time may have been spent on the name.
+	'timed out') quorate_resolve "$1" >/dev/null && return 1 ;;
 	esac
+	return 2
 }
 
 # WORK [FILE]: creates a directory for the unit's user, with a copy of FILE as `backup`. It is deleted when this shell exits.

@@ -4,6 +4,7 @@ import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { hostsProbed } from "../../../src/playbook/checks/survey.ts";
 import { shellFor } from "../../../src/node/shell.ts";
+import raftShell from "../../../src/playbook/short/raft.sh" with { type: "text" };
 import { host as nodeNamed } from "../../unit/core_samples.ts";
 import { options } from "../../unit/etcd/options.ts";
 import { onHost } from "./on_host.ts";
@@ -34,19 +35,29 @@ onHost.test("an unknown name or a prohibited connection says nothing about the p
   assert.equal(await outputOf(both), "2 refuses", "the time was spent on the name");
 });
 
+onHost.test("the short form does not take a lookup that hangs for a silent host", async (host) => {
+  const command = "raft_connects n3 7400; echo $?";
+  for (const [lookup, expected] of [["echo 192.0.2.3 STREAM", "1"], ["exit 124", "2"]]) {
+    host.program("timeout", `case $2 in getent) ${lookup} ;; *) exit 124 ;; esac`);
+    assert.equal((await host.sh(`${shellFor(command, raftShell)}${command}`)).out.trim(), expected);
+  }
+});
+
 Deno.test("Ceph's survey uses that test too", () => {
   const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
   assert.match(survey.ask(nodeNamed("n1"), [nodeNamed("n3")], false), / quorate_is_open \S+ 3300 /);
 });
 
 Deno.test("etcd's survey finds the reason behind the deadline of etcdctl", () => {
-  const answering = (reason: string): readonly string[] => {
+  const answering = (reason: string, lookup = 0): readonly string[] => {
     const err = `transport: Error while dialing dial tcp${reason}\n(context deadline exceeded)\n`;
-    return etcdSurvey(options).read({ "host.n3": { code: 1, out: "", err } }, [nodeNamed("n3")]).answering;
+    const asks = { "host.n3": { code: 1, out: "", err }, "address.n3": { code: lookup, out: "", err: "" } };
+    return etcdSurvey(options).read(asks, [nodeNamed("n3")]).answering;
   };
   assert.deepEqual(answering(" 10.0.0.3:2379: connect: connection refused"), []);
   assert.deepEqual(answering(" 10.0.0.3:2379: connect: permission denied"), ["n3"]);
   assert.deepEqual(answering(": lookup n3: no such host"), ["n3"]);
+  assert.deepEqual([answering("", 0), answering("", 1)], [[], ["n3"]], "the time was spent on the name");
 });
 
 Deno.test("a survey distinguishes a host that answers from one that it cannot test", () => {

@@ -41,7 +41,7 @@ export function askPeers(o: CephMonOptions, members: readonly RecordedMember[], 
     const [host, port] = [hostOf(address), /:(\d+)(?:\/\d+)?$/.exec(address)?.[1]];
     return host === undefined || port === undefined
       ? []
-      : [`ask ${quote(`peer.${m.id}`)} 0 ceph_connects ${quote(host)} ${port} &`];
+      : [`ask ${quote(`peer.${m.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
   });
   return [`ask status 0 ceph_socket ${quote(monitorOn(from, o))} mon_status &`, ...connects, "wait\n"].join(
     "\n",

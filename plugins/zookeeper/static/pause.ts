@@ -72,8 +72,8 @@ export function withPause(drift: Drift, member: Member, s: Situation): Drift {
   if (words !== undefined && lacksConf && (growsAgain(seen) || options.allowPause && hasNoneToSpare(seen))) {
     return { settings: { [WORDS]: words }, mayStop: true };
   }
-  if (drift.shared && pauses(s)) return { ...drift, mayStop: true };
+  if (drift.shared) return pauses(s) ? { ...drift, mayStop: true } : { ...drift, repairs: true };
   const hasFailedServer = voters(seen).some((m) => m.health === "unhealthy" && !m.maintenance);
-  const repairs = drift.shared || (words !== undefined && lacksConf && hasFailedServer);
-  return repairs ? { ...drift, repairs } : drift;
+  const permitsRepair = words !== undefined && lacksConf && hasFailedServer;
+  return permitsRepair ? { settings: { [WORDS]: words }, repairs: true } : drift;
 }

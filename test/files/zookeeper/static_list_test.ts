@@ -533,12 +533,13 @@ Deno.test("a leader whose host cannot be reached is not removed, because it cann
 });
 
 Deno.test("the restart that allows `conf` is a repair only if a server has failed (S30)", () => {
-  const repairs = (ensemble: Observation): true | undefined => {
+  const words = { [WORDS]: "srvr,conf" }, drift = { settings: { ...words, tickTime: "3000" } };
+  const marked = (ensemble: Observation) => {
     const { running: _, ...details } = detailsOf(ensemble.nodes["n2"]);
     const seen = withNode(ensemble, "n2", { details });
-    return withPause({ settings: { [WORDS]: "srvr,conf" } }, memberOf(seen, 2), { seen, nodes, options })
-      .repairs;
+    return withPause(drift, memberOf(seen, 2), { seen, nodes, options });
   };
   const four = seenOf([1, 2, 3, 4]);
-  assert.deepEqual([repairs(four), repairs(unwell(four, "3"))], [undefined, true]);
+  assert.deepEqual(marked(four), drift);
+  assert.deepEqual(marked(unwell(four, "3")), { settings: words, repairs: true });
 });

@@ -41,6 +41,7 @@ export class Observer {
     const startedAt = clock.now();
     let seen = await this.#checkNodes();
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
+    state.window.open(seen, state.stored.now, clock.wall());
     const counted = await this.#counter.count(seen, state.stored.now, {
       isWorking: state.end.hasActed,
       isUrgent: () => repairsDeadMember(this.classify(seen)),
@@ -48,7 +49,6 @@ export class Observer {
     seen = counted.seen;
     const wallMs = clock.wall();
     await this.#updateMemory(seen, counted.memory, wallMs);
-    state.window.open(seen, state.stored.now, clock.wall());
     await recordClients(state, seen, () => this.classify(seen));
     this.#report(seen, wallMs, clock.now() - startedAt);
     return seen;

@@ -4,7 +4,7 @@
  * @module
  */
 import { sh } from "../../playbook/dsl/command.ts";
-import { HostFailure, type TestHost } from "./test_host.ts";
+import { HostFailure, onEach, type TestHost } from "./test_host.ts";
 
 /** Shell commands that run on the host of a member, with `$key` and `$address`. */
 interface ClientCommands {
@@ -90,16 +90,6 @@ export class Client {
     }
     return undefined;
   }
-}
-
-/** Throws only when all have ended, so that no command is still running during the clean-up. */
-async function onEach<T>(
-  hosts: readonly TestHost[],
-  work: (host: TestHost) => Promise<T>,
-): Promise<readonly T[]> {
-  const results = hosts.map(work);
-  await Promise.allSettled(results);
-  return await Promise.all(results);
 }
 
 const newKey = (): string => `check${crypto.randomUUID().slice(0, 8)}`;

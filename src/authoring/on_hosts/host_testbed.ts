@@ -18,7 +18,7 @@ import type { Fault, LaterCheck, More, Result, Testbed } from "../conformance/te
 import { isDueToCommand } from "./attribution.ts";
 import type { Client } from "./client.ts";
 import { partialFleet } from "./partial_fleet.ts";
-import { HostFailure, type TestHost } from "./test_host.ts";
+import { HostFailure, onEach, type TestHost } from "./test_host.ts";
 
 const WAIT_MS = 90_000;
 const POLL_MS = 500;
@@ -196,12 +196,11 @@ export class HostTestbed implements Testbed {
     const { client } = this.site;
     if (client === undefined) return;
     const concurrent = await client.stopWriting(), keys = [...client.keys, ...concurrent];
-    for (const name of members) {
-      await this.#await(async () => {
-        const missing = await client.firstMissing(this.#host(name), keys);
-        return missing && `--read on ${name} does not print the acknowledged key ${missing}`;
-      });
-    }
+    await onEach(members.map((name) => this.#host(name)), (host) =>
+      this.#await(async () => {
+        const missing = await client.firstMissing(host, keys);
+        return missing && `--read on ${host.name} does not print the acknowledged key ${missing}`;
+      }));
     this.concurrentWrites += concurrent.length;
   }
 

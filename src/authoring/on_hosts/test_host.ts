@@ -218,3 +218,13 @@ const withoutPluginCode = (
   survey: undefined,
   cannotRestore: undefined,
 });
+
+/** Throws only when all have ended, so that no command is still running during the clean-up. */
+export async function onEach<T>(
+  hosts: readonly TestHost[],
+  work: (host: TestHost) => Promise<T>,
+): Promise<readonly T[]> {
+  const results = hosts.map(work);
+  await Promise.allSettled(results);
+  return await Promise.all(results);
+}

@@ -12,6 +12,8 @@ mkdir -p "$home/bin" "$to.part/usr/local/bin"
 cp "$here/pom.xml" "$work"
 cd "$work"
 
+# The lab has installed Debian's Maven and Java, which the caller's PATH may lack.
+PATH=$PATH:/usr/bin
 MAVEN_OPTS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${MAVEN_OPTS-}" mvn --batch-mode --quiet --strict-checksums \
 	org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies "-Dkafka=$release" "-DoutputDirectory=$home/libs" >&2
 found=$(cd "$home/libs" && sha256sum -- *.jar | LC_ALL=C sort -k 2 | sha256sum | cut -c 1-64)

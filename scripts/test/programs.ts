@@ -22,7 +22,7 @@ export const programs: readonly Program[] = [
   { name: "shellcheck", debianPackage: "shellcheck", users: ["shellcheck"] },
   { name: "pyflakes3", debianPackage: "pyflakes3", users: ["pyflakes"] },
   { name: "/usr/sbin/sshd", debianPackage: "openssh-server", users: ["test/sshd/"] },
-  { name: "python3", debianPackage: "python3", users: ["test/relay/"] },
+  { name: "/usr/bin/python3", debianPackage: "python3", users: ["test/relay/"] },
   { name: "ssh", debianPackage: "openssh-client", users: ["test/sshd/", "test/local/ssh/"] },
   {
     name: "openssl",

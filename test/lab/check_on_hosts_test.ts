@@ -211,6 +211,13 @@ releaseTest("check --on finds the mistakes that need hosts", async (t) => {
 
 furtherTest("the example with learners passes each scenario of check --on", async () => {
   await using site = await emptyHosts();
-  const output = await checked(site, 0, [], ...ON, ...CLIENT);
-  assert.match(output, /recover +skipped [^\n]*no `survey`.*passed 16 scenarios/s);
+  const before = await stateOf(site);
+  // All scenarios together need more time than `checked` gives to one command.
+  await using running = site.start(site.config(THREE), "check", PLUGIN, ...ON, ...CLIENT);
+  await running.says(/passed 16 scenarios/, WAIT_MS);
+  const { code, stdout, stderr } = await running.exited;
+  if (Deno.args.includes("--verbose")) console.log(stdout + stderr);
+  assert.equal(code, 0, stdout + stderr);
+  assert.match(stdout + stderr, /recover +skipped [^\n]*no `survey`/);
+  assert.deepEqual(await stateOf(site), before);
 });

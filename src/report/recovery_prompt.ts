@@ -95,7 +95,7 @@ export function statement(
     ...(begins.gone.length === 0 ? [] : hang(
       "  gone         ",
       `${begins.gone.join(", ")}, as you specified. Keep these hosts powered off. If enough of them ` +
-        "come back, they run the old cluster until the next apply fences them",
+        "come back, they run the old cluster. The next apply fences only those that are under `nodes:`",
       "yellow",
     )),
   ];

@@ -189,7 +189,7 @@ function unreachableHost(
       evidence: `${node} cannot be reached from here, and ${witnesses.join(", ")} cannot test whether it ` +
         "still serves. Its name may be unknown there, or the connection prohibited",
       unblock: `let ${witnesses.join(", ")} resolve ${node} and connect to it; or, if it is gone for good ` +
-        `with its disk, remove ${node} from the config, and run the command again`,
+        `with its disk, remove ${node} from \`nodes:\` and \`members:\`, and run the command again`,
       reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }

@@ -114,7 +114,10 @@ Deno.test("--gone is refused for a host that another node can reach", () => {
 
 Deno.test("a lost host that cannot be tested is removed from the config, unless another node reaches it", () => {
   const n1 = { ...at(2n, 9n), answering: ["n3"], untested: ["n3"] };
-  assert.match(evidence({ logs: { n1 } }), /n1 cannot test whether .* remove n3 from the config/);
+  assert.match(
+    evidence({ logs: { n1 } }),
+    /n1 cannot test whether .* remove n3 from `nodes:` and `members:`/,
+  );
   assert.equal(text({ on: target("n1 n2", "n1 n2 n4") }), "disk n1 fences ");
   const logs = { n1, n4: { ...bare, answering: ["n3"] } };
   assert.deepEqual(reasons({ logs }), [{ kind: "reachedByOthers", node: "n3", by: ["n4"] }]);

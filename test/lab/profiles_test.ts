@@ -107,7 +107,7 @@ async function play(profile: Profile, name: string, t: Deno.TestContext): Promis
       await Promise.all(["n1", "n2"].map(wipe));
       await until("the quorum is lost", async () => await cluster.ask("n3") === undefined, LIMIT_MS);
       if (name === "kafka-kraft") manager.set(["options.unofficialRecovery", true]);
-      // A Kafka leader that has resigned still names itself for an election timeout, and S19 advises to wait for that.
+      // A Kafka leader resigns only some seconds after it has lost its majority, and S19 advises to wait for that.
       await until("n3 has noticed the outage", async () => {
         const { out, err } = await manager.run("recover", cluster.name, "--dry-run");
         return !(out + err).includes("if the outage has just begun");

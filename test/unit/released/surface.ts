@@ -5,6 +5,7 @@
  *
  * @module
  */
+import process from "node:process";
 import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
@@ -146,5 +147,4 @@ export const asText = (all: ReadonlyMap<string, readonly string[]>): string =>
   [...all].map(([name, has]) => `${name}: ${[...new Set(has)].join(" ")}`.trimEnd() + "\n").join("");
 
 // Loading a playbook redirects the console to standard error.
-const { log } = console;
-if (import.meta.main) log(asText(await surface()).trimEnd());
+if (import.meta.main) process.stdout.write(asText(await surface()));

@@ -1,5 +1,6 @@
 /** Advice is tested by following it; see `advice.ts`. The default run checks another part of each range each time. */
 import assert from "node:assert/strict";
+import { runSeed } from "../seed.ts";
 import { long } from "../lab/scope.ts";
 import { checkAdvice } from "./advice.ts";
 import { habits } from "./habits.ts";
@@ -10,7 +11,7 @@ for (const [service, own] of Object.entries(habits)) {
   for (const range of adviceRanges(own)) {
     Deno.test(`${service}: advice for ${range.name}`, () => {
       const sample = Math.ceil((range.sample ?? 1) / (long ? 20 : 1));
-      const part = Math.floor(Math.random() * sample);
+      const part = runSeed() % sample;
       const { cases, ends, wrong } = checkAdvice(range.cases(), sample, part, own);
       console.log(`part ${part + 1} of ${sample}, ${cases} situations: ${[...ends].join("; ")}`);
       assert.equal(wrong, undefined, wrong);

@@ -4,6 +4,7 @@
  * The default run checks another part of each range each time; `deno task planner` checks all of them, and more.
  */
 import assert from "node:assert/strict";
+import { runSeed } from "../seed.ts";
 import { check } from "./check.ts";
 import { habits } from "./habits.ts";
 import { rangesOf } from "./ranges.ts";
@@ -13,7 +14,7 @@ for (const [service, own] of Object.entries(habits)) {
   for (const range of rangesOf(own).small) {
     Deno.test(`${service}: ${range.name}`, () => {
       const sample = (range.sample ?? 1) * (long ? 1 : 3);
-      const part = Math.floor(Math.random() * sample);
+      const part = runSeed() % sample;
       const { cases, ends, wrong } = check(range.cases(), sample, part, own);
       const ended = [...ends].map(([k, n]) => `${n} ${k}`).join(", ");
       console.log(`part ${part + 1} of ${sample}, ${cases} situations: ${ended}`);

@@ -1,6 +1,6 @@
 /** Hosts that say anything: what is made of it is a config that the loader takes, with that and nothing else in it. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { parse } from "yaml";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";

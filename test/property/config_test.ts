@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { renderProblem } from "../../src/config/error_text.ts";
 import { forAll } from "./for_all.ts";

@@ -1,6 +1,6 @@
 /** Whatever is seen: classify never throws, says the same twice, and proposes nothing that a rule forbids. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { classify } from "../../src/classify/classify.ts";
 import type { Input } from "../../src/classify/input.ts";
 import type { Change } from "../../src/model/change.ts";

@@ -1,6 +1,6 @@
 /** However a unit passes flags, no variable of the same setting is in force in the file that a step has written. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import { flagOf } from "../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../plugins/etcd/shell.ts";

@@ -1,6 +1,6 @@
 /** What etcd and its files say, torn, damaged or huge: nobody becomes a member, or is left out of a list, by that. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import { idOf, type Json, objectOf, parseJson } from "../../plugins/etcd/check/json.ts";

@@ -1,5 +1,5 @@
 /** What the property tests share. */
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 
 type Arbitraries<Values> = { [K in keyof Values]: fc.Arbitrary<Values[K]> };
 

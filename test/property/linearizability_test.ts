@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { type Does, judge, type Operation, type Value } from "../explore/linear.ts";
 import { forAll } from "./for_all.ts";
 

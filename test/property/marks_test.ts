@@ -1,6 +1,6 @@
 /** What Quorate left on a node, torn or written over by others: nothing is made of it that was not there. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { readFence, readIntent, readLatch, readStarted } from "../../src/node/marks.ts";
 import { answered } from "../unit/node/host.ts";
 import { forAll } from "./for_all.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import type { Asked, Asks, Service } from "../../src/playbook/contract/plugin.ts";

@@ -1,6 +1,6 @@
 /** What a node says goes to an operator's terminal: it must not move the cursor, nor look like lines of our own. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { cut, ink, plainText, widthOf } from "../../src/report/lines.ts";
 import { forAll } from "./for_all.ts";
 

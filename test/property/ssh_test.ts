@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import fc from "../fast_check.ts";
 import { AnswerReader } from "../../src/ssh/session/reply_frames.ts";
 import { parseHop } from "../../src/ssh/config/endpoint.ts";
 import { keyTypeOf, knownHosts, matchesPattern, parseKnownHosts } from "../../src/ssh/builtin/known_hosts.ts";

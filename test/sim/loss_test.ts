@@ -3,7 +3,7 @@
  * `deno task sim 1 10000 --lost recover` plays as many as are wanted.
  */
 import assert from "node:assert/strict";
-import { long, releaseTest } from "../lab/scope.ts";
+import { furtherTest, long } from "../lab/scope.ts";
 import { playLoss, type Way } from "./loss_schedule.ts";
 import { allHold, freshSeeds, upTo } from "./seeds.ts";
 import { subjects } from "./subject.ts";
@@ -33,7 +33,7 @@ for (const name of ["etcd", "zookeeper", "static"] as const) {
       }
     });
 
-    releaseTest(`${name}, ${way}: one cluster is left in ${FRESH} fresh seeds`, async () => {
+    furtherTest(`${name}, ${way}: one cluster is left in ${FRESH} fresh seeds`, async () => {
       await allEnd(name, way, freshSeeds(FRESH));
     });
   }

@@ -1,5 +1,6 @@
 /** Sentences are for people: with every one of them replaced, all that judges refusals comes to the same. */
 import assert from "node:assert/strict";
+import { runSeed } from "../seed.ts";
 import { judged } from "./judged.ts";
 import { Copy } from "./plant.ts";
 import { reword } from "./reword.ts";
@@ -15,7 +16,7 @@ furtherTest(
     const changed = await copy.deno("run", "-A", "test/sim/reword.ts");
     assert.equal(changed.code, 0, changed.err);
     assert.ok(Number(changed.out) > 200, `texts: ${changed.out}`);
-    const first = 1 + Math.floor(Math.random() * 10_000);
+    const first = runSeed();
     console.log(`seeds from ${first}`);
     const { code, out, err } = await copy.deno(
       "run",

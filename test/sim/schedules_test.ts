@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { leastAsDesired, subjects } from "./subject.ts";
-import { long, releaseTest } from "../lab/scope.ts";
+import { furtherTest, long } from "../lab/scope.ts";
 import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
 
 /**
@@ -49,7 +49,7 @@ const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "c
 
 for (const { name, of, fixed, fresh, same } of services) {
   const subject = subjects[of]();
-  const test = ["disks", "tls", "adopted"].includes(of) ? releaseTest : Deno.test;
+  const test = ["disks", "tls", "adopted"].includes(of) ? furtherTest : Deno.test;
   test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
@@ -67,7 +67,7 @@ for (const { name, of, fixed, fresh, same } of services) {
     assert.ok(asDesired >= leastAsDesired(of, fixed), `${asDesired} end as desired`);
   });
 
-  releaseTest(`${name}: every invariant holds in ${fresh} fresh seeds`, async () => {
+  furtherTest(`${name}: every invariant holds in ${fresh} fresh seeds`, async () => {
     await allHold(playSchedule, subject, freshSeeds(fresh));
   });
 

@@ -4,6 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { runSeed } from "../seed.ts";
 import type { Schedule, Subject } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 import { reportFigures } from "../figures.ts";
@@ -14,12 +15,8 @@ type Play<T> = (subject: Subject, seed: number) => Promise<T>;
 export const upTo = (count: number, first = 1): readonly number[] =>
   Array.from({ length: count }, (_, i) => first + i);
 
-/** Other seeds in each run. The first one is printed, so that a failure can be repeated. */
-export function freshSeeds(count: number): readonly number[] {
-  const first = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
-  console.log(`fresh seeds from ${first}`);
-  return upTo(count, first);
-}
+/** Seeds that differ in each search. */
+export const freshSeeds = (count: number): readonly number[] => upTo(count, runSeed());
 
 /** Plays these seeds, and throws if one violates an invariant. The results have no traces. */
 export async function allHold<T extends Played>(play: Play<T>, subject: Subject, seeds: readonly number[]) {

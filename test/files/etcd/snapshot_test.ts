@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import fc from "../../fast_check.ts";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
 import type { SnapshotBytes } from "../../../src/model/store.ts";
 import { contentsOf, historyOf } from "../../../src/features/backup/rebuilt_cluster.ts";

@@ -1,6 +1,6 @@
 /** Quoting: what is rendered is read by a real shell as the same bytes. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../fast_check.ts";
 import { type Arg, derived, latesOf, memberId, sh, text } from "../../../src/playbook/dsl/command.ts";
 import { quote, renderCommand } from "../../../src/playbook/dsl/render.ts";
 

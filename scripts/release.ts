@@ -1,9 +1,10 @@
 /**
  * Builds what a user downloads: both executables, their Debian packages, the npm package, the release notes and the checksums.
  *
- * `deno task release [--tag vVERSION] [--out DIR]`
+ * `deno task release [--tag vVERSION | --untested] [--out DIR]`
  *
- * With `--tag`, it builds nothing unless the source is that release, without uncommitted changes.
+ * It builds nothing unless the release gate has passed with this source. With `--tag`, the source must also be that version.
+ * `--untested` builds without the pass, as the gate itself must.
  *
  * @module
  */
@@ -13,11 +14,16 @@ import about from "../deno.json" with { type: "json" };
 import { writeSums } from "./compile/checksums.ts";
 import { must } from "./compile/process.ts";
 import { releaseNotes } from "./compile/release_notes.ts";
+import { hasGatePass } from "./test/gate_pass.ts";
 import { TestRecord } from "./test/record.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const { values: { tag, out } } = parseArgs({
-  options: { tag: { type: "string" }, out: { type: "string", default: `${root}dist` } },
+const { values: { tag, out, untested } } = parseArgs({
+  options: {
+    tag: { type: "string" },
+    untested: { type: "boolean" },
+    out: { type: "string", default: `${root}dist` },
+  },
 });
 const { version } = about;
 
@@ -32,7 +38,12 @@ if (tag !== undefined) {
   if (tag !== `v${version}` || version.endsWith("-dev")) {
     refuse(`The source has version ${version}, so it cannot be released as ${tag}.`);
   }
-  if (new TestRecord().cleanCommit() === undefined) refuse("The source has uncommitted changes.");
+  if (untested) refuse("A tagged release cannot be --untested.");
+}
+if (!untested && !hasGatePass(new TestRecord())) {
+  refuse(
+    "The release gate has not passed with this source. Commit all changes and run `deno task test --release`, or build with --untested.",
+  );
 }
 
 const compile = new Deno.Command(Deno.execPath(), {

@@ -5,7 +5,15 @@
  */
 import { fileURLToPath } from "node:url";
 import { onHosts, simulated, type Tasks } from "./long_tasks.ts";
-import { releaseInFull, releaseLocal, releaseOnHosts, releaseOnly } from "./release_suite.ts";
+import {
+  gateFiles,
+  gateInFull,
+  gateLocal,
+  gateOnHosts,
+  searchFiles,
+  searchLocal,
+  searchOnHosts,
+} from "./suites.ts";
 import written from "./times.json" with { type: "json" };
 
 /** What a test needs: only Deno; files, a shell, loopback or the executable; or test hosts. */
@@ -22,6 +30,8 @@ export interface Job {
   readonly files: readonly string[];
   /** The argument of these files; see test/lab/scope.ts. */
   readonly scope?: "--long" | "--release";
+  /** See test/seed.ts. */
+  readonly seed?: number;
 }
 
 interface Group {
@@ -78,12 +88,23 @@ export const longTasks: readonly Job[] = [...jobsIn(simulated, "local"), ...jobs
 
 /** The two stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
 export const releaseStages = (): readonly (readonly Job[])[] => [
-  merged(selected([])).map((job) => ({ ...job, name: `default/${job.name}`, scope: "--release" })),
+  merged(selected([]).filter(({ name }) => !searchFiles.includes(name))).map((job) => ({
+    ...job,
+    name: `default/${job.name}`,
+    scope: "--release",
+  })),
   [
-    ...jobsIn(releaseOnHosts, "hosts", "release/"),
-    ...jobsOf(releaseInFull, true),
-    ...jobsIn(releaseLocal, "local", "release/"),
+    ...jobsIn(gateOnHosts, "hosts", "release/"),
+    ...jobsOf(gateInFull, true).map((job) => ({ ...job, name: `release/${job.name}` })),
+    ...jobsIn(gateLocal, "local", "release/"),
   ],
+];
+
+/** The jobs of `--search`: every test, with short ranges of the simulator's seeds. */
+export const searchJobs = (): readonly Job[] => [
+  ...jobsIn(searchLocal, "local", "search/"),
+  ...jobsIn(searchOnHosts, "hosts", "search/"),
+  ...jobsOf([], true).filter(({ group }) => group !== "seeds"),
 ];
 
 /** The names that a command line may have. */
@@ -107,15 +128,15 @@ export function jobsOf(names: readonly string[], long = false): readonly Job[] {
       selected(names, longTasks).map((job) => job.files.length > 0 ? { ...job, scope: "--long" } : job),
     );
   }
-  return merged(selected(names).filter((job) => !isLeftToRelease(job, names)));
+  return merged(selected(names).filter((job) => !isLeftOut(job, names)));
 }
 
-const isLeftToRelease = (job: Job, names: readonly string[]): boolean =>
-  releaseOnly.includes(job.name) && !names.some((name) => job.name.startsWith(name));
+const isLeftOut = (job: Job, names: readonly string[]): boolean =>
+  [...gateFiles, ...searchFiles].includes(job.name) && !names.some((name) => job.name.startsWith(name));
 
-/** The files that these names select, and that only the release suite runs, unless their path is named. */
-export const leftToRelease = (names: readonly string[]): readonly Job[] =>
-  selected(names).filter((job) => isLeftToRelease(job, names));
+/** The files that these names select, and that the default run leaves out, unless their path is named. */
+export const leftOut = (names: readonly string[]): readonly Job[] =>
+  selected(names).filter((job) => isLeftOut(job, names));
 
 /** One job for each file. */
 function selected(names: readonly string[], tasks: readonly Job[] = []): readonly Job[] {
@@ -142,12 +163,15 @@ function merged(jobs: readonly Job[]): readonly Job[] {
 /** The job of the files that seem to have only long tests. It loads them, and runs any other test that they have after all. */
 export const ONLY_LONG = "files of long tests";
 
+/** Each of these files is a job, so that no single job decides how long the run takes. */
+const SLOW_SIMULATIONS = /\/(agreement|blind|certs|loss|planted|schedules)_test\.ts$/;
+
 function sharedName({ name, group, level, scope, files }: Job): string {
   const folder = (depth: number): string => name.split("/").slice(0, depth).join("/");
   if (group === "local") return folder(3);
   if (["unit", "files", "property"].includes(group)) return folder(2);
   if (scope === "--long" || files.length === 0) return name;
-  if (name.startsWith("test/sim/")) return folder(2);
+  if (name.startsWith("test/sim/")) return SLOW_SIMULATIONS.test(name) ? name : folder(2);
   return level === "hosts" && hasOnlyLongTests(textOf(name)) ? ONLY_LONG : name;
 }
 

@@ -4,10 +4,11 @@
  *
  * `deno task test [FLAG…] [NAME…]`, where a name is a level, a group, or the beginning of a test's path.
  *
- * - `--release` runs the default run and then the release suite, on a commit without changes.
+ * - `--release` runs the release gate, on a commit without changes. `deno task release` requires its pass.
  * - `--long` runs every test in full, and the long tasks. With `--hours N`, it takes those that have waited longest.
  * - Both record each result, and skip what has passed at this commit, unless `--again` is given. `--list` only prints the results.
- * - `--seed N` repeats the seeds of another commit.
+ * - `--search HOURS` runs the tests that have waited longest, with a fresh seed, and stops at that time.
+ * - `--seed N` gives `--long` or `--search` that seed. All other runs have a fixed one.
  * - `--times` writes the durations of a whole default run.
  *
  * @module
@@ -18,12 +19,15 @@ import { hostObstacle } from "../../lab/machine.ts";
 import { must } from "../../lab/process.ts";
 import { provideSystem } from "../../lab/release.ts";
 import { setup } from "../../lab/setup.ts";
-import { groupNames, type Job, jobsOf, leftToRelease, releaseStages } from "./jobs.ts";
-import { resultText, TestRecord } from "./record.ts";
+import { groupNames, type Job, jobsOf, leftOut, releaseStages, searchJobs } from "./jobs.ts";
+import { writeGatePass } from "./gate_pass.ts";
+import { dependsOn } from "./pages.ts";
+import { FIXED_SEED } from "../../test/seed.ts";
+import { GATE_PASS_FILE, type Result, resultText, TestRecord } from "./record.ts";
 import { installPrograms } from "./programs.ts";
 import { fits, longestWaiting } from "./rotation.ts";
 import { type Ended, type Lanes, runAll, stopAll } from "./run.ts";
-import { firstSeed, withSeed } from "./seeds.ts";
+import { freshSeed, withSeed } from "./seeds.ts";
 import { summaryOf } from "./summary.ts";
 import { warm } from "../warm.ts";
 
@@ -40,35 +44,33 @@ const options = {
   list: toggle,
   times: toggle,
   hours: text,
+  search: text,
   seed: text,
 };
 const { values: flags, positionals: names } = argumentsOrExit();
-const { long = false, release = false } = flags, records = long || release;
+const { long = false, release = false } = flags;
+const isSearch = flags.search !== undefined;
+const records = long || release || isSearch;
 const isDefaultRun = !records && names.length === 0;
 const mistake = usageMistake();
 if (mistake !== undefined) refuse(mistake);
 
 const record = new TestRecord(), results = record.latest();
 const commit = records ? record.cleanCommit() : undefined;
-const seed = flags.seed === undefined ? firstSeed(record.head()) : Number(flags.seed);
-const selected = jobsOf(names, long);
-const asked = release
-  ? releaseStages().map((jobs) => jobs.filter(isNamed))
-  : [flags.hours === undefined ? selected : longestWaiting(selected, results, seed)];
+const seed = Number(flags.seed ?? (isSearch ? freshSeed() : FIXED_SEED));
+const asked = askedStages();
 if (flags.list) {
   for (const { name } of asked.flat()) console.log(`${name}  ${resultText(results.get(name))}`);
   Deno.exit();
 }
 if (records && commit === undefined) {
-  if (release) refuse("The release suite needs the source of one commit: see `git status`.");
+  if (release) refuse("The release gate needs the source of one commit: see `git status`.");
   console.log(
     "Nothing is recorded or skipped, because the source is not that of a commit: see `git status`.",
   );
 }
-if (records) console.log(`The first seed is ${seed}. On another commit, --seed ${seed} repeats these draws.`);
-const isDone = ({ name }: Job): boolean =>
-  !flags.again && commit !== undefined && record.hasPassedAt(results.get(name), commit);
-const done = asked.flat().filter(isDone);
+if (isSearch) console.log(`The seed is ${seed}.`);
+const done = flags.again ? [] : asked.flat().filter((job) => hasPassed(job, results.get(job.name)));
 for (const { name } of done) console.log(`── ${name}: has passed with this source; --again repeats it`);
 const stages = asked.map((jobs) =>
   jobs.filter((job) => !done.includes(job)).map((job) => withSeed(job, seed))
@@ -92,7 +94,8 @@ const cores = navigator.hardwareConcurrency;
 if (known === undefined) await installPrograms(stages.flat()).catch(failInstall);
 const obstacle = startsHosts ? prepared() : Promise.resolve(known);
 const ends: Ended[] = [];
-for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, lanesOf(at), note));
+if (isSearch) ends.push(...await search(stages.flat()));
+else for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, lanesOf(at), note));
 // The signal's listener ends this process, once the hosts are gone.
 if (interrupted) await new Promise(() => {});
 
@@ -100,11 +103,12 @@ if (flags.times) {
   const times = Object.fromEntries(ends.map(({ job, seconds }) => [job.name, seconds]).sort());
   Deno.writeTextFileSync(new URL("times.json", import.meta.url), JSON.stringify(times, null, 2) + "\n");
 }
-if (flags.hours !== undefined) {
+if (release) concludeGate();
+if (flags.hours !== undefined || isSearch) {
   console.log(`\n${stages.flat().length - ends.length} jobs wait for a later run.`);
 }
 const isStrict = records || hasInstallFailed || ["true", "1"].includes(Deno.env.get("CI") ?? "");
-const summary = summaryOf(ends, isStrict, records ? 0 : leftToRelease(names).length);
+const summary = summaryOf(ends, isStrict, records ? 0 : leftOut(names).length);
 console.log(`\nThe run took ${Math.round(performance.now() / 1000)} s.\n${summary.text}`);
 Deno.exit(summary.hasPassed ? 0 : 1);
 
@@ -124,28 +128,79 @@ function argumentsOrExit(): ReturnType<
   }
 }
 
-/** For `--release`, whose jobs have prefixes. */
+function askedStages(): readonly (readonly Job[])[] {
+  if (release) return releaseStages().map((jobs) => jobs.filter(isNamed));
+  if (isSearch) return [longestWaiting(searchJobs().filter(isNamed), results, seed)];
+  const selected = jobsOf(names, long);
+  return [flags.hours === undefined ? selected : longestWaiting(selected, results, seed)];
+}
+
+function hasPassed(job: Job, result: Result | undefined): boolean {
+  return commit !== undefined && result?.seed === seed &&
+    record.hasPassedAt(result, commit, (path) => dependsOn(job, path));
+}
+
+/** Runs one job on hosts beside one local job, until the time is over. */
+async function search(jobs: readonly Job[]): Promise<readonly Ended[]> {
+  await obstacle;
+  const end = performance.now() + Number(flags.search) * 3_600_000;
+  const deadline = setTimeout(stopAll, end - performance.now());
+  const mayBegin = ({ name }: Job): boolean => fits(results.get(name), (end - performance.now()) / 1000);
+  const queues = [...Map.groupBy(jobs, ({ level }) => level === "hosts").values()];
+  const ended = await Promise.all(
+    queues.map((queue) => runAll(queue, { local: 1, hosts: 0, obstacle, mayBegin }, note)),
+  );
+  clearTimeout(deadline);
+  if (startsHosts) sweep();
+  return ended.flat();
+}
+
+function concludeGate(): void {
+  const latest = record.latest();
+  const jobs = releaseStages().flat();
+  const open = jobs.filter((job) => !hasPassed(job, latest.get(job.name)));
+  if (open.length > 0 || record.cleanCommit() !== commit) {
+    return console.log(
+      `\nThe gate has not passed with this source: ${open.length} of ${jobs.length} jobs remain.`,
+    );
+  }
+  writeGatePass(record, jobs.flatMap(({ name }) => latest.get(name) ?? []));
+  console.log(`\nThe whole gate has passed. Commit ${GATE_PASS_FILE}, and tag that commit.`);
+}
+
+/** For `--release` and `--search`, whose jobs have prefixes. */
 function isNamed(job: Job): boolean {
   return names.length === 0 || names.some((name) => job.name.startsWith(name));
 }
 
 function usageMistake(): string | undefined {
-  if (long && release) return "Use either --long or --release.";
-  const unknown = names.find((name) =>
-    release
-      ? !releaseStages().flat().some((job) => job.name.startsWith(name))
-      : jobsOf([name], long).length === 0
-  );
+  if ([long, release, isSearch].filter(Boolean).length > 1) {
+    return "Use only one of --long, --release and --search.";
+  }
+  const hours = Number(flags.search);
+  if (isSearch && !(hours > 0 && hours <= 500)) {
+    return "--search needs a number of hours up to 500, such as 1 or 0.5.";
+  }
+  if (release || isSearch) {
+    const jobs = release ? releaseStages().flat() : searchJobs();
+    const missing = names.find((name) => !jobs.some((job) => job.name.startsWith(name)));
+    if (missing !== undefined) {
+      return `There is no job ${missing}. To see the jobs, replace the names with --list.`;
+    }
+  }
+  const unknown = release || isSearch ? undefined : names.find((name) => jobsOf([name], long).length === 0);
   if (unknown !== undefined) {
-    if (release) return `The release suite has no job ${unknown}. See \`deno task test --release --list\`.`;
     return jobsOf([unknown], true).length > 0
       ? `${unknown} is a long task. Run \`deno task test --long ${unknown}\`.`
       : `There is no test ${unknown}. Name some of ${
         groupNames.join(", ")
       }, or see \`deno task test --long --list\`.`;
   }
-  if ((flags.again || flags.list || flags.seed) && !records) {
-    return "--again, --list and --seed need --long or --release.";
+  if ((flags.again || flags.list) && !records) {
+    return "--again and --list need --long, --release or --search.";
+  }
+  if (flags.seed !== undefined && !long && !isSearch) {
+    return "--seed needs --long or --search. The other runs have a fixed seed.";
   }
   if (flags.hours !== undefined && !(long && Number(flags.hours) > 0)) {
     return "--hours needs --long, and a number above 0.";
@@ -169,7 +224,7 @@ function lanesOf(stage: number): Lanes {
       mayBegin: ({ name }) => fits(results.get(name), secondsLeft()),
     };
   }
-  // Many jobs also wait, so there are more lanes than cores. Those of the release suite's second stage are heavier.
+  // Many jobs also wait, so there are more lanes than cores. Those of the gate's second stage are heavier.
   const wanted = stage === 0 ? 2 * cores + 1 : cores + 1;
   const lanes = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
   const hosts = startsHosts ? Math.ceil(lanes / 2) : 0;
@@ -214,6 +269,7 @@ function note({ job: { name }, failed, skipped, seconds, figures }: Ended): void
     commit,
     date: new Date().toISOString(),
     passed: failed + skipped.length === 0,
+    seed,
     seconds,
     figures,
   });

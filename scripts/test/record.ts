@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Figures } from "../../test/figures.ts";
@@ -14,12 +15,16 @@ export interface Result {
   /** ISO 8601, in UTC. */
   readonly date: string;
   readonly passed: boolean;
+  /** Missing in older results. */
+  readonly seed?: number;
   readonly seconds: number;
   readonly figures: Figures;
 }
 
+export const GATE_PASS_FILE = "scripts/test/gate_pass.json";
+
 /** All files but those that the tests write themselves. */
-const SOURCE = [".", ":!scripts/test/times.json", ":!test/sim/detections.json"];
+const SOURCE = [".", ":!scripts/test/times.json", ":!test/sim/detections.json", `:!${GATE_PASS_FILE}`];
 
 export class TestRecord {
   constructor(readonly root: string = fileURLToPath(new URL("../../", import.meta.url))) {}
@@ -56,10 +61,18 @@ export class TestRecord {
     return changes === "" ? this.head() : undefined;
   }
 
-  /** The test has passed with the source of this commit, and has not failed since. */
-  hasPassedAt(result: Result | undefined, commit: string): boolean {
-    return result?.passed === true &&
-      this.#git("diff", "--quiet", result.commit, commit, "--", ...SOURCE) !== undefined;
+  /** Identifies the contents of the source. Undefined if it has uncommitted changes. */
+  sourceDigest(): string | undefined {
+    if (this.cleanCommit() === undefined) return undefined;
+    const files = this.#git("ls-files", "-z", "--stage", "--", ...SOURCE);
+    return files && createHash("sha256").update(files).digest("hex");
+  }
+
+  /** Whether the result is a pass, and no file that the test depends on differs in this commit. */
+  hasPassedAt(result: Result | undefined, commit: string, dependsOn: (path: string) => boolean): boolean {
+    if (result?.passed !== true) return false;
+    const changed = this.#git("diff", "--name-only", "--no-renames", result.commit, commit, "--", ...SOURCE);
+    return changed !== undefined && !changed.split("\n").some((path) => path !== "" && dependsOn(path));
   }
 
   /** Undefined if git fails, or is not installed. */
@@ -77,9 +90,10 @@ export class TestRecord {
 /** One line for `--list`. */
 export function resultText(result: Result | undefined): string {
   if (result === undefined) return "never run here";
-  const { passed, commit, date, seconds, figures } = result;
+  const { passed, commit, date, seconds, figures, seed } = result;
   return [
     `${passed ? "passed" : "FAILED"} at ${commit}`,
+    ...passed || seed === undefined ? [] : [`seed ${seed}`],
     date.slice(0, 10),
     seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`,
     ...Object.entries(figures).map(([noun, count]) => `${count.toLocaleString("en-US")} ${noun}`),

@@ -1,15 +1,15 @@
 /**
- * The order of the long tests for `--long --hours N`.
+ * The order of the long tests for `--search` and `--long --hours N`.
  *
  * @module
  */
 import { createHash } from "node:crypto";
-import type { Job } from "./jobs.ts";
+import { type Job, longTasks } from "./jobs.ts";
 import type { Result } from "./record.ts";
 
 /**
  * Jobs that have failed or never run come first, and then those whose pass is the oldest. The seed orders the jobs without a pass, so
- * that fresh machines do not all take the same.
+ * that fresh machines do not all take the same. Among those that have never run, the long tasks are last: one can take hours.
  */
 export function longestWaiting(
   jobs: readonly Job[],
@@ -18,9 +18,10 @@ export function longestWaiting(
 ): readonly Job[] {
   const keyOf = ({ name }: Job): string => {
     const result = results.get(name);
-    return result?.passed
-      ? `2 ${result.date}`
-      : `${result === undefined ? 1 : 0} ${createHash("sha256").update(`${seed} ${name}`).digest("hex")}`;
+    if (result?.passed) return `3 ${result.date}`;
+    const drawn = createHash("sha256").update(`${seed} ${name}`).digest("hex");
+    if (result !== undefined) return `0 ${drawn}`;
+    return longTasks.some((task) => task.name === name) ? `2 ${drawn}` : `1 ${drawn}`;
   };
   return jobs.toSorted((a, b) => keyOf(a) < keyOf(b) ? -1 : 1);
 }

@@ -5,6 +5,8 @@
  */
 import { pathToFileURL } from "node:url";
 import { type Figures, FIGURES_FILE, sumOf } from "../../test/figures.ts";
+import { FIXED_SEED, SEED_VARIABLE } from "../../test/seed.ts";
+import { descendantsOf } from "./process_tree.ts";
 import { type Job, ONLY_LONG } from "./jobs.ts";
 import { runnablePart } from "./programs.ts";
 import { type Counted, counted } from "./report.ts";
@@ -15,6 +17,8 @@ export interface Ended extends Counted {
   readonly figures: Figures;
   /** The command that repeats the job, or its failed files. */
   readonly repeat: string;
+  /** A test failed before any interruption, so the result counts even if the job did not finish. */
+  readonly hasFailedEarly?: boolean;
 }
 
 export interface Lanes {
@@ -28,13 +32,13 @@ export interface Lanes {
 }
 
 /** What runs just now: a signal has to end it. */
-const running = new Set<Deno.ChildProcess>();
+const running = new Map<Deno.ChildProcess, Job>();
 /** Deno's reports. */
 const folder = Deno.makeTempDirSync({ prefix: "quorate-test-" });
 globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
 let stopped = false;
 
-/** Runs all jobs in their order; one that fails stops no other. `onEnd` is not called for a job that was interrupted. */
+/** Runs all jobs in their order; one that fails stops no other. An interrupted job has no result, unless a test had failed. */
 export async function runAll(
   jobs: readonly Job[],
   { local, hosts, obstacle, mayBegin }: Lanes,
@@ -46,8 +50,8 @@ export async function runAll(
     for (let job = queue.shift(); job !== undefined && !stopped; job = queue.shift()) {
       if (mayBegin?.(job) === false) continue;
       const end = await runWhatCan(job, only, job.level === "hosts" ? await obstacle : undefined);
+      if (stopped && !end.hasFailedEarly) return;
       ends.push(end);
-      if (stopped) return;
       if (end.passed + end.failed > 0) console.log(`[${ends.length}/${jobs.length}] ${line(end)}`);
       onEnd(end);
     }
@@ -70,14 +74,18 @@ export async function runAll(
 export async function stopAll(): Promise<void> {
   stopped = true;
   const children = [...running];
-  for (const child of children) {
+  // A lab stops its own hosts. The workers of a simulation would outlive their parent.
+  const pids = children.flatMap(([{ pid }, job]) =>
+    job.level === "hosts" ? [pid] : [pid, ...descendantsOf(pid)]
+  );
+  for (const pid of pids) {
     try {
-      child.kill("SIGINT");
+      Deno.kill(pid, "SIGINT");
     } catch {
-      // it has just ended
+      // It has just exited.
     }
   }
-  await Promise.all(children.map((child) => child.status));
+  await Promise.all(children.map(([child]) => child.status));
 }
 
 async function runWhatCan(job: Job, only: boolean, obstacle: string | undefined): Promise<Ended> {
@@ -99,13 +107,18 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   const stdio = only ? "inherit" : "piped";
   const child = new Deno.Command(Deno.execPath(), {
     args: argumentsOf(job, base),
-    env: { [FIGURES_FILE]: `${base}.figures`, ...!only && { NO_COLOR: "1" } },
+    env: {
+      [FIGURES_FILE]: `${base}.figures`,
+      [SEED_VARIABLE]: String(job.seed ?? FIXED_SEED),
+      ...!only && { NO_COLOR: "1" },
+    },
     stdin: "null",
     stdout: stdio,
     stderr: stdio,
   }).spawn();
-  running.add(child);
-  const output = only ? "" : await outputOf(child, job);
+  running.set(child, job);
+  let hasFailedEarly = false;
+  const output = only ? "" : await outputOf(child, job, () => hasFailedEarly = true);
   const { success } = await child.status;
   running.delete(child);
   const found = job.args[0] === "test"
@@ -118,7 +131,15 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   const figures = sumOf(
     Deno.readTextFileSync(`${base}.figures`).split("\n").slice(0, -1).map((one) => JSON.parse(one)),
   );
-  return { ...found, failed, job, figures, repeat, seconds: Math.round((performance.now() - began) / 1000) };
+  return {
+    ...found,
+    failed,
+    job,
+    figures,
+    repeat,
+    hasFailedEarly,
+    seconds: Math.round((performance.now() - began) / 1000),
+  };
 }
 
 function argumentsOf({ args, files, scope }: Job, base: string): string[] {
@@ -141,15 +162,20 @@ function reportAt(path: string): Counted {
 }
 
 /** The command that runs these files of a job, or else all of it. */
-function commandOf({ name, args, files, scope }: Job, failed: readonly string[] = []): string {
+function commandOf(job: Job, failed: readonly string[] = []): string {
+  const { seed = FIXED_SEED } = job;
+  return (seed === FIXED_SEED ? "" : `${SEED_VARIABLE}=${seed} `) + denoCommandOf(job, failed);
+}
+
+function denoCommandOf({ name, args, files, scope }: Job, failed: readonly string[]): string {
   if (files.length === 0) return `deno ${args.join(" ")}`;
-  const whole = name.endsWith(ONLY_LONG) ? files.join(" ") : name.replace(/^default\//, "");
+  const whole = name.endsWith(ONLY_LONG) ? files.join(" ") : name.replace(/^(default|release)\//, "");
   const paths = failed.length > 0 ? failed.join(" ") : whole;
   return scope === undefined ? `deno task test ${paths}` : `deno ${args.join(" ")} ${paths} -- ${scope}`;
 }
 
 /** Both streams of a child, without the tests that passed. A failed test is announced at once, since its job may run for minutes. */
-async function outputOf(child: Deno.ChildProcess, job: Job): Promise<string> {
+async function outputOf(child: Deno.ChildProcess, job: Job, onFailure: () => void): Promise<string> {
   const kept: string[] = [];
   const read = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>): Promise<void> => {
     let rest = "";
@@ -158,6 +184,7 @@ async function outputOf(child: Deno.ChildProcess, job: Job): Promise<string> {
       rest = lines.pop() ?? "";
       for (const line of lines) {
         if (/(^| \.\.\. )\s*FAILED \(/.test(line) && !stopped) {
+          onFailure();
           console.log(`${line.trim()}\n  in: ${commandOf(job)}`);
         }
         if (!/ \.\.\. (ok|ignored) \(/.test(line)) kept.push(line);

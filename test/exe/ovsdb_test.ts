@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { type Lab, labUp } from "../../lab/mod.ts";
 import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../../lab/ovsdb.ts";
 import { editConfig, mustExit, policy, THREE } from "../lab/managed.ts";
-import { furtherTest, releaseTest } from "../lab/scope.ts";
+import { furtherTest } from "../lab/scope.ts";
 import { build, root, scratch } from "./kit.ts";
 
 const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
@@ -53,7 +53,7 @@ async function mustHave(lab: Lab, members: readonly string[], switches: readonly
   }
 }
 
-releaseTest(
+furtherTest(
   "the example adopts a cluster that was made by hand, repairs it, and brings it back",
   async () => {
     // Without that capability, `explain` cannot read the packet filter of a host that has nft.
@@ -112,7 +112,7 @@ const CLIENT = [
 const checkOn = ({ hosts }: Lab): string =>
   `check ovsdb.ts --on ${hosts.map(({ address }) => `root@${address}`).join()} --yes-destroy-data`;
 
-releaseTest("the example passes check --on under a writing client", async () => {
+furtherTest("the example passes check --on under a writing client", async () => {
   await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
   const quorate = await authorAt(scratch(), lab);
   const output = await quorate(0, checkOn(lab), ...CLIENT);

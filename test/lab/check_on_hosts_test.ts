@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { until } from "../../lab/mod.ts";
 import { metadHosts } from "../conformance/adapters/metad.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
-import { furtherTest, releaseTest } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 const EXAMPLE = fileURLToPath(new URL("../../examples/metad", import.meta.url));
 const PLUGIN = `${EXAMPLE}/metad.ts`;
@@ -64,7 +64,7 @@ async function emptyHosts(): Promise<Managed> {
   return site;
 }
 
-releaseTest("check --on changes only hosts that are proven empty, and restores them", async (t) => {
+furtherTest("check --on changes only hosts that are proven empty, and restores them", async (t) => {
   await using site = await emptyHosts();
   const { lab } = site;
   const start = async (until: RegExp) => {
@@ -199,7 +199,7 @@ const MISTAKES: readonly (readonly [name: string, edit: Edit, only: string, code
     ],
   ];
 
-releaseTest("check --on finds the mistakes that need hosts", async (t) => {
+furtherTest("check --on finds the mistakes that need hosts", async (t) => {
   await using site = await emptyHosts();
   for (const [name, edit, only, code, output] of MISTAKES) {
     await t.step(

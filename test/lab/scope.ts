@@ -1,6 +1,6 @@
 /**
- * The scope of a run. The default run tests the main path of each feature, `deno task test --release` adds what that has no time
- * for, and `--long` every version and variation.
+ * The scope of a run. The default run tests the main path of each feature, `deno task test --release` adds the release
+ * gate, and `--long` every version and variation.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export const release = long || Deno.args.includes("--release");
 /** A test that only `--long` runs. */
 export const furtherTest: Test = testNeeding("--long", () => long);
 
-/** A test that only `--release` and `--long` run. */
+/** A test of the release gate: for a fault that did harm. `--long` runs it too. */
 export const releaseTest: Test = testNeeding("--release", () => release);
 
 /** A step that only `--long` runs. */

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
-import { releaseTest } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { packetLoss, slowFlushes } from "./slow_faults.ts";
 
-releaseTest("status and audit name the follower with a stalling disk or a lossy link", async (t) => {
+furtherTest("status and audit name the follower with a stalling disk or a lossy link", async (t) => {
   await provide({ strace: "delays the flushes of a server", iptables: "drops packets between hosts" });
   await using site = await Site.up("slow", { hosts: 3, netAdmin: true });
   const config = await site.formed(THREE), client = await site.client();

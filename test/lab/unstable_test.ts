@@ -8,7 +8,7 @@ import { metadAdapter } from "../conformance/adapters/metad.ts";
 import { dynamicZooKeeper } from "../conformance/adapters/zookeeper.ts";
 import { Site } from "./kit.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
-import { furtherTest, releaseTest } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 const signal = (site: Managed, host: string, name: string): Promise<string> =>
   site.lab.must(host, `systemctl kill --kill-who=main -s ${name} ${site.unitOn(host)}`);
@@ -51,7 +51,7 @@ function logElections(site: Managed): Promise<unknown> {
 
 // A new manager leaves out the elections right after the restart and the crash, so quick services need more stalls.
 const services = [
-  { adapter: etcdAdapter({ etcd: "3.4" }), stalls: 16, hasLogs: true, test: releaseTest },
+  { adapter: etcdAdapter({ etcd: "3.4" }), stalls: 16, hasLogs: true, test: furtherTest },
   { adapter: cephAdapter(), stalls: 4, hasLogs: true, test: furtherTest },
   { adapter: dynamicZooKeeper, stalls: 6, hasLogs: true, test: furtherTest },
   { adapter: kafkaAdapter("3.9"), stalls: 9, hasLogs: true, test: furtherTest },

@@ -2,8 +2,16 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import config from "../../../deno.json" with { type: "json" };
-import { groupNames, type Job, jobsOf, longTasks, releaseStages } from "../../../scripts/test/jobs.ts";
-import { releaseInFull, releaseOnly } from "../../../scripts/test/release_suite.ts";
+import {
+  groupNames,
+  type Job,
+  jobsOf,
+  longTasks,
+  releaseStages,
+  searchJobs,
+} from "../../../scripts/test/jobs.ts";
+import { gateFiles, gateInFull, searchFiles } from "../../../scripts/test/suites.ts";
+import { dependsOn, EMBEDDED_PAGES } from "../../../scripts/test/pages.ts";
 import { programs, runnablePart } from "../../../scripts/test/programs.ts";
 import times from "../../../scripts/test/times.json" with { type: "json" };
 import { subjects } from "../../sim/subject.ts";
@@ -18,12 +26,13 @@ const isTest = (path: string): boolean => /[/_.]test\.ts$/.test(path);
 const tests = filesIn("test").filter(isTest).sort();
 const filesOf = (jobs: readonly Job[] = []): readonly string[] => jobs.flatMap((job) => job.files).sort();
 
-Deno.test("every test file is in one job of --long, of --release and, unless it is listed, of the default run", () => {
+Deno.test("every test file is in one job of --long, of the search and, unless it is listed, of the other runs", () => {
   assert.deepEqual(filesOf(jobsOf([], true)), tests);
-  assert.deepEqual(filesOf(releaseStages()[0]), tests);
-  assert.deepEqual([...filesOf(jobsOf([])), ...releaseOnly].sort(), tests);
+  assert.deepEqual(filesOf(searchJobs()), tests);
+  assert.deepEqual([...filesOf(releaseStages()[0]), ...searchFiles].sort(), tests);
+  assert.deepEqual([...filesOf(jobsOf([])), ...gateFiles, ...searchFiles].sort(), tests);
   assert.deepEqual(jobsOf(["pure", "local", "hosts"]), jobsOf([]));
-  assert.deepEqual(filesOf(jobsOf(releaseOnly)), releaseOnly.toSorted());
+  assert.deepEqual(filesOf(jobsOf(gateFiles)), gateFiles.toSorted());
 });
 
 Deno.test("no source file is named like a test", () => {
@@ -76,19 +85,42 @@ Deno.test("each long task exists and has a row in docs/proof.md, and each simula
   assert.deepEqual(models, Object.keys(subjects));
 });
 
-Deno.test("the release suite has the default run, each service, each model and all planted bugs", () => {
-  const [first = [], second = []] = releaseStages(), names = second.map(({ name }) => name);
+Deno.test("a changed page voids only the jobs of the gate that read it", () => {
+  const gate = releaseStages().flat();
+  const voided = (path: string) => gate.filter((job) => dependsOn(job, path));
+  const onHosts = (path: string) => filesOf(voided(path).filter(({ level }) => level === "hosts"));
+  assert.deepEqual(onHosts("docs/comparison.md"), []);
+  assert.ok(filesOf(voided("docs/comparison.md")).includes("test/local/docs_test.ts"));
+  assert.ok(onHosts("docs/install.md").includes("test/lab/older_version_test.ts"), "through an import");
+  for (const path of ["src/main.ts", ...EMBEDDED_PAGES]) assert.deepEqual(voided(path), gate);
+});
+
+Deno.test("the pages that the product imports count as source", () => {
+  const imported = ["src", "plugins"].flatMap(filesIn).flatMap((path) =>
+    Deno.readTextFileSync(new URL(path, root)).match(/docs\/[^"]+(?=" with)/g) ?? []
+  );
+  assert.deepEqual(imported.sort(), EMBEDDED_PAGES);
+});
+
+Deno.test("the gate has the default run and the long jobs that it names", () => {
+  const [first = [], second] = releaseStages();
   assert.ok(first.every(({ scope }) => scope === "--release"));
-  assert.deepEqual(releaseInFull.filter((name) => jobsOf([name], true).length === 0), [], "gone");
+  assert.deepEqual(filesOf(second), gateInFull.toSorted());
+});
+
+Deno.test("the search has each service, each model and all planted bugs", () => {
+  const names = searchJobs().map(({ name }) => name);
   const wanted = [
-    ...["etcd", "zookeeper", "ceph", "kafka"].map((service) => `release/conformance/${service}`),
-    ...Object.keys(subjects).map((model) => `release/seeds/faults/${model}`),
+    ...["etcd", "zookeeper", "ceph", "kafka"].map((service) => `search/conformance/${service}`),
+    ...Object.keys(subjects).map((model) => `search/seeds/faults/${model}`),
     ...jobsOf(["mutants"], true).map(({ name }) => name),
   ];
   assert.deepEqual(wanted.filter((one) => !names.some((name) => name.startsWith(one))), []);
   const scenarios = ["test", "src/authoring"].map((folder) =>
     Deno.readTextFileSync(new URL(`${folder}/conformance/scenarios.ts`, root))
   ).join("");
-  const keys = second.flatMap(({ args }) => /^--only=(.*)/.exec(args.at(-1) ?? "")?.[1]?.split(",") ?? []);
+  const keys = searchJobs().flatMap(({ args }) =>
+    /^--only=(.*)/.exec(args.at(-1) ?? "")?.[1]?.split(",") ?? []
+  );
   assert.deepEqual(keys.filter((key) => !scenarios.includes(`"${key}: `)), []);
 });

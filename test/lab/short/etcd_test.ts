@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Site } from "../kit.ts";
 import { THREE } from "../managed.ts";
-import { releaseTest } from "../scope.ts";
+import { furtherTest } from "../scope.ts";
 
 async function siteWith(file: string): Promise<Site> {
   const site = await Site.up("short-etcd", { hosts: 4 });
@@ -33,7 +33,7 @@ async function survivesChanges(site: Site): Promise<readonly string[]> {
   return members;
 }
 
-releaseTest("the short form manages a service with learners, whose files show no id", async () => {
+furtherTest("the short form manages a service with learners, whose files show no id", async () => {
   await using site = await siteWith("etcd_plugin.ts");
   const members = await survivesChanges(site), config = site.config(members);
   assert.doesNotMatch(await site.prints(config, 0, "backup metadata -v"), /restore the snapshot/);
@@ -49,7 +49,7 @@ releaseTest("the short form manages a service with learners, whose files show no
   await site.mustBeSteady(site.config(THREE));
 });
 
-releaseTest("the short form manages and restores a service that has no cluster id", async () => {
+furtherTest("the short form manages and restores a service that has no cluster id", async () => {
   await using site = await siteWith("unnamed_plugin.ts");
   const members = await survivesChanges(site), config = site.config(members, { policy: { deadAfter: "3s" } });
   await site.put("n4", "kept", "yes");

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { jobsOf } from "../../../scripts/test/jobs.ts";
 import { type Result, resultText, TestRecord } from "../../../scripts/test/record.ts";
 import { fits, longestWaiting } from "../../../scripts/test/rotation.ts";
-import { firstSeed, withSeed } from "../../../scripts/test/seeds.ts";
+import { hasGatePass, writeGatePass } from "../../../scripts/test/gate_pass.ts";
+import { withSeed } from "../../../scripts/test/seeds.ts";
 
 const result = (name: string, commit: string, day: number, passed = true): Result => (
   { name, commit, date: `2026-01-0${day}T00:00:00.000Z`, passed, seconds: 90, figures: { kills: 1600 } }
@@ -46,7 +47,9 @@ Deno.test("a pass counts until the source changes or the test fails, also after 
   sh("git init -q");
   const first = repo.commit();
   const done = (commit: string) =>
-    ["a", "b", "c"].filter((name) => record.hasPassedAt(record.latest().get(name), commit));
+    ["a", "b", "c"].filter((name) =>
+      record.hasPassedAt(record.latest().get(name), commit, (path) => path !== "page.md" || name === "b")
+    );
   record.add(result("a", first, 1));
   record.add(result("b", first, 1));
   record.add(result("b", first, 2, false));
@@ -55,6 +58,8 @@ Deno.test("a pass counts until the source changes or the test fails, also after 
   record.add(result("b", first, 3));
   assert.deepEqual(done(first), ["a", "b"]);
 
+  sh("echo 1 >page.md");
+  assert.deepEqual(done(repo.commit()), ["a"]);
   sh("echo 1 >code.ts");
   assert.deepEqual(done(repo.commit()), []);
 });
@@ -79,8 +84,23 @@ Deno.test("the rotation takes failed jobs, new ones, and then the oldest pass, a
   assert.notDeepEqual(firstOf(1), firstOf(10_001));
 });
 
-Deno.test("each commit has its own seeds", () => {
+Deno.test("a job's range of seeds begins at the seed of the run", () => {
   const [job = assert.fail()] = jobsOf(["seeds/faults/etcd"], true);
-  assert.deepEqual(withSeed(job, firstSeed("00000002")).args.slice(2, 4), ["20001", "30000"]);
-  assert.ok(firstSeed("ffffffff") + 10_000 < 2 ** 31);
+  assert.deepEqual(withSeed(job, 20_001).args.slice(2, 4), ["20001", "30000"]);
+});
+
+Deno.test("the gate's pass holds in a shallow clone, until any file changes", () => {
+  using repo = repository();
+  const { record, sh } = repo;
+  sh("git init -q; mkdir -p scripts/test");
+  const first = repo.commit();
+  assert.equal(hasGatePass(record), false);
+  writeGatePass(record, [result("a", first, 1)]);
+  repo.commit();
+  sh('git clone -q --depth 1 "file://$PWD" .git/clone');
+  assert.equal(hasGatePass(new TestRecord(`${record.root}/.git/clone`)), true);
+  sh("echo 1 >code.ts");
+  assert.equal(hasGatePass(record), false, "uncommitted");
+  repo.commit();
+  assert.equal(hasGatePass(record), false, "committed");
 });

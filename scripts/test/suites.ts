@@ -1,6 +1,6 @@
 /**
- * What `deno task test --release` runs after the default run. docs/proof.md says why these jobs were chosen. They run side by side,
- * so no two of them may use a lab of the same name.
+ * Which jobs belong to the default run, the release gate and the search; see docs/proof.md. The jobs of the gate run side by side, so
+ * no two of them may use a lab of the same name.
  *
  * @module
  */
@@ -21,56 +21,55 @@ const onProfile = (profile: string): Tasks =>
     `${TEST} test/lab/profiles_test.ts -- --long --job=${profile}/${service}`,
   ]));
 
-export const releaseOnHosts: Tasks = {
-  "explore/drawn": `task explore --seed ${SEED} --numbers 1-10`,
+/** Short forms of long tasks, so that a search of one hour reaches many of them. */
+export const searchOnHosts: Tasks = {
+  "explore/drawn": `task explore --seed ${SEED} --numbers 1-3`,
   "explore/kafka-kraft": `task explore --seed ${SEED} --only kafka-kraft --numbers 1-3`,
   ...conforms("etcd_3_7", "replace,repairWiped,startedEmpty,restart,rebuild,recover,restore"),
   ...conforms("zookeeper", "remove,repairWiped,startedEmpty,restart,recover,restore"),
   ...conforms("zookeeper_static", "replaceDead,repairWiped,restart"),
   ...conforms("ceph", "replaceDead,restart,recover"),
   ...conforms("kafka", "replaceDead,startedEmpty,restart,quorumLost"),
-  ...onProfile("ubuntu"),
-  ...onProfile("rhel"),
 };
 
-export const releaseLocal: Tasks = { "deno-check": "task check", ...simulatedSeeds(0.05, " 1") };
+export const searchLocal: Tasks = simulatedSeeds(0.02, " 1");
 
-/** The jobs of `--long` that the suite runs in full. */
-export const releaseInFull: readonly string[] = [
-  "mutants",
-  "test/conformance/simulator_test.ts",
-  "test/planner/planner_test.ts",
-  "test/lab/older_version_test.ts",
-  "test/lab/each_release_test.ts",
-  "test/exe/release_test.ts",
-  "fleets/kubespray",
-  "fleets/zookeeper-release",
-  "fleets/ceph-manual",
-  "fleets/kafka-confluent",
-];
+export const gateOnHosts: Tasks = { ...onProfile("ubuntu"), ...onProfile("rhel") };
+export const gateLocal: Tasks = { "deno-check": "task check" };
 
-/** The default run has no time for these jobs. The release suite runs them, and so does a run that names them. */
-export const releaseOnly: readonly string[] = [
+/** The jobs of `--long` that the gate runs in full: the upgrade from the last release, and the packages. */
+export const gateInFull: readonly string[] = ["test/lab/older_version_test.ts", "test/exe/release_test.ts"];
+
+const testFile = (name: string): string => `test/${name}_test.ts`;
+
+/** The gate adds these files to the default run. It also adds each `releaseTest`. */
+export const gateFiles: readonly string[] = [
   "exe/compile",
+  // One life of each service with its real client.
+  "lab/clients/ceph",
+  "lab/clients/kafka",
+  "lab/clients/patroni",
+  "lab/clients/zookeeper",
+  // Faults from the field in which an earlier release did harm.
+  "lab/empty_disk",
+  "lab/etcd_field",
+  "lab/false_damage",
+  "lab/hidden_faults",
+].map(testFile);
+
+/** Neither the default run nor the gate has time for these files. The search runs them, and so does a run that names them. */
+export const searchFiles: readonly string[] = [
   "exe/schedule",
   "explore/kept",
   "lab/allowed_work",
   "lab/bootstrap_binary",
   "lab/ceph",
-  "lab/clients/ceph",
-  "lab/clients/kafka",
-  "lab/clients/patroni",
-  "lab/clients/zookeeper",
   "lab/container",
   "lab/disks",
   "lab/drill",
-  "lab/empty_disk",
   "lab/etcd_auth",
-  "lab/etcd_field",
   "lab/etcd_flags_and_alerts",
-  "lab/false_damage",
   "lab/firewall",
-  "lab/hidden_faults",
   "lab/installer",
   "lab/join_needs",
   "lab/move_all_members",
@@ -88,4 +87,4 @@ export const releaseOnly: readonly string[] = [
   "lab/watch_pulse",
   "lab/zookeeper",
   "lab/zookeeper_field_data",
-].map((name) => `test/${name}_test.ts`);
+].map(testFile);

@@ -1,0 +1,24 @@
+/**
+ * The processes that a job has started.
+ *
+ * @module
+ */
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Empty on a system without /proc. */
+export function descendantsOf(ancestor: number): readonly number[] {
+  if (Deno.build.os !== "linux") return [];
+  const children = Map.groupBy(readdirSync("/proc").map(Number).filter(Number.isInteger), parentOf);
+  const below = (pid: number): readonly number[] =>
+    (children.get(pid) ?? []).flatMap((child) => [child, ...below(child)]);
+  return below(ancestor);
+}
+
+/** Undefined if the process has exited. */
+function parentOf(pid: number): number | undefined {
+  try {
+    return Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+  } catch {
+    return undefined;
+  }
+}

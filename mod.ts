@@ -118,11 +118,14 @@ export {
   type Late,
   latesOf,
   memberId,
+  type Secret,
+  type SecretSource,
   sh,
   type Subject,
   type Text,
   text,
 } from "./src/playbook/dsl/command.ts";
+export { secret } from "./src/playbook/dsl/secret.ts";
 export {
   configures,
   type Effect,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import { isIPv6 } from "node:net";
 import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.ts";
 import { type Connections, connections } from "../features/adopt/connections.ts";
@@ -11,6 +12,7 @@ import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { checkReadOnly } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
+import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
 import type { CheckResult, ServicePlan } from "../model/plan.ts";
 import type { Readiness } from "../model/readiness.ts";
@@ -93,7 +95,7 @@ export async function searchOf(
   }
   const checks = new Map<CheckResult["seen"], Checked>();
   const onSlowHosts = firstAnswers(cli, flags);
-  const fleet = reportingSlowHosts(fleetOf, (host) => {
+  const fleet = reportingSlowHosts((targets) => fleetWithSecrets(fleetOf(targets), dirname(file)), (host) => {
     const seen = [...checks.keys()].at(-1);
     if (seen !== undefined) onSlowHosts(seen, [host]);
   });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import { targetIn } from "../config/targets.ts";
 import type { Clock, Outside } from "../engine/outside.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -21,7 +22,7 @@ import { withBackupTask } from "../features/backup/shown_in_plan.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { servicePaths, snapshotsDir } from "../state/paths.ts";
 import { dataSize } from "./data_size.ts";
-import { here } from "./local_exec.ts";
+import { fleetWithSecrets, hereWithSecrets } from "./secrets/delivery.ts";
 import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
@@ -38,6 +39,13 @@ export interface Composed extends AsyncDisposable {
 /** A service with its real environment, its config file and its backups. */
 export type Composition = BackupRun;
 
+/** What a command takes from its caller. The `fleet` of another command delivers secrets already. */
+interface Inherited {
+  readonly ssh?: Surroundings;
+  readonly fleet?: Fleet;
+  readonly secretsFolder?: string | undefined;
+}
+
 /** For a command that only reads, and only once. A host that it cannot reach is not tried again. */
 type OneReading = Pick<Outside, "onSlowHosts">;
 
@@ -48,7 +56,7 @@ type OneReading = Pick<Outside, "onSlowHosts">;
 export function compose(
   services: readonly Chosen[],
   stateDir: string,
-  { ssh, fleet: given }: { readonly ssh?: Surroundings; readonly fleet?: Fleet } = {},
+  { ssh, fleet: given, secretsFolder }: Inherited = {},
   onFallback?: OnFallback,
   reading?: OneReading,
 ): Composed {
@@ -63,7 +71,12 @@ export function compose(
   const shared = configs.map((config, i) => {
     const fleet = fleets[i];
     if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
-    return { config, fleet, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) };
+    return {
+      config,
+      fleet: given ?? fleetWithSecrets(fleet, dirname(config.path)),
+      targetOf: targetIn(config),
+      leases: leasesOf(config, holder, clock),
+    };
   });
   return {
     runs(request, only) {
@@ -106,7 +119,7 @@ export function compose(
           dataBytes,
           checks,
           ask: askOn.bind(undefined, fleet),
-          here,
+          here: hereWithSecrets(secretsFolder ?? dirname(config.path)),
           clock,
           timer: clock.sleep,
           token,

@@ -5,6 +5,8 @@
  */
 import type { Asked, Asks } from "../playbook/contract/plugin.ts";
 
+export const DOCUMENT_START = '{"quorate":1,';
+
 export interface Document {
   /** The node's wall clock when the check began, in milliseconds since 1970: that of its first file. */
   readonly timeMs: number | undefined;
@@ -19,10 +21,8 @@ export interface Document {
 
 /** Reads a check's standard output; undefined unless the whole document is there. Text before it does not matter. */
 export function readDocument(stdout: Uint8Array): Document | undefined {
-  const text = new TextDecoder().decode(stdout);
-  const begin = text.lastIndexOf('\n{"quorate":1,');
-  const found = unlessInvalid((): unknown => JSON.parse(text.slice(begin + 1)));
-  if (begin === -1 || !isRecord(found) || !Array.isArray(found.missing) || !Array.isArray(found.services)) {
+  const found = jsonIn(stdout);
+  if (!isRecord(found) || !Array.isArray(found.missing) || !Array.isArray(found.services)) {
     return undefined;
   }
   const [begun, ended] = [found.begun, found.ended].map(decimal);
@@ -40,6 +40,36 @@ export function readDocument(stdout: Uint8Array): Document | undefined {
   };
 }
 
+function jsonIn(stdout: Uint8Array): unknown {
+  const text = new TextDecoder().decode(stdout);
+  const begin = text.lastIndexOf(`\n${DOCUMENT_START}`);
+  return begin === -1 ? undefined : unlessInvalid((): unknown => JSON.parse(text.slice(begin + 1)));
+}
+
+/** The same output, with `edit` applied to each answer's errors, and to the output of each question that has failed. */
+export function withEditedErrors(stdout: Uint8Array, edit: (text: string) => string): Uint8Array {
+  const found = jsonIn(stdout);
+  if (!isRecord(found) || !Array.isArray(found.services)) return stdout;
+  const services = found.services.map((part: unknown) => isRecord(part) ? editedPart(part, edit) : part);
+  return new TextEncoder().encode(`\n${JSON.stringify({ ...found, services })}\n`);
+}
+
+function editedPart(part: Record<string, unknown>, edit: (text: string) => string): unknown {
+  const texts = readFiles(part);
+  if (texts === undefined) return part;
+  const times = timesOf(part);
+  const edited = [...texts].map(([name, text]) => {
+    const hasFailed = name.endsWith(".out") && texts.get(name.replace(/out$/, "code")) !== "0\n";
+    return { name, text: hasFailed || name.endsWith(".err") ? edit(text) : text };
+  });
+  const encoder = new TextEncoder();
+  return {
+    ...part,
+    files: [...edited.map(({ name, text }, index) => [name, encoder.encode(text).length, times[index]]), 0],
+    bytes: encoder.encode(edited.map(({ text }) => text).join("")).toBase64(),
+  };
+}
+
 /** When each file of a service's answers was last written to, in seconds. */
 const timesOf = (part: unknown): readonly number[] =>
   isRecord(part) && Array.isArray(part.files)
@@ -48,9 +78,9 @@ const timesOf = (part: unknown): readonly number[] =>
     )
     : [];
 
-/** The answers of a service, or undefined where their sizes and bytes do not agree. */
-function readAnswers({ files, bytes }: Record<string, unknown>): Asks | undefined {
-  if (!Array.isArray(files) || typeof bytes !== "string" || files.pop() !== 0) return undefined;
+/** The files of a service's answers, or undefined where their sizes and bytes do not agree. */
+function readFiles({ files, bytes }: Record<string, unknown>): ReadonlyMap<string, string> | undefined {
+  if (!Array.isArray(files) || typeof bytes !== "string" || files.at(-1) !== 0) return undefined;
   const all = unlessInvalid(() => Uint8Array.fromBase64(bytes));
   if (all === undefined) return undefined;
   const texts = new Map<string, string>();
@@ -60,7 +90,7 @@ function readAnswers({ files, bytes }: Record<string, unknown>): Asks | undefine
     ? (from: number, to: number) => whole.slice(from, to)
     : (from: number, to: number) => new TextDecoder().decode(all.subarray(from, to));
   let at = 0;
-  for (const file of files as readonly unknown[]) {
+  for (const file of files.slice(0, -1) as readonly unknown[]) {
     if (!Array.isArray(file)) return undefined;
     const [name, size] = file as readonly unknown[];
     if (typeof name !== "string" || typeof size !== "number" || !Number.isSafeInteger(size) || size < 0) {
@@ -69,7 +99,12 @@ function readAnswers({ files, bytes }: Record<string, unknown>): Asks | undefine
     texts.set(name, textOf(at, at + size));
     at += size;
   }
-  if (at !== all.length) return undefined;
+  return at === all.length ? texts : undefined;
+}
+
+function readAnswers(part: Record<string, unknown>): Asks | undefined {
+  const texts = readFiles(part);
+  if (texts === undefined) return undefined;
   return Object.fromEntries(
     [...texts].flatMap(([name, code]): readonly [string, Asked][] => {
       const ask = name.replace(/\.code$/, "");

@@ -5,7 +5,8 @@
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
-import { quote } from "../playbook/dsl/render.ts";
+import { quoteScript } from "../playbook/dsl/render.ts";
+import { secretsIn } from "../playbook/dsl/secret.ts";
 import { preambleFor } from "./shell.ts";
 
 /** Containers share the kernel's boot id, so the start time of process 1 is a part of it. */
@@ -17,9 +18,14 @@ export function withTaskChecks(service: Service, node: HostNode, text: string): 
   if (!service.tasks?.length) return `${BOOT}${text}`;
   const asks = service.tasks.map(({ name, check }) => {
     const command = check?.(node);
-    return command === undefined
-      ? ""
-      : `ask task.${name} 3 env pid="$pid" sh -c ${quote(preambleFor(command, service) + command)} &\n`;
+    if (command === undefined) return "";
+    const ask = `ask task.${name} 3 env pid="$pid" sh -c ${
+      quoteScript(preambleFor(command, service) + command)
+    }`;
+    if (secretsIn(command).size === 0) return `${ask} &\n`;
+    return `(ask task.${name} 0 quorate_export_secrets ${
+      quoteScript(command)
+    }; [ "$asked" != 0 ] || ${ask}) &\n`;
   });
   return `${BOOT}${asks.join("")}${text}\nwait`;
 }

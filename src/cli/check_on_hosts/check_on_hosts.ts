@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import { answerLines } from "../../authoring/on_hosts/answers.ts";
 import { Client } from "../../authoring/on_hosts/client.ts";
 import type { TestSite } from "../../authoring/on_hosts/host_testbed.ts";
@@ -86,7 +87,11 @@ export async function checkOnHosts(
     run,
     hosts: nodes.map((node) => resources.use(new TestHost(run, subject.service, node, emitFor(node)))),
     invokeIn: (folder) => (line) =>
-      invoke(cli, line, { folder, onEvent, config: testConfig(chosen, nodes, line.members, line.more) }),
+      invoke({ ...cli, secretsFolder: dirname(run.configPath) }, line, {
+        folder,
+        onEvent,
+        config: testConfig(chosen, nodes, line.members, line.more),
+      }),
   };
   try {
     return await (flags.cleanUp ? cleanUpRemains(check) : prove(check, subject, keys));

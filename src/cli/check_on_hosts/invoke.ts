@@ -45,6 +45,7 @@ export async function invoke(
     signals: signalsOf(stop),
     ask: undefined,
     fleet,
+    secretsFolder: cli.secretsFolder,
   });
   return { code, events, text };
 }

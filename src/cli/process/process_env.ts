@@ -22,6 +22,8 @@ export interface Around {
   readonly ssh?: Surroundings;
   /** The connections to the nodes, for a command that runs within another one. Default: it opens its own. */
   readonly fleet?: Fleet;
+  /** Where such a command finds the secrets of playbooks. Default: the folder of its config. */
+  readonly secretsFolder?: string | undefined;
 }
 
 export interface Signals {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Fleet, Reply } from "../../model/fleet.ts";
-import { quote } from "../../playbook/dsl/render.ts";
+import { quoteScript } from "../../playbook/dsl/render.ts";
 
 /** A line on standard error, with the exit code of the script before it. */
 const SEPARATOR = "quorate-test-ended";
@@ -12,7 +12,9 @@ const SEPARATOR = "quorate-test-ended";
 /** Each script but the last runs in a subshell, so that its variables, its `exit` and its syntax errors affect no other. */
 const joined = (scripts: readonly string[]): string =>
   scripts.map((text, index) =>
-    index === scripts.length - 1 ? text : `(eval ${quote(text)})\nprintf '\\n${SEPARATOR} %s\\n' "$?" >&2\n`
+    index === scripts.length - 1
+      ? text
+      : `(eval ${quoteScript(text)})\nprintf '\\n${SEPARATOR} %s\\n' "$?" >&2\n`
   ).join("");
 
 const exited = (code: number, stderr: string): Reply => ({

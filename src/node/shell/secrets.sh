@@ -79,3 +79,14 @@ quorate_mask_answers() {
 		echo 'its secrets could not be removed' >"${quorate_answer%.out}.err"
 	done
 }
+
+# SCRIPT: exports the secrets of a playbook that SCRIPT refers to, for a child shell that runs it. Call it in a subshell.
+# Reads: quorate_secret_variables, and the variables that it lists (from src/manager/secrets/delivery.ts).
+quorate_export_secrets() {
+	for quorate_variable in ${quorate_secret_variables-}; do
+		case $1 in *"$quorate_variable"*) ;; *) continue ;; esac
+		eval "set -- \"\$1\" \"\${${quorate_variable}_error-}\""
+		[ -z "$2" ] || quorate_fail "$2" || return 78
+		export "${quorate_variable?}"
+	done
+}

@@ -16,10 +16,20 @@ export type Late =
   /** What the plugin derives from an observation, e.g. etcd's live `initialCluster`. */
   | { readonly late: "derived"; readonly key: string };
 
+/** Where the management node has a secret. */
+export type SecretSource =
+  | { readonly file: string; readonly env?: never }
+  | { readonly env: string; readonly file?: never };
+
+/** One shell word that expands to a secret. */
+export interface Secret extends Command {
+  readonly secret: SecretSource;
+}
+
 /** Several pieces that make one word or one file content; pieces go in as they are. */
 export interface Text {
   readonly plain: readonly string[];
-  readonly with: readonly (string | number | Late)[];
+  readonly with: readonly (string | number | Late | Secret)[];
 }
 
 /** An argument of a command. Strings, numbers, late values and texts become one quoted word each. */
@@ -60,7 +70,7 @@ export const judged = (command: Command, question: object, byHand: string): Comm
 });
 
 /** One word or one file content made of pieces. */
-export const text = (parts: TemplateStringsArray, ...pieces: readonly (string | number | Late)[]): Text => ({
+export const text = (parts: TemplateStringsArray, ...pieces: Text["with"]): Text => ({
   plain: [...parts],
   with: pieces,
 });
@@ -76,7 +86,7 @@ export function latesOf(command: Command): readonly Late[] {
   const of = (arg: Arg): readonly Late[] => {
     if (typeof arg === "string" || typeof arg === "number") return [];
     if ("late" in arg) return [arg];
-    if ("plain" in arg) return arg.with.filter((p): p is Late => typeof p === "object");
+    if ("plain" in arg) return arg.with.flatMap(of);
     if ("sh" in arg) return arg.args.flatMap(of);
     return arg.flatMap(of);
   };

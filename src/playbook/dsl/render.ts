@@ -3,14 +3,22 @@
  *
  * @module
  */
-import type { Arg, Command, Late } from "./command.ts";
+import type { Arg, Command, Late, Text } from "./command.ts";
+import { SECRET_REFERENCE } from "./secret.ts";
 
 /** How a late value is written: as its quoted value when a step runs, as a shell expression in a runbook. */
 export type LateText = (late: Late) => string;
 
-/** One word for a POSIX shell; plain words stay bare, so that a plan reads like what one would type. */
+/**
+ * One word for a POSIX shell; plain words stay bare, so that a plan reads like what one would type. The word may come from a node,
+ * which must not be able to ask for a secret. So empty quotes split whatever looks like a reference to one.
+ */
 export const quote = (word: string): string =>
-  /^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  quoteScript(word).replaceAll(SECRET_REFERENCE, (start) => `${start}''`);
+
+/** The same for a rendered command that another shell will run. Its secrets are sent with it; see `quorate_export_secrets`. */
+export const quoteScript = (script: string): string =>
+  /^[A-Za-z0-9_./:=@%+,-]+$/.test(script) ? script : `'${script.replaceAll("'", `'\\''`)}'`;
 
 /**
  * Shell text without comments and indents, for what is sent to each node with each look. No quoted text in it may have lines
@@ -31,22 +39,15 @@ function renderArg(arg: Arg, late: LateText): string {
   if (typeof arg === "number") return String(arg);
   if ("late" in arg) return late(arg);
   if ("sh" in arg) return renderCommand(arg, late);
-  if ("plain" in arg) {
-    if (arg.with.every((piece) => typeof piece !== "object")) {
-      return quote(
-        arg.plain.reduce((done, part, i) => done + (i === 0 ? "" : String(arg.with[i - 1])) + part, ""),
-      );
-    }
-    // Pieces side by side make one word: 'a='"$(…)"'b'
-    return arg.plain.reduce((done, part, i) => {
-      const piece = arg.with[i - 1];
-      const before = i === 0 || piece === undefined
-        ? ""
-        : typeof piece === "object"
-        ? late(piece)
-        : quote(String(piece));
-      return done + before + (part === "" ? "" : quote(part));
-    }, "");
-  }
+  if ("plain" in arg) return renderText(arg, late);
   return arg.map((one) => renderArg(one, late)).join(" ");
+}
+
+function renderText({ plain, with: pieces }: Text, late: LateText): string {
+  const isConstant = pieces.every((piece) => typeof piece !== "object") &&
+    !plain.some((part) => part.includes(SECRET_REFERENCE));
+  if (isConstant) return quote(String.raw({ raw: plain }, ...pieces));
+  // Pieces side by side make one word: 'a='"$(…)"'b'
+  const raw = plain.map((part) => part === "" ? "" : quoteScript(part));
+  return String.raw({ raw }, ...pieces.map((piece) => piece === undefined ? "" : renderArg(piece, late)));
 }

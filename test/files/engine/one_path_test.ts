@@ -15,6 +15,7 @@ const HARMLESS: Record<string, string> = {
   "src/engine/node_locks.ts": "holds the lock files in /run",
   "src/features/maintenance/automatic_stops.ts": "reads the settings of update jobs",
   "src/features/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
+  "src/manager/secrets/delivery.ts": "passes the scripts of others on, with their secrets",
   "src/manager/data_size.ts": "reads the size of the data",
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
   "src/features/backup/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",

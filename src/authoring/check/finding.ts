@@ -30,6 +30,8 @@ export interface Finding extends Pick<Problem, "severity" | "message" | "hint" |
   readonly near?: readonly string[];
   /** An exception, which has the position in its stack. Its text follows the message. */
   readonly thrown?: unknown;
+  /** An error that was created only for the position in its stack. */
+  readonly at?: Error;
   /** The case whose row of a table has the mistake. */
   readonly row?: string;
 }

@@ -4,16 +4,20 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import type { Problem } from "../../config/config.ts";
 import { caseNames } from "../../model/change.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
+import { recordedTemplates } from "../load/call_sites.ts";
 import type { Modules } from "../load/modules.ts";
 import { literal, spotOf, stackSpot, textOfError } from "../load/source_positions.ts";
 import { spotOfRow, variantsOf } from "../load/validate_with_samples.ts";
 import type { Finding, Subject } from "./finding.ts";
 import { goalFindings, isRefused, sampleSteps } from "./goals.ts";
+import { quotingFindings } from "./quoted_values.ts";
 import { readerFindings } from "./readers.ts";
 import { collectScripts } from "./scripts.ts";
+import { missingSecrets } from "./secrets.ts";
 import { checkCalls } from "./shell_calls.ts";
 import { checkSyntax } from "./shell_syntax.ts";
 
@@ -29,6 +33,7 @@ export async function checkWithoutHosts(
   { service, target, plugin }: Omit<Subject, "variants">,
   modules: Modules,
   paths: readonly [string, ...string[]],
+  configFolder: string = dirname(paths[0]),
 ): Promise<Checked> {
   const variants = caseNames.flatMap((kind) => variantsOf(service, target, kind))
     .map((sample) => ({ ...sample, steps: sampleSteps({ service, target }, sample.change, sample.seen) }));
@@ -44,6 +49,10 @@ export async function checkWithoutHosts(
     ...calls.findings,
     ...readerFindings(subject, scripts),
     ...goalFindings(subject),
+    ...recordedTemplates().filter(({ at }) => files.includes(stackSpot(at)?.path ?? "")).flatMap(
+      quotingFindings,
+    ),
+    ...await missingSecrets(scripts, configFolder),
   ].map((finding) => located(finding, modules, files));
 
   const refused = caseNames.filter((kind) =>
@@ -85,7 +94,7 @@ function spotOfText(text: string, sought: string): ReturnType<typeof spotOf> {
 function located(finding: Finding, modules: Modules, files: readonly string[]): Problem {
   const { severity, thrown, row, near = [], hint, didYouMean } = finding;
   const places = [
-    stackSpot(thrown),
+    stackSpot(finding.at ?? thrown),
     ...row === undefined
       ? []
       : files.map((path) => ({ path, spot: spotOfRow(modules.textOf(path), literal(row)) })),

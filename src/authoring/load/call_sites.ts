@@ -1,9 +1,11 @@
 /**
- * Wraps the module that an author's file imports as `"quorate"`, so that `step` and `extend` record their call sites. A
+ * Wraps the module that an author's file imports as `"quorate"`, so that `step`, `sh` and `extend` record their call sites. A
  * mistake in their result can then be shown at its line.
  *
  * @module
  */
+import { type Arg, sh } from "../../playbook/dsl/command.ts";
+
 /** One call of `extend`: the base playbook, and the ids that were amended. */
 interface Extension {
   readonly base: unknown;
@@ -14,6 +16,15 @@ interface Extension {
   readonly at: Error;
 }
 
+/** One sh`…` in an author's file. */
+export interface Template {
+  readonly parts: readonly string[];
+  /** The positions at which any call has passed a value that gets quotes. */
+  readonly quoted: Set<number>;
+  readonly at: Error;
+}
+
+let templates: Map<TemplateStringsArray, Template> | undefined;
 const madeAt = new WeakMap<object, Error>();
 const extensions: Extension[] = [];
 
@@ -28,17 +39,42 @@ const actionOf = (step: object): object =>
 export const extended = (): readonly Extension[] => extensions;
 
 /** The files are about to be loaded again. */
-export const forgetExtensions = (): void => void (extensions.length = 0);
+export function forgetCalls(): void {
+  extensions.length = 0;
+  templates?.clear();
+}
+
+/** Records each sh`…` from now on. Only `check` needs them. */
+export function recordTemplates(): void {
+  templates ??= new Map();
+}
+
+export const recordedTemplates = (): readonly Template[] => [...templates?.values() ?? []];
+
+/** Numbers and inner commands are inserted as they are. */
+function getsQuotes(value: Arg | null): boolean {
+  if (typeof value !== "object" || value === null) return typeof value === "string";
+  if (Array.isArray(value)) return value.some(getsQuotes);
+  return "secret" in value || !("sh" in value);
+}
 
 type Call = (...args: readonly unknown[]) => unknown;
 
-/** The module, with `step` and `extend` wrapped. */
+/** The module, with `step`, `sh` and `extend` wrapped. */
 export function located(module: object): object {
   const exported: Readonly<Record<string, unknown>> = { ...module };
   const { step, extend } = exported;
   if (!isCall(step) || !isCall(extend)) throw new TypeError("Cannot watch a module without step and extend");
   return {
     ...exported,
+    sh: (parts: TemplateStringsArray, ...values: readonly Arg[]) => {
+      const template = templates?.getOrInsertComputed(
+        parts,
+        () => ({ parts: [...parts], quoted: new Set(), at: new Error("written here") }),
+      );
+      for (const [index, value] of values.entries()) if (getsQuotes(value)) template?.quoted.add(index);
+      return sh(parts, ...values);
+    },
     step: (...args: readonly unknown[]) => {
       const made = step(...args);
       if (typeof made !== "object" || made === null) return made;

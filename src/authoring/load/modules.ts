@@ -14,7 +14,8 @@ import type { Problem } from "../../config/config.ts";
 import { nearest } from "../../model/did_you_mean.ts";
 import { decode } from "../../config/find_file.ts";
 import { NoSteps } from "../../playbook/dsl/malformed.ts";
-import { forgetExtensions, located } from "./call_sites.ts";
+import { forgetCalls, located } from "./call_sites.ts";
+import { deniedVariable } from "./environment_access.ts";
 import { isBuiltin, registerHooks } from "./node_module_hooks.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
 import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
@@ -65,7 +66,7 @@ export class Modules {
     this.#hasFailed = false;
     this.#texts.clear();
     this.#imports.clear();
-    forgetExtensions();
+    forgetCalls();
   }
   #isUnchanged(path: string): boolean {
     try {
@@ -140,7 +141,7 @@ export class Modules {
     const at = error instanceof NoSteps
       ? { path, spot: spotOfKey(this.textOf(path), error.id, 1) }
       : stackSpot(error);
-    return this.problem(at?.path ?? path, at?.spot, { message: textOfError(error) });
+    return this.problem(at?.path ?? path, at?.spot, deniedVariable(error) ?? { message: textOfError(error) });
   }
 
   /** A problem in one of the files. */

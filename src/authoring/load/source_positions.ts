@@ -47,14 +47,30 @@ const withoutComments = (text: string): string =>
     (whole, quoted) => quoted ?? whole.replaceAll(/[^\n]/g, " "),
   );
 
+/** A text with its comments and strings blanked. Of a template, only the expressions remain. */
+export function withoutText(text: string): string {
+  const blank = (part: string): string => " ".repeat(part.length);
+  return withoutComments(text).replaceAll(
+    /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g,
+    (quoted) =>
+      quoted.startsWith("`")
+        ? quoted.replaceAll(/(\$\{[^}]*)|\\?[^]/g, (part, code) => code ?? blank(part))
+        : blank(quoted),
+  );
+}
+
 /** The position of the first match: of the pattern's first group if it has one, and otherwise of the whole match. */
 export function spotOf(text: string, pattern: RegExp): Spot & { readonly endColumn: number } | undefined {
   const found = pattern.exec(withoutComments(text));
   if (found === null) return undefined;
   const marked = found[1] ?? found[0];
-  const before = text.slice(0, found.index + found[0].indexOf(marked)).split("\n");
+  return spotAt(text, found.index + found[0].indexOf(marked), marked.length);
+}
+
+export function spotAt(text: string, offset: number, length: number): Spot & { readonly endColumn: number } {
+  const before = text.slice(0, offset).split("\n");
   const column = (before.at(-1)?.length ?? 0) + 1;
-  return { line: before.length, column, endColumn: column + marked.length };
+  return { line: before.length, column, endColumn: column + length };
 }
 
 /** A regular expression that matches this text. */

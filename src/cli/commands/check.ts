@@ -3,14 +3,15 @@
  *
  * @module
  */
-import { isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
+import { environmentProblems } from "../../authoring/check/secrets.ts";
 import { type Checked, checkWithoutHosts } from "../../authoring/check/without_hosts.ts";
 import { typeProblems } from "../../authoring/types/type_check.ts";
 import type { Chosen, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/error_text.ts";
 import { targetIn } from "../../config/targets.ts";
-import { placeOfStep } from "../../authoring/load/call_sites.ts";
+import { placeOfStep, recordTemplates } from "../../authoring/load/call_sites.ts";
 import { type Case, caseNames, subjectOf } from "../../model/change.ts";
 import { sampleCase } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
@@ -43,8 +44,12 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
     for (const problem of problems) cli.err.write(`${renderProblem(problem, "", { colour })}\n`);
     return EXIT.config;
   };
+  recordTemplates();
   const loaded = await own.either(path);
   if ("severity" in loaded) return tell([await isThere(path) ? loaded : { ...loaded, hint: START }]);
+  const ofVariables = environmentProblems(own.modules, path);
+  tell(ofVariables);
+  if (ofVariables.some(({ severity }) => severity === "error")) return EXIT.config;
   // The compiler is nearer to the cause, and what comes of it when it runs is told in the words of playbooks.
   const typed = KIND === "from source" ? await typeProblems(path) : [];
   tell(typed);
@@ -59,6 +64,7 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
     { service: bound, target, plugin: service.own && service.plugin },
     own.modules,
     [path, ...[service.playbook, service.own].flatMap((custom) => custom?.path ?? [])],
+    dirname(config.path),
   );
   if (typed.length > 0 || result.problems.some(({ severity }) => severity === "error")) {
     return tell(result.problems);

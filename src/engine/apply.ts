@@ -12,6 +12,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
+import { dismissHooks, retryHooks } from "./failed_hooks.ts";
 import { Observer } from "./observer.ts";
 import { makeChange } from "./one_change.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -54,7 +55,9 @@ export async function runLoop(
   const spares = new Spares(state);
   const observer = new Observer(state, spares);
   try {
-    const ending = await new Loop(state, observer, spares).run();
+    if (run.dismissesHooks) await dismissHooks(state);
+    let ending = await new Loop(state, observer, spares).run();
+    if (run.request?.do === "retry") ending = await retryHooks(state, ending);
     await observer.finish();
     const assessed = observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);

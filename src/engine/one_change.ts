@@ -170,12 +170,7 @@ async function execute(
       note: (boot) =>
         stored.write({ ...stored.now, reboot: { change: tryKey(change), boot, atMs: clock.wall() } }),
     },
-    declared: {
-      effects: steps.map(({ effect }) => effect),
-      isTask: change.case === "task",
-      onViolation: (finding) =>
-        stored.write({ ...stored.now, undeclared: { ...finding, change: tryKey(change) } }),
-    },
+    declared: declaredEffects(state, change, steps),
     beforeStep: publishingFirst(run, view, change),
     lateNeeds: {
       before: afterOwnSteps(steps),
@@ -187,6 +182,18 @@ async function execute(
       : undefined,
   }, steps);
 }
+
+/** Lets the runner compare each command with its declared effect (S13). */
+export const declaredEffects = (
+  { stored }: RunState,
+  change: Change,
+  steps: readonly Step[],
+): NonNullable<RunState["execution"]["declared"]> => ({
+  effects: steps.map(({ effect }) => effect),
+  isTask: change.case === "task",
+  onViolation: (finding) =>
+    stored.write({ ...stored.now, undeclared: { ...finding, change: tryKey(change) } }),
+});
 
 /** What the tests of an unattended rebuild have found, if they have not allowed it. They come before all steps with an effect. */
 function whyDamageIsUnproven(change: Change, end: ChangeEnd): string | undefined {

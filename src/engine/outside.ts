@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { FailedHooks } from "../model/failed_hook.ts";
 import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import type { HostNode } from "../model/node.ts";
@@ -47,6 +48,7 @@ export interface Outside {
   /** The lease of this service, where several managers share it; left out: this is the only manager. */
   readonly leases?: Leases;
   readonly returns?: ReturnNotes;
+  readonly failedHooks?: FailedHooks;
   /** Gives clients the addresses of these members, and returns why that failed. Left out: the config has no `publish:`. */
   publish?(members: readonly Member[]): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
@@ -79,6 +81,8 @@ export interface ServiceRun {
   readonly accepted?: Acceptances | undefined;
   /** The operator says that the clients have the addresses of the desired members. */
   readonly clientsUpdated?: boolean | undefined;
+  /** The operator does not need the failed hooks any more. */
+  readonly dismissesHooks?: boolean | undefined;
   /** The run adds the other members to the cluster that its `recover` or `restore` has started. */
   readonly afterRecovery?: true;
   /** With scheduled backups: reads their current state. */

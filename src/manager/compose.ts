@@ -19,6 +19,7 @@ import type { BackupRun } from "../features/backup/records.ts";
 import { scheduleOf } from "../features/backup/schedule.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { withBackupTask } from "../features/backup/shown_in_plan.ts";
+import { failedHooksIn } from "../features/hooks/record.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { servicePaths, snapshotsDir } from "../state/paths.ts";
 import { dataSize } from "./data_size.ts";
@@ -73,7 +74,7 @@ export function compose(
     if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
     return {
       config,
-      fleet: given ?? fleetWithSecrets(fleet, dirname(config.path)),
+      fleet: given ?? fleetWithSecrets(fleet, secretsFolder ?? dirname(config.path)),
       targetOf: targetIn(config),
       leases: leasesOf(config, holder, clock),
     };
@@ -126,6 +127,7 @@ export function compose(
           holder,
           store,
           existingBackups,
+          failedHooks: failedHooksIn(stateDir, service.name),
           returns: returnNotes(fleet, target.service),
           ...reading,
           ...(leases && { leases }),

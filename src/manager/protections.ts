@@ -13,6 +13,7 @@ import { drillState } from "../features/drill/protection.ts";
 import { schedulerState } from "../features/schedule/protection.ts";
 import type { ProtectedRun, Sources } from "../features/protection_sources.ts";
 import { sparesState } from "../features/readiness/spare_protection.ts";
+import { hooksState } from "../features/hooks/protection.ts";
 import { defragState } from "../features/defrag/protection.ts";
 import { rebootsInWindowState } from "../features/maintenance/protection.ts";
 
@@ -28,6 +29,7 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["drill", drillState],
   ["reboots", rebootsInWindowState],
   ["defrag", defragState],
+  ["hooks", hooksState],
   ["metrics", metricsState],
   ["alerts", alertsState],
   ["scheduler", schedulerState],

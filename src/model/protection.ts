@@ -16,6 +16,7 @@ export type ProtectionName =
   | "drill"
   | "reboots"
   | "defrag"
+  | "hooks"
   | "metrics"
   | "alerts"
   | "scheduler";

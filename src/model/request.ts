@@ -60,6 +60,8 @@ interface HostWorks {
   readonly rebootHost: { readonly boot: string; readonly forUpdate?: boolean };
   /** `command`: a line for the shell. */
   readonly runOnHost: { readonly command: string; readonly timeoutMs: number };
+  /** Repeats a failed hook for the node or former member `name`. */
+  readonly hook: { readonly hook: "afterJoin" | "afterLeave"; readonly name: string };
   /** Deletes the latch of a destroyed cluster. The other fields say what must not be running. */
   readonly forget: {
     readonly cluster: string;

@@ -43,6 +43,7 @@ const TASK_NAMES = {
   rebootHost: "reboot",
   runOnHost: "command",
   forget: "forget",
+  hook: "hook",
   certificates: "certificates",
 } as const;
 
@@ -68,7 +69,7 @@ function requestedSteps(
 ): readonly Step[] {
   if (
     requested.do === "rebootHost" || requested.do === "runOnHost" || requested.do === "forget" ||
-    requested.do === "certificates"
+    requested.do === "certificates" || requested.do === "hook"
   ) {
     return service.steps({ ...task, case: "task" }, context);
   }

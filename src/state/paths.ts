@@ -44,6 +44,8 @@ export function servicePaths(dir: string, service: string) {
     snapshots: join(dir, "snapshots", name),
     /** The failures and copies of backups. */
     backups: join(dir, "backups", `${name}.json`),
+    /** The hooks that have not succeeded. */
+    failedHooks: join(dir, "hooks", `${name}.json`),
     /** Open incidents, and undelivered alerts. */
     alerts: join(dir, "alerts", `${name}.json`),
     /** The changes of its members and its quorum. Rotated files have a suffix, such as `.1`. */

@@ -69,7 +69,9 @@ export async function checkOnHosts(
   const subject = flags.answers && flags.config !== undefined
     ? chosen
     : await testService(cli, flags, chosen, nodes);
-  const [run] = resources.use(compose([subject], NO_STATE, cli, viaSsh(cli, flags))).runs();
+  // The config of the test cluster is in a temporary folder.
+  const withSecrets: Cli = { ...cli, secretsFolder: dirname(chosen.config.path) };
+  const [run] = resources.use(compose([subject], NO_STATE, withSecrets, viaSsh(cli, flags))).runs();
   if (run === undefined) throw new TypeError("Cannot check on hosts: the config has no service");
   if (flags.answers) return await showAnswers(cli, flags, run, nodes);
   if (run.service.supervisor !== undefined) {
@@ -87,7 +89,7 @@ export async function checkOnHosts(
     run,
     hosts: nodes.map((node) => resources.use(new TestHost(run, subject.service, node, emitFor(node)))),
     invokeIn: (folder) => (line) =>
-      invoke({ ...cli, secretsFolder: dirname(run.configPath) }, line, {
+      invoke(withSecrets, line, {
         folder,
         onEvent,
         config: testConfig(chosen, nodes, line.members, line.more),

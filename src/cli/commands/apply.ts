@@ -33,6 +33,7 @@ type ApplyFlags = RunFlags & AllowFlag & AcceptFlag & {
   readonly parallel?: number;
   readonly wait: boolean;
   readonly clientsUpdated?: boolean;
+  readonly dismissHooks?: boolean;
 };
 
 export default command("apply", apply, {
@@ -48,7 +49,8 @@ export default command("apply", apply, {
     },
     deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
     wait: toggle("If another run is working on the service, wait for that run to end"),
-    retry: toggle("Try changes that have failed again at once, without the usual wait"),
+    retry: toggle("Try failed changes and hooks again at once, without the usual wait"),
+    dismissHooks: toggle("Stop reporting the hooks that have failed, and do not run them"),
     clientsUpdated: toggle(
       "Confirm that the clients have the new addresses, and forget those that are missing",
     ),
@@ -60,7 +62,11 @@ export default command("apply", apply, {
 
 function apply(
   cli: Cli,
-  flags: ApplyFlags & { readonly retry: boolean; readonly clientsUpdated: boolean },
+  flags: ApplyFlags & {
+    readonly retry: boolean;
+    readonly dismissHooks: boolean;
+    readonly clientsUpdated: boolean;
+  },
   ...names: string[]
 ): Promise<number> {
   return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
@@ -109,7 +115,13 @@ export async function applyTo(
 
   const reportsWaiting = isVerbose(flags) || (wait && !flags.quiet);
   const work: Work = (one, emit) =>
-    applyInTurn({ ...one, clientsUpdated }, waitOf(one), report, emit, reportsWaiting);
+    applyInTurn(
+      { ...one, dismissesHooks: flags.dismissHooks, clientsUpdated },
+      waitOf(one),
+      report,
+      emit,
+      reportsWaiting,
+    );
   const pass = { stop: stop.signal, parallel: flags.parallel }, isPlain = request === undefined;
   const operator = operatorFor(cli, flags, report, read.services);
   const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator);
@@ -149,7 +161,8 @@ async function applyInTurn(
   };
   const { stop } = wait;
   const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyWithJobs(run, emit, stop));
-  const hasRequest = run.clientsUpdated || (run.request !== undefined && run.request.do !== "retry");
+  const hasRequest = run.clientsUpdated || run.dismissesHooks ||
+    (run.request !== undefined && run.request.do !== "retry");
   if (hasRequest && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(

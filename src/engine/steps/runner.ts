@@ -12,6 +12,7 @@ import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import { runCommandStep } from "./command_step.ts";
+import { recordHooks } from "./hook_results.ts";
 import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type Named, stagesOf } from "./parallel_lanes.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
@@ -44,7 +45,12 @@ export type ChangeEnd =
 export async function runSteps(given: Execution, steps: readonly Step[]): Promise<ChangeEnd> {
   await using monitor = monitorOf(given, steps);
   const execution = { ...given, monitor, stallLimitMs: stallLimitMs(given.run.target.policy, steps) };
-  return await new Runner(execution, steps).run();
+  const runner = new Runner(execution, steps);
+  if (steps.every(({ hook }) => hook === undefined)) return await runner.run();
+  const before = execution.view.newest;
+  const end = await runner.run();
+  await recordHooks(execution, steps, runner.ends, before);
+  return end;
 }
 
 /** How far the parallel lanes of one stage have come. */
@@ -56,6 +62,7 @@ interface Stage {
 }
 
 class Runner {
+  readonly ends = new Map<Step, StepEnd>();
   readonly #preflights: PreflightRenewal;
   /** The steps of the stages that are complete. */
   readonly #completed: Step[] = [];
@@ -118,6 +125,7 @@ class Runner {
 
     const end = await runStep(execution, named, steps[position + 1], this.#preflights);
 
+    this.ends.set(named.step, end);
     if (action.do === "fetch") this.#downloadMs += clock.now() - startedAt;
     if (end.kind === "done" || end.kind === "failed") this.#acted ||= effect.does !== "nothing";
     if (end.kind === "refused" && end.sent) this.#acted = true;
@@ -239,8 +247,8 @@ async function runStep(
 }
 
 const NOT_REPEATED =
-  "the change itself is complete, so Quorate does not repeat this step, and skips the steps after it. Fix the error, and run them " +
-  "by hand; `quorate journal` shows the command that failed";
+  "the change itself is complete, so Quorate does not repeat this step automatically, and skips the steps after it. " +
+  "Fix the error, and run them with `quorate apply --retry`";
 
 /** Describes a failure for the last line of the run. */
 export const failureText = (failure: Failure): string =>

@@ -20,6 +20,7 @@ const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
   drill: "drill",
   reboots: "reboots",
   defrag: "defrag",
+  hooks: "hooks",
   metrics: "metrics",
 };
 
@@ -30,6 +31,7 @@ const lineOf = ({ evidence, unblock }: ProtectionProblem): string => `${evidence
 
 export const protectionFacts = ({ protections = [] }: CheckedService): readonly Fact[] =>
   protections.flatMap((one) => {
+    if (one.name === "hooks" && one.state === "working") return [];
     const label = LABELS[one.name];
     return label === undefined || one.state === "notConfigured" ? [] : [[label, spanOf(one)] as const];
   });

@@ -32,10 +32,10 @@ export async function readSecret(source: SecretSource, folder: string): Promise<
 /** The same without this process's environment, as a scheduled run reads it. */
 export async function readStoredSecret({ file, env }: SecretSource, folder: string): Promise<SecretReading> {
   const path = resolve(folder, file ?? VARIABLES_FILE);
-  const isUnset = { error: `the secret variable ${env} is not set, and ${path} has no line for it` };
+  const isUnset = { error: `the secret variable ${env} is not set, and ${path} has no value for it` };
   try {
     const text = await readText(path);
-    const value = env === undefined ? text.replace(/[\r\n]+$/, "") : variableIn(text, env);
+    const value = env === undefined ? text.trimEnd() : variableIn(text, env);
     if (value !== "") return { value };
     return env === undefined ? { error: `the secret file ${path} is empty` } : isUnset;
   } catch (error) {

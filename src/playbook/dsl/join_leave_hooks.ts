@@ -19,11 +19,11 @@ export type LeaveFacts<O> = CaseContext<O> & { readonly name: string; readonly n
 export interface Hooks<O> {
   /** Before all other steps of the change, so before the preflight and the test of the network. */
   readonly beforeJoin?: (facts: JoinFacts<O>) => readonly Step[];
-  /** After all other steps. It is not repeated if the run ends before it. */
+  /** After all other steps. If it fails, `status` reports that, and only `apply --retry` repeats it. */
   readonly afterJoin?: (facts: JoinFacts<O>) => readonly Step[];
   /** Before the member is removed from the member list. */
   readonly beforeLeave?: (facts: LeaveFacts<O>) => readonly Step[];
-  /** After all other steps. It is not repeated if the run ends before it. */
+  /** After all other steps. If it fails, `status` reports that, and only `apply --retry` repeats it. */
   readonly afterLeave?: (facts: LeaveFacts<O>) => readonly Step[];
 }
 
@@ -88,8 +88,16 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
     name: node?.name ?? (member.name || member.id),
     node,
   });
+  const hookSteps: Cases<unknown>["hookSteps"] = (name, facts) => {
+    const { node } = facts;
+    const own = name === "afterLeave"
+      ? stepsOf(name, hooks.afterLeave, facts, facts.name)
+      : node && stepsOf(name, hooks.afterJoin, { ...facts, node }, node.name);
+    return [...base.hookSteps?.(name, facts) ?? [], ...own ?? []];
+  };
   return Object.freeze({
     ...base,
+    hookSteps,
     bootstrap: hooked<"bootstrap">(base.bootstrap, (f) => f.nodes),
     add: hooked<"add">(base.add, one),
     repairWiped: hooked<"repairWiped">(base.repairWiped, one),
@@ -104,7 +112,7 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
 
 /** The steps of one hook. It may have been written without a compiler. */
 function stepsOf<F>(
-  name: string,
+  name: keyof Hooks<unknown>,
   hook: ((facts: F) => readonly Step[]) | undefined,
   facts: F,
   node: string,
@@ -115,7 +123,8 @@ function stepsOf<F>(
   }
   const steps: readonly Step[] = hook(facts);
   if (!Array.isArray(steps)) throw new TypeError(`the hook ${name}: ${noList(steps)}`);
-  const after = name.startsWith("after") && { afterChange: true } as const;
+  const after = (name === "afterJoin" || name === "afterLeave") &&
+    { afterChange: true, hook: { hook: name, node } } as const;
   return steps.map((one: Step) =>
     typeof one?.id !== "string"
       ? one

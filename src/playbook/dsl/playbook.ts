@@ -14,6 +14,8 @@ import {
   type LaterCase,
   neededCases,
 } from "../../model/change.ts";
+import type { HookCall } from "../../model/failed_hook.ts";
+import type { LeaveFacts } from "./join_leave_hooks.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
 import type { StepContext } from "../contract/plugin.ts";
 import { type BackupStepId, type BackupSubject, standardBackup } from "../standard/backup.ts";
@@ -59,7 +61,11 @@ type Needed<O> = { readonly [K in Exclude<Case, LaterCase>]: CaseSteps<K, O> };
 export type Cases<O> =
   & Needed<O>
   & { readonly [K in OptionalEntry]?: CaseSteps<K, O> }
-  & { readonly tasks?: readonly Task<O>[] };
+  & {
+    readonly tasks?: readonly Task<O>[];
+    /** The steps of one hook alone, to repeat it. Set by `withHooks`. */
+    readonly hookSteps?: (hook: HookCall["hook"], facts: LeaveFacts<O>) => readonly Step[];
+  };
 
 /** Whether a value has a function for every case; what these take and give is for the compiler to see. */
 export function isCases(value: unknown): value is Cases<unknown> {
@@ -214,6 +220,10 @@ export function stepsOf<O>(
     if (work.do === "rebootHost") return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...about });
     if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
     if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });
+    if (work.do === "hook") {
+      const node = change.node.name === work.name ? change.node : undefined;
+      return cases.hookSteps?.(work.hook, { ...rest, name: work.name, node }) ?? [];
+    }
     if (work.do === "certificates") {
       const steps = work.steps as readonly CertificateStep[];
       return (cases.certificates ?? hostCases.certificates)({ ...work, ...about, steps });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { HookCall } from "../../model/failed_hook.ts";
 import type { Refusal, RuleName } from "../../model/refusal.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
@@ -150,6 +151,8 @@ export interface Step<Id extends string = string> {
   readonly custom?: true;
   /** The step follows a change that is complete, so no later run repeats it. Set by `withHooks`. */
   readonly afterChange?: true;
+  /** The hook of such a step. */
+  readonly hook?: HookCall;
 }
 
 /**

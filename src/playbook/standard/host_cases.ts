@@ -14,7 +14,7 @@ export type CertificateStep = Step<CertificateStepId>;
 
 /** What each of these cases is about. */
 export type HostCases = {
-  readonly [K in HostWork["do"]]:
+  readonly [K in Exclude<HostWork["do"], "hook">]:
     & Omit<HostWork<K>, "do" | "steps">
     & { readonly node: HostNode }
     & (K extends "certificates" ? { readonly steps: readonly CertificateStep[] } : unknown);

@@ -39,7 +39,14 @@ Deno.test("the state directory has the paths that earlier releases use", () => {
   assert.deepEqual(Object.values({ ...statePaths(""), ...servicePaths("", "kv") }).toSorted(), [
     ...["alerts/kv.json", "backups/kv.json", "clients/kv"],
     ...["drills/kv.lock", "drills/last/kv.json", "drills/reports/kv"],
-    ...["healthy/kv", "history", "history/kv.jsonl", "history/last/kv.json", "journal.jsonl"],
+    ...[
+      "healthy/kv",
+      "history",
+      "history/kv.jsonl",
+      "history/last/kv.json",
+      "hooks/kv.json",
+      "journal.jsonl",
+    ],
     ...["locks", "locks/.alerts-kv", "locks/.backup-kv", "locks/.metrics", "locks/.schedule"],
     ...["locks/.watch-kv", "locks/_reboot", "locks/kv", "memory/.probe-kv", "memory/kv.json"],
     ...["metrics-errors", "provision/kv.log", "published", "quorate.prom", "readiness/kv.json"],

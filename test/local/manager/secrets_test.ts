@@ -39,7 +39,7 @@ Deno.test("secret() gives a command the exact value that the file has when the c
   using dir = tempFolder();
   const command = sh`printf '%s|' ${token} ${text`Bearer ${token}.`} >${dir.path}/out`;
   for (const value of [VALUE, "two\nlines"]) {
-    Deno.writeTextFileSync(`${dir.path}/token`, `${value}\r\n`);
+    Deno.writeTextFileSync(`${dir.path}/token`, `\uFEFF${value} \r\n`);
     await runIn(dir.path, command);
     assert.equal(Deno.readTextFileSync(`${dir.path}/out`), `${value}|Bearer ${value}.|`);
   }
@@ -62,7 +62,7 @@ Deno.test("secret() takes a variable from the environment, or else from secrets.
   } = ${VALUE} ]`;
   assert.equal((await runIn(dir.path, command)).code, 0);
   const { error = "" } = await readStoredSecret({ env: "TOKEN" }, dir.path);
-  assert.match(error, /TOKEN is not set, and .*secrets.env has no line for it/);
+  assert.match(error, /TOKEN is not set, and .*secrets.env has no value for it/);
 });
 
 const unusableFiles = [

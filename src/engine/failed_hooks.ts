@@ -1,0 +1,83 @@
+/**
+ * Repeats or dismisses failed hooks at an operator's request. They run after the loop of `apply`, so that they delay no repair.
+ *
+ * @module
+ */
+import { type HookCall, hookText, isObsolete } from "../model/failed_hook.ts";
+import { stepContext } from "../model/observation.ts";
+import { hostChange, stepsFor } from "../plan/requests.ts";
+import { declaredEffects } from "./one_change.ts";
+import type { Ending } from "./run_end.ts";
+import type { RunState } from "./run_state.ts";
+import { runChange } from "./steps/change.ts";
+import { storedHooks, storeHook } from "./steps/hook_results.ts";
+import { failureText } from "./steps/runner.ts";
+
+/** Call it before the loop, so that it dismisses no failure that the operator has not seen. */
+export async function dismissHooks(state: RunState): Promise<void> {
+  const hooks = storedHooks(state);
+  if (hooks.length === 0) state.emit({ event: "warned", text: "there is no failed hook to dismiss" });
+  for (const hook of hooks) {
+    const isDismissed = await storeHook(state, hook, undefined);
+    if (isDismissed) {
+      state.emit({ event: "warned", text: `dismissed the hook ${hookText(hook)}: ${hook.why}` });
+    }
+  }
+}
+
+/** Returns the end of the run. `ending` is that of its loop. */
+export async function retryHooks(state: RunState, ending: Ending): Promise<Ending> {
+  const hooks = storedHooks(state);
+  if (hooks.length === 0) return ending;
+  if (!["steady", "converged", "refused"].includes(ending.outcome)) return ending;
+  let earlyEnd: Ending | undefined;
+  // One hook that still fails must not hold up those of other nodes.
+  for (const hook of hooks) {
+    const end = await retryHook(state, hook);
+    earlyEnd ??= end;
+  }
+  const hasConverged = ending.outcome === "steady" && state.changed > 0;
+  return earlyEnd ?? (hasConverged ? { outcome: "converged" } : ending);
+}
+
+/** The steps come from the playbook as it is now, because the fix may have been there. Returns why they did not succeed. */
+async function retryHook(state: RunState, call: HookCall): Promise<Ending | undefined> {
+  const { service, target } = state.run;
+  const name = hookText(call);
+  if (state.end.isDue()) return state.end.interrupted();
+  const locked = await state.lock(await state.view.see("all"));
+  if (typeof locked !== "string") return locked;
+  const seen = await state.view.see("all");
+  if (seen.state !== "held") return { outcome: "unfinished", why: `the hook ${name} needs a quorum` };
+
+  // A member that has left may have no node in the config.
+  const node = target.nodes.find((one) => one.name === call.node) ?? target.desired[0];
+  const change = node && hostChange(seen, node, { do: "hook", hook: call.hook, name: call.node });
+  const steps = change === undefined || isObsolete(call, seen)
+    ? []
+    : stepsFor(service, target, change, stepContext(target, seen));
+  if (change === undefined || steps.length === 0) {
+    state.emit({ event: "warned", text: `the hook ${name} no longer applies, so it is not repeated` });
+    await storeHook(state, call, undefined);
+    return undefined;
+  }
+  const declared = declaredEffects(state, change, steps);
+  const end = await runChange(
+    { ...state.execution, declared },
+    { case: "task", subject: `hook ${name}` },
+    steps,
+  );
+  switch (end.kind) {
+    case "done":
+      state.changed++;
+      return undefined;
+    case "failed":
+      return { outcome: "failed", why: failureText(end.failure) };
+    case "refused":
+      return await state.end.refused([end.refusal]);
+    case "yielded":
+      return state.end.yielded(end.holder);
+    default:
+      return { outcome: "unfinished", why: end.why ?? `the hook ${name} was interrupted` };
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * Records which hooks of a change are still outstanding at its end.
+ *
+ * @module
+ */
+import { type FailedHook, type HookCall, hookText, memberOfHook } from "../../model/failed_hook.ts";
+import { errorOf } from "../../model/failure.ts";
+import type { Observation } from "../../model/observation.ts";
+import { shortened } from "../../node/last_error.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { messageOf } from "../../state/state_error.ts";
+import type { Execution, StepEnd } from "./step_context.ts";
+
+/** `ends` has the steps that have begun. `before` is the observation at the start of the change. */
+export async function recordHooks(
+  execution: Execution,
+  steps: readonly Step[],
+  ends: ReadonlyMap<Step, StepEnd>,
+  before: Observation,
+): Promise<void> {
+  const open = steps.filter((step) => !["done", "skipped"].includes(ends.get(step)?.kind ?? ""));
+  const isChangeComplete = open.every((step) => step.hook !== undefined);
+  const calls = new Map(steps.flatMap(({ hook }) => hook === undefined ? [] : [[hookText(hook), hook]]));
+  for (const [name, call] of calls) {
+    const step = open.find(({ hook }) => hook !== undefined && hookText(hook) === name);
+    if (step === undefined) {
+      await storeHook(execution, call, undefined);
+    } else if (isChangeComplete || hasHappened(call, before, execution.view.newest)) {
+      await storeHook(execution, call, `its step ${step.id} ${resultText(ends.get(step))}`);
+    }
+  }
+}
+
+/** A replacement may end between its join and its removal. The change that completes it has only the other hook. */
+function hasHappened(call: HookCall, before: Observation, now: Observation): boolean {
+  if (now.state !== "held") return false;
+  const former = memberOfHook(call, before);
+  const member = memberOfHook(call, now);
+  if (call.hook === "afterLeave") return former !== undefined && member === undefined;
+  const isActiveVoter = member?.role === "voter" && member.health === "healthy";
+  return isActiveVoter && (former?.role !== "voter" || former.id !== member.id);
+}
+
+function resultText(end: StepEnd | undefined): string {
+  if (end === undefined) return "did not run, because the change ended before it";
+  if (end.kind === "failed") return `failed: ${shortened(errorOf(end.failure) ?? end.failure.what)}`;
+  return end.kind === "refused" ? `was refused: ${end.refusal.evidence}` : "was interrupted";
+}
+
+type Reporting = Pick<Execution, "run" | "emit">;
+
+/** An unusable record must not stop a run, so it counts as empty after a warning. */
+export function storedHooks({ run, emit }: Reporting): readonly FailedHook[] {
+  try {
+    return run.outside.failedHooks?.read() ?? [];
+  } catch (error) {
+    emit({ event: "warned", text: `the earlier failures of hooks are unknown: ${messageOf(error)}` });
+    return [];
+  }
+}
+
+/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. Returns whether that was stored. */
+export async function storeHook(
+  reporting: Reporting,
+  call: HookCall,
+  why: string | undefined,
+): Promise<boolean> {
+  const { failedHooks, clock } = reporting.run.outside;
+  const others = storedHooks(reporting).filter((hook) => hookText(hook) !== hookText(call));
+  const own = why === undefined ? [] : [{ ...call, why, atMs: clock.wall() }];
+  try {
+    await failedHooks?.write([...others, ...own]);
+    return true;
+  } catch (error) {
+    reporting.emit({
+      event: "warned",
+      text: `the state of the hook ${hookText(call)} was not saved: ${messageOf(error)}`,
+    });
+    return false;
+  }
+}

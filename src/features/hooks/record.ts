@@ -1,0 +1,31 @@
+/**
+ * Stores the failed hooks of a service. Only the holder of the service's local lock writes them.
+ *
+ * @module
+ */
+import * as v from "valibot";
+import type { FailedHook, FailedHooks } from "../../model/failed_hook.ts";
+import { servicePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
+import { StateError } from "../../state/state_error.ts";
+
+const schema = v.array(v.object({
+  hook: v.picklist(["afterJoin", "afterLeave"]),
+  node: v.string(),
+  why: v.string(),
+  atMs: v.number(),
+}));
+
+/** `dir` is the state directory. */
+export function failedHooksIn(dir: string, service: string): FailedHooks {
+  const path = servicePaths(dir, service).failedHooks;
+  const record = storedRecord<readonly FailedHook[]>(path, schema);
+  return {
+    read() {
+      const { state, value = [] } = record.read();
+      if (state === "valid" || state === "missing") return value;
+      throw new StateError(`${path} is ${state}`);
+    },
+    write: (hooks) => record.write(hooks.length === 0 ? undefined : hooks),
+  };
+}

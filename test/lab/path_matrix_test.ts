@@ -9,7 +9,10 @@ import { editConfig } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest("status shows the faults of the paths between members", async (t) => {
-  await provide({ iptables: "a firewall that drops packets" });
+  await provide({
+    iptables: "a firewall that drops packets",
+    "iputils-ping": "the probe where UDP is dropped",
+  });
   await using site = await Site.up("matrix", { hosts: 3 });
   const { lab } = site, members = ["n1", "n2", "n3"];
   const [n1, n2, n3] = members.map((name) => site.address(name));
@@ -48,6 +51,17 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     assert.deepEqual(matrix.cells[2]?.fullSize, { state: "ok", bytes: 1400 });
     await inNetworkOf("n3", "iptables -F INPUT");
     await inNetworkOf("n3", "ip link set eth0 mtu 1500");
+  });
+
+  await t.step("a firewall that drops UDP and large pings is no fault", async () => {
+    await inNetworkOf("n3", "iptables -A INPUT -p udp -j DROP");
+    await inNetworkOf("n3", "iptables -A INPUT -p icmp -m length --length 1025:65535 -j DROP");
+    const matrix = await measure();
+    assert.deepEqual([faultsIn(matrix), matrix.cells[2]?.fullSize], [[], { state: "ok", bytes: 1500 }]);
+    assert.match(await site.prints(config, 0, "status"), /tolerates 1 failure/);
+    await inNetworkOf("n3", `iptables -A INPUT -s ${n1} -m length --length 1200:65535 -j DROP`);
+    assert.deepEqual(faultsIn(await measure()), ["n1>n3 size"]);
+    await inNetworkOf("n3", "iptables -F INPUT");
   });
 
   await t.step("a firewall that drops the probes gives unknown, not a fault", async () => {

@@ -26,12 +26,14 @@ const CONFIRMING_ROUNDS = 2;
 
 /**
  * A working path costs one packet. A loss is tested again with the size that TCP would use: it agrees on the lower MTU of the two
- * ends, so different MTUs alone are no fault.
+ * ends, so different MTUs alone are no fault. Some firewalls drop only large pings, so TCP to a peer port of `paths` decides
+ * about a loss that only ping has seen.
  */
 export async function testPackets(
   fleet: Fleet,
   service: Service,
   pairs: readonly Pair[],
+  paths: readonly Path[],
 ): Promise<readonly ProbedPair[]> {
   const ask = askerOf(fleet, withProbes(service));
   const outputs = await onEach(
@@ -55,12 +57,28 @@ export async function testPackets(
     "from",
     ({ address, mtu }) => `quorate_full_size ${quote(address)} ${CONFIRMING_ROUNDS} ${mtu}`,
   );
+  const secondOutput = (pair: Pair): string | undefined =>
+    again[doubtful.findIndex((other) => isSamePair(other, pair))];
+  const isLostByPing = (pair: Pair): boolean =>
+    ["lost", "ping"].every((word) => wordAfter(word, secondOutput(pair)) !== undefined);
+  const toConfirm = paths.filter((path) => path.use === "peer" && isLostByPing(path));
+  const segments = await testSegments(fleet, service, toConfirm);
   return first.map((pair) => {
     if (pair.fullSize.state !== "lost") return pair;
-    const output = again[doubtful.findIndex((other) => other.from === pair.from && other.to === pair.to)];
-    return { ...pair, fullSize: readProbe(pair, output).fullSize };
+    const { fullSize } = readProbe(pair, secondOutput(pair));
+    if (!isLostByPing(pair)) return { ...pair, fullSize };
+    const results = toConfirm.flatMap((path, index) => isSamePair(path, pair) ? segments[index] ?? [] : []);
+    const state = combinedResult(results);
+    return { ...pair, fullSize: state === "unknown" ? { state } : { ...fullSize, state } };
   });
 }
+
+const isSamePair = (first: Pair, second: Pair): boolean =>
+  first.from === second.from && first.to === second.to && first.address === second.address;
+
+/** One loss outweighs any success: offloading can carry a long TCP write over a link that drops a single full-size packet. */
+export const combinedResult = (results: readonly PacketResult[]): PacketResult =>
+  (["lost", "ok"] as const).find((result) => results.includes(result)) ?? "unknown";
 
 /** Sends full-size TCP segments to the port of each path. The service may log a rejected connection. */
 export async function testSegments(

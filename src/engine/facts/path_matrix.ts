@@ -37,7 +37,7 @@ export async function measurePaths(
   const isAsked = ({ from }: Pick<Path, "from">): boolean => seen.nodes[from]?.reached === true;
   const untried = paths.filter((path) => isAsked(path) && !known.some((one) => isSamePath(one, path)));
   const [probed, tried] = await Promise.all([
-    testPackets(outside.fleet, service, pairs.filter(isAsked)),
+    testPackets(outside.fleet, service, pairs.filter(isAsked), paths),
     untried.length === 0 ? [] : outside.checks
       .paths(service, { paths: untried, joiners: [], listen: false, once: true })
       .then((result) => resultsOf(untried, result)),

@@ -7,12 +7,12 @@
 import type { Fleet } from "../../model/fleet.ts";
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { type PacketResult, testPackets, testSegments } from "./packet_probe.ts";
+import { combinedResult, type PacketResult, testPackets, testSegments } from "./packet_probe.ts";
 
 export interface WritePathQuery {
   /** Paths to peer ports. */
   readonly paths: readonly Path[];
-  /** Those that a planned stop may rely on. Only they get a test that the service itself receives. */
+  /** Those that a planned stop may rely on. They get a test over TCP even if nothing suggests a loss. */
   readonly toProve: readonly Path[];
 }
 
@@ -35,7 +35,7 @@ export async function testWritePaths(
 ): Promise<WritePaths> {
   // The first path of each route stands for all its ports.
   const routes = [...new Map(paths.toReversed().map((path) => [routeOf(path), path])).values()].reverse();
-  const probed = await testPackets(fleet, service, routes);
+  const probed = await testPackets(fleet, service, routes, paths);
   const tests = routes.map((path, index): PathTest => [path, probed[index]?.fullSize.state ?? "unknown"]);
   const sendSegments = async (ifResult: readonly PacketResult[]): Promise<void> => {
     const due = toProve.filter((path) => ifResult.includes(resultOfRoute(path, tests)));
@@ -49,10 +49,9 @@ export async function testWritePaths(
   return writePathsOf(tests, toProve);
 }
 
-/** One loss outweighs any success: offloading can carry a long TCP write over a link that drops a single full-size packet. */
 function resultOfRoute(path: Path, tests: readonly PathTest[]): PacketResult {
   const results = tests.filter(([tested]) => routeOf(tested) === routeOf(path)).map(([, result]) => result);
-  return (["lost", "ok"] as const).find((result) => results.includes(result)) ?? "unknown";
+  return combinedResult(results);
 }
 
 /** A member with several addresses needs only one that works. */

@@ -28,6 +28,7 @@ quorate_route() {
 # HOST ROUNDS [BYTES]: the lines of quorate_route, then `ok BYTES` or `lost BYTES`, or neither if no probe is answered. With
 # BYTES, the packets are no larger than that, nor than those of the open TCP connections, whose size a router may have clamped.
 # BYTES is 0 if the MTU of the other end is unknown. Then only an open connection shows which size must arrive.
+# The line `ping` says that the result is that of ping.
 quorate_full_size() {
 	quorate_route "$1"
 	[ -n "$quorate_mtu" ] || return 0
@@ -39,7 +40,10 @@ quorate_full_size() {
 	done
 	# The headers of UDP and of ICMP both have 8 bytes.
 	set -- "$quorate_ip" $((quorate_mtu - quorate_header - 8)) "$2"
-	quorate_said=$(quorate_udp_probe "$@") || quorate_said=$(quorate_ping_probe "$@") || return 0
+	if ! quorate_said=$(quorate_udp_probe "$@"); then
+		quorate_said=$(quorate_ping_probe "$@") || return 0
+		echo ping
+	fi
 	echo "$quorate_said $quorate_mtu"
 }
 

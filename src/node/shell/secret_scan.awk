@@ -46,9 +46,9 @@ function value_of(is_whole, outer,   quote, size, value) {
 }
 
 function is_login(name,   halves) {
-	if (tolower(name) !~ /user$/ || !match(rest, /^["\047]?[A-Za-z][^ :]*:[^ "\047]+/)) return 0
+	if (tolower(name) !~ /user$|^-[a-z]?[a-z]?[a-z]?[a-z]?u$/ || !match(rest, /^["\047]?[A-Za-z][^ :]*:[^ "\047]+/)) return 0
 	split(substr(rest, 1, RLENGTH), halves, ":")
-	return halves[1] != halves[2]
+	return halves[1] != halves[2] && halves[2] !~ /^\/\//
 }
 
 function by_name(line,   done, name, is_first, sign, outer) {
@@ -58,6 +58,12 @@ function by_name(line,   done, name, is_first, sign, outer) {
 		take(length(name))
 		is_first = done ~ /^[ \t]*(- +)?([a-z]+ )*["\047]?$/
 		outer = substr(done, length(done))
+		# A login may follow its flag without a blank, or be the argument of a subcommand.
+		if (rest ~ /^:[^ \t]/ && (name ~ /^-u./ && done ~ /curl/ || done ~ /user[ \t\\\n]+(add|passwd)[ \t\\\n]+["\047]?$/)) {
+			done = done name take(1)
+			done = done value_of(0, outer ~ /["\047]/ ? outer : "")
+			continue
+		}
 		done = done name
 		if (match(rest, /^["\047]?[ \t]+=[ \t]*|^["\047]?=|^["\047][ \t]*:[ \t]*|^:[ \t]+/) || is_first && match(rest, /^[ \t]*:[ \t]*/)) sign = take(RLENGTH)
 		else if (name ~ /^-./ && match(rest, /^(["\047],|["\047]?[ \t])[ \t\\\n]*/) && substr(rest, RLENGTH + 1) !~ /^["\047]?-/) sign = take(RLENGTH)
@@ -75,7 +81,7 @@ function by_name(line,   done, name, is_first, sign, outer) {
 	return done rest
 }
 
-function by_form(line,   done, word, size) {
+function by_form(line,   done, word, size, login) {
 	if (match(line, /-----BEGIN[A-Z ]*PRIVATE KEY/)) {
 		in_block = !is_literal && line !~ /-----END/
 		line = substr(line, 1, RSTART - 1) hide(substr(line, RSTART))
@@ -96,7 +102,12 @@ function by_form(line,   done, word, size) {
 		word = take(size)
 		if (match(rest, /^==?([ \t"\047]|$)/) && (done ~ /[=:] *["\047]?$/ || rest ~ /^==/)) word = word take(rest ~ /^==/ ? 2 : 1)
 		if (word ~ /^-p/) { done = done "-p"; word = substr(word, 3) }
-		done = done (is_opaque(word, done) ? hide(word) : word)
+		# The password of USER:PASSWORD. A digest of an image is public.
+		if (word !~ /^sha[0-9]+:/ && match(word, /^[A-Za-z][A-Za-z0-9_.-]*:/)) {
+			login = substr(word, 1, RLENGTH)
+			word = substr(word, RLENGTH + 1)
+		} else login = ""
+		done = done login (is_opaque(word, done) ? hide(word) : word)
 	}
 	return done rest
 }

@@ -25,6 +25,16 @@ etcd_defrag() {
 	return 1
 }
 
+# DATA_DIR CLIENT [SECONDS]: the same, and syncs the directory in which etcd has renamed its database. Before 3.5.37, 3.6.18 and
+# 3.7.5, etcd does not, so a crash can bring back the old file. The rename may also have happened if the client has failed.
+etcd_defrag_durably() (
+	data_dir=$1
+	shift
+	etcd_defrag "$@"
+	result=$?
+	quorate_sync "$data_dir/member/snap" && exit "$result"
+)
+
 # CLIENT: etcdctl clears all alarms at once, so no other one may be raised.
 etcd_disarm() {
 	etcd_said=$(etcd_client "$1" alarm list) || return

@@ -166,9 +166,8 @@ const onNode = (id: string, title: string, host: HostNode, command: Command): St
 
 function defragSteps(f: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
   const client = clientOf(f.options, f.member, f.node), seconds = probeSeconds(f.seen.nodes[f.node.name]);
-  const command = seconds === undefined
-    ? sh`etcd_defrag ${client}`
-    : sh`etcd_defrag ${client} ${`${seconds}`}`;
+  const defrag = sh`etcd_defrag_durably ${f.options.etcd.dataDir} ${client}`;
+  const command = seconds === undefined ? defrag : sh`${defrag} ${`${seconds}`}`;
   return [
     step(`defrag:${f.node.name}`, run(command), {
       title: `defragment ${f.node.name}, which does not serve meanwhile`,

@@ -112,6 +112,14 @@ export const etcdFaults = new KnownFaults("etcd", [
     how: "listed",
   },
   {
+    code: "defragmentationNotSynced",
+    affected: [["3.4.0", "3.5.0"], ["3.5.0", "3.5.37"], ["3.6.0", "3.6.18"], ["3.7.0", "3.7.5"]],
+    what:
+      "may lose writes if its host crashes after a defragmentation; Quorate syncs the directory after its own",
+    source: "https://github.com/etcd-io/etcd/blob/v3.7.5/server/storage/backend/backend.go",
+    how: "listed",
+  },
+  {
     code: "addNeedsAll",
     affected: [["3.5.0", "3.5.30"], ["3.6.0", "3.6.11"]],
     what: "refuses to add a member while any voter is down (CVE-2026-44283)",

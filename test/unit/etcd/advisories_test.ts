@@ -22,6 +22,7 @@ const ends: Readonly<Record<string, string>> = {
   oldEntries: "3.7.3 3.7.4",
   foreignMessages: "3.4.31 3.4.32, 3.5.13 3.5.14",
   promotesUnstarted: "3.4.23 3.4.24, 3.5.6 3.5.7",
+  defragmentationNotSynced: "3.5.36 3.5.37, 3.6.17 3.6.18, 3.7.4 3.7.5",
   addNeedsAll: "3.5.29 3.5.30, 3.6.10 3.6.11",
   updateMakesVoter: "3.5.30 3.5.31, 3.6.11 3.6.12",
   revokedCertificates: "3.5.31 3.5.32, 3.6.12 3.6.13",

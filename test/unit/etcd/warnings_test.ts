@@ -15,7 +15,7 @@ const texts = (version: string, installed = version, told = {}, leads = true) =>
 
 Deno.test("a version with grave faults is told once for the cluster, in one line, with where to go", () => {
   const [one, ...more] = texts("3.5.12");
-  assert.match(one ?? "", /^etcd 3\.5\.12 may corrupt .*; \d more known faults?: upgrade to 3\.5\.33$/);
+  assert.match(one ?? "", /^etcd 3\.5\.12 may corrupt .*; \d more known faults?: upgrade to 3\.5\.37$/);
   assert.deepEqual([more, texts("3.5.12", "3.5.12", {}, false)], [[], []]);
   assert.match(texts("3.4.45")[0] ?? "", /^etcd 3\.4 has had no fixes since 2026-06-01: upgrade to 3\.5$/);
   for (const good of ["3.5.33", "3.6.17", "3.7.4", "3.8.0"]) assert.deepEqual(texts(good), [], good);

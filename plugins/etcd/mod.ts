@@ -14,6 +14,7 @@ import { etcdDrift } from "./settings/drift.ts";
 import { etcdForecast } from "./settings/forecast.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
 import { lostSettings } from "./settings/member_settings.ts";
+import { lacksPreVote } from "./settings/pre_vote.ts";
 import { etcdWrites } from "./settings/steps.ts";
 import { etcdFatalLine } from "./check/damage.ts";
 import { damageTestsOf } from "./check/damage_tests.ts";
@@ -136,7 +137,7 @@ export const etcd = definePlugin({
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
       fatalLine: etcdFatalLine,
-      elections: { lacksPreVote: (version) => /^3\.[0-4]\./.test(version) },
+      elections: { lacksPreVote },
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

@@ -34,8 +34,8 @@ export interface ElectionTraits {
   readonly termStep?: number;
   /** An extended regular expression for the line that the winner logs. The default matches common Raft libraries. */
   readonly wonLine?: string;
-  /** Whether a member of this version keeps raising its term while it is cut off. */
-  lacksPreVote?(version: string): boolean;
+  /** Whether a member with this version and these settings keeps raising its term while it is cut off. */
+  lacksPreVote?(version: string, settings?: Readonly<Record<string, string>>): boolean;
 }
 
 /** What the members' logs show, the oldest first. An empty list proves nothing, because a service may not log these lines. */

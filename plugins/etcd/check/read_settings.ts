@@ -107,7 +107,7 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
 /** Settings that some rule judges, wherever they are set. */
 const isJudged = (key: string): boolean =>
   isVersioned(key) || isOfFirstStart(key) ||
-  /^ETCD_(\w+_URLS|WAL_DIR|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
+  /^ETCD_(\w+_URLS|WAL_DIR|PRE_VOTE|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
     .test(key);
 
 /** The flags and variables in an answer of `etcd_told`. */

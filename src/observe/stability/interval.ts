@@ -97,7 +97,9 @@ function termsOf({ before, now, traits }: Interval): number {
 /** Whether a member that was cut off may have raised the term many times, and caused only one election at its return. */
 function mayBeInflated({ before, now, seen, traits }: Interval): boolean {
   if (traits?.lacksPreVote !== undefined) {
-    return seen.members.some(({ version }) => version !== undefined && traits.lacksPreVote?.(version));
+    return seen.members.some(({ version, node = "" }) =>
+      version !== undefined && traits.lacksPreVote?.(version, seen.nodes[node]?.settings)
+    );
   }
   return before?.wasLost === true ||
     Object.entries(now.voters).some(([node, { isHealthy }]) => isHealthy && !before?.voters[node]?.isHealthy);

@@ -129,6 +129,12 @@ Deno.test("a member that raises its term while it is cut off causes one election
   assert.deepEqual(counted([{ term: 40, logged: won(0.2, 0.4, 0.6, 0.8) }], withoutPreVote), [4, 0]);
 });
 
+Deno.test("one member whose settings turn pre-vote off makes a rise of the term one election", () => {
+  const traits: ElectionTraits = { lacksPreVote: (_version, settings) => settings?.preVote === "off" };
+  assert.deepEqual(counted([{ term: 40, n3: { settings: { preVote: "off" } } }], traits), [1, 0]);
+  assert.deepEqual(counted([{ term: 40 }], traits), [38, 0]);
+});
+
 Deno.test("the work of any manager is left out, but not what follows it", () => {
   assert.deepEqual(counted([{ term: 9, all: { lock: "held" }, n3: started("second", 3) }]), [0, 0]);
   assert.deepEqual(counted([{ term: 9, all: released(30_000) }]), [0, 0]);

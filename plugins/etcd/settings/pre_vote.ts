@@ -1,0 +1,13 @@
+/**
+ * Without pre-vote, a member that is cut off keeps raising its term.
+ *
+ * @module
+ */
+import { inEffect } from "./effective.ts";
+import { type EtcdSettings, isOn } from "./sources.ts";
+
+/** Pre-vote is the default since 3.5. */
+export function lacksPreVote(version: string, settings: EtcdSettings = {}): boolean {
+  const configured = inEffect(settings, "ETCD_PRE_VOTE");
+  return configured === undefined ? /^3\.[0-4]\./.test(version) : !isOn(configured.value);
+}

@@ -21,6 +21,7 @@ import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
+import copyNeeds from "./recovery/copy_needs.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
 import sessions from "./recovery/sessions.sh" with { type: "text" };
 import fallback from "./recovery/snapshot_fallback.sh" with { type: "text" };
@@ -40,6 +41,7 @@ export const zookeeperShell: string = [
   txnLog,
   again,
   fallback,
+  copyNeeds,
   load,
   sessions,
   upgrade,

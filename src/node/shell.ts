@@ -24,6 +24,7 @@ import data from "./shell/data.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
 import guard from "./shell/guard.sh" with { type: "text" };
+import javaFlags from "./shell/java_flags.sh" with { type: "text" };
 import lifecycle from "./shell/lifecycle.sh" with { type: "text" };
 import links from "./shell/links.sh" with { type: "text" };
 import marks from "./shell/marks.sh" with { type: "text" };
@@ -33,6 +34,8 @@ import paths from "./shell/paths.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
+import runner from "./shell/runner.sh" with { type: "text" };
+import runnerNeeds from "./shell/runner_needs.sh" with { type: "text" };
 import secretScan from "./shell/secret_scan.awk" with { type: "text" };
 import secrets from "./shell/secrets.sh" with { type: "text" };
 import users from "./shell/users.sh" with { type: "text" };
@@ -80,6 +83,7 @@ const core = [
   dependents,
   files,
   guard,
+  javaFlags,
   keptFunctions,
   lifecycle,
   links,
@@ -90,6 +94,8 @@ const core = [
   processes,
   quoting,
   readiness,
+  runner,
+  runnerNeeds,
   secretDefinition,
   secrets,
   users,
@@ -144,7 +150,7 @@ interface Functions {
 /** By supervisor and plugin's shell text: a process knows few of them, and asks for each step of each service on each node. */
 const known = new WeakMap<Supervisor, Map<string, Functions>>();
 
-/** Preflights, installation, replays and start guards fail with a reason under a supervisor that does not define them. */
+/** Preflights, installation and start guards fail with a reason under a supervisor that does not define them. */
 const onlySystemd = (): string =>
   definedIn(systemd.shell).map(([name]) => `${name}() {\n\tquorate_fail "${name} needs systemd"\n}\n`).join(
     "",

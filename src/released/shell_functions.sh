@@ -18,3 +18,13 @@ etcd_pod_is_leaderless() (
 	[ -n "$port" ] && timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' "$port" |
 		grep -qx 'etcd_server_has_leader 0'
 )
+
+# UNIT ARGUMENT…: runs systemd-run with these arguments as the user of UNIT, and sets systemd_replay to the name of that transient unit.
+# It names no folder, so it cannot be confined; quorate_runner_start replaces it.
+systemd_replay() {
+	systemd_replay=quorate-replay-${1%.service} systemd_user=$(sv_value "$1" User)
+	shift
+	[ -z "${quorate_become-}" ] || systemd_user=root
+	quorate_runner_stop "$systemd_replay" &&
+		timeout 900 systemd-run -q --unit="$systemd_replay" -p User="${systemd_user:-root}" -p LimitNOFILE=65536 "$@"
+}

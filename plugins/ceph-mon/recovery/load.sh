@@ -30,9 +30,12 @@ ceph_load() {
 # [ARCHIVE]: fills $copy/store. The copy of a running monitor is whole if it has the same files before and after.
 ceph_fill_copy() {
 	if [ $# -gt 0 ]; then
+		quorate_runner_room_to_unpack "$copy" "$1" || return
 		why=$({ tar -C "$copy" -xzf "$1" store && quorate_reclaim "$copy/store"; } 2>&1) || quorate_fail "$1 cannot be unpacked: $why"
 		return
 	fi
+	# The tables are linked. The log is copied, and becomes a further table.
+	quorate_runner_room "$copy" $((2 * $(quorate_used_kib "$dir"/store.db/*.log "$dir"/store.db/MANIFEST-*))) || return
 	for _ in 1 2 3 4 5 6 7 8; do
 		rm -rf -- "$copy/store" && files=$(ls "$dir/store.db") || return
 		why=$(ceph_clone "$dir" "$copy/store" 2>&1) && [ "$(ls "$dir/store.db")" = "$files" ] && return
@@ -43,9 +46,9 @@ ceph_fill_copy() {
 # Succeeds when the copy leads, and sets ceph_answer. After a rotation of the monitors' key, only a quorum can give the valid one.
 ceph_answers_client() {
 	ceph_socket "$copy/asok" mon_status | grep -q '"state": *"leader"' || return
-	ceph_answer=$(quorate_test_inside ceph_ask_copy mon. "$here/store/keyring" 2>&1) && return
+	ceph_answer=$(quorate_runner_inside ceph_ask_copy mon. "$here/store/keyring" 2>&1) && return
 	[ -e /etc/ceph/ceph.client.admin.keyring ] &&
-		ceph_answer=$(quorate_test_inside ceph_ask_copy client.admin /etc/ceph/ceph.client.admin.keyring 2>&1) || return 0
+		ceph_answer=$(quorate_runner_inside ceph_ask_copy client.admin /etc/ceph/ceph.client.admin.keyring 2>&1) || return 0
 	quorate_warn "the monitor rejects its key. At the step wait-quorum, run: key=\$(ceph auth get mon.) && echo \"\$key\" >$dir/keyring"
 }
 

@@ -3,7 +3,7 @@
 # ID DIR FILE: reads all keys of the restored store, and starts it as the only monitor, which has to elect itself.
 ceph_verify() (
 	id=$1 dir=$2 store=$2/restored/store
-	quorate_scratch_reset "$dir" || exit
+	quorate_scratch_reset "$dir" && quorate_runner_room_to_unpack "$dir" "$3" || exit
 	why=$(tar -C "$dir/restored" -xzf "$3" 2>&1) || { quorate_fail "cannot unpack the backup: ${why##*: }"; exit; }
 	quorate_reclaim "$dir/restored" || exit
 	noted=$(sed -n 's/^version=//p' "$dir/restored/quorate-snapshot") && found=$(ceph_log_end "$store") || exit

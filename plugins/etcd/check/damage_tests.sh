@@ -31,7 +31,8 @@ etcd_data_files() {
 # BINARY FATAL DAMAGE [FLAG]: runs etcd in the folder of a test.
 etcd_test_run() {
 	quorate_service_user "$1"
-	quorate_test_run etcd_test_serves "$2" "$3" env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr \
+	quorate_test_run etcd_test_serves "$2" "$3" "$(etcd_memory_option /proc/self/fd/6/data)" \
+		env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr \
 		--quota-backend-bytes=-1 --heartbeat-interval=20 --election-timeout=100 ${4:+"$4"}
 }
 

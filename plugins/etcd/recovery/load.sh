@@ -4,9 +4,7 @@
 etcd_load() (
 	service=$1 unit=$2
 	# The copy has the member's identity, and must not reach the other members.
-	quorate_can_isolate && quorate_scratch_network 2>/dev/null ||
-		{ echo "this host cannot isolate a copy, so the end of the log remains an estimate"; exit; }
-	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+	quorate_can_confine || { echo "this host cannot isolate a copy, so the end of the log remains an estimate"; exit; }
 	dir=$(quorate_real_path "$3") || exit
 	etcd_load_copy "$4"
 	status=$?
@@ -27,15 +25,27 @@ etcd_load_copy() (
 	[ $# = 1 ] || (quorate_log_dir='' && etcd_read_end "$copy" && truncate -s "$etcd_end" -- "$etcd_segment") || exit 3
 	quorate_service_user "$1"
 	quorate_test_run etcd_print_raft_end '"level":"(fatal|panic)"| C [|] |^panic: |^fatal error: ' '[a-z].{1,300}' \
-		env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1
+		"$(etcd_memory_option "$copy")" env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1
 )
 
 etcd_print_raft_end() {
 	sed -n 's/.*newRaft .*lastindex: \([0-9]*\), lastterm: \([0-9]*\)].*/its log ends at term \2, index \1/p' "$quorate_test_log" | grep -m 1 .
 }
 
-# DIR COPY: copies the data, without the .snap files that would keep etcd from replaying its log.
+# COPY: prints the runner's option for the memory. etcd maps its database, and keeps an index of the keys, whose size is an estimate.
+etcd_memory_option() {
+	echo "--memory=$(($(quorate_used_kib "$1/member/snap/db") / 16))"
+}
+
+# DIR KIB: there is room for KIB of data, and for the two segments of its log that etcd allocates at once.
+etcd_needs_room() {
+	quorate_runner_room "$1" $(($2 + 125000))
+}
+
+# DIR COPY [KIB]: copies the data if there is room for it and KIB more, without the .snap files that would keep etcd from replaying its log.
 etcd_copy_for_replay() {
+	etcd_find_log "$1" &&
+		etcd_needs_room "$2" $(($(quorate_used_kib "$1"/member/snap/db "$1"/member/snap/*.snap* "$etcd_wal"/*.wal) + ${3:-0})) || return
 	why=$(etcd_copy_data "$1" "$2" 2>&1) || case $why in
 	*'through the link'*) quorate_fail "$why"; return ;;
 	*) quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; return ;;

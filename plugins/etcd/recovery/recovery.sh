@@ -85,7 +85,8 @@ etcd_make_ready() (
 	etcd_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
 	copy=/proc/self/fd/6/replay
 	etcd_restorer && etcd_next_empty || exit
-	etcd_copy_for_replay "$dir" "$copy" && (quorate_log_dir='' && etcd_commit_all "$copy") || exit
+	etcd_copy_for_replay "$dir" "$copy" "$(quorate_used_kib "$dir/member/snap/db")" &&
+		(quorate_log_dir='' && etcd_commit_all "$copy") || exit
 	etcd_replay "$1" "$copy" "$3" && quorate_reclaim "$copy" && etcd_whole "$copy" "$1" || exit
 	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
@@ -131,13 +132,15 @@ etcd_ready_snapshot() (
 		# No more than two copies exist at a time.
 		rm -f -- "$file"
 	fi
-	etcd_ready "$dir" "$database" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} && rm -f -- "$file"
+	etcd_ready "$dir" "$database" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} || { rm -rf --one-file-system -- "$quorate_next"; exit 1; }
+	rm -f -- "$file"
 )
 
 # DATABASE NODE URL TOKEN [FLAG…]: writes the data of a cluster of this node alone to /proc/self/fd/6/restored/data.
 etcd_restore_alone() (
 	db=$1 node=$2 url=$3 token=$4
 	shift 4
+	etcd_needs_room /proc/self/fd/6 "$(quorate_used_kib "$db")" || exit
 	why=$(etcd_restore "$db" /proc/self/fd/6/restored --name "$node" --initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" \
 		--initial-cluster-token "$token" "$@" 2>&1) || quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$why" | tail -n 1)"
 )
@@ -154,24 +157,28 @@ etcd_replay() {
 	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
 	quorate_service_user "$3"
 	etcd_temporary_tls "$2" && quorate_give "$2" || return
-	quorate_scratch_network 2>/dev/null || echo "this container cannot create a private network, so etcd may fail to start or to answer" >&2
+	etcd_replay_unit=quorate-replay-${1%.service} etcd_replay_log=/run/quorate-replay-${1%.service}.log
+	trap 'quorate_runner_stop "$etcd_replay_unit"; rm -f -- "$etcd_replay_log"' EXIT
+	trap 'exit 1' HUP INT PIPE TERM
 	# shellcheck disable=SC2086
-	systemd_replay "$1" --service-type=notify -p "$quorate_network" -p TimeoutStartSec=900 -p RuntimeMaxSec=3600 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
-		-p WorkingDirectory="$quorate_next/${2##*/}" ${quorate_holder:+nsenter -n -t "$quorate_holder" --} $quorate_become "$3" \
+	quorate_runner_start "$etcd_replay_unit" "$quorate_next/${2##*/}" "$etcd_replay_log" --replay "$(etcd_memory_option "$2")" \
+		--service-type=notify --property=TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $quorate_become "$3" --log-outputs=stderr \
 		--data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls="$etcd_url" \
-		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || {
-		sv_logs "$systemd_replay" >&2
-		sv_stop "$systemd_replay" 120 2>/dev/null
+		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || return
+	quorate_runner_wait true || {
+		quorate_runner_last_lines 8 >&2
 		[ -z "${4-}" ] || { quorate_fail "etcd cannot load this snapshot: choose another one with --snapshot"; return; }
 		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"
 		return
 	}
-	etcd_network=$(sv_value "$systemd_replay.service" MainPID)
+	etcd_network=$quorate_runner_pid
 	[ -z "${etcd_temporary_client-}" ] || {
 		etcd_query_temporary && { [ -z "${etcd_expired_seconds-}" ] || etcd_end_leases "$etcd_expired_seconds"; }
 	}
 	etcd_status=$? etcd_network=''
-	sv_stop "$systemd_replay" 120 && return "$etcd_status"
+	# Only a regular stop writes the last changes to the database.
+	quorate_runner_wait true || { quorate_fail "the temporary etcd has exited early: $(quorate_runner_last_lines 1)"; return; }
+	quorate_runner_stop "$etcd_replay_unit" && return "$etcd_status"
 }
 
 # DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen

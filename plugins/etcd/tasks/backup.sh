@@ -35,7 +35,8 @@ etcd_verify() (
 		set -- "$@" "$flag"
 	done
 	# shellcheck disable=SC2086
-	quorate_give "$dir/restored" && quorate_scratch_start "$dir" --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $quorate_become "$binary" \
+	quorate_give "$dir/restored" && quorate_scratch_start "$dir" "$(etcd_memory_option "$dir/restored/data")" \
+		--setenv=ETCD_UNSUPPORTED_ARCH=arm64 $quorate_become "$binary" \
 		--data-dir=/proc/self/cwd/data --quota-backend-bytes=-1 --listen-client-urls="$url" --advertise-client-urls="$url" \
 		--listen-peer-urls=http://127.0.0.1:2380 --heartbeat-interval=20 --election-timeout=100 "$@" || exit
 	# The member's certificate does not name this address.

@@ -9,9 +9,20 @@ kafka_test_data() {
 		"listener.security.protocol.map=$2:PLAINTEXT" controller.quorum.bootstrap.servers=127.0.0.1:9094 \
 		log.dirs=/proc/self/cwd/log >/proc/self/fd/6/data/properties || return
 	kafka_tool_user "$unit" "$1"
-	quorate_test_run kafka_test_listens "$3" "$4" env ${kafka_java:+"JAVA_HOME=$kafka_java"} LOG_DIR=/proc/self/cwd KAFKA_HEAP_OPTS=-Xmx1G \
-		"$kafka_start" /proc/self/cwd/properties
+	quorate_test_run kafka_test_listens "$3" "$4" "$(kafka_memory_option "$dir")" env ${kafka_java:+"JAVA_HOME=$kafka_java"} \
+		LOG_DIR=/proc/self/cwd KAFKA_HEAP_OPTS="$(kafka_copy_heap "$unit" "$dir")" "$kafka_start" /proc/self/cwd/properties
 }
+
+# UNIT DIR: prints the flag for the heap of a temporary controller: that of the member, and at least half of the memory.
+kafka_copy_heap() {
+	quorate_java_heap -XX:MaxRAMPercentage=50 "$(kafka_start_text "$1")" "$(quorate_java_process_words "$1" "$2")"
+}
+
+# DIR: prints the runner's option for the memory. A controller holds its newest snapshot, whose name sorts last.
+kafka_memory_option() (
+	for newest in "$1"/__cluster_metadata-0/*.checkpoint; do :; done
+	echo "--memory=$((131072 + $(quorate_used_kib "$newest")))"
+)
 
 # Prints the files that a controller reads at its start, for quorate_test_copy.
 kafka_data_files() {

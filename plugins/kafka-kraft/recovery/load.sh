@@ -12,8 +12,9 @@ kafka_load() {
 	chmod 700 "$copy" && quorate_give "$copy" && chmod 711 /proc/self/fd/6/ && cd / &&
 		kafka_make_only_voter "$unit" "$quorate_test_dir/data/log" "$kafka_home" "$kafka_listener" 127.0.0.1 9093 0 || return
 	deadline='' rejections=0 classes=$(kafka_start_text "$unit" | grep -oE "CLASSPATH=[\"']?/[^ \"';]*" | sed -n '$s|^[^/]*||p')
-	quorate_test_run kafka_commits . 'Exception: ' env ${kafka_java:+"JAVA_HOME=$kafka_java"} ${classes:+"CLASSPATH=$classes"} \
-		LOG_DIR=/proc/self/cwd KAFKA_HEAP_OPTS=-XX:MaxRAMPercentage=50 "$start" /proc/self/cwd/properties || return
+	quorate_test_run kafka_commits . 'Exception: ' "$(kafka_memory_option "$dir")" \
+		env ${kafka_java:+"JAVA_HOME=$kafka_java"} ${classes:+"CLASSPATH=$classes"} \
+		LOG_DIR=/proc/self/cwd KAFKA_HEAP_OPTS="$(kafka_copy_heap "$unit" "$dir")" "$start" /proc/self/cwd/properties || return
 	[ -z "$kafka_refusal" ] || { quorate_fail "Kafka has opened a copy of the log, but the query has failed: $kafka_refusal"; return; }
 	echo "Kafka serves the copy, whose log ends at epoch ${end% *}, offset ${end#* }"
 }
@@ -35,7 +36,7 @@ kafka_commits() {
 	deadline=${deadline:-$(($(date +%s) + 300))}
 	kafka_refusal=$(
 		kafka_site() { kafka_config=$quorate_test_dir/data/properties; }
-		quorate_test_inside kafka_with_quorum 20 '
+		quorate_runner_inside kafka_with_quorum 20 '
 			trap "exit 3" EXIT
 			connect 127.0.0.1:9093
 			trap - EXIT

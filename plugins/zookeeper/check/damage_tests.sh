@@ -1,6 +1,6 @@
 # The tests before an unattended rebuild of a server; see damage_tests.ts.
 
-# JAVA CLASSPATH JVM DAMAGE: 3 if ZooKeeper finds a copy of the data damaged.
+# JAVA CLASSPATH JVM DAMAGE [CONFIG]: 3 if ZooKeeper finds a copy of the data damaged.
 zk_test_data() {
 	zk_with_fallback zk_test_data_once "$@"
 }
@@ -21,12 +21,12 @@ zk_data_files() (
 	done
 )
 
-# JAVA CLASSPATH JVM DAMAGE: ZooKeeper loads the folder of a test, with znodes of any plausible size.
+# JAVA CLASSPATH JVM DAMAGE [CONFIG]: ZooKeeper loads the folder of a test, with znodes of any plausible size.
 zk_test_run() {
-	zk_test_start zk_test_listens "$1" "$2" "$3 -Djute.maxbuffer=49999999" "$4"
+	zk_test_start zk_test_listens "$1" "$2" "$3 -Djute.maxbuffer=49999999" "$4" "${5-}"
 }
 
-# READYFN JAVA CLASSPATH JVM DAMAGE: as quorate_test_run; 4 if ZooKeeper rejects the snapshot. It logs to standard output, whichever
+# READYFN JAVA CLASSPATH JVM DAMAGE [CONFIG]: as quorate_test_run; 4 if ZooKeeper rejects the snapshot. It logs to standard output, whichever
 # library it logs with.
 zk_test_start() {
 	zk_is_ready=$1
@@ -41,11 +41,15 @@ zk_test_start() {
 			'<root level="WARN"><appender-ref ref="out"/></root></configuration>' >"$zk_test/logback.xml" || return
 	# shellcheck disable=SC2086
 	zk_java_user "$1" "$2" $3
+	zk_flags=$(zk_copy_flags "$3" "${5-}" "$dir") && zk_kib=$(zk_snapshot_kib "$zk_test") || return
+	# The snapshot that the server writes also has the changes in the logs.
 	# shellcheck disable=SC2086
-	quorate_test_run "$zk_is_ready" 'exiting abnormally' "$4" "$1" $3 -Dorg.slf4j.simpleLogger.logFile=System.out \
+	quorate_test_run "$zk_is_ready" 'exiting abnormally' "$4" --memory="$zk_kib" --room=$((zk_kib + $(quorate_used_kib "$zk_test"/version-2/log.*))) \
+		"$1" $zk_flags -Dzookeeper.snapshot.compression.method= -Dorg.slf4j.simpleLogger.logFile=System.out \
 		-Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dlog4j.configuration=file:/proc/self/cwd/log4j.properties \
 		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
 	zk_outcome=$?
+	[ "$zk_outcome" = 0 ] || zk_had_resources "$zk_flags" || return 2
 	case $zk_outcome/${quorate_why-} in 3/*'valid snapshots'*) return 4 ;; *) return "$zk_outcome" ;; esac
 }
 

@@ -89,7 +89,7 @@ zk_needs_room() {
 	for file in $(zk_needed "$dir"); do
 		case $file in version-2/log.*) set -- "$@" "$logs/$file" ;; *) set -- "$@" "$dir/$file" ;; esac
 	done
-	quorate_needs_room "$dir" 2 0 /dev/null "$@"
+	quorate_needs_room "$dir" 2 32768 /dev/null "$@"
 }
 
 # DIR…: the files there are ZooKeeper's, so that a wiped directory can be recognized.

@@ -16,8 +16,12 @@ zk_load_once() {
 		zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 && zk_cut_at_gap "$zk_copy" || return
 	fi
 	echo 1 >"$zk_copy/myid" && zk_server_login "$3" && zk_client_settings "$5" || return
-	zk_test_start zk_answers_client "$1" "$2" "$3 $zk_login_flags" "$4" || {
+	zk_test_start zk_answers_client "$1" "$2" "$3 $zk_login_flags" "$4" "$5" || {
 		zk_outcome=$?
+		[ "$zk_outcome" != 2 ] || return 1
+		! grep -qsa 'Unreasonable length' -- "$quorate_test_log" ||
+			quorate_fail "a record is damaged, or larger than jute.maxbuffer. If the ensemble allows larger znodes, add its" \
+				"-Djute.maxbuffer to $unit and to options.jvm"
 		# Without a logging library, ZooKeeper does not say why it exits.
 		! grep -qs NOP -- "$quorate_test_log" || return 4
 		return "$zk_outcome"
@@ -25,6 +29,8 @@ zk_load_once() {
 	[ -z "$zk_refusal" ] || { quorate_fail "ZooKeeper has loaded a copy of the data, but Quorate cannot read from it: $zk_refusal"; return; }
 	# A new leader writes a snapshot, and names it after the last transaction that it has loaded (ZooKeeperServer.loadData).
 	quorate_reclaim "$zk_copy" && cd -- "$zk_copy/version-2" && zk_last=$(zk_zxid "$(zk_newest snapshot | head -n 1)") || return
+	# After the fence, each further start writes a snapshot beside the last one. Only now is its size known.
+	zk_drop_superseded "$zk_copy" && quorate_runner_room "$zk_copy" "$(zk_snapshot_kib "$zk_copy")" || return
 	printf 'ZooKeeper serves the copy at zxid 0x%x\n' "$zk_last"
 }
 
@@ -64,11 +70,11 @@ zk_client_settings() {
 
 # PID: succeeds when the copy serves. Sets zk_refusal if it does not answer the session of a node check.
 zk_answers_client() {
-	quorate_listens "$1" '' 2888 && (zk_replaying=yes && quorate_test_inside zk_word 127.0.0.1 2181 srvr) | grep -q '^Mode: leader' || return
+	quorate_listens "$1" '' 2888 && (zk_replaying=yes && quorate_runner_inside zk_word 127.0.0.1 2181 srvr) | grep -q '^Mode: leader' || return
 	for _ in 1 2 3 4 5; do
 		# The second answer has the number of its request, a zxid, and no error.
 		zk_refusal=$({
-			quorate_test_inside zk_session 127.0.0.1 "$zk_port" | od -An -v -tx1 | tr -d '\n' | grep -qE ' 00 00 00 02( ..){8}( 00){4}'
+			quorate_runner_inside zk_session 127.0.0.1 "$zk_port" | od -An -v -tx1 | tr -d '\n' | grep -qE ' 00 00 00 02( ..){8}( 00){4}'
 		} 2>&1) && zk_refusal='' && return
 		sleep 1
 	done

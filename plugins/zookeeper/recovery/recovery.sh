@@ -102,7 +102,7 @@ zk_ready_disk_once() (
 	for file in $(zk_needed "$dir" "$zk_rejected") version-2/currentEpoch version-2/acceptedEpoch; do
 		case $file in version-2/log.*) file=$logs/$file ;; *) file=$dir/$file ;; esac
 		[ -e "$file" ] || continue
-		quorate_real_path "$file" read >/dev/null || exit
+		quorate_real_path "$file" read >/dev/null && quorate_runner_room "$replay" "$(quorate_used_kib "$file")" || exit
 		why=$(quorate_copy "$file" "$replay/version-2/${file##*/}" 2>&1) ||
 			{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	done
@@ -129,9 +129,19 @@ zk_ready_snapshot_once() (
 # UNIT DIR: creates quorate_next as the private directory /proc/self/fd/6, and sets replay to an empty folder in it.
 zk_replay_empty() {
 	quorate_next "$2" && quorate_stopped "$1" java "$2" && zk_replay_stop "$1" || return
-	replay=/proc/self/fd/6/replay
+	replay=/proc/self/fd/6/replay zk_replay_of=$1
+	trap zk_replay_clean_up EXIT
+	trap 'exit 1' HUP INT PIPE TERM
 	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" && mkdir -p -- "$replay/version-2" ||
 		quorate_fail "cannot make $quorate_next"
+}
+
+# Removes what a replay has left. After a success, its folder is already gone.
+# Reads: zk_replay_of and replay (from zk_replay_empty).
+zk_replay_clean_up() {
+	zk_replay_stop "$zk_replay_of"
+	rm -f -- "/run/quorate-replay-${zk_replay_of%.service}.log"
+	[ ! -d "$replay" ] || rm -rf --one-file-system -- "$quorate_next"
 }
 
 # The same words: what lies in the folder to replay in becomes an ensemble of its own. Servers of the former one may come
@@ -161,7 +171,7 @@ zk_ready() {
 	rm -rf -- "$zk_secrets"
 	zk_replay_stop "$unit" || return
 	[ "$zk_replayed" = 0 ] || return "$zk_replayed"
-	quorate_reclaim "$replay" || return
+	quorate_reclaim "$replay" && zk_drop_superseded "$replay" || return
 	printf '%s\n' "$zk_id" >"$zk_next_dir/myid" && printf '%s\n' "$token" >"$zk_next_dir/quorate-ensemble" &&
 		printf '%s\n' "$zk_list" "$(zk_with_wildcard "$zk_id" "$(zk_wildcard_of "$config")" "server.$zk_id=$spec")" "$@" >"$zk_next_dir/quorate-begin" &&
 		mv -- "$replay/version-2" "$zk_next_dir/" && rm -rf --one-file-system -- "$replay" &&
@@ -201,14 +211,15 @@ zk_replay() {
 	zk_said=$({
 		case $zk_acl in *auth::*) (zk_auth=$zk_own && printf 'addauth %s\n' "$(zk_credentials)") ;; esac
 		printf '%s /quorate "%s %s%s" %s\n' "$zk_verb" "$token" "$zk_id" "$zk_more" "$zk_acl"
-	} | zk_cli)
-	zk_record || { quorate_fail "the replayed data cannot be read back"; return; }
+	} | quorate_runner_inside zk_cli)
+	zk_replay_record || { quorate_fail "the replayed data cannot be read back"; return; }
 	case $zk_text in *"$token $zk_id$zk_more"*) ;; *) zk_complain; return ;; esac
 	zk_list=${zk_text##*version=} zk_list=${zk_list%%[!0-9a-f]*}
 }
 
 # Starts the replay, and waits until it serves. 4: ZooKeeper has exited. Its snapshots are not compressed, for zk_expired_sessions.
 zk_replay_start() {
+	zk_flags=$(zk_copy_flags "$jvm" "$config" "$dir") && zk_kib=$(zk_snapshot_kib "$replay") || return
 	rm -f -- "$replay"/zoo.cfg*
 	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd reconfigEnabled=true standaloneEnabled=false \
 		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr dynamicConfigFile=/proc/self/cwd/zoo.cfg.dynamic \
@@ -219,29 +230,32 @@ zk_replay_start() {
 	# With SELinux, systemd may read its variables in /var/lib, but not beside data in /data or /srv.
 	zk_who=$(zk_new_super) && mkdir -p -- "$zk_secrets" && zk_super_env "$zk_secrets" "$zk_who" &&
 		printf 'digest %s\n' "$zk_who" | quorate_replace "$zk_secrets/super" 600 || return
+	set -- --replay --memory="$zk_kib" --room="$zk_kib" --property=SuccessExitStatus=143 --property=EnvironmentFile="$zk_secrets/java.env"
+	# The replay knows no other server and has its own loopback address, so it can do without a private network.
+	quorate_can_confine || set -- "$@" --property=PrivateNetwork=no
 	# shellcheck disable=SC2086
-	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$zk_secrets/java.env" \
-		-p WorkingDirectory="$quorate_next/replay" $quorate_become "$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false \
+	quorate_runner_start "quorate-replay-${unit%.service}" "$quorate_next/replay" "/run/quorate-replay-${unit%.service}.log" "$@" \
+		$quorate_become "$java" $zk_flags -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false \
 		-Dzookeeper.snapshot.compression.method= -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg || return
-	zk_run=$(sv_value "$systemd_replay" InvocationID)
 	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$zk_secrets/super" && zk_host=127.83.79.83 || return
-	until zk_record; do
-		[ "$(sv_state "$systemd_replay")" = active ] || {
-			sv_logs "$systemd_replay" "$zk_run" >&2
-			quorate_fail "ZooKeeper cannot replay its data"
-			return 4
-		}
-		sleep 0.5
-	done
+	quorate_runner_wait zk_replay_record && return
+	[ $? = 1 ] && zk_had_resources "$zk_flags" || return 1
+	quorate_runner_last_lines 8 >&2
+	quorate_fail "ZooKeeper cannot replay its data"
+	return 4
+}
+
+# As zk_record, in the network of the replay.
+zk_replay_record() {
+	zk_text=$(quorate_runner_inside zk_print_record)
+}
+zk_print_record() {
+	zk_record && printf '%s\n' "$zk_text"
 }
 
 # UNIT: what was replayed is on disk when the process is gone.
 zk_replay_stop() {
-	sv_stop "quorate-replay-${1%.service}" 60 2>/dev/null
-	case $(sv_state "quorate-replay-${1%.service}") in
-	inactive | failed | unknown) ;;
-	*) quorate_fail "the replay does not end" ;;
-	esac
+	quorate_runner_stop "quorate-replay-${1%.service}"
 }
 
 # UNIT DIR CONFIG: the list with which an ensemble begins again comes with its data, and is in force from its first start on.

@@ -48,7 +48,8 @@ zk_end_sessions() {
 	for _ in 1 2 3 4; do
 		zk_sessions=$(cd -- "$replay/version-2" && zk_expired_sessions "$(zk_newest snapshot | grep -m 1 -v '\..*\.')" "$1") || return
 		[ -n "$zk_sessions" ] || return 0
-		zk_replay_stop "$unit" && quorate_reclaim "$replay" && zk_first=$(quorate_log_dir='' && zk_log_end "$replay") || return
+		zk_replay_stop "$unit" && quorate_reclaim "$replay" && zk_drop_superseded "$replay" &&
+			zk_first=$(quorate_log_dir='' && zk_log_end "$replay") || return
 		zk_first=$((${zk_first#* } + 1))
 		printf '%s\n' "$zk_sessions" | zk_closing_log "$zk_first" >"$replay/version-2/log.$(printf %x "$zk_first")" && zk_replay_start || return 1
 	done

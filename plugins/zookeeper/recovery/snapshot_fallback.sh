@@ -26,6 +26,7 @@ zk_next_snapshot() {
 # FILE DIR: unpacks a backup into a private directory, and keeps only the snapshot that is tried next.
 zk_unpack_backup() (
 	quorate_log_dir=''
+	quorate_runner_room_to_unpack "$2" "$1" || exit
 	why=$(tar -xzf "$1" -C "$2" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
 	# Debian's myid is a link, and a backup has it as one.
 	rm -f -- "$2/myid" && quorate_reclaim "$2" && zk_next_snapshot "$2" && cd -- "$2/version-2" || exit

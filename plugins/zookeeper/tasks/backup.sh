@@ -25,19 +25,23 @@ zk_contents() (
 	echo "$((count > 6 ? count - 6 : 0))${created:+ $created}"
 )
 
-# DIR FILE JAVA CLASSPATH JVM: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
+# DIR FILE JAVA CLASSPATH JVM [CONFIG DATA]: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
 # as much as there were transactions in between. The long tick keeps the restored sessions from expiring. A drill notes no count.
 zk_verify() (
 	dir=$1
 	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit
+	quorate_runner_room_to_unpack "$dir" "$2" || exit
 	why=$(tar -xzf "$2" -C "$dir/restored" 2>&1) || { quorate_fail "cannot unpack the backup: ${why##*: }"; exit; }
 	rm -f -- "$dir/restored/myid" && quorate_reclaim "$dir/restored" || exit
 	printf '%s\n' tickTime=600000 dataDir=/proc/self/cwd clientPort=2181 admin.enableServer=false extendedTypesEnabled=true \
 		>"$dir/restored/zoo.cfg" || exit
+	flags=$(zk_copy_flags "$5" "${6-}" "${7:-$dir}") && kib=$(zk_snapshot_kib "$dir/restored") || exit
 	# shellcheck disable=SC2086
 	zk_java_user "$3" "$4" $5 && quorate_give "$dir/restored" &&
-		quorate_scratch_start "$dir" $quorate_become "$3" $5 -cp "$4" org.apache.zookeeper.server.ZooKeeperServerMain /proc/self/cwd/zoo.cfg &&
-		quorate_scratch_ask timeout 5 bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -E "^(Zxid|Node count): " <&3' || exit
+		quorate_scratch_start "$dir" --memory="$kib" --room="$kib" $quorate_become "$3" $flags -cp "$4" \
+			org.apache.zookeeper.server.ZooKeeperServerMain /proc/self/cwd/zoo.cfg || exit
+	quorate_scratch_ask timeout 5 bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -E "^(Zxid|Node count): " <&3' ||
+		{ zk_had_resources "$flags"; exit 1; }
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$quorate_answer" | zk_totals)
 	[ $# = 2 ] && [ $(($1)) -ge $((first)) ] ||

@@ -17,7 +17,7 @@ export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOpti
       o.classPath,
     ]} && zk_noted_backup ${o.dataDir} ${dir} ${file}`,
   verify: ({ options: { zookeeper: o }, dir, file }) =>
-    sh`zk_verify ${dir} ${file} ${o.java} ${o.classPath} ${o.jvm}`,
+    sh`zk_verify ${dir} ${file} ${o.java} ${o.classPath} ${o.jvm} ${o.config} ${o.dataDir}`,
   readBack: (f, revision) =>
     sh`echo ${`0x${BigInt(revision).toString(16)}`} | tee ${`${f.dir}/before`} >${`${f.dir}/after`} && ${
       zookeeperBackup.verify(f)

@@ -36,65 +36,18 @@ quorate_scratch_contents() {
 # DIR: creates an empty DIR/restored, also after an earlier try.
 quorate_scratch_reset() {
 	quorate_scratch_name "$1"
-	timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null
-	rm -rf --one-file-system -- "$1/restored" && mkdir -- "$1/restored"
+	quorate_runner_stop "$quorate_scratch" && rm -rf --one-file-system -- "$1/restored" && mkdir -- "$1/restored"
 }
 
-# Succeeds if systemd has Type=exec, StandardOutput=append:, and mounts for one unit. All of these came with 240, or may be left out
-# silently before it (systemd's change 9852). RHEL 8 has them in its 239, so an older version is tested with a unit that only checks a mount.
-quorate_can_isolate() {
-	quorate_version=$(systemctl --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
-	[ "${quorate_version:-0}" -ge 240 ] || timeout 20 systemd-run -q --wait --collect --service-type=exec -p StandardOutput=append:/dev/null \
-		-p BindReadOnlyPaths=/etc/passwd:/etc/group /bin/sh -c '[ /etc/passwd -ef /etc/group ]' </dev/null >/dev/null 2>&1
-}
-
-# Sets quorate_network, the unit's setting for a private network. In a container without CAP_NET_ADMIN, systemd cannot bring its
-# loopback up, and systemd 257 refuses NetworkNamespacePath= too. There the network belongs to a user namespace, and the process
-# quorate_holder holds it until the unit has entered it.
-quorate_scratch_network() {
-	quorate_network=PrivateNetwork=yes quorate_holder=''
-	[ $((0x$(sed -n 's/^CapEff:[[:blank:]]*//p' /proc/1/status) >> 12 & 1)) = 0 ] || return 0
-	# shellcheck disable=SC2016
-	quorate_holder=$(unshare -Urn sh -c 'ip link set lo up || exit; sleep 60 </dev/null >/dev/null 2>&1 & echo $!') ||
-		{ quorate_fail "this container cannot create a private network; set policy.backup.verify to false"; return; }
-	quorate_network=PrivateNetwork=no
-}
-
-# DIR [FLAG…] COMMAND…: starts COMMAND in a private network, with write access to DIR/restored only. The flags are those of
-# systemd-run. COMMAND is stopped when this shell exits, and the kernel kills it before the member if memory is short.
-# To run it as another user, call quorate_service_user and `quorate_give DIR/restored`, and begin COMMAND with $quorate_become. That
-# user reaches DIR/restored only as /proc/self/cwd.
+# DIR [OPTION…] COMMAND…: starts COMMAND in DIR/restored with quorate_runner_start, and stops it when this shell exits. To run it as
+# another user, call quorate_service_user and `quorate_give DIR/restored`, and begin COMMAND with $quorate_become.
 quorate_scratch_start() {
 	quorate_scratch_name "$1"
-	quorate_restored=$1/restored
+	quorate_restored=$1/restored quorate_scratch_log=$1/log
 	shift
-	trap 'timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null' EXIT
+	trap 'quorate_runner_stop "$quorate_scratch"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
-	quorate_scratch_log=${quorate_restored%/*}/log
-	: >"$quorate_scratch_log" && quorate_scratch_network || return
-	quorate_enter=$quorate_holder
-	for quorate_word; do
-		shift
-		if [ -n "$quorate_enter" ] && [ "${quorate_word#-}" = "$quorate_word" ]; then
-			set -- "$@" nsenter -n -t "$quorate_enter" -- "$(command -v -- "$quorate_word" || echo "$quorate_word")"
-			quorate_enter=''
-		else
-			set -- "$@" "$quorate_word"
-		fi
-	done
-	timeout 60 systemd-run -q --collect --unit="$quorate_scratch" --service-type=exec -p "$quorate_network" -p ProtectSystem=strict \
-		-p PrivateTmp=yes -p ReadWritePaths="$quorate_restored" -p WorkingDirectory="$quorate_restored" -p RuntimeMaxSec=3600 \
-		-p Nice=10 -p OOMScoreAdjust=1000 -p KillSignal=SIGKILL -p SuccessExitStatus=SIGKILL -p LimitNOFILE=65536 \
-		-p StandardOutput="append:$quorate_scratch_log" -p StandardError=inherit "$@" ||
-		{ quorate_fail "systemd cannot start the temporary instance: $(sv_logs "$quorate_scratch.service" | tail -n 3)"; return; }
-	quorate_scratch_pid=$(sv_value "$quorate_scratch.service" MainPID)
-	if [ -n "$quorate_holder" ]; then
-		while [ "/proc/$quorate_scratch_pid/ns/net" -ef /proc/self/ns/net ] && [ -e "/proc/$quorate_holder" ]; do sleep 0.1; done
-		kill "$quorate_holder"
-	fi
-	# Without the privilege, systemd starts the unit in the host's network.
-	[ ! "/proc/$quorate_scratch_pid/ns/net" -ef /proc/self/ns/net ] ||
-		quorate_fail "systemd cannot give a unit a private network here; set policy.backup.verify to false"
+	quorate_runner_start "$quorate_scratch" "$quorate_restored" "$quorate_scratch_log" --expand "$@" && quorate_scratch_pid=$quorate_runner_pid
 }
 
 # COMMAND…: repeats COMMAND in that network until it succeeds, and sets quorate_answer to its output.
@@ -104,13 +57,14 @@ quorate_scratch_ask() {
 
 # COMMAND…: the same in this network. COMMAND may be a function.
 quorate_scratch_await() {
-	quorate_until=$(($(date +%s) + 300))
-	until quorate_answer=$("$@" 2>&1); do
-		[ -e "/proc/$quorate_scratch_pid" ] && [ "$(date +%s)" -lt "$quorate_until" ] || {
-			quorate_fail "the restored backup does not serve: $(printf '%s\n' "$quorate_answer" | tail -n 1);" \
-				"its log ends with: $(grep -v '^[[:space:]]' "$quorate_scratch_log" | tail -n 2 | cut -c 1-400)"
-			return
-		}
-		sleep 0.3
-	done
+	quorate_until=$(($(date +%s) + 300)) quorate_answered='' quorate_answer='it has exited'
+	quorate_runner_wait quorate_scratch_query "$@" || [ $? = 1 ] || return
+	[ -n "$quorate_answered" ] || quorate_fail "the restored backup does not serve: $(printf '%s\n' "$quorate_answer" | tail -n 1);" \
+		"its log ends with: $(quorate_runner_last_lines 2)"
+}
+
+# COMMAND…: one query of quorate_scratch_await. Succeeds if no further one is due.
+quorate_scratch_query() {
+	quorate_answer=$("$@" 2>&1) && quorate_answered=yes && return
+	[ "$(date +%s)" -ge "$quorate_until" ]
 }

@@ -31,16 +31,14 @@ quorate_prove_empty_start() (
 quorate_load_copy() (
 	service=$1 unit=$2 dir=$3
 	shift 3
-	quorate_can_isolate && quorate_scratch_network 2>/dev/null ||
-		{ quorate_warn "the data was not tested, because this host cannot run a copy in a private network"; exit 0; }
-	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+	quorate_can_confine || { quorate_warn "the data was not tested, because this host cannot run a copy in a private network"; exit 0; }
 	parent=$(quorate_real_path "${dir%/*}/") && (umask 022 && mkdir -p -- "$parent") && "$@"
 )
 
 # Creates the empty folder /proc/self/fd/6/data on the disk of the data. It is deleted when this shell exits.
 quorate_test_folder() {
 	quorate_next "$dir" || return
-	quorate_test_dir=${quorate_next%next}test quorate_test_unit=quorate-test-$service.service quorate_test_log=/run/quorate-test-$service.log
+	quorate_test_dir=${quorate_next%next}test quorate_test_unit=quorate-test-$service quorate_test_log=/run/quorate-test-$service.log
 	quorate_test_end
 	trap quorate_test_end EXIT
 	trap 'exit 1' HUP INT PIPE TERM
@@ -49,7 +47,7 @@ quorate_test_folder() {
 
 # Removes a test, also that of a run which was killed.
 quorate_test_end() {
-	sv_stop "$quorate_test_unit" 60 2>/dev/null
+	quorate_runner_stop "$quorate_test_unit"
 	rm -rf --one-file-system -- "$quorate_test_dir" "$quorate_test_log"
 }
 
@@ -58,8 +56,7 @@ quorate_test_end() {
 quorate_test_copy() {
 	quorate_test_folder && quorate_files=$("$1") || return
 	quorate_used=$(printf '%s\n' "$quorate_files" | cut -d ' ' -f 2- | tr '\n' '\000' | du -ckD --files0-from=- 2>/dev/null | sed -n '$s/[^0-9].*//p')
-	quorate_why=$(quorate_needs_room "$quorate_test_dir" 0 $((${quorate_used:-0} + $2)) /dev/null 2>&1) ||
-		{ quorate_fail "$(printf '%s\n' "$quorate_why" | sed -n 2p)"; return; }
+	quorate_runner_room "$quorate_test_dir" $((${quorate_used:-0} + $2)) || return
 	for _ in 1 2 3 4 5; do
 		quorate_before=$(quorate_test_stamps "$1")
 		rm -rf /proc/self/fd/6/data && mkdir /proc/self/fd/6/data || return
@@ -81,38 +78,26 @@ quorate_test_stamps() {
 	"$1" | cut -d ' ' -f 2- | tr '\n' '\000' | xargs -0 stat -L -c '%n %s %y %i' -- 2>&1
 }
 
-# READYFN FATAL DAMAGE COMMAND…: runs the service in that folder, which it reaches as /proc/self/cwd, as the chosen user and without the
-# unit's limits. 0: READYFN has succeeded for its process id. 3: it has exited, and from a line that matches FATAL on, its output
-# matches DAMAGE. A copy has the member's identity, so it never runs in the network of the host.
+# READYFN FATAL DAMAGE [OPTION…] COMMAND…: runs the service in that folder with quorate_runner_start, as the chosen user. 0: READYFN has
+# succeeded for its process id. 3: it has exited, and from a line that matches FATAL on, its output matches DAMAGE.
+# 2: the test could not run to its end.
 quorate_test_run() {
-	quorate_is_ready=$1 quorate_fatal=$2 quorate_damage=$3
+	quorate_is_ready=$1 quorate_fatal=$2 quorate_damage=$3 quorate_test_options=--seconds=900
 	shift 3
-	quorate_give /proc/self/fd/6/data && (umask 077 && : >"$quorate_test_log") && quorate_scratch_network || return
-	# shellcheck disable=SC2016,SC2086
-	timeout 60 systemd-run -q --collect --unit="$quorate_test_unit" --service-type=exec -p "$quorate_network" \
-		-p WorkingDirectory="$quorate_test_dir/data" -p RuntimeMaxSec=900 -p Nice=10 -p OOMScoreAdjust=1000 -p KillSignal=SIGKILL \
-		-p LimitNOFILE=65536 -p LimitFSIZE=infinity -p LimitAS=infinity -p LimitDATA=infinity -p LimitCORE=0 -p TasksMax=infinity \
-		-p StandardOutput="append:$quorate_test_log" -p StandardError=inherit ${quorate_holder:+nsenter -n -t "$quorate_holder" --} \
-		/bin/sh -c 'readlink /proc/self/ns/net | grep -vqF "$$0" || { echo there is no private network; exit 1; }; exec "$$@"' \
-		"$(readlink /proc/self/ns/net)" $quorate_become "$@" || return 1
-	quorate_test_pid=$(timeout 10 systemctl show -p MainPID --value -- "$quorate_test_unit")
-	while [ -e "/proc/${quorate_test_pid:-0}" ]; do
-		[ "/proc/$quorate_test_pid/ns/net" -ef /proc/self/ns/net ] || ! "$quorate_is_ready" "$quorate_test_pid" 2>/dev/null ||
-			{ sv_stop "$quorate_test_unit" 60; return 0; }
-		sleep 0.2
-	done
+	while [ "${1#--}" != "$1" ]; do quorate_test_options="$quorate_test_options $1" && shift; done
+	# shellcheck disable=SC2086
+	quorate_give /proc/self/fd/6/data &&
+		quorate_runner_start "$quorate_test_unit" "$quorate_test_dir/data" "$quorate_test_log" --expand $quorate_test_options $quorate_become "$@" || return 2
+	quorate_test_pid=$quorate_runner_pid
+	quorate_runner_wait "$quorate_is_ready" "$quorate_test_pid"
+	case $? in
+	0) quorate_runner_stop "$quorate_test_unit"; return ;;
+	124 | 125) return 2 ;;
+	esac
 	quorate_why=$(sed -nE "/$quorate_fatal/,\$p" "$quorate_test_log" | grep -aoE -m 1 "($quorate_damage)[^\"]*" | head -n 1)
 	[ -z "$quorate_why" ] || { quorate_fail "$quorate_why"; return 3; }
-	quorate_fail "the service has exited without a sign of damage: $(grep -av '^[[:space:]]' "$quorate_test_log" | tail -n 1 | sed 's/,"stacktrace".*//')"
+	quorate_fail "the service has exited without a sign of damage: $(quorate_runner_last_lines 1)"
 }
-
-# FUNCTION ARGUMENT…: for READYFN, runs a query of the node check in the network of the test. A shell cannot enter a network, but each
-# query starts its client under a time limit.
-quorate_test_inside() (
-	quorate_exec_timeout() { exec nsenter -n -t "$quorate_test_pid" -- timeout "$@"; }
-	timeout() { nsenter -n -t "$quorate_test_pid" -- timeout "$@"; }
-	"$@"
-)
 
 # PORT: starts the unit of a preflight, and refuses unless its process listens on PORT and still runs a second later.
 quorate_preflight_listens() {

@@ -114,15 +114,6 @@ sv_exec() {
 	quorate_exec_tool "$@"
 }
 
-# UNIT ARGUMENT…: as in ../systemd/units.sh; the pod runs as root.
-systemd_replay() {
-	systemd_replay=quorate-replay-${1%.*}
-	shift
-	sv_stop "$systemd_replay" 120 2>/dev/null
-	timeout 10 systemctl reset-failed -- "$systemd_replay" 2>/dev/null
-	timeout 900 systemd-run -q --unit="$systemd_replay" -p LimitNOFILE=65536 "$@"
-}
-
 sv_can_start() {
 	pod_why=$(pod_can_start 2>&1) || quorate_stays "$pod_why" "correct that"
 }

@@ -120,17 +120,6 @@ systemd_write_unit() {
 	esac
 }
 
-# UNIT ARGUMENT…: runs systemd-run with these arguments as the user of UNIT, to replay a copy of its data. Sets systemd_replay, the
-# name of that transient unit. After quorate_service_user, the command begins with $quorate_become, which changes the user.
-systemd_replay() {
-	systemd_replay=quorate-replay-${1%.service} systemd_user=$(sv_value "$1" User)
-	shift
-	[ -z "${quorate_become-}" ] || systemd_user=root
-	sv_stop "$systemd_replay" 120 2>/dev/null
-	sv_reset "$systemd_replay"
-	timeout 900 systemd-run -q --unit="$systemd_replay" -p User="${systemd_user:-root}" -p LimitNOFILE=65536 "$@"
-}
-
 # MATCH…: the end of a log, without the stack traces of Go and Java: they would hide what went wrong.
 quorate_last_words() {
 	timeout 10 journalctl -q -n 500 --no-pager -o cat "$@" |

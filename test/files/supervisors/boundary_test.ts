@@ -11,7 +11,7 @@ const textOf = (path: string): string => Deno.readTextFileSync(`${root}${path}`)
 
 /** A command begins a line, a template, or follows an operator or a deadline; in a message it follows a word or a quote. */
 const CALL =
-  /(?:^\s*|(?:[;&|({!]|\bthen|\bdo|\belse|\bexec|\d) +|\$\(|\bsh`)((?:systemctl|journalctl|systemd-run) +[-\w$]+)/gm;
+  /(?:^\s*|(?:[;&|({!]|\bthen|\bdo|\belse|\bexec|\d\)*) +|\$\(|\bsh`)((?:systemctl|journalctl|systemd-run) +[-\w$]+)/gm;
 const callsIn = (text: string): readonly string[] =>
   [...text.replace(/^\s*(#|\/?\*|\/\/).*$/gm, "").matchAll(CALL)].map(([, call = ""]) => call);
 
@@ -43,14 +43,17 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     "src/node/client_units.sh: systemctl show",
     // Log lines with their times. Without a journal, only the counters are used.
     "src/node/disturbance_log.sh: journalctl -q",
-    // The temporary unit that verifies a backup, and the reboot of the host. Neither is the service's process.
-    "src/node/shell/backup_scratch.sh: systemctl --version",
-    ...Array(3).fill("src/node/shell/backup_scratch.sh: systemctl stop"),
-    ...Array(3).fill("src/node/shell/backup_scratch.sh: systemd-run -q"),
+    // The expiry timer of a backup, and the reboot of the host. Neither is the service's process.
+    "src/node/shell/backup_scratch.sh: systemctl stop",
+    "src/node/shell/backup_scratch.sh: systemd-run -q",
     "src/node/shell/boot.sh: systemctl reboot",
-    // The temporary unit that tests a copy of the data, under any supervisor.
-    "src/node/shell/damage_tests.sh: systemctl show",
-    "src/node/shell/damage_tests.sh: systemd-run -q",
+    // The temporary unit that runs a copy of the data, under any supervisor.
+    "src/node/shell/runner.sh: systemctl reset-failed",
+    "src/node/shell/runner.sh: systemctl show",
+    "src/node/shell/runner.sh: systemctl stop",
+    "src/node/shell/runner.sh: systemd-run -q",
+    "src/node/shell/runner_needs.sh: systemctl --version",
+    "src/node/shell/runner_needs.sh: systemd-run -q",
   ]);
 });
 

@@ -77,13 +77,11 @@ Deno.test("a log that etcd had to cut off is not gone on with, since acknowledge
 
 Deno.test("why etcd cannot replay a log is told by this try, not by an earlier one", async () => {
   await using host = new Host();
-  host.unit({ InvocationID: "second" });
-  host.program("systemd-run", "exit 1\n");
-  host.program(
-    "journalctl",
-    'case "$*" in *=second*) echo crc mismatch ;; *) echo no such file; echo "goroutine 1 [running]:" ;; esac\n',
-  );
-  const { code, err } = await host.sh(`${nodeShell}\n${etcdShell}\netcd_replay etcd.service /copy etcd\n`);
+  const log = host.write("quorate-replay-etcd.log", "no such file\n");
+  host.program("systemd-run", `printf '%s\\n' 'crc mismatch' 'goroutine 1 [running]:' >>${log}; exit 1\n`);
+  const { code, err } = await host.sh(`${nodeShell}\n${etcdShell}
+    quorate_scratch_network() { :; }
+    etcd_replay etcd.service /copy etcd\n`);
   assert.equal(code, 1);
   assert.match(err, /^crc mismatch\netcd cannot replay its log: try `quorate restore`/);
 });

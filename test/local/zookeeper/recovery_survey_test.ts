@@ -123,7 +123,6 @@ async function replayed(
   },
 ) {
   await using host = new Host();
-  host.program("systemd-run", "exit 0\n");
   host.write("next/replay/keep", "");
   if (given !== undefined) host.write("told", `name ${given}\n`);
   if (own !== undefined) host.write("own", own);
@@ -132,6 +131,7 @@ async function replayed(
     `zk_record() { zk_text="$(cat ${host.path("told")} 2>/dev/null || :)
 version=a00"; }
 zk_cli() { cat >${host.path("told")}; }
+quorate_runner_start() { quorate_runner_pid=$$; }
 dir=${host.path("data")} quorate_next=${host.path("next")} replay=${
       host.path("next/replay")
     } service=kv unit=zk.service zk_secrets=${host.path("state/kv/replay")}

@@ -103,6 +103,7 @@ export class Host implements AsyncDisposable {
       .replaceAll("/etc/systemd/system", this.path("units"))
       .replaceAll(/(?<![\w/])(\/usr)?\/lib\/systemd\/system/g, this.path("vendor-units"))
       .replaceAll("/run/systemd/system", this.path("run"))
+      .replaceAll("/run/quorate-replay", this.path("quorate-replay"))
       .replaceAll("/sys/fs/ext4", this.path("ext4"))
       .replaceAll("/dev/disk/by-uuid", this.path("by-uuid"))
       .replaceAll("/proc/self/mountinfo", this.#mounts ?? "/proc/self/mountinfo");

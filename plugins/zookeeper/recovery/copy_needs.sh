@@ -1,0 +1,77 @@
+# What a temporary ZooKeeper needs for a copy of the data: the flags of the member, room, and memory.
+
+# JVM CONFIG DIR: prints the flags of a temporary server. JVM is options.jvm, which an existing unit need not have; the larger limit counts.
+# Reads: quorate_service_unit.
+zk_copy_flags() (
+	config=${2:-/nonexistent/zoo.cfg}
+	running=$(quorate_java_process_words "$quorate_service_unit" "$3")
+	configured=$(zk_unit_words "$quorate_service_unit" "${config%/*}" 2>/dev/null)
+	set -f
+	for flag in $1; do
+		# The copy can write none of the member's files, and must not reserve its whole heap.
+		case $flag in
+		-Xm[sxn]* | -XX:*HeapSize=* | -XX:+AlwaysPreTouch | -Xlog* | -XX:*HeapDump* | -D*.tmpdir=* | -D*.tempdir=* | -D*.logFile=*) ;;
+		*) printf '%s ' "$flag" ;;
+		esac
+	done
+	for limit in -Xss -Djute.maxbuffer= -Dzookeeper.jute.maxbuffer.extrasize=; do
+		size=$(quorate_java_largest "$limit" "$1 $configured $running")
+		[ "$size" = 0 ] || printf '%s ' "$limit$size"
+	done
+	# These switches change how snapshots are read. A key of zoo.cfg overrides the flag.
+	{
+		printf '%s\n' "${running:-$configured}"
+		quorate_read "$config" 2>/dev/null | sed 's/[[:blank:]]//g;s/^/-Dzookeeper./'
+	} | grep -oE -e '-Dzookeeper\.(digest\.enabled|serializeLastProcessedZxid\.enabled|emulate353TTLNodes)=(true|false)' | tr '\n' ' '
+	quorate_java_heap "java $1" "$configured" "$running"
+)
+
+# UNIT FOLDER: prints the text from which the next start takes its flags: the unit, its scripts, and the files beside zoo.cfg that
+# zkEnv.sh reads. It prints nothing if there is no unit.
+zk_unit_words() (
+	shown=$(sv_show 5 "$1" ExecStart Environment EnvironmentFiles WorkingDirectory)
+	case $shown in *ExecStart=\{*) ;; *) exit 0 ;; esac
+	words=$(printf '%s\n' "$shown" | systemd_read_start 'QuorumPeerMain |zkServer\.sh |zookeeper-server-start')
+	{
+		printf '%s\n' "$shown" "$words"
+		case $words in *QuorumPeerMain*) ;; *)
+			# The default of zkEnv.sh.
+			echo ZK_SERVER_HEAP=1000
+			for file in java.env zookeeper-env.sh environment; do quorate_read "$2/$file"; done
+			;;
+		esac
+	} | sed -E "/^[[:blank:]]*#/d;s/ZK_SERVER_HEAP=[\"']?([0-9]+)/-Xmx\\1m/"
+)
+
+# COPY: prints the KiB of its newest snapshot without compression. A server holds that much in memory, and writes it again at each
+# start. No usual tool reads Snappy, so that size is an estimate.
+zk_snapshot_kib() (
+	cd -- "$1/version-2" 2>/dev/null || { echo 0 && exit; }
+	file=$(zk_newest snapshot | head -n 1)
+	case $file in
+	'') echo 0 ;;
+	*.gz) echo $(($(gzip -dc -- "$file" 2>/dev/null | wc -c) / 1024)) ;;
+	*.snappy) echo $(($(stat -c %s -- "$file") * 3 / 1024)) ;;
+	*) echo $(($(stat -c %s -- "$file") / 1024)) ;;
+	esac
+)
+
+# COPY: deletes all snapshots except the one that the stopped server has written at its start, which is not compressed.
+zk_drop_superseded() (
+	cd -- "$1/version-2" || exit
+	for kept in $(zk_newest snapshot | grep -v '\..*\.'); do
+		zk_whole "$kept" || continue
+		for file in snapshot.*; do [ "$file" = "$kept" ] || rm -f -- "$file" || exit; done
+		break
+	done
+)
+
+# FLAGS: after an exit of the temporary server, fails if the host or the heap was the cause. An older snapshot would not help then.
+zk_had_resources() {
+	if grep -qa OutOfMemoryError -- "$quorate_runner_log"; then
+		quorate_fail "ZooKeeper has run out of memory with ${1##* }, which is no sign of damage: raise -Xmx in $quorate_service_unit" \
+			"or in options.jvm, and check that so much memory is available"
+	elif grep -qa 'No space left on device' -- "$quorate_runner_log"; then
+		quorate_fail "the disk of $quorate_runner_folder has no room for ZooKeeper's snapshot: free some space there"
+	fi
+}

@@ -1,0 +1,172 @@
+# The runner starts every temporary instance of a service: for a damage test, the verification of a backup, and the load and the replay
+# of a recovery. Such a copy has the member's identity, and shares its host. So it runs in a transient unit with a private network and
+# a private /tmp, can write only to its own folder, and is the first process that the kernel kills if memory is short.
+# The limits of the member's unit do not apply, because they may be the fault that is being tested.
+
+# NAME FOLDER LOG [OPTION…] COMMAND…: starts COMMAND as the unit NAME, if the disk and the memory suffice. COMMAND reaches FOLDER as
+# /proc/self/cwd, and begins with $quorate_become to run as another user. The caller has to call quorate_runner_stop.
+#   --room=KIB    what COMMAND will write
+#   --memory=KIB  what it needs for the data, besides 128 MiB for the program
+#   --seconds=N   its time limit, by default an hour
+#   --replay      its result is used: it is stopped with SIGTERM, and also runs on a host that cannot confine it
+#   --expand      systemd expands the variables in COMMAND
+# Any other option is passed to systemd-run.
+# Sets: quorate_runner_pid, and the other quorate_runner_* variables for the functions below.
+quorate_runner_start() {
+	quorate_runner_unit=$1 quorate_runner_folder=$2 quorate_runner_log=$3
+	shift 3
+	quorate_runner_options "$@"
+	quorate_runner_stop "$quorate_runner_unit" && (umask 077 && : >"$quorate_runner_log") &&
+		quorate_runner_room "$quorate_runner_folder" "$quorate_runner_room_kib" &&
+		quorate_runner_memory "$quorate_runner_memory_kib" || return
+	quorate_scratch_network || [ -n "$quorate_runner_replays" ] || return
+	quorate_runner_deadline=$(($(quorate_uptime_seconds) + quorate_runner_seconds))
+	quorate_runner_launch "$@"
+	set -- $?
+	quorate_runner_pid=$(timeout 10 systemctl show -p MainPID --value -- "$quorate_runner_unit.service")
+	quorate_runner_pid=${quorate_runner_pid:-0}
+	# A query must never reach the member. The process enters its network, or exits.
+	if [ -z "$quorate_runner_replays" ] || [ -n "$quorate_holder" ]; then
+		while [ "/proc/$quorate_runner_pid/ns/net" -ef /proc/self/ns/net ]; do sleep 0.05; done
+	fi
+	[ -z "$quorate_holder" ] || kill "$quorate_holder" 2>/dev/null
+	# A process that has written to its log has started. quorate_runner_wait reports its exit.
+	[ "$1" = 0 ] || [ -s "$quorate_runner_log" ] ||
+		quorate_fail "systemd cannot start the temporary instance: see \`journalctl -u $quorate_runner_unit\`"
+}
+
+# [OPTION…] COMMAND…: sets the variables for the options of quorate_runner_start.
+quorate_runner_options() {
+	quorate_runner_room_kib=0 quorate_runner_memory_kib=0 quorate_runner_seconds=3600
+	quorate_runner_replays='' quorate_runner_expands='' quorate_runner_reports='' quorate_runner_option_count=$#
+	while [ $# -gt 0 ]; do
+		case $1 in
+		--room=*) quorate_runner_room_kib=${1#*=} ;;
+		--memory=*) quorate_runner_memory_kib=${1#*=} ;;
+		--seconds=*) quorate_runner_seconds=${1#*=} ;;
+		--replay) quorate_runner_replays=yes ;;
+		--expand) quorate_runner_expands=yes ;;
+		--report-exit) quorate_runner_reports=yes ;;
+		-p | -E | --property | --setenv | --uid | --gid) shift ;;
+		-*) ;;
+		*) break ;;
+		esac
+		shift
+	done
+	quorate_runner_option_count=$((quorate_runner_option_count - $#))
+}
+
+# [OPTION…] COMMAND…: puts the test of the network in front of COMMAND, and starts the unit. Without the privilege for a private
+# network, systemd silently uses that of the host.
+# Reads: the variables of quorate_runner_start and quorate_scratch_network.
+# shellcheck disable=SC2016 # systemd turns $$ into $.
+quorate_runner_launch() (
+	script='exec "$$@"' argument=sh position=0 confined=yes
+	[ -z "$quorate_runner_reports" ] || script='"$$@"; printf "\nquorate-exit %s\n" $$? >&2'
+	if [ -z "$quorate_runner_replays" ]; then
+		script='readlink /proc/self/ns/net | grep -vqF "$$0" || { echo there is no private network >&2; exit 1; }; '$script
+		argument=$(readlink /proc/self/ns/net)
+	elif ! quorate_can_isolate; then
+		script=$script' >>"$$0" 2>&1' argument=$quorate_runner_log confined=''
+	fi
+	for word; do
+		shift
+		if [ "$position" = "$quorate_runner_option_count" ]; then
+			set -- "$@" ${quorate_holder:+nsenter -n -t "$quorate_holder" --} \
+				${quorate_runner_reports:+unshare --pid --fork --mount-proc} /bin/sh -c "$script" "$argument"
+			word=$(command -v -- "$word" || printf %s "$word")
+		fi
+		position=$((position + 1))
+		if [ "$position" -le "$quorate_runner_option_count" ]; then
+			case $word in --room=* | --memory=* | --seconds=* | --replay | --expand | --report-exit) continue ;; esac
+		elif [ -z "$quorate_runner_expands" ]; then
+			case $word in *\$*) word=$(printf %s. "$word" | sed 's/\$/$$/g') && word=${word%.} ;; esac
+		fi
+		set -- "$@" "$word"
+	done
+	quorate_runner_create_unit "$confined" "$@"
+)
+
+# CONFINED ARGUMENT…: calls systemd-run. CONFINED is empty for a systemd that lacks these settings. A later setting overrides an earlier one.
+# Reads: the variables of quorate_runner_start and quorate_scratch_network.
+quorate_runner_create_unit() (
+	confined=$1 folder=\"$quorate_runner_folder\"
+	shift
+	[ -n "$quorate_runner_replays" ] || set -- -p Nice=10 -p KillSignal=SIGKILL -p SuccessExitStatus=SIGKILL "$@"
+	if [ -n "$confined" ]; then
+		# The unit has its own instances of these folders. The sample configs of ZooKeeper and Kafka keep the data in /tmp.
+		case $quorate_runner_folder in /tmp/* | /var/tmp/* | /run/*) writable=BindPaths ;; *) writable=ReadWritePaths ;; esac
+		set -- --collect --service-type=exec -p ProtectSystem=strict -p ProtectHome=read-only -p PrivateTmp=yes -p "$writable=$folder" \
+			-p OOMScoreAdjust=1000 -p LimitFSIZE=infinity -p LimitAS=infinity -p LimitDATA=infinity -p LimitCORE=0 -p TasksMax=infinity \
+			-p StandardOutput="append:$quorate_runner_log" -p StandardError=inherit "$@"
+	fi
+	timeout $((quorate_runner_seconds + 60)) systemd-run -q --unit="$quorate_runner_unit.service" --description='Quorate: temporary instance' \
+		-p "$quorate_network" -p WorkingDirectory="$quorate_runner_folder" -p LimitNOFILE=65536 \
+		-p TimeoutStartSec="$quorate_runner_seconds" -p RuntimeMaxSec="$quorate_runner_seconds" "$@"
+)
+
+# COMMAND…: repeats COMMAND until it succeeds. 1: the instance has exited. 124: its time is over. 125: it was about to fill the disk.
+quorate_runner_wait() {
+	while [ -e "/proc/$quorate_runner_pid" ]; do
+		! "$@" 2>/dev/null || return 0
+		quorate_needs_room "$quorate_runner_folder" 0 16384 /dev/null 2>/dev/null || {
+			quorate_runner_stop "$quorate_runner_unit"
+			quorate_fail "the temporary instance was stopped, because the disk of $quorate_runner_folder is almost full: free some space there"
+			return 125
+		}
+		sleep 0.2
+	done
+	[ "$(quorate_uptime_seconds)" -ge "$quorate_runner_deadline" ] || return 1
+	quorate_fail "the temporary instance has timed out after $quorate_runner_seconds s"
+	return 124
+}
+
+# NAME FOLDER LOG [OPTION…] COMMAND…: runs COMMAND to its end, and passes on its output and its exit status. 124: its time is over.
+# 125: it could not run. COMMAND sees no other process and no socket in /run, so a copied pid file cannot make it signal the member.
+quorate_runner_run() (
+	name=$1 folder=$2 log=$3
+	shift 3
+	trap 'quorate_runner_stop "$name"; rm -f -- "$log" "$log.out"' EXIT
+	trap 'exit 125' HUP INT PIPE TERM
+	(umask 077 && : >"$log.out") && quorate_runner_start "$name" "$folder" "$log" --report-exit --property=TemporaryFileSystem=/run:mode=1777 \
+		--property=StandardOutput="append:$log.out" --property=StandardError="append:$log" "$@" || exit 125
+	why=$(quorate_runner_wait false 2>&1)
+	waited=$? status=$(sed -n 's/^quorate-exit \([0-9]*\)$/\1/p' "$log" | tail -n 1)
+	cat -- "$log.out"
+	sed '/^quorate-exit /d;/^$/d' "$log" >&2
+	[ -z "$status" ] || exit "$status"
+	quorate_fail "${why:-the command was killed, or could not start}"
+	exit $((waited == 124 ? 124 : 125))
+)
+
+# FUNCTION ARGUMENT…: runs a query in the network of the instance. A shell cannot enter a network, but each query starts its client under
+# a time limit.
+# shellcheck disable=SC2317 # FUNCTION calls these.
+quorate_runner_inside() (
+	if [ ! "/proc/$quorate_runner_pid/ns/net" -ef /proc/self/ns/net ]; then
+		quorate_exec_timeout() { exec nsenter -n -t "$quorate_runner_pid" -- timeout "$@"; }
+		timeout() { nsenter -n -t "$quorate_runner_pid" -- timeout "$@"; }
+	fi
+	"$@"
+)
+
+# NAME: stops that instance, also one that a killed run has left. systemctl exits with 5 if there is none.
+quorate_runner_stop() {
+	timeout 120 systemctl stop -- "$1.service" 2>/dev/null
+	case $? in
+	0) timeout 10 systemctl reset-failed -- "$1.service" 2>/dev/null || : ;;
+	5) ;;
+	*) quorate_fail "$1.service cannot be stopped" ;;
+	esac
+}
+
+# LINES: prints the end of the instance's output, without stack traces and secrets.
+quorate_runner_last_lines() {
+	sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]/d;/^$/d' -e 's/,"stacktrace".*//' "$quorate_runner_log" | tail -n "$1" |
+		quorate_hide_secrets | cut -c 1-600
+}
+
+# Prints a time that no correction of the clock changes.
+quorate_uptime_seconds() {
+	cut -d . -f 1 /proc/uptime
+}

@@ -53,6 +53,14 @@ furtherTest(
     await site.unit("start", "n3");
     await site.beginsAgain("recover");
 
+    assert.match(await onOsdHost("ceph auth get osd.0"), /mon = "allow rwx"/);
+    await onOsdHost(
+      /`(ceph auth caps [^`]+)`/.exec((out + err).replaceAll(/\s+/g, " "))?.[1] ?? assert.fail(out + err),
+    );
+    assert.match(
+      await onOsdHost("ceph auth get osd.0"),
+      /mgr = "allow profile osd"\s+caps mon = "allow profile osd"/,
+    );
     await onOsdHost("systemctl start ceph-osd@0");
     await fill("new");
     for (const pool of ["early", "later", "new"]) {

@@ -148,6 +148,7 @@ function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, o: CephMonO
   const update = `runuser -u ceph -- ceph-objectstore-tool --no-mon-config --data-path ${quote(osd.dir)} ` +
     `--op update-mon-db --mon-store-path ${dataDir}`;
   const backup = `cp -aL ${dataDir} /var/lib/ceph/mon-before-update`;
+  const caps = `ceph auth caps osd.${osd.id} mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *'`;
   const how = osd.host === node.name
     ? `On ${node.name}, run \`systemctl stop ${unit} ceph-osd@${osd.id} && ${backup} && ${update}\``
     : `On ${node.name}, run \`systemctl stop ${unit} && ${backup}\`. Copy ${dataDir} to /var/lib/ceph/update on ${osd.host}, ` +
@@ -155,5 +156,5 @@ function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, o: CephMonO
         update.replace(dataDir, "/var/lib/ceph/update")
       }\`. Replace ${dataDir}/store.db on ${node.name} with the result`;
   return `bring back a monitor with a newer store. If none is left, add the missing maps from that OSD. ${how}. ` +
-    "Then recover, and start the OSD";
+    `Then recover. That tool also replaces the OSD's capabilities, so set them again, by default with \`${caps}\`. Then start the OSD`;
 }

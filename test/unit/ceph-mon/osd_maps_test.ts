@@ -14,7 +14,7 @@ const judge = (surveyed: Record<string, Surveyed>) =>
 Deno.test("the newest OSD of any host forbids a store that is behind it", () => {
   const { objection } = judge({ n1: host(store(24), "0 ab 25 /a\n"), n2: host("", "1 ab 33 /b\n") });
   assert.match(objection?.evidence ?? "", /map 24, but osd\.1 on n2 has map 33/);
-  assert.match(objection?.unblock ?? "", /--data-path \/b --op update-mon-db/);
+  assert.match(objection?.unblock ?? "", /--data-path \/b --op update-mon-db.*ceph auth caps osd\.1 /);
 });
 
 Deno.test("another store that has the map comes before any work by hand", () => {

@@ -406,7 +406,7 @@ export {
   type Sought,
 } from "./src/playbook/checks/discovery.ts";
 export { adoptWith, runningOn, type Stop, stopOn } from "./src/released/adoption.ts";
-export { answeringHosts, askPorts, hostsProbed, noLogEnd } from "./src/playbook/checks/survey.ts";
+export { answeringHosts, askHosts, askPorts, hostsProbed, noLogEnd } from "./src/playbook/checks/survey.ts";
 
 // Supervisors other than systemd.
 export {

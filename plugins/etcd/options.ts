@@ -86,6 +86,11 @@ export const peerUrl = (n: HostNode, o: EtcdOptions): string =>
   `${o[TRANSITION]?.hasPlainPeerUrl(n.name) ? "http" : scheme(o, "peers")}://${
     authority(n.address, optionsOn(n.name, o).peerPort)
   }`;
+/** The client port and the peer port of a node. */
+export function portsOn(node: HostNode, options: EtcdOptions): readonly number[] {
+  const { clientPort, peerPort } = optionsOn(node.name, options);
+  return [clientPort, peerPort];
+}
 export const memberName = (node: string, o: EtcdOptions): string => optionsOn(node, o).memberName ?? node;
 
 /** etcd binds to addresses only, not to host names. */

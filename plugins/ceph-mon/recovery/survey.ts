@@ -6,7 +6,7 @@
  */
 import {
   type Asked,
-  askPorts,
+  askHosts,
   hostsProbed,
   noLogEnd,
   outputOf,
@@ -29,7 +29,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
         'ask stored-osds 0 ceph_stored_osds "$dir" &',
         `ask local-osds 0 ceph_local_osds ${isConfirmed ? "all" : "running"} &`,
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
-        ...askPorts("quorate_is_open", silent, ports),
+        ...askHosts(silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
@@ -38,7 +38,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
       details: readOsdMaps(asks),
       ready: readyIn(asks.ready),
-      ...hostsProbed(asks, silent, ports),
+      ...hostsProbed(asks, silent),
     }),
   };
 };

@@ -7,9 +7,11 @@
  */
 import {
   type Asked,
+  askHosts,
   type Asks,
   below,
   type DiskLoad,
+  hostsProbed,
   outputOf,
   parseVersion,
   quote,
@@ -19,16 +21,16 @@ import {
   type Surveyed,
   type Tri,
 } from "quorate";
-import { askingShell } from "../check/check.ts";
+import { toolsPath } from "../tools_dir.ts";
 import { failsTest } from "../check/damage.ts";
-import { clientUrl, type EtcdOptions, withScheme } from "../options.ts";
+import { type EtcdOptions, portsOn } from "../options.ts";
 import { storedMembers } from "../check/member_list.ts";
 import { versionSaid } from "../versions/version.ts";
 
 export const etcdSurvey = (o: EtcdOptions): Survey => ({
   ask: (_, silent) =>
     [
-      askingShell(o),
+      toolsPath(o),
       'ask log 0 etcd_log_survey "$dir" &',
       'ask ahead 0 etcd_snaps_ahead "$dir" &',
       'ask ages 0 etcd_data_ages "$dir" &',
@@ -38,17 +40,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
       `ask errors 0 etcd_database_errors ${quote(o.unit)} "$dir/member/snap/db" &`,
       `ask version 0 etcd_version 3 ${quote(o.binary)} &`,
       'ask ready 0 quorate_ready "$dir" etcd_disk_id &',
-      ...silent.map((n) =>
-        `ask ${quote(`host.${n.name}`)} 0 etcd_ctl ${quote(clientUrl(n, o))} 3 endpoint status -w json &`
-      ),
-      // If the lookup of a name hangs, etcdctl reports only its deadline.
-      ...silent.map((n) => `ask ${quote(`address.${n.name}`)} 0 quorate_resolve ${quote(n.address)} &`),
-      // TLS may not be on yet, and a failed handshake looks like silence.
-      ...(o.tls === undefined ? [] : silent).map((n) =>
-        `ask ${quote(`plain.${n.name}`)} 0 etcd_ctl ${
-          quote(withScheme(clientUrl(n, o), "http"))
-        } 3 endpoint status -w json &`
-      ),
+      ...silent.flatMap((node) => askHosts([node], portsOn(node, o))),
       "wait",
     ].join("\n"),
   read: (asks, silent) => ({
@@ -59,7 +51,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
     ...ageOf(asks),
     details: { v2Keys: outputOf(asks.v2)?.trim() },
     ready: readyIn(asks.ready),
-    ...hostsAsked(asks, silent.map((n) => n.name)),
+    ...hostsProbed(asks, silent),
   }),
 });
 
@@ -124,26 +116,4 @@ function membersOf({ members, version }: Asks): Pick<Surveyed, "members"> {
   const installed = parseVersion(versionSaid(version?.out));
   const hasRoles = installed !== undefined && (below(installed, [3, 5, 1]) || !below(installed, [3, 5, 24]));
   return { members: hasRoles ? stored : stored.map((m) => ({ ...m, role: "voter" })) };
-}
-
-/** These errors test nothing. etcdctl retries them until its deadline. */
-const UNTESTED = /dial tcp.*(lookup |connect: (permission denied|operation not permitted))/;
-
-function hostsAsked(asks: Asks, names: readonly string[]): Pick<Surveyed, "answering" | "untested"> {
-  const answersPlain = (name: string): boolean => asks[`plain.${name}`]?.code === 0;
-  const untested = names.filter((name) => {
-    const asked = asks[`host.${name}`];
-    if (asked === undefined || asked.code === 0 || answersPlain(name)) return false;
-    return UNTESTED.test(asked.err) || (!answers(asked) && asks[`address.${name}`]?.code !== 0);
-  });
-  const answering = names.filter((name) =>
-    untested.includes(name) || answers(asks[`host.${name}`]) || answersPlain(name)
-  );
-  return { answering, ...untested.length > 0 && { untested } };
-}
-
-/** Silence has to be proven: a certificate or a password that is refused is an answer. */
-function answers(asked: Asks[string] | undefined): boolean {
-  const silent = /deadline exceeded|connection refused|no route to host|i\/o timeout|reset by peer/;
-  return asked === undefined || !(asked.code === "timedOut" || (asked.code !== 0 && silent.test(asked.err)));
 }

@@ -5,7 +5,7 @@
  */
 import {
   type Asked,
-  askPorts,
+  askHosts,
   hostsProbed,
   noLogEnd,
   outputOf,
@@ -29,7 +29,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
       'ask brokers 0 kafka_broker_offsets "$dir" &',
       "ask local-logs 0 kafka_local_logs &",
       'ask ready 0 quorate_ready "$dir" kafka_recovery_id &',
-      ...askPorts("quorate_is_open", silent, [port]),
+      ...askHosts(silent, [port]),
       "wait",
     ].join("\n"),
   read: (asks, silent) => ({
@@ -38,7 +38,7 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
     details: readBrokers(asks),
     caveat: CAVEAT,
     ready: readyIn(asks.ready),
-    ...hostsProbed(asks, silent, [port]),
+    ...hostsProbed(asks, silent),
   }),
 });
 

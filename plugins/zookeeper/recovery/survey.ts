@@ -7,7 +7,7 @@
  */
 import {
   type Asked,
-  askPorts,
+  askHosts,
   type Asks,
   type HostNode,
   hostsProbed,
@@ -33,7 +33,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
         'ask myid 0 cat -- "$dir/myid"',
         `ask node 0 echo ${quote(node.name)}`,
         'ask ready 0 quorate_ready "$dir" zk_disk_id &',
-        ...askPorts("quorate_is_open", silent, ports),
+        ...askHosts(silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
@@ -41,7 +41,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
       ...gapOf(asks.gap) ?? { ...logOf(asks.log), ...ageOf(asks.age) },
       ...membersOf(asks, o, nodes),
       ready: readyIn(asks.ready),
-      ...hostsProbed(asks, silent, ports),
+      ...hostsProbed(asks, silent),
     }),
   };
 };

@@ -78,16 +78,42 @@ quorate_reaches_one() {
 	quorate_refuse "$node reaches no $quorate_what" "let $node and the $quorate_whom reach each other on these ports"
 }
 
+# HOST PORT…: the test behind --gone (S19), with the statuses of quorate_is_open. It speaks no protocol, because a member that
+# rejects the client, or that waits for a quorum, may give no answer. At a loopback address, this node would test itself.
+quorate_probe_host() (
+	addresses=$(quorate_all_addresses "$1" 15 | grep -vE '^(127\.|::1$|0\.0\.0\.0$|::$)')
+	shift
+	quorate_any_open "$addresses" "$@"
+)
+
 # HOST PORT: succeeds if something accepts a connection there. 1: the port is closed, or the host is silent. 2: this node cannot test
 # it. Silence does not prove that a host is off, so a recovery also needs --gone (S19). But a host that is off gives no other answer.
 quorate_is_open() {
-	case $(quorate_connect "$1" "$2" 3) in
-	open) return 0 ;;
-	refused | 'no route to host') return 1 ;;
-	# The time may have been spent on the name.
-	'timed out') quorate_resolve "$1" >/dev/null && return 1 ;;
+	quorate_any_open "$(quorate_all_addresses "$1" 2)" "$2"
+}
+
+# ADDRESSES PORT…: the same for all pairs at once. The addresses are numbers, so no time is spent on a name and taken for silence.
+quorate_any_open() (
+	addresses=$1
+	shift
+	results=$(
+		for address in $addresses; do
+			for port; do quorate_connect "$address" "$port" 3 || echo untested & done
+		done
+		wait
+	)
+	case $results in *open*) exit 0 ;; esac
+	printf '%s\n' "$results" | grep -qvxE 'refused|no route to host|timed out' || exit 1
+	exit 2
+)
+
+# HOST SECONDS: prints each of its addresses in numbers, from one lookup.
+quorate_all_addresses() {
+	case $1 in
+	*:*) printf '%s\n' "$1" ;;
+	*[!0-9.]*) timeout "$2" getent ahosts "$1" | sed -n 's/[[:space:]]\{1,\}STREAM.*//p' ;;
+	*) printf '%s\n' "$1" ;;
 	esac
-	return 2
 }
 
 # HOST PORT SECONDS: prints "open", "refused", or the error. Returns 2 if this node has no program to test with.

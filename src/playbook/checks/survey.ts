@@ -8,7 +8,13 @@ import { lastErrorOf } from "./answers.ts";
 import type { Asked, Asks, Surveyed } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 
-/** Lines that probe these ports of the unreachable hosts. `connects HOST PORT` has the exit statuses of `quorate_is_open`. */
+/** Lines that test whether the unreachable hosts accept a connection on one of these ports. {@linkcode hostsProbed} reads them. */
+export const askHosts = (silent: readonly HostNode[], ports: readonly number[]): readonly string[] =>
+  silent.map(({ name, address }) =>
+    `ask ${quote(`host.${name}`)} 0 quorate_probe_host ${quote(address)} ${ports.join(" ")} &`
+  );
+
+/** Like {@linkcode askHosts}, with a probe of the plugin. `connects HOST PORT` has the exit statuses of `quorate_is_open`. */
 export const askPorts = (
   connects: string,
   silent: readonly HostNode[],
@@ -18,24 +24,35 @@ export const askPorts = (
     ports.map((port) => `ask ${quote(`host.${n.name}.${port}`)} 0 ${connects} ${quote(n.address)} ${port} &`)
   );
 
-/** The hosts of {@linkcode askPorts} that answer, or that could not be tested. */
+/** The exit statuses of the probes of one host. A missing answer is undefined. */
+function statusesOf(
+  asks: Asks,
+  name: string,
+  ports: readonly number[] | undefined,
+): readonly (Asked["code"] | undefined)[] {
+  const whole = asks[`host.${name}`];
+  if (whole !== undefined || ports === undefined) return [whole?.code];
+  return ports.map((port) => asks[`host.${name}.${port}`]?.code);
+}
+
+/** The hosts that answer, or that could not be tested. Only the lines of {@linkcode askPorts} need `ports`. */
 export const answeringHosts = (
   asks: Asks,
   silent: readonly HostNode[],
-  ports: readonly number[],
+  ports?: readonly number[],
 ): readonly string[] =>
-  silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1)).map((n) => n.name);
+  silent.map(({ name }) => name).filter((name) =>
+    statusesOf(asks, name, ports).some((status) => status !== 1)
+  );
 
 /** The same hosts, and which of them could only not be tested. */
 export function hostsProbed(
   asks: Asks,
   silent: readonly HostNode[],
-  ports: readonly number[],
+  ports?: readonly number[],
 ): Pick<Surveyed, "answering" | "untested"> {
   const answering = answeringHosts(asks, silent, ports);
-  const untested = answering.filter((name) =>
-    ports.every((port) => asks[`host.${name}.${port}`]?.code !== 0)
-  );
+  const untested = answering.filter((name) => !statusesOf(asks, name, ports).includes(0));
   return { answering, ...untested.length > 0 && { untested } };
 }
 

@@ -187,9 +187,9 @@ function unreachableHost(
     return {
       rule: "S19",
       evidence: `${node} cannot be reached from here, and ${witnesses.join(", ")} cannot test whether it ` +
-        "still serves. Its name may be unknown there, or the connection prohibited",
+        "still serves. Its name may be unknown or a loopback address there, or the connection prohibited",
       unblock: `let ${witnesses.join(", ")} resolve ${node} and connect to it; or, if it is gone for good ` +
-        `with its disk, remove ${node} from \`nodes:\` and \`members:\`, and run the command again`,
+        `with its disk, remove ${node} from \`nodes:\`, \`members:\` and \`spares:\`, and run the command again`,
       reason: { kind: "unreachable", node, trouble: trouble?.code },
     };
   }

@@ -4,7 +4,6 @@ import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { hostsProbed } from "../../../src/playbook/checks/survey.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import raftShell from "../../../src/playbook/short/raft.sh" with { type: "text" };
 import { host as nodeNamed } from "../../unit/core_samples.ts";
 import { options } from "../../unit/etcd/options.ts";
 import { onHost } from "./on_host.ts";
@@ -35,29 +34,31 @@ onHost.test("an unknown name or a prohibited connection says nothing about the p
   assert.equal(await outputOf(both), "2 refuses", "the time was spent on the name");
 });
 
-onHost.test("the short form does not take a lookup that hangs for a silent host", async (host) => {
-  const command = "raft_connects n3 7400; echo $?";
-  for (const [lookup, expected] of [["echo 192.0.2.3 STREAM", "1"], ["exit 124", "2"]]) {
-    host.program("timeout", `case $2 in getent) ${lookup} ;; *) exit 124 ;; esac`);
-    assert.equal((await host.sh(`${shellFor(command, raftShell)}${command}`)).out.trim(), expected);
-  }
-});
+const probes = [
+  { host: "is closed at both addresses", addresses: "192.0.2.1 192.0.2.2", status: "1" },
+  { host: "has one open port at its second address", addresses: "192.0.2.1 192.0.2.3", status: "0" },
+  { host: "has a prohibited address", addresses: "192.0.2.1 192.0.2.4", status: "2" },
+  { host: "has a loopback address", addresses: "127.0.1.1", status: "2" },
+  { host: "has no address", addresses: "", status: "2" },
+];
 
-Deno.test("Ceph's survey uses that test too", () => {
-  const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
-  assert.match(survey.ask(nodeNamed("n1"), [nodeNamed("n3")], false), / quorate_is_open \S+ 3300 /);
-});
+for (const { host: behaviour, addresses, status } of probes) {
+  onHost.test(`quorate_probe_host resolves once, and returns ${status} for a host that ${behaviour}`, async (host) => {
+    host.program("getent", `echo "$2" >>lookups; for one in ${addresses}; do echo "$one STREAM n3"; done`);
+    const { out } = await host.sh(`${shellFor("quorate_probe_host", "")}
+      quorate_connect() {
+        case $1:$2 in *.3:2380 | n3:*) echo open ;; *.4:*) echo prohibited ;; *.1:*) echo 'timed out' ;; *) echo refused ;; esac
+      }
+      quorate_probe_host n3 2379 2380; echo $?`);
+    assert.deepEqual([out.trim(), host.read("lookups")], [status, "n3\n"]);
+  });
+}
 
-Deno.test("etcd's survey finds the reason behind the deadline of etcdctl", () => {
-  const answering = (reason: string, lookup = 0): readonly string[] => {
-    const err = `transport: Error while dialing dial tcp${reason}\n(context deadline exceeded)\n`;
-    const asks = { "host.n3": { code: 1, out: "", err }, "address.n3": { code: lookup, out: "", err: "" } };
-    return etcdSurvey(options).read(asks, [nodeNamed("n3")]).answering;
-  };
-  assert.deepEqual(answering(" 10.0.0.3:2379: connect: connection refused"), []);
-  assert.deepEqual(answering(" 10.0.0.3:2379: connect: permission denied"), ["n3"]);
-  assert.deepEqual(answering(": lookup n3: no such host"), ["n3"]);
-  assert.deepEqual([answering("", 0), answering("", 1)], [[], ["n3"]], "the time was spent on the name");
+Deno.test("the surveys of Ceph and etcd probe the ports of an unreachable host", () => {
+  const ceph = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
+  const silent = [nodeNamed("n3")];
+  assert.match(ceph.ask(nodeNamed("n1"), silent), / quorate_probe_host \S+ 3300 &/);
+  assert.match(etcdSurvey(options).ask(nodeNamed("n1"), silent), / quorate_probe_host \S+ 2379 2380 &/);
 });
 
 Deno.test("a survey distinguishes a host that answers from one that it cannot test", () => {
@@ -67,7 +68,6 @@ Deno.test("a survey distinguishes a host that answers from one that it cannot te
   assert.deepEqual(probed(1, 1), { answering: [] });
   assert.deepEqual(probed(2, 0), { answering: ["n3"] });
   assert.deepEqual(probed(2, 1), { answering: ["n3"], untested: ["n3"] });
-  const byEtcd = (err: string) => etcdSurvey(options).read({ "host.n3": asked(1, err) }, n3).untested;
-  assert.deepEqual(byEtcd("dial tcp: lookup n3: no such host (context deadline exceeded)"), ["n3"]);
-  assert.equal(byEtcd("etcdserver: permission denied"), undefined);
+  assert.deepEqual(hostsProbed({ "host.n3": asked(0) }, n3), { answering: ["n3"] });
+  assert.deepEqual(hostsProbed({}, n3), { answering: ["n3"], untested: ["n3"] });
 });

@@ -87,23 +87,15 @@ Deno.test("nobody listens there has to be proven; anything else is an answer", (
   const [n1, n2] = nodes;
   assert.ok(n1 && n2);
   const asked = (code: number | "timedOut", out = "") => ({ code, out, err: "" });
-  const read = (client: number | "timedOut", election: number | "timedOut") =>
-    survey.read({
-      log: asked(0, "3 12884901889\n"),
-      "host.n2.2181": asked(client),
-      "host.n2.3888": asked(election),
-    }, [
-      n2,
-    ]);
-  assert.deepEqual(read(1, 1), {
+  const read = (probe: number | "timedOut") =>
+    survey.read({ log: asked(0, "3 12884901889\n"), "host.n2": asked(probe) }, [n2]);
+  assert.deepEqual(read(1), {
     log: { term: 3n, index: 0x3_00000001n, called: "epoch 3, zxid 0x300000001" },
     answering: [],
     ready: "unknown",
     revision: 0x3_00000001n,
   });
-  for (const [client, election] of [[0, 1], [1, 0], [2, 1], [1, "timedOut"]] as const) {
-    assert.deepEqual(read(client, election).answering, ["n2"]);
-  }
+  for (const probe of [0, 2, "timedOut"] as const) assert.deepEqual(read(probe).answering, ["n2"]);
   assert.equal(survey.read({ log: asked(1) }, []).log, "none");
   assert.equal(survey.read({ log: asked("timedOut") }, []).log, "unknown");
   const ready = (answer: ReturnType<typeof asked>) => survey.read({ ready: answer }, []).ready;

@@ -116,7 +116,7 @@ Deno.test("a lost host that cannot be tested is removed from the config, unless 
   const n1 = { ...at(2n, 9n), answering: ["n3"], untested: ["n3"] };
   assert.match(
     evidence({ logs: { n1 } }),
-    /n1 cannot test whether .* remove n3 from `nodes:` and `members:`/,
+    /n1 cannot test whether .* remove n3 from `nodes:`, `members:` and `spares:`/,
   );
   assert.equal(text({ on: target("n1 n2", "n1 n2 n4") }), "disk n1 fences ");
   const logs = { n1, n4: { ...bare, answering: ["n3"] } };
@@ -289,7 +289,7 @@ Deno.test("restore accounts for the voters on a disk, and replaces the cluster t
 
   const restored = (known: NonNullable<RecoveryOptions["known"]>) =>
     judgeRestore(t, look({ n1: blank }), { n1: bare, n4: bare }, { gone: ["n2", "n3"], known });
-  assert.match(shown(restored({ clusterId: "c2", former: ["c1"] })), /cluster c2, c1: it never serves again/);
+  assert.match(shown(restored({ clusterId: "c2", former: ["c1"] })), /cluster c2, c1: it is stopped only on/);
   assert.doesNotMatch(shown(restored({ clusterId: "c2" })), /unconfirmed/);
   assert.match(shown(restored({})), /unconfirmed +no disk or latch lists the members/);
 });

@@ -1,4 +1,9 @@
-# Functions of 0.4.0 that no built-in step calls any more. A node gets them only for a custom step that does.
+# Functions of earlier releases that no built-in step calls any more. A node gets them only for a custom step that does.
+
+# FUNCTION ARGUMENT…: the former name of quorate_runner_inside.
+quorate_test_inside() {
+	quorate_runner_inside "$@"
+}
 
 # Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
 # session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.

@@ -16,7 +16,6 @@ export const renamedFunctions: ReadonlyMap<string, string> = new Map([
   ["etcd_trial_files", "etcd_preflight_files"],
   ["etcd_untried", "etcd_preflight_skipped"],
   ["kafka_connects", "quorate_is_open"],
-  ["quorate_test_inside", "quorate_runner_inside"],
   ["zk_answers", "quorate_is_open"],
   ["zk_trial", "zk_preflight_start"],
   ["zk_trial_files", "zk_preflight_files"],

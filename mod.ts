@@ -271,6 +271,7 @@ export type {
   FatalLine,
   InspectionCapability,
   Judgement,
+  NewClient,
   ServicePort,
 } from "./src/playbook/contract/capabilities/inspection.ts";
 export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";

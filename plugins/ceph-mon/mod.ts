@@ -28,13 +28,14 @@ import { joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
-import { clientConfig } from "./settings/mon_host.ts";
+import newClientShell from "./check/new_client.sh" with { type: "text" };
+import { clientConfig, newClient } from "./settings/mon_host.ts";
 
 export { cephMonPhases, cephMonTable } from "./operations.ts";
 export { default as cephMonPlaybook } from "./playbook.ts";
 export type { CephMonOptions } from "./options.ts";
 
-const shell = `${cephMonShell}\n${backupShell}\n${readinessShell}`;
+const shell = `${cephMonShell}\n${backupShell}\n${readinessShell}\n${newClientShell}`;
 
 /** Keeps the monitors of a Ceph cluster that packages installed, 16 and later; those of cephadm and Rook keep themselves. */
 export const cephMon = definePlugin({
@@ -90,6 +91,7 @@ export const cephMon = definePlugin({
     inspection: {
       ports: () => portsOf(options),
       clientConfig,
+      newClient,
       comparison: storeComparison,
       fatalLine,
       // The epoch is odd during an election, and even after it.

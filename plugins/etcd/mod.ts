@@ -12,6 +12,7 @@ import { leaderUrl } from "./etcdctl.ts";
 import { derive, lateShell, probeShell } from "./late_values.ts";
 import { etcdDrift } from "./settings/drift.ts";
 import { etcdForecast } from "./settings/forecast.ts";
+import { etcdNewClient } from "./check/new_client.ts";
 import { etcdEffective, etcdSettingsTest } from "./settings/inspection.ts";
 import { lostSettings } from "./settings/member_settings.ts";
 import { lacksPreVote } from "./settings/pre_vote.ts";
@@ -135,6 +136,7 @@ export const etcd = definePlugin({
     },
     inspection: {
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
+      newClient: () => etcdNewClient(options),
       comparison: etcdComparison(options),
       fatalLine: etcdFatalLine,
       elections: { lacksPreVote },

@@ -5,14 +5,16 @@
  * @module
  */
 import type { Change, Verdict } from "../model/change.ts";
-import { type ClientRecord, isAboutClients } from "../model/clients.ts";
+import { type Client, type ClientRecord, isAboutClients } from "../model/clients.ts";
 import type { Assessed } from "../model/event.ts";
-import type { Observation } from "../model/observation.ts";
-import { afterUpdate } from "../observe/clients/track.ts";
+import type { Observation, Target } from "../model/observation.ts";
+import { configOn, isConfigUntested } from "../observe/clients/configs.ts";
+import { listsAll } from "../observe/clients/running_list.ts";
+import { afterUpdate, stayingMembersOf } from "../observe/clients/track.ts";
 import { hasOutdatedList } from "../rules/clients/reports.ts";
 import { removesLiveVoter, strandedBy } from "../rules/clients/s31_last_address.ts";
 import { strandingText } from "../model/client_text.ts";
-import { checkedClients, withRecord, withSurveyedClients } from "./facts/client_survey.ts";
+import { checkedClients, hasReadableLists, withRecord, withSurveyedClients } from "./facts/client_survey.ts";
 import type { RunState } from "./run_state.ts";
 
 type Reviewing = Pick<RunState, "run" | "stored" | "emit" | "changed">;
@@ -26,9 +28,10 @@ export async function recordClients(
   const { run, stored } = state;
   const checked = checkedClients(run, seen, stored.now);
   if (checked === undefined) return;
-  const { clients: record = checked } = isSurveyDue(checked, state.changed > 0, classify)
-    ? await withSurveyedClients(run, seen, stored.now)
-    : {};
+  const survey = dueSurvey(state, seen, checked, classify);
+  const { clients: record = checked } = survey === undefined
+    ? {}
+    : await withSurveyedClients(run, seen, stored.now, (node) => survey.connectsFrom.includes(node));
   // The operator cannot have spoken for the clients that this run's own changes disconnect.
   const isUpdated = run.clientsUpdated && state.changed === 0;
   await stored.write(
@@ -36,17 +39,43 @@ export async function recordClients(
   );
 }
 
-/** No repair waits for a survey, and a steady run makes one only for a new unit, or while a unit is reported. */
-function isSurveyDue(record: ClientRecord, hasChanged: boolean, classify: () => Verdict): boolean {
-  const units = record.clients.filter(({ unit }) => unit !== undefined);
-  if (units.length === 0 && !record.needsSurvey) return false;
+/**
+ * No repair waits for a survey, and no change for an attempt to connect. A steady run makes a survey only for something new, or
+ * while a client is reported.
+ */
+function dueSurvey(
+  { run, changed }: Reviewing,
+  seen: Observation,
+  record: ClientRecord,
+  classify: () => Verdict,
+): { readonly connectsFrom: readonly string[] } | undefined {
+  const hasLists = hasReadableLists(record, seen);
+  if (!hasLists && !record.needsSurvey) return undefined;
   const verdict = classify();
-  if (verdict.kind === "change") return units.length > 0 && removesLiveVoter(verdict.change);
-  if (verdict.kind !== "steady" && verdict.kind !== "refused") return false;
-  return hasChanged || verdict.kind === "refused" || record.needsSurvey === true ||
-    units.some((client) =>
-      !client.isSurveyed || client.isMissing || (client.mostListed > 0 && hasOutdatedList(client, record))
-    );
+  if (verdict.kind === "change") {
+    const isDue = hasLists && (removesLiveVoter(verdict.change) || (run.clientsUpdated && changed === 0));
+    return isDue ? { connectsFrom: [] } : undefined;
+  }
+  if (verdict.kind !== "steady" && verdict.kind !== "refused") return undefined;
+
+  // A failing attempt takes seconds, in which the replacement of a dead member may become due.
+  const mayRepeat = !record.voters.some(({ isDead }) => isDead);
+  const connectsFrom = Object.keys(seen.nodes).filter((node) => {
+    const hasFailed = configOn(record, node)?.config?.result?.connects === "no";
+    return isConfigUntested(record, seen, node) || (mayRepeat && (changed > 0 || hasFailed));
+  });
+  const isDue = connectsFrom.length > 0 || changed > 0 || verdict.kind === "refused" || record.needsSurvey ||
+    run.clientsUpdated || record.clients.some((client) => needsReading(client, record, run.target));
+  return isDue ? { connectsFrom } : undefined;
+}
+
+function needsReading(client: Client, record: ClientRecord, target: Target): boolean {
+  const { unit, running, isSurveyed, isMissing, mostListed } = client;
+  const isBeyondList = running !== undefined && running.origin !== "follows" &&
+    !listsAll(running, stayingMembersOf(client, { ...record, target }));
+  if (isBeyondList) return true;
+  if (unit !== undefined && (!isSurveyed || isMissing)) return true;
+  return (unit !== undefined || running !== undefined) && mostListed > 0 && hasOutdatedList(client, record);
 }
 
 export function warnOfStranding({ run, stored, emit }: Reviewing, change: Change, seen: Observation): void {

@@ -12,7 +12,12 @@ export function namesText(names: readonly string[]): string {
   return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
-export function originText({ origin, files, isLocal }: ListedMembers): string {
+export function originText({ origin, files, isLocal, isRunning }: ListedMembers): string {
+  if (isRunning) {
+    return origin === "read"
+      ? "the list of the running process"
+      : "assumed: the process is older than its settings";
+  }
   if (files !== undefined) return `read from ${files.join(", ")}`;
   if (isLocal) return "assumed: it connects to localhost";
   return origin === "published"
@@ -39,9 +44,15 @@ export function updateAdvice(service: string, { stranded, endpoints }: Stranding
   // Patroni takes a scheme for a part of the host name.
   const scheme = /^\w+:\/\//.exec(endpoints ?? "")?.[0];
   const form = scheme === undefined ? "" : ` (without \`${scheme}\` if the old list has none)`;
-  // The warning ends when the file is edited, but the process may still have the old list.
-  const advice = `give ${stranded.length === 1 ? "it" : "them"} the new list${list}${form}, ` +
-    "and restart each client that does not follow the members";
+  const them = stranded.length === 1 ? "it" : "them";
+  if (stranded.every(({ isRunning }) => isRunning)) {
+    return `restart ${them} with the new list${list}${form}; ` +
+      `for a client that has reloaded its list or follows the members, run ${
+        updatedCommand(service)
+      } instead`;
+  }
+  const advice =
+    `give ${them} the new list${list}${form}, and restart each client that does not follow the members`;
   return stranded.every(({ origin }) => origin === "read")
     ? advice
     : `${advice}; then run ${updatedCommand(service)}`;

@@ -16,7 +16,14 @@ export interface Connections {
   /** The addresses that are logged in over SSH. */
   readonly logins: readonly string[];
   /** The connections of processes other than the member and Quorate. `program` is the unit, or else the name of the process. */
-  readonly outgoing: readonly { readonly to: string; readonly program: string; readonly isUnit: boolean }[];
+  readonly outgoing: readonly {
+    readonly to: string;
+    readonly program: string;
+    readonly pid?: number;
+    readonly isUnit: boolean;
+  }[];
+  /** Of the service's client configuration. Left out: the host has none. */
+  readonly configChecksum?: string;
 }
 
 /** The addresses with which a client starts. */
@@ -37,9 +44,42 @@ export interface ClientUnit {
   /** `retired`: it is stopped, and does not start at boot. */
   readonly state: "running" | "failed" | "stopped" | "retired";
   readonly list: StartList | undefined;
+  readonly process?: ProcessReading | undefined;
 }
 
-/** A program on a managed host, or the address of any other host. */
+export interface ProcessReading {
+  /** Changes with each start. */
+  readonly id: string;
+  /** The list that it started with. Undefined: none was found, or its file has changed since. */
+  readonly hosts: readonly string[] | undefined;
+}
+
+/** The addresses that a running process knows, whatever its files say by now. */
+export interface RunningList {
+  readonly id: string;
+  readonly hosts: readonly string[];
+  /**
+   * - `read`: it started with them.
+   * - `assumed`: its file had changed before it was read, so these come from an earlier reading, or from its connections.
+   * - `updated`: a connection or the operator has shown that it has loaded a newer list.
+   * - `follows`: it learns of new members, so `hosts` is no limit.
+   */
+  readonly origin: "read" | "assumed" | "updated" | "follows";
+}
+
+export type ConnectResult =
+  | { readonly connects: "yes" }
+  | { readonly connects: "no" | "unknown"; readonly why: string };
+
+/** The state of the service's own client configuration on a host. */
+interface ConfigState {
+  /** Of the last attempt to connect with it. */
+  readonly result?: ConnectResult | undefined;
+  /** It counts for nothing now: its host is unreachable, or it is only for a member that does not serve. */
+  readonly isIgnored?: boolean | undefined;
+}
+
+/** A program or a client configuration on a managed host, or the address of any other host. */
 export interface Client {
   /** Its identity: `patroni.service on n1`, or an IP address. */
   readonly name: string;
@@ -57,7 +97,13 @@ export interface Client {
   readonly hasFailed?: boolean | undefined;
   /** Its unit has been asked for its list. */
   readonly isSurveyed?: boolean | undefined;
+  /** The list of its next start. */
   readonly list: StartList;
+  readonly running?: RunningList | undefined;
+  /** Set if this is a client configuration, which stands for every new client on its host. */
+  readonly config?: ConfigState | undefined;
+  /** It was seen on a member that is newer than its assumed list. */
+  readonly knowsNewerMember?: boolean | undefined;
   /** The config has `publish:`, and nothing shows that this client has another list. */
   readonly followsPublished?: boolean | undefined;
   /** The most voters that this list has named at one time. */
@@ -79,8 +125,10 @@ export interface ClientRecord {
   readonly clients: readonly Client[];
   /** At the last check with a quorum. */
   readonly voters: readonly VoterAddress[];
-  /** By node: the IP addresses that it was seen to use. */
+  /** By node: its address in the config, and the IP addresses that it was seen to use. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
+  /** By node: the checksum of the client configuration that was tested since the voters last changed. */
+  readonly testedConfigs?: Readonly<Record<string, string>> | undefined;
   /** A check has found the quorum lost, and none has found it held since. */
   readonly isDown?: boolean | undefined;
   /** When a check first found the quorum held after the last outage. */
@@ -94,6 +142,8 @@ export interface ListedMembers {
   readonly origin: StartList["origin"] | "published";
   readonly files?: readonly string[];
   readonly isLocal?: true;
+  /** This is the list of the running process. That of its next start may be longer. */
+  readonly isRunning?: true;
   readonly members: readonly string[];
 }
 
@@ -115,7 +165,26 @@ export const listedAmong = (
   members.filter(({ hosts }) => hosts.some((host) => list.hosts.includes(host))).map(({ name }) => name)
     .sort();
 
-export function listedMembers(
+/** The shorter one of the client's two lists. A list that was read from the process replaces an assumption. */
+export function listedMembers(client: Client, members: readonly VoterAddress[]): ListedMembers {
+  const next = listedAtNextStart(client, members);
+  const running = listedByProcess(client, members);
+  if (running === undefined) return next;
+  const isBetterKnown = running.origin === "read" && next.origin === "assumed";
+  return running.members.length < next.members.length || isBetterKnown ? running : next;
+}
+
+/** Undefined if no process is known to depend on a list. */
+export function listedByProcess(
+  { running }: Client,
+  members: readonly VoterAddress[],
+): ListedMembers | undefined {
+  if (running === undefined || running.origin === "follows") return undefined;
+  const origin = running.origin === "assumed" ? "assumed" : "read";
+  return { origin, isRunning: true, members: listedAmong(running, members) };
+}
+
+export function listedAtNextStart(
   { list, followsPublished }: Client,
   members: readonly VoterAddress[],
 ): ListedMembers {
@@ -136,4 +205,5 @@ export function listedMembers(
 }
 
 export const isAboutClients = ({ reason }: Problem): boolean =>
-  reason?.kind === "clientFailed" || reason?.kind === "clientStranded";
+  reason?.kind === "clientFailed" || reason?.kind === "clientStranded" ||
+  reason?.kind === "clientCannotConnect";

@@ -47,6 +47,8 @@ export interface Reasons {
   readonly lastAddress: { readonly node: string; readonly clients: readonly string[] };
   /** Removals have left clients with one member in their lists, or none. */
   readonly clientStranded: Readonly<Record<never, never>>;
+  /** A new client cannot connect with the client configuration of a host. */
+  readonly clientCannotConnect: Readonly<Record<never, never>>;
   /** Units that use the service have failed. */
   readonly clientFailed: Readonly<Record<never, never>>;
   /** The config names no such host, so nobody can look at it or fence it. */

@@ -13,30 +13,61 @@ client_units() (
 )
 
 client_unit() {
-	shown=$(timeout 3 systemctl show -p Type -p ActiveState -p SubState -p Result -p ExecMainStatus -p UnitFileState -p MainPID \
+	shown=$(TZ=UTC timeout 3 systemctl show -p Type -p ActiveState -p SubState -p Result -p ExecMainStatus -p UnitFileState -p MainPID \
+		-p ExecMainStartTimestamp -p FragmentPath -p DropInPaths \
 		-p Requires -p BindsTo -p PartOf -p Wants -p After -p ExecStart -p Environment -p EnvironmentFiles -- "$1") || return
 	printf '\nUnit=%s\n' "$1"
 	printf '%s\n' "$shown" | grep -E '^(Type|ActiveState|SubState|Result|ExecMainStatus|UnitFileState|Requires|BindsTo|PartOf|Wants|After)='
+	main=$(printf '%s\n' "$shown" | sed -n 's/^MainPID=//p')
+	started=$(printf '%s\n' "$shown" | sed -n 's/^ExecMainStartTimestamp=//p')
+	[ -z "$started" ] || printf 'Started=%s\n' "$(date -d "$started" +%s)"
+	client_process "$main"
 	# shellcheck disable=SC2254
 	case $1 in $client_pattern)
 		echo Declared=yes
-		client_text "$client_file" | sed -nE "s/^[[:space:]]*($client_key)[[:space:]]*=//p" | client_hosts "$client_file" ''
+		client_setting "$client_file" "$client_key" | client_hosts "$client_file" ''
+		client_changed "$client_file" "$client_file"
 		return 0
 		;;
 	esac
 	settings=$(printf '%s\n' "$shown" | grep -E '^(ExecStart|Environment|EnvironmentFiles)=')
 	printf '%s\n' "$settings" | tr ' ' '\n' | client_hosts 'its unit' "$client_ports"
-	# A start script may add the name of a file. The addresses among the arguments of the process are those of its last start.
-	main=$(printf '%s\n' "$shown" | sed -n 's/^MainPID=//p')
-	{ printf '%s\n' "$settings" && cat "/proc/$main/cmdline"; } | tr '\0 ="'"'" '[\n*]' | client_files | head -n 30 | while read -r file; do
-		client_text "$file" | client_hosts "$file" "$client_ports"
+	# shellcheck disable=SC2046
+	client_changed 'its unit' $(printf '%s\n' "$shown" | sed -nE 's/^(FragmentPath|DropInPaths)=//p')
+	# A start script may add the name of a file.
+	client_files <"/proc/$main/cmdline" | head -n 30 | while read -r file; do printf 'Argument=%s\n' "$file"; done
+	{ printf '%s\n' "$settings" && cat "/proc/$main/cmdline"; } | client_files | head -n 30 | while read -r file; do
+		client_text "$file" | client_hosts "$file" "$client_ports" | grep . || continue
+		client_changed "$file" "$file"
 	done
+}
+
+# PID: prints the identity of a process, and the addresses in its arguments and its environment.
+client_process() (
+	read -r stat <"/proc/$1/stat" || exit 0
+	printf 'Process=%s/%s\n' "$1" "$(printf '%s\n' "${stat##*) }" | cut -d ' ' -f 20)"
+	tr '\0' '\n' <"/proc/$1/cmdline" | client_hosts 'its arguments' "$client_ports"
+	tr '\0' '\n' <"/proc/$1/environ" | client_hosts 'its environment' "$client_ports"
+)
+
+# SOURCE FILE…: prints when each file, or the link to it, was last changed. A copy can keep its old mtime, but not its ctime.
+client_changed() (
+	origin=$1
+	shift
+	for seconds in $(timeout 2 stat -c %Z -- "$@") $(timeout 2 stat -L -c %Z -- "$@"); do
+		printf 'Changed=%s\t%s\n' "$seconds" "$origin"
+	done
+)
+
+# FILE KEY: prints the value of each line `KEY = VALUE`.
+client_setting() {
+	client_text "$1" | sed -nE "s/^[[:space:]]*($2)[[:space:]]*=//p"
 }
 
 # Prints the files among the words on standard input, and the settings in the directories among them.
 client_files() (
 	set +f
-	awk '/^\/./ && !/^\/(dev|proc|sys|var\/log)\/|\.(log|out|key|pem)$/ && !had[$0]++' | while read -r path; do
+	tr '\0 ="'"'" '[\n*]' | awk '/^\/./ && !/^\/(dev|proc|sys|var\/log)\/|\.(log|out|key|pem)$/ && !had[$0]++' | while read -r path; do
 		case $path in /etc/?* | *conf*) set -- "$path"/*.yml "$path"/*.yaml "$path"/*.conf ;; *) set -- ;; esac
 		for file in "$path" "$@"; do [ ! -f "$file" ] || printf '%s\n' "$file"; done
 	done
@@ -52,12 +83,21 @@ client_text() {
 client_hosts() {
 	host='(\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*\]|[A-Za-z0-9][A-Za-z0-9_.-]*)'
 	if [ -n "$2" ]; then
-		sed -E 's/(listen|advertis|LISTEN|ADVERTIS)[A-Za-z_.-]*"? *[=:] *"?[^ "]*//g' | grep -oE "$host:($2)([^A-Za-z0-9@]|\$)" | sed -E 's/:[0-9]+.?$//'
+		client_lines=$(sed -E 's/(listen|advertis|LISTEN|ADVERTIS)[A-Za-z_.-]*"? *[=:] *"?[^ "]*//g' | grep -E ":($2)") || exit 0
+		printf '%s\n' "$client_lines" | grep -oE "$host:($2)([^A-Za-z0-9@]|\$)" | sed -E 's/:[0-9]+.?$//'
+		printf '%s\n' "$client_lines" | client_portless_hosts "$2"
 	else
-		sed -E 's/(^|[[, ])v[0-9]:/ /g' | grep -oE "$host(:[0-9A-Fa-f:]+)?(/[0-9]+)?" | sed -E 's/\/.*//; s/^([^:]*|.*\]):[0-9]+$/\1/'
+		sed -E 's/[a-z]+:\/\/([^@, ]*@)?//g; s/(^|[[,; ])v[0-9]:/ /g' | grep -oE "$host(:[0-9A-Fa-f:]+)?(/[0-9]+)?" | sed -E 's/\/.*//; s/^([^:]*|.*\]):[0-9]+$/\1/'
 	fi | tr -d '[]' | awk '!had[$0]++ && ++n <= 20' | while read -r host; do
 		printf 'Host=%s\t%s\n' "$(client_resolve "$host")" "$1"
 	done
+}
+
+# PORTS: prints A and B of `A,B,C:PORT`, which use the default port. A word that does not resolve may be anything, and is left out.
+client_portless_hosts() {
+	sed -E 's/, +/,/g' | grep -oE '[][A-Za-z0-9_.:,@-]+=?' | grep -E ":($1)(,|]?\$)" | tr , '\n' |
+		grep -xE '\[[0-9A-Fa-f:]+\]|\[?([0-9]+(\.[0-9]+){3}|[0-9]*[A-Za-z][A-Za-z0-9_.-]*)]?' | tr -d '[]' | head -n 20 |
+		while read -r word; do client_resolve "$word"; done | awk 'NF > 1 || /:|^[0-9.]+$/ { print $1 }'
 }
 
 # HOST…: prints each with the addresses that this host resolves it to.

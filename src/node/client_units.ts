@@ -3,17 +3,19 @@
  *
  * @module
  */
-import type { ClientUnit, StartList } from "../model/clients.ts";
+import type { ClientUnit, ProcessReading } from "../model/clients.ts";
 import type { HostNode } from "../model/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
-import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
+import { canonicalHost, listIn, processIn, valuesIn } from "./client_lists.ts";
 import shell from "./client_units.sh" with { type: "text" };
 
 interface UnitQuery {
   /** The units that are known to be clients. */
   readonly units: readonly string[];
+  /** The clients that have no unit. */
+  readonly pids?: readonly number[];
   readonly ports: readonly number[];
   /** The host names of the nodes, which a list may have as IP addresses. */
   readonly names: readonly string[];
@@ -21,7 +23,7 @@ interface UnitQuery {
 
 export function askClientUnits(
   { clientConfig }: Pick<Service, "clientConfig">,
-  { units, ports, names }: UnitQuery,
+  { units, pids = [], ports, names }: UnitQuery,
 ): string {
   const { units: pattern = "", file = "", key = "" } = clientConfig ?? {};
   return [
@@ -29,12 +31,13 @@ export function askClientUnits(
     `client_ports=${quote(ports.join("|") || "0")} client_pattern=${quote(pattern)}`,
     `client_file=${quote(file)} client_key=${quote(key)}`,
     `ask client-units 0 client_units ${units.map(quote).join(" ")}`,
+    ...pids.map((pid) => `ask client-pid.${pid} 0 client_process ${pid}`),
     `ask client-names 0 client_resolve ${names.map(quote).join(" ")}`,
   ].join("\n");
 }
 
-/** One spelling for each host. */
-export const canonicalHost = (host: string): string => canonicalIp(host) ?? host.toLowerCase();
+export const readClientProcess = (asks: Asks, node: HostNode, pid: number): ProcessReading | undefined =>
+  processIn(outputOf(asks[`client-pid.${pid}`]) ?? "", node);
 
 /** What the host resolves one of the query's names to. */
 export function resolvedIn(asks: Asks, name: string): readonly string[] {
@@ -45,6 +48,8 @@ export function resolvedIn(asks: Asks, name: string): readonly string[] {
 export interface SurveyedUnit extends ClientUnit {
   /** The plugin or a systemd dependency says that it needs the service. */
   readonly isDependent: boolean;
+  /** It matches the plugin's `clientConfig`. */
+  readonly isDeclared?: boolean;
 }
 
 /** Undefined if systemd did not answer. `memberUnit` is the service's unit as systemd calls it. */
@@ -54,10 +59,7 @@ export function readClientUnits(
   memberUnit: string,
 ): readonly SurveyedUnit[] | undefined {
   return outputOf(asks["client-units"])?.split("\n\n").flatMap((block) => {
-    const values = (key: string): readonly string[] =>
-      block.split("\n").filter((line) => line.startsWith(`${key}=`)).map((line) =>
-        line.slice(key.length + 1)
-      );
+    const values = (key: string): readonly string[] => valuesIn(block, key);
     const [unit] = values("Unit");
     if (unit === undefined || /^quorate\b/.test(unit) || templateOf(unit) === templateOf(memberUnit)) {
       return [];
@@ -66,7 +68,9 @@ export function readClientUnits(
     return {
       unit,
       state: stateOf((key) => values(key)[0]),
-      list: listOf(values("Host"), node),
+      list: listIn(block, node),
+      process: processIn(block, node),
+      isDeclared: values("Declared").length > 0,
       isDependent: values("Declared").length > 0 || needs.includes(memberUnit),
     };
   });
@@ -84,16 +88,4 @@ function stateOf(value: (key: string) => string | undefined): ClientUnit["state"
   if ((state === "failed" || keepsFailing) && value("ExecMainStatus") !== "143") return "failed";
   if (state !== "failed" && state !== "inactive") return "running";
   return value("UnitFileState")?.startsWith("enabled") ? "stopped" : "retired";
-}
-
-function listOf(lines: readonly string[], node: HostNode): StartList | undefined {
-  if (lines.length === 0) return undefined;
-  const entries = lines.map((line) => line.split("\t"));
-  const hosts = entries.flatMap(([names = ""]) => names.split(" "))
-    .map((host) => canonicalHost(isLoopbackAddress(host) ? node.address : host));
-  return {
-    origin: "read",
-    hosts: [...new Set(hosts)].sort(),
-    files: [...new Set(entries.flatMap(([, file]) => file?.replace(/\p{Cc}/gu, "?") ?? []))],
-  };
 }

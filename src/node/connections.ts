@@ -8,11 +8,17 @@ import type { HostNode } from "../model/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import { canonicalIp, readKernelAddress } from "../playbook/formats/ip_address.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { newClientOn } from "./new_client.ts";
 
 /** Peer ports count too: the clients of Ceph and of Kafka use them. */
-export function askConnections(service: Pick<Service, "ports">, node: HostNode): string {
+export function askConnections(
+  service: Pick<Service, "ports" | "newClient" | "clientConfig">,
+  node: HostNode,
+): string {
   const ports = (service.ports?.(node) ?? []).map(({ port }) => port.toString(16).padStart(4, "0"));
-  return `look_connections '${ports.join(" ").toUpperCase()}'`;
+  const file = newClientOn(service, node)?.file;
+  return `look_connections '${ports.join(" ").toUpperCase()}'${file === undefined ? "" : ` ${quote(file)}`}`;
 }
 
 /** These units start other people's programs, so their names say nothing about a client. */
@@ -33,7 +39,7 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     ...new Set(rows(kind).flatMap(([word = ""]) => readKernelAddress(word) ?? canonicalIp(word) ?? [])),
   ];
   const memberGroup = rows("member")[0]?.[0];
-  const outgoing = rows("to").flatMap(([hex = "", cgroup = "", ...name]) => {
+  const outgoing = rows("to").flatMap(([hex = "", pid, cgroup = "", ...name]) => {
     const to = readKernelAddress(hex);
     const unit = unitOf(cgroup);
     const isInMemberContainer = cgroup === memberGroup && /[0-9a-f]{32}/.test(cgroup);
@@ -41,13 +47,15 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     // Any user can give a process a name with control characters.
     const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");
     if (to === undefined || program === "" || isInMemberContainer || isOwnUnit) return [];
-    return { to, program, isUnit: unit !== undefined };
+    return { to, program, pid: Number(pid), isUnit: unit !== undefined };
   });
+  const configChecksum = rows("sum")[0]?.[0];
   return {
     own: addresses("own"),
     incoming: addresses("from"),
     isTruncated: rows("more").length > 0,
     logins: addresses("ssh"),
     outgoing,
+    ...configChecksum && { configChecksum },
   };
 }

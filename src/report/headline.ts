@@ -59,6 +59,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `${reason.node} is the last member that a client knows`;
     case "clientStranded":
       return "a client needs the new addresses";
+    case "clientCannotConnect":
+      return "new clients cannot connect";
     case "clientFailed":
       return "a client has failed";
     case "backupMissing":

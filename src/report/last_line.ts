@@ -59,7 +59,8 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
   }
   switch (outcome) {
     case "steady":
-      return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`, ...butClients];
+      if (butClients.length > 0) return [`${service}: nothing to change (${after})${why}`, ...butClients];
+      return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`];
     case "converged":
       return [["green", `${service}: converged ${after}`], why, ...butClients];
     case "yielded":

@@ -19,8 +19,10 @@ export function isClientRecord(value: unknown): boolean {
 }
 
 function isClient(value: unknown): boolean {
-  const { name, node = "", unit = "", connectedTo, firstSeenMs, sinceMs, mostListed, list } = fieldsOf(value);
+  const { name, node = "", unit = "", connectedTo, firstSeenMs, sinceMs, mostListed, list, running } =
+    fieldsOf(value);
   const { hosts, files = [] } = fieldsOf(list);
+  if (running !== undefined && !isTexts(fieldsOf(running).hosts)) return false;
   return [[name, node, unit], connectedTo, hosts, files].every(isTexts) &&
     [firstSeenMs, sinceMs, mostListed].every(Number.isFinite);
 }

@@ -147,7 +147,15 @@ class RealHosts implements Testbed {
   }
   async run([command = "", ...args]: readonly string[]): Promise<Result> {
     const format = command === "status" || command === "wait" ? [] : ["-o", "json"];
-    const { code, out, err } = await this.site.quorate(this.#config, command, ...args, ...format);
+    // The writer knows every host or follows the members, which Quorate cannot see while it stays connected to one (S31).
+    const confirms = command === "apply" && typeof this.#client === "object" ? ["--clients-updated"] : [];
+    const { code, out, err } = await this.site.quorate(
+      this.#config,
+      command,
+      ...args,
+      ...confirms,
+      ...format,
+    );
     assert.doesNotMatch(out + err, /super:\S|PRIVATE KEY-----/);
     const events = out.split("\n").filter((one) => one.startsWith('{"time"')).map((one) => JSON.parse(one));
     return { code, events, text: out.replace(/^.*"event":"step(Started|Done|Skipped)".*\n/gm, "") + err };

@@ -19,6 +19,10 @@ assert.ok(config, `${path} is no config`);
 await using composed = compose(config.services.map((service) => ({ config, service })), state);
 log(
   JSON.stringify(
-    await watchChanges(Number(most), () => composed.runs()[0] ?? assert.fail(`${path} has no service`)),
+    // The writer of the scenarios knows every host, or follows the members (S31).
+    await watchChanges(
+      Number(most),
+      () => ({ ...composed.runs()[0] ?? assert.fail(`${path} has no service`), clientsUpdated: true }),
+    ),
   ),
 );

@@ -1,9 +1,9 @@
 /**
- * Warns of an outdated `mon_host`. OSDs and clients find the monitors by it, and Quorate never edits a ceph.conf.
+ * Tests `mon_host`, and warns if it is outdated. OSDs and clients find the monitors by it, and Quorate never edits a ceph.conf.
  *
  * @module
  */
-import { type Asks, type Notice, outputOf } from "quorate";
+import { type Asks, type NewClient, type Notice, outputOf } from "quorate";
 import type { MonitorStatus } from "../check/mon_status.ts";
 import { itemsOf } from "./effective.ts";
 import { ipOf, ipsOf } from "./public_network.ts";
@@ -13,7 +13,16 @@ export const clientConfig = {
   units: "ceph-[mor]*@*",
   file: "/etc/ceph/ceph.conf",
   key: "mon[-_ ]host",
+  // A running daemon subscribes to the monitor map (`MonClient.cc`).
+  followsMembers: true,
 } as const;
+
+export const newClient = (): NewClient => ({
+  file: clientConfig.file,
+  setting: "mon_host",
+  addresses: `ceph_client_addresses ${clientConfig.file}`,
+  connect: `ceph_client_connect ${clientConfig.file} "$dir"`,
+});
 
 /** Reads the file, because a monitor reports the value that it started with. The timeout is for a shared file, as on Proxmox. */
 export const askMonHost =

@@ -160,6 +160,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     sampleSettings: () => ({}),
     sampleDetails: () => ({}),
     ports: () => [],
+    newClient: () => undefined,
     fatalLine: () => undefined,
     exchanged: () => false,
     upgrades: () => [],

@@ -1,6 +1,6 @@
 /**
- * Brings the record of the clients up to date. The node check shows who is connected. The state and the list of a unit need a
- * survey, which costs a round trip.
+ * Brings the record of the clients up to date. The node check shows who is connected. The state and the lists of a unit, and the test
+ * of a client configuration, need a survey, which costs a round trip.
  *
  * @module
  */
@@ -9,19 +9,30 @@ import { endpointIn } from "../../model/endpoint.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Memory, Observation } from "../../model/observation.ts";
 import { checkTimeoutMs } from "../../node/check.ts";
-import { askClientUnits, readClientUnits, resolvedIn } from "../../node/client_units.ts";
+import { askClientUnits, readClientProcess, readClientUnits, resolvedIn } from "../../node/client_units.ts";
 import { askConnections, readConnections } from "../../node/connections.ts";
+import { askNewClient, CONNECT_TIMEOUT_MS, newClientOn, readNewClient } from "../../node/new_client.ts";
+import { configOn, isConfigUntested, lacksOwnMember } from "../../observe/clients/configs.ts";
+import { clientName } from "../../observe/clients/connected.ts";
 import { type ClientCheck, trackClients } from "../../observe/clients/track.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import { canonicalIp } from "../../playbook/formats/ip_address.ts";
+import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
 
-const checkOf = ({ target, outside }: ServiceRun, seen: Observation): ClientCheck => ({
+/** The bound on the clients without a unit that are read on one host. */
+const MOST_PROCESSES = 20;
+
+const checkOf = (
+  { target, outside, service, afterRecovery }: ServiceRun,
+  seen: Observation,
+): ClientCheck => ({
   target,
   seen,
   wallMs: outside.clock.wall(),
   publishes: outside.publish !== undefined,
   hasLease: outside.leases !== undefined,
+  afterRecovery,
+  declaredUnitsFollow: service.clientConfig?.followsMembers,
 });
 
 /** Returns the same object if nothing has changed, so that a steady run writes nothing. */
@@ -37,22 +48,27 @@ export const checkedClients = (
   memory: Memory,
 ): ClientRecord | undefined => trackClients(memory.clients, checkOf(run, seen));
 
-/** The memory after this check and a survey of the hosts. */
+/** The memory after this check and a survey of the hosts. `connectsFrom` chooses those that test their client configuration. */
 export async function withSurveyedClients(
   run: ServiceRun,
   seen: Observation,
   memory: Memory,
+  connectsFrom: (node: string) => boolean = () => true,
 ): Promise<Memory> {
   const record = checkedClients(run, seen, memory);
   if (record === undefined || seen.state !== "held") return withRecord(memory, record);
   const { nodes } = run.target;
-  const answers = (await Promise.all(nodes.map((node) => surveyHost(run, seen, record, node))))
-    .filter((answer) => answer !== undefined);
+  const answers =
+    (await Promise.all(nodes.map((node) => surveyHost(run, seen, record, node, connectsFrom(node.name)))))
+      .filter((answer) => answer !== undefined);
   const survey = {
     units: Object.fromEntries(answers.map(({ facts, units }) => [facts.node, units])),
     resolved: Object.fromEntries(
       nodes.map(({ name, address }) => [name, answers.flatMap(({ asks }) => resolvedIn(asks, address))]),
     ),
+    processes: Object.fromEntries(answers.flatMap(({ processes }) => processes)),
+    configs: Object.fromEntries(answers.map(({ facts, config }) => [facts.node, config])),
+    tested: answers.map(({ facts }) => facts.node).filter(connectsFrom),
   };
   const current = { ...seen.nodes, ...Object.fromEntries(answers.map(({ facts }) => [facts.node, facts])) };
   return withRecord(
@@ -66,19 +82,30 @@ async function surveyHost(
   seen: Observation,
   record: ClientRecord,
   node: HostNode,
+  connects: boolean,
 ) {
   const facts = seen.nodes[node.name];
   if (!facts?.reached || facts.notRoot) return undefined;
   const units = record.clients.flatMap((client) => client.node === node.name ? client.unit ?? [] : []);
   const urls = seen.members.flatMap(({ clientUrls }) => clientUrls);
   const ports = [...new Set(urls.flatMap((url) => endpointIn(url)?.ports ?? []))];
-  const names = units.length === 0
+  const programs = (facts.connections?.outgoing ?? []).flatMap(({ to, program, pid, isUnit }) =>
+    isUnit || !pid || isLoopbackAddress(to) ? [] : [[clientName(program, node.name), pid] as const]
+  );
+  // Of several processes with one name, the lowest pid stands for all, so that each survey reads the same one.
+  const pids = [...new Map(programs.sort(([, one], [, other]) => other - one))].slice(-MOST_PROCESSES);
+  const newClient = newClientOn(service, node);
+  const names = units.length + pids.length === 0 && newClient === undefined
     ? []
     : target.desired.map(({ address }) => address).filter((host) => !canonicalIp(host));
-  const lines = [askClientUnits(service, { units, ports, names })];
+  const lines = [askClientUnits(service, { units, pids: pids.map(([, pid]) => pid), ports, names })];
   // A run checks a host without a member only once, so its connections may have changed since.
   if (facts.process === "no") lines.push("pid=", askConnections(service, node));
-  const asks = await outside.ask?.(service, node, lines.join("\n"), checkTimeoutMs);
+  const known = configOn(record, node.name);
+  const mustFail = known !== undefined && lacksOwnMember(seen, known);
+  if (newClient !== undefined) lines.push(askNewClient(newClient, connects && !mustFail));
+  const timeoutMs = checkTimeoutMs + (newClient !== undefined && connects ? CONNECT_TIMEOUT_MS : 0);
+  const asks = await outside.ask?.(service, node, lines.join("\n"), timeoutMs);
   if (asks === undefined) return undefined;
   const memberUnit = facts.unit.name ?? placedOn(service, node).unit;
   const connections = facts.connections && readConnections(asks, memberUnit);
@@ -86,11 +113,18 @@ async function surveyHost(
     asks,
     facts: { ...facts, ...connections && { connections } },
     units: readClientUnits(asks, node, memberUnit),
+    processes: pids.map(([name, pid]) => [name, readClientProcess(asks, node, pid)] as const),
+    config: newClient && readNewClient(asks, newClient, node),
   };
 }
 
+/** Whether a managed host has a client or a client configuration, whose list a survey may read. */
+export const hasReadableLists = (record: ClientRecord, seen: Observation): boolean =>
+  record.clients.some(({ node }) => node !== undefined) ||
+  Object.keys(seen.nodes).some((node) => isConfigUntested(record, seen, node));
+
 /**
- * For a read-only check. Only the list of a known unit can change the verdict. Without one, `early` is ready at once, and the search
+ * For a read-only check. Only a list on a managed host can change the verdict. Without one, `early` is ready at once, and the search
  * for failed units runs beside the other tests.
  */
 export async function beginClientSurvey(
@@ -100,6 +134,6 @@ export async function beginClientSurvey(
 ): Promise<{ readonly early: Memory; readonly complete: Promise<Memory> }> {
   const complete = withSurveyedClients(run, seen, memory);
   const record = checkedClients(run, seen, memory);
-  const hasUnits = record?.clients.some(({ unit }) => unit !== undefined);
-  return { early: hasUnits ? await complete : withRecord(memory, record), complete };
+  const hasLists = record !== undefined && hasReadableLists(record, seen);
+  return { early: hasLists ? await complete : withRecord(memory, record), complete };
 }

@@ -6,6 +6,7 @@
 import {
   type Client,
   type ClientRecord,
+  type ConnectResult,
   type ListedMembers,
   listedMembers,
   MOST_CLIENTS,
@@ -27,8 +28,35 @@ export interface ClientStatus {
   readonly list: ListedMembers;
 }
 
+/** The service's own client configuration on one host, and whether a new client connects with it. */
+export type ClientConfigStatus = ConnectResult & { readonly node: string; readonly list: ListedMembers };
+
+export const clientConfigsOf = (
+  { clients, voters }: ClientRecord,
+  seen: Observation,
+): readonly ClientConfigStatus[] =>
+  clients.filter(({ config }) => config !== undefined).map((client) => {
+    const result = seen.state === "held" ? client.config?.result : undefined;
+    const untested: ConnectResult = { connects: "unknown", why: "not tested" };
+    return { node: client.node ?? "", list: listedMembers(client, voters), ...result ?? untested };
+  });
+
+const listText = (list: ListedMembers): string =>
+  `${list.members.join(", ") || "no member"} (${originText(list)})`;
+
+function configLines(configs: readonly ClientConfigStatus[]): readonly Line[] {
+  if (configs.length === 0) return [];
+  const heading = ["NEW CLIENT ON", "STARTS FROM", "CONNECTS"].map((name) => ["dim", name] as const);
+  const rows = configs.map((config) => [
+    config.node,
+    listText(config.list),
+    config.connects === "yes" ? "yes" : `${config.connects}: ${config.why}`,
+  ]);
+  return [blank, ...columns([heading, ...rows], "  ")];
+}
+
 export const clientsOf = ({ clients, voters }: ClientRecord, seen: Observation): readonly ClientStatus[] =>
-  clients.map((client) => {
+  clients.filter(({ config }) => config === undefined).map((client) => {
     const { name, node, unit, connectedTo, firstSeenMs } = client;
     const state = stateOf(client, seen);
     return {
@@ -58,13 +86,13 @@ export function clientLines(record: ClientRecord | undefined, seen: Observation)
     name,
     state,
     connectedTo.join(", ") || "-",
-    `${list.members.join(", ") || "no member"} (${originText(list)})`,
+    listText(list),
   ]);
   const heading = ["CLIENT", "STATE", "CONNECTED TO", "STARTS FROM"].map((name) => ["dim", name] as const);
   const unread = seen.members.filter(({ node = "" }) => !seen.nodes[node]?.connections).map(memberText);
   const notes = [
     rows.length === 0 && "No client was seen.",
-    rows.length >= MOST_CLIENTS && `At most ${MOST_CLIENTS} clients are recorded.`,
+    record.clients.length >= MOST_CLIENTS && `At most ${MOST_CLIENTS} clients are recorded.`,
     unread.length > 0 && `The connections of ${unread.join(", ")} are unknown.`,
     "Short connections and proxies hide some clients.",
   ];
@@ -72,5 +100,6 @@ export function clientLines(record: ClientRecord | undefined, seen: Observation)
     blank,
     ...rows.length === 0 ? [] : columns([heading, ...rows], "  "),
     [["dim", `  ${notes.filter(Boolean).join(" ")}`]],
+    ...configLines(clientConfigsOf(record, seen)),
   ];
 }

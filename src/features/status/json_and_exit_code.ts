@@ -24,7 +24,7 @@ import type { Protection, ProtectionName, SpareUse } from "../../model/protectio
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
-import { clientsOf, type ClientStatus } from "./clients.ts";
+import { clientConfigsOf, type ClientConfigStatus, clientsOf, type ClientStatus } from "./clients.ts";
 import { isAboutClients } from "../../model/clients.ts";
 
 /** One service, with the result of its check. */
@@ -67,6 +67,8 @@ export interface StatusDocument {
     }[];
     /** Short connections and proxies hide some. Left out: no host could list its connections. */
     readonly clients?: readonly ClientStatus[];
+    /** The service's own client configurations on the hosts. Left out as `clients` is. */
+    readonly clientConfigs?: readonly ClientConfigStatus[];
     /** After a lost quorum, the ends of the logs in decimal digits, the newest first. Left out: none was read. */
     readonly survivors?: readonly { readonly node: string; readonly term: string; readonly index: string }[];
     /** Ports of voters that other voters cannot reach. Left out: none. */
@@ -171,7 +173,8 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
         data: facts?.data.state ?? "unknown",
       };
     }),
-    ...(memory?.clients && { clients: clientsOf(memory.clients, seen) }),
+    ...(memory?.clients &&
+      { clients: clientsOf(memory.clients, seen), clientConfigs: clientConfigsOf(memory.clients, seen) }),
     ...survivingLogs(target, seen, memory),
     ...(seen.blocked === undefined
       ? {}

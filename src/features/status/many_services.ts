@@ -22,6 +22,7 @@ const URGENCY = [
   "quorum lost",
   "failed",
   "blocked",
+  "with a problem",
   "with a broken protection",
   "waiting",
   "with changes pending",
@@ -32,6 +33,7 @@ const style: Readonly<Record<Urgency, Style>> = {
   "quorum lost": "red",
   failed: "red",
   blocked: "yellow",
+  "with a problem": "yellow",
   "with a broken protection": "yellow",
   waiting: "yellow",
   "with changes pending": "cyan",
@@ -40,7 +42,7 @@ const style: Readonly<Record<Urgency, Style>> = {
 
 const urgencyOf = (result: StatusResult): Urgency => {
   if ("failed" in result) return "failed";
-  const { assessment: { verdict, outage }, memory } = result;
+  const { assessment: { verdict, outage, standing }, memory } = result;
   if (outage !== undefined) return "quorum lost";
   const unlessBroken = (calm: Urgency): Urgency =>
     brokenIn(result).length > 0 ? "with a broken protection" : calm;
@@ -55,7 +57,7 @@ const urgencyOf = (result: StatusResult): Urgency => {
       // A change that has failed is not only pending.
       return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
     case "steady":
-      return unlessBroken("in sync");
+      return standing.length > 0 ? "with a problem" : unlessBroken("in sync");
   }
 };
 

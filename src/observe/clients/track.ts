@@ -7,7 +7,9 @@ import {
   type Client,
   type ClientRecord,
   listedAmong,
+  listedMembers,
   MOST_CLIENTS,
+  type ProcessReading,
   type StartList,
   type VoterAddress,
 } from "../../model/clients.ts";
@@ -15,13 +17,17 @@ import { voters } from "../../model/observation.ts";
 import type { SurveyedUnit } from "../../node/client_units.ts";
 import {
   addressOf,
+  assumedHosts,
   type Cluster,
-  hostsOfNode,
+  desiredAddress,
   needsAddress,
   remoteHosts,
+  seenAddressesOf,
 } from "../../rules/clients/lists.ts";
 import { isDead } from "../../rules/s05_health.ts";
 import { clientName, connectedClients, type Sighting, wouldBeSeen } from "./connected.ts";
+import { configClients, type ConfigReadings, testedConfigs } from "./configs.ts";
+import { listsAll, runningList } from "./running_list.ts";
 
 const REGULAR_AFTER_MS = 60_000;
 /** A unit may reconnect after an outage, and then fail on what it finds. */
@@ -35,12 +41,21 @@ export interface ClientCheck extends Cluster {
   readonly publishes: boolean;
   /** The config has `lock:`. */
   readonly hasLease: boolean;
+  /** This run has recovered or restored the cluster. */
+  readonly afterRecovery?: boolean | undefined;
+  /** The units of the plugin's `clientConfig` follow the members. */
+  readonly declaredUnitsFollow?: boolean | undefined;
   /** Left out: the hosts were not asked about their units. */
   readonly survey?: {
     /** By node, for those that have answered. */
     readonly units: Readonly<Record<string, readonly SurveyedUnit[] | undefined>>;
     /** By node: what other hosts resolve its name to. */
     readonly resolved: ClientRecord["addresses"];
+    /** By client, for those without a unit. */
+    readonly processes?: Readonly<Record<string, ProcessReading | undefined>>;
+    readonly configs?: ConfigReadings;
+    /** The nodes that were asked to connect with their client configuration. */
+    readonly tested?: readonly string[];
   };
 }
 
@@ -48,6 +63,8 @@ export interface ClientCheck extends Cluster {
 interface Interval extends ClientCheck {
   readonly voters: readonly VoterAddress[];
   readonly removed: readonly VoterAddress[];
+  /** Those of them that were dead, or that a recovery has left behind. */
+  readonly lost: readonly VoterAddress[];
   readonly hadOutage: boolean;
   readonly isAftermath: boolean;
 }
@@ -66,10 +83,16 @@ export function trackClients(before: ClientRecord | undefined, check: ClientChec
   const hadOutage = record.isDown === true || mostHaveRestarted(record.voters, current);
   const returnedMs = hadOutage ? wallMs : record.returnedMs;
   const needsSurvey = hadOutage || record.needsSurvey === true;
+  const removed = record.voters.filter((voter) =>
+    listedAmong({ hosts: assumedHosts([voter], check.target) }, current).length === 0
+  );
+  const wasDown = record.isDown === true || check.afterRecovery === true;
+  const hasSameVoters = !hadOutage && processesOf(record.voters) === processesOf(current);
   const interval: Interval = {
     ...check,
     voters: current,
-    removed: record.voters.filter((voter) => listedAmong(voter, current).length === 0),
+    removed,
+    lost: removed.filter(({ isDead }) => isDead || wasDown),
     hadOutage,
     isAftermath: needsSurvey || Math.abs(wallMs - (returnedMs ?? Infinity)) < AFTERMATH_MS,
   };
@@ -77,20 +100,25 @@ export function trackClients(before: ClientRecord | undefined, check: ClientChec
     clients: nextClients({ ...record, addresses }, interval),
     voters: current,
     addresses,
+    testedConfigs: testedConfigs(hasSameVoters ? record.testedConfigs : undefined, seen, survey?.tested),
     returnedMs,
     needsSurvey: needsSurvey && survey === undefined,
   };
 }
+
+const processesOf = (voters: readonly VoterAddress[]): string =>
+  voters.map(({ name, run, isDead }) => `${name} ${run} ${isDead}`).sort().join();
 
 /** A host that shows no address keeps those that it had, so that it is still known as a peer while it is unreachable. */
 function nodeAddresses(
   { addresses }: ClientRecord,
   { target, seen, survey }: ClientCheck,
 ): ClientRecord["addresses"] {
-  return Object.fromEntries(target.nodes.flatMap(({ name }) => {
+  return Object.fromEntries(target.nodes.flatMap((node) => {
+    const { name, address } = node;
     const found = remoteHosts([...seen.nodes[name]?.connections?.own ?? [], ...survey?.resolved[name] ?? []]);
-    const known = found.length > 0 ? found : addresses[name];
-    return known === undefined ? [] : [[name, known]];
+    const known = found.length > 0 ? remoteHosts([address, ...found]) : seenAddressesOf(node, addresses);
+    return known.length === 0 ? [] : [[name, known]];
   }));
 }
 
@@ -122,22 +150,31 @@ function nextClients(record: ClientRecord, interval: Interval): readonly Client[
   const connected = new Map(
     connectedClients(interval, record, interval.hasLease).map((one) => [one.name, one]),
   );
-  const all = new Map(record.clients.map((client) => [client.name, client]));
+  const all = new Map(
+    record.clients.filter(({ config }) => config === undefined).map((client) => [client.name, client]),
+  );
   for (const sighting of [...connected.values(), ...failedDependents(interval)]) {
     if (!all.has(sighting.name)) all.set(sighting.name, newClient(sighting, interval));
   }
   const peers = interval.voters.flatMap(({ hosts }) => hosts);
-  return [...all.values()]
+  const programs = [...all.values()]
     .map((client) => withConnections(client, connected.get(client.name)?.connectedTo ?? [], interval))
-    .map((client) => withList(withUnit(client, interval), interval))
-    .filter((client) => isKept(client, interval) && !peers.includes(client.name))
-    // The sort is stable, so a crowd of new clients cannot push out the known ones.
-    .sort((one, other) => importance(other) - importance(one))
+    .map((client) => withUnit(withProcess(client, interval), interval))
+    .filter((client) => isKept(client, interval) && !peers.includes(client.name));
+  const rankOf = (client: Client): number => rank(client, connected.has(client.name));
+  return [...programs, ...configClients(record, interval, interval.survey?.configs)]
+    .map((client) => withList(client, interval))
+    // The sort is stable, so a crowd of new clients cannot push out the known ones that are connected.
+    .sort((one, other) => rankOf(one) - rankOf(other))
     .slice(0, MOST_CLIENTS);
 }
 
-const importance = (client: Client): number =>
-  2 * Number(needsAddress(client)) + Number(client.unit !== undefined);
+/** The lowest comes first. An address that is only awaited may be that of a former pod, which never returns. */
+function rank(client: Client, isConnected: boolean): number {
+  if (client.config !== undefined || (client.unit !== undefined && needsAddress(client))) return 0;
+  if (isConnected) return 1;
+  return needsAddress(client) || client.unit !== undefined ? 2 : 3;
+}
 
 /** A unit may have failed before any check saw it connected. */
 function failedDependents({ survey, voters, removed }: Interval): readonly Sighting[] {
@@ -151,7 +188,7 @@ function failedDependents({ survey, voters, removed }: Interval): readonly Sight
 
 function newClient(
   { usesLoopback, ...sighting }: Sighting,
-  { wallMs, voters, isAftermath }: Interval,
+  { wallMs, voters, isAftermath, target }: Interval,
 ): Client {
   const isLocal = usesLoopback === true && sighting.connectedTo.length === 1;
   const assumed = voters.filter(({ name }) => !isLocal || name === sighting.node);
@@ -162,7 +199,7 @@ function newClient(
     isMissing: isAftermath,
     list: {
       origin: "assumed",
-      hosts: remoteHosts(assumed.flatMap(({ hosts }) => hosts)),
+      hosts: assumedHosts(assumed, target),
       ...isLocal && { isLocal },
     },
     mostListed: 0,
@@ -174,7 +211,9 @@ function withConnections(client: Client, connectedTo: readonly string[], interva
   const wasConnected = client.connectedTo.length > 0;
   if (connectedTo.length > 0) {
     const sinceMs = wasConnected ? client.sinceMs : wallMs;
-    const isRegular = client.isRegular === true || wallMs - sinceMs >= REGULAR_AFTER_MS;
+    // A client that had left for its own reasons comes and goes.
+    const hasStayed = wasConnected || client.isMissing === true;
+    const isRegular = (client.isRegular === true && hasStayed) || wallMs - sinceMs >= REGULAR_AFTER_MS;
     return { ...client, connectedTo, sinceMs, isRegular, isMissing: false, hasFailed: false };
   }
   if (!wasConnected || !wouldBeSeen(interval, client)) return client;
@@ -187,6 +226,33 @@ function withConnections(client: Client, connectedTo: readonly string[], interva
 const unitOf = ({ node = "", unit }: Client, { survey }: Interval): SurveyedUnit | undefined =>
   survey?.units[node]?.find((surveyed) => surveyed.unit === unit);
 
+/** The desired voters that the client is connected to. */
+export const stayingMembersOf = (
+  { connectedTo }: Client,
+  { voters, target }: Pick<Interval, "voters" | "target">,
+): readonly VoterAddress[] =>
+  voters.filter(({ name }) =>
+    connectedTo.includes(name) && target.desired.some((node) => node.name === name)
+  );
+
+function withProcess(client: Client, interval: Interval): Client {
+  const { survey, voters, declaredUnitsFollow } = interval;
+  const unit = unitOf(client, interval);
+  const process = unit?.process ?? survey?.processes?.[client.name];
+  if (process === undefined) return unit === undefined ? client : { ...client, running: undefined };
+  if (unit?.isDeclared && declaredUnitsFollow) return client;
+  const running = runningList(client, {
+    process,
+    written: unit?.list,
+    connected: voters.filter(({ name }) => client.connectedTo.includes(name)),
+    staying: stayingMembersOf(client, interval),
+  });
+  const hasOtherList = running?.hosts.join() !== client.running?.hosts.join();
+  // A reading of the process changes nothing about the members that the written list has lost.
+  const replacesList = hasOtherList && client.list.origin === "assumed";
+  return { ...client, running, ...replacesList && { mostListed: 0, lostDeadMember: false } };
+}
+
 function withUnit(client: Client, interval: Interval): Client {
   if (interval.survey === undefined || client.unit === undefined) return client;
   const unit = unitOf(client, interval);
@@ -194,10 +260,12 @@ function withUnit(client: Client, interval: Interval): Client {
   // If the list cannot be read any more, the last reading is only an assumption.
   const list: StartList = unit.list ?? { ...client.list, origin: "assumed", files: undefined };
   const isEdited = list.hosts.join() !== client.list.hosts.join();
+  const keepsOldList = listedMembers({ ...client, list }, interval.voters).isRunning &&
+    client.list.origin === "read";
   const hasFailed = unit.state === "failed";
   return {
     ...client,
-    ...isEdited && { mostListed: 0, lostDeadMember: false },
+    ...isEdited && !keepsOldList && { mostListed: 0, lostDeadMember: false },
     ...hasFailed && !client.hasFailed && interval.isAftermath && { isMissing: true },
     list,
     hasFailed,
@@ -205,15 +273,20 @@ function withUnit(client: Client, interval: Interval): Client {
   };
 }
 
-function withList(client: Client, { voters, removed, publishes }: Interval): Client {
-  const listed = listedAmong(client.list, voters).length;
-  const hasLostDead = listedAmong(client.list, removed.filter(({ isDead }) => isDead)).length > 0;
+function withList(client: Client, interval: Interval): Client {
+  const { voters, lost, publishes } = interval;
+  const { list, running } = client;
+  const shortest = listedMembers({ ...client, followsPublished: false }, voters);
+  const usedList = shortest.isRunning && running?.origin !== "assumed" ? running ?? list : list;
+  const listed = listedAmong(usedList, voters).length;
+  const isAssumed = list.origin === "assumed";
   return {
     ...client,
-    followsPublished: publishes && !client.list.isLocal &&
-      (client.list.origin === "assumed" || listed === voters.length),
+    followsPublished: publishes && !list.isLocal && (isAssumed || listsAll(list, voters)),
+    knowsNewerMember: isAssumed &&
+      (client.knowsNewerMember || !listsAll(list, stayingMembersOf(client, interval))),
     mostListed: Math.max(client.mostListed, listed),
-    lostDeadMember: listed < 2 && (client.lostDeadMember === true || hasLostDead),
+    lostDeadMember: listed < 2 && (client.lostDeadMember === true || listedAmong(usedList, lost).length > 0),
   };
 }
 
@@ -225,17 +298,24 @@ function isKept(client: Client, interval: Interval): boolean {
   return interval.wallMs - sinceMs < (isRegular || list.origin === "read" ? KEEP_REGULAR_MS : KEEP_OTHERS_MS);
 }
 
-/** The operator says that all clients have the desired members, and that none is awaited. A list that was read stays as it is. */
+/**
+ * The operator says that all clients have the desired members, and that none is awaited. A list that was read stays as it is, and its
+ * process then counts as having loaded it.
+ */
 export function afterUpdate(record: ClientRecord, { target }: Cluster): ClientRecord {
-  const hosts = remoteHosts(target.desired.flatMap((node) => hostsOfNode(node, record.addresses)));
+  const hosts = assumedHosts(target.desired.map((node) => desiredAddress(node, record)), target);
   const clients = record.clients.map((client): Client => {
     const usesOwnMember = client.list.isLocal && target.desired.some(({ name }) => name === client.node);
     const list: StartList = client.list.origin === "read" || usesOwnMember
       ? client.list
       : { origin: "assumed", hosts };
+    const { running } = client;
+    const keepsList = running !== undefined && running.origin !== "follows";
     return {
       ...client,
       list,
+      ...keepsList && { running: { ...running, origin: "updated", hosts: list.hosts } },
+      knowsNewerMember: false,
       mostListed: listedAmong(list, record.voters).length,
       isMissing: false,
       lostDeadMember: false,

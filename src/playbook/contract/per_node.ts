@@ -72,6 +72,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
     ...common.backupReadBack &&
       { backupReadBack: (source, revision) => on(source.node.name).backupReadBack?.(source, revision) },
+    ...common.newClient && { newClient: (node) => on(node.name).newClient?.(node) },
     ...ports && { ports: (node) => on(node.name).ports?.(node) ?? [] },
     ...comparison && {
       comparison: {

@@ -8,8 +8,8 @@ import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
 import { endpointsText } from "../../model/endpoints.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, memberOn, memberText, voters } from "../../model/observation.ts";
-import { canonicalHost } from "../../node/client_units.ts";
-import { isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
+import { canonicalHost } from "../../node/client_lists.ts";
+import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { RuleInput } from "../rule.ts";
 
 export type Cluster = Pick<RuleInput, "target" | "seen">;
@@ -19,24 +19,58 @@ type Addresses = ClientRecord["addresses"];
 export const remoteHosts = (hosts: readonly string[]): readonly string[] =>
   [...new Set(hosts.filter((host) => !isLoopbackAddress(host)).map(canonicalHost))].sort();
 
-export const hostsOfNode = ({ name, address, host }: HostNode, addresses: Addresses): readonly string[] =>
-  remoteHosts([address, host, ...addresses[name] ?? []]);
-
-export function addressOf(member: Member, { target }: Cluster, addresses: Addresses): VoterAddress {
-  const node = target.nodes.find(({ name }) => name === member.node);
-  const recorded = [...member.clientUrls, ...member.peerUrls].flatMap((url) => endpointIn(url)?.host ?? []);
-  return {
-    name: memberText(member),
-    hosts: remoteHosts([...recorded, ...node === undefined ? [] : hostsOfNode(node, addresses)]),
-  };
+/** What was seen while the node had another address may belong to another machine. */
+export function seenAddressesOf({ name, address }: HostNode, addresses: Addresses): readonly string[] {
+  const known = addresses[name] ?? [];
+  return known.includes(canonicalHost(address)) ? known : [];
 }
 
-export const voterAddresses = (cluster: Cluster, addresses: Addresses): readonly VoterAddress[] =>
-  voters(cluster.seen).map((member) => addressOf(member, cluster, addresses));
+export const hostsOfNode = (node: HostNode, addresses: Addresses): readonly string[] =>
+  remoteHosts([node.address, node.host, ...seenAddressesOf(node, addresses)]);
+
+/** The hosts by which clients are assumed to know these members. A name that is only for SSH may pass to another machine. */
+export function assumedHosts(
+  members: readonly VoterAddress[],
+  { nodes }: Cluster["target"],
+): readonly string[] {
+  const sshNames = nodes.filter(({ host, address }) => host !== address && canonicalIp(host) === undefined)
+    .map(({ host }) => canonicalHost(host));
+  return remoteHosts(members.flatMap(({ hosts }) => hosts)).filter((host) => !sshNames.includes(host));
+}
+
+const addressOfNode = (node: HostNode, addresses: Addresses): VoterAddress => ({
+  name: node.name,
+  hosts: hostsOfNode(node, addresses),
+});
+
+/** A desired node as a voter. It has all hosts of the voter that is at its address now. */
+export function desiredAddress(
+  node: HostNode,
+  { voters, addresses }: Pick<ClientRecord, "voters" | "addresses">,
+): VoterAddress {
+  const voter = voters.find(({ name, hosts }) =>
+    name === node.name && hosts.includes(canonicalHost(node.address))
+  );
+  return voter ?? addressOfNode(node, addresses);
+}
+
+export function addressOf(member: Member, { target, seen }: Cluster, addresses: Addresses): VoterAddress {
+  const node = target.nodes.find(({ name }) => name === member.node);
+  const recorded = [...member.clientUrls, ...member.peerUrls].flatMap((url) => endpointIn(url)?.host ?? []);
+  const ofNode = node === undefined ? [] : hostsOfNode(node, addresses);
+  const ofMember = remoteHosts(recorded);
+  // The node's name may stand for a new machine by now.
+  const isElsewhere = seen.nodes[member.node ?? ""]?.process === "no" && ofMember.length > 0 &&
+    ofMember.every((host) => canonicalIp(host) !== undefined && !ofNode.includes(host));
+  return { name: memberText(member), hosts: isElsewhere ? ofMember : remoteHosts([...ofMember, ...ofNode]) };
+}
 
 /** A client that has left for its own reasons needs no address. A unit whose list was read will start again. */
-export const needsAddress = ({ connectedTo, isMissing, list }: Client): boolean =>
-  connectedTo.length > 0 || isMissing === true || list.origin === "read";
+export function needsAddress({ connectedTo, isMissing, list, config, running, unit }: Client): boolean {
+  if (config !== undefined) return !config.isIgnored && !list.isLocal && list.hosts.length > 0;
+  const isRunningUnit = unit !== undefined && running !== undefined;
+  return connectedTo.length > 0 || isMissing === true || list.origin === "read" || isRunningUnit;
+}
 
 /** One address is enough only if the cluster has no other. */
 export const isTooShort = ({ members }: ListedMembers, voterCount: number): boolean =>
@@ -57,7 +91,10 @@ export function desiredEndpoints(
     return url.replace(hostAndPort(host, port), hostAndPort(node.address, ownPort));
   };
   const members = target.desired.map((node): Member => {
-    const recorded = memberOn(seen, node.name)?.clientUrls ?? [];
+    const member = memberOn(seen, node.name);
+    const hasMoved = member !== undefined && canonicalIp(node.address) !== undefined &&
+      !addressOf(member, { target, seen }, {}).hosts.includes(canonicalHost(node.address));
+    const recorded = hasMoved ? [] : member?.clientUrls ?? [];
     const clientUrls = recorded.length > 0 ? recorded : model.clientUrls.map((url) => movedTo(node, url));
     return { ...model, name: node.name, node: node.name, clientUrls };
   });

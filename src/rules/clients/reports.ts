@@ -1,11 +1,17 @@
 /**
- * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. Only an outage or the
- * removal of a member is an occasion for an alert.
+ * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. Only an outage, the
+ * removal of a member or a failed attempt to connect is an occasion for an alert.
  *
  * @module
  */
 import type { Warning } from "../../model/assessment.ts";
-import { type Client, type ClientRecord, listedMembers } from "../../model/clients.ts";
+import {
+  type Client,
+  type ClientRecord,
+  listedAtNextStart,
+  type ListedMembers,
+  listedMembers,
+} from "../../model/clients.ts";
 import type { Problem } from "../../model/problem.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quote } from "../../playbook/dsl/render.ts";
@@ -31,6 +37,7 @@ function problemsWith(state: State, failureCounts: (client: Client) => boolean):
   const record = recordOf(state);
   if (record === undefined) return [];
   return [
+    ...failedConnections(state, record),
     ...outdatedLists(state, record, record.clients.filter((client) => isStranded(client, record))),
     ...failedUnits(record.clients.filter((client) => client.hasFailed && failureCounts(client))),
   ];
@@ -57,9 +64,19 @@ export function clientWarnings(state: State, problems: readonly Problem[]): read
   }));
 }
 
+/** What a process is only assumed to know is a lower bound. It is worth a report only if nothing is left of it. */
+function reportedList(client: Client, voters: ClientRecord["voters"]): ListedMembers {
+  const listed = listedMembers(client, voters);
+  const isLowerBound = listed.isRunning && listed.origin === "assumed" && listed.members.length > 0;
+  return isLowerBound ? listedAtNextStart(client, voters) : listed;
+}
+
 /** A list that has always had one member is the operator's choice. */
 export function hasOutdatedList(client: Client, { voters }: ClientRecord): boolean {
-  const listed = listedMembers(client, voters);
+  const listed = reportedList(client, voters);
+  const connects = client.config?.result?.connects;
+  // A failure has its own report. A list that works without any member names a proxy, or another cluster.
+  if (connects === "no" || (connects === "yes" && client.mostListed === 0)) return false;
   if (!needsAddress(client) || !isTooShort(listed, voters.length)) return false;
   return listed.members.length < client.mostListed ||
     (listed.members.length === 0 && listed.origin === "read");
@@ -68,7 +85,7 @@ export function hasOutdatedList(client: Client, { voters }: ClientRecord): boole
 /** A list that has never had a member may name a proxy. A client that was seen only briefly may never return. */
 function isStranded(client: Client, record: ClientRecord): boolean {
   if (!hasOutdatedList(client, record) || client.mostListed === 0) return false;
-  if (client.list.origin !== "read" && !client.isRegular) return false;
+  if (client.list.origin !== "read" && !client.isRegular && !(client.unit && client.running)) return false;
   return client.lostDeadMember === true || listedMembers(client, record.voters).members.length === 0;
 }
 
@@ -78,16 +95,44 @@ function outdatedLists(
   clients: readonly Client[],
 ): readonly Refusal[] {
   if (clients.length === 0) return [];
-  const stranded = clients.map((client) => ({ name: client.name, ...listedMembers(client, voters) }));
+  const stranded = clients.map((client) => ({ name: client.name, ...reportedList(client, voters) }));
   const endpoints = desiredEndpoints(state);
-  const isProven = clients.some(({ list, mostListed }) => list.origin === "read" && mostListed > 0);
+  const isProven = clients.some((client) =>
+    reportedList(client, voters).origin === "read" && client.mostListed > 0
+  );
+  const when = stranded.some(({ isRunning }) => isRunning) ? "" : " after a restart";
   return [{
     rule: "S31",
-    evidence: `among the clients, ${strandedText(stranded)}, and may not find the cluster after a restart`,
+    evidence: `a client needs the new addresses: ${
+      strandedText(stranded)
+    }, and may not find the cluster${when}`,
     certainty: isProven ? "proven" : "probable",
     unblock: updateAdvice(state.target.service, { stranded, ...endpoints !== undefined && { endpoints } }),
     // The names are left out, so that the alert is not repeated for each client that is updated.
     reason: { kind: "clientStranded" },
+    preconditions: [{ kind: "changedByHand", what: "clientList" }],
+  }];
+}
+
+function failedConnections(state: State, { clients, voters }: ClientRecord): readonly Refusal[] {
+  const failures = clients.flatMap((client) => {
+    const { node = "", list, config } = client;
+    if (config?.result?.connects !== "no" || config.isIgnored) return [];
+    const listed = listedMembers({ ...client, followsPublished: false }, voters).members.join(", ") ||
+      "no member";
+    return { node, cause: `${list.files?.join(", ")}, which lists ${listed}: ${config.result.why}` };
+  });
+  if (failures.length === 0) return [];
+  const clauses = [...Map.groupBy(failures, ({ cause }) => cause)].map(([cause, group]) =>
+    `a new client on ${namesText(group.map(({ node }) => node))} cannot connect with ${cause}`
+  );
+  const endpoints = desiredEndpoints(state);
+  return [{
+    rule: "node",
+    evidence: clauses.join("; "),
+    unblock: "check that file, its credentials, and the network to the members" +
+      (endpoints === undefined ? "" : `; the full list is \`${endpoints}\``),
+    reason: { kind: "clientCannotConnect" },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],
   }];
 }

@@ -1,16 +1,26 @@
 /**
- * S31: no change strands a client without a warning. A running client may follow the members, but it starts from a written list.
- * If no address of that list is a member any more, the client fails at its next start, which may be months later.
+ * S31: no change strands a client without a warning. A client starts from a written list, and its process keeps that list unless it
+ * follows the members. If no address of the list is a member any more, the client fails at once, or at its next start.
  *
  * @module
  */
 import type { Change } from "../../model/change.ts";
-import { listedMembers, type Stranding } from "../../model/clients.ts";
-import { memberText } from "../../model/observation.ts";
+import {
+  type Client,
+  type ClientRecord,
+  listedAtNextStart,
+  listedByProcess,
+  type ListedMembers,
+  listedMembers,
+  type Stranding,
+  type VoterAddress,
+} from "../../model/clients.ts";
+import { memberText, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { canonicalHost } from "../../node/client_lists.ts";
 import type { RuleInput } from "../rule.ts";
 import { isDead } from "../s05_health.ts";
-import { desiredEndpoints, hostsOfNode, isTooShort, needsAddress, voterAddresses } from "./lists.ts";
+import { addressOf, desiredAddress, desiredEndpoints, isTooShort, needsAddress } from "./lists.ts";
 import { strandedText, updateAdvice } from "../../model/client_text.ts";
 
 type Removal = Extract<Change, { readonly case: "remove" | "replace" }>;
@@ -22,67 +32,103 @@ const removesVoter = (change: Change): change is Removal =>
 export const removesLiveVoter = (change: Change): change is Removal =>
   removesVoter(change) && !isDead(change.member);
 
-/** The clients that the change leaves with one member or none. Undefined if there are none. */
-export function strandedBy(
-  input: Pick<RuleInput, "target" | "seen" | "memory" | "judge">,
-  change: Change,
-): Stranding | undefined {
-  const { target, memory: { clients: record } } = input;
-  if (record === undefined || !removesVoter(change)) return undefined;
-  const leaving = memberText(change.member);
-  // A node that stays in the config joins again.
-  if (target.desired.some(({ name }) => name === leaving)) return undefined;
+type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
 
-  const before = voterAddresses(input, record.addresses);
-  const joining = change.case === "replace" ? [change.node] : [];
-  const after = [
-    ...before.filter(({ name }) => name !== leaving && name !== joining[0]?.name),
-    ...joining.map((node) => ({ name: node.name, hosts: hostsOfNode(node, record.addresses) })),
-  ];
-  const stranded = record.clients
-    .filter((client) => needsAddress(client) && listedMembers(client, before).members.includes(leaving))
-    .map((client) => ({ name: client.name, ...listedMembers(client, after) }))
-    .filter((listed) => isTooShort(listed, after.length));
-  if (stranded.length === 0) return undefined;
-  const endpoints = desiredEndpoints(input);
+/** The voters that a change takes away, those of them that join again, and all that it ends with. */
+interface Transition {
+  readonly leaving: readonly VoterAddress[];
+  readonly returning: readonly VoterAddress[];
+  readonly after: readonly VoterAddress[];
+}
+
+interface Affected {
+  readonly client: Client;
+  readonly listed: ListedMembers;
+}
+
+function transitionOf(state: State, { addresses }: ClientRecord, change: Removal): Transition {
+  const leaving = addressOf(change.member, state, addresses);
+  const staying = voters(state.seen).filter(({ id }) => id !== change.member.id)
+    .map((member) => addressOf(member, state, addresses));
+  // A node that stays in the config joins again, perhaps at another address or under another name.
+  const returning = state.target.desired
+    .filter(({ name, address }) =>
+      name === change.member.node || leaving.hosts.includes(canonicalHost(address))
+    )
+    .map((node) => desiredAddress(node, { voters: [leaving], addresses }));
+  const joining = change.case === "replace"
+    ? [desiredAddress(change.node, { voters: staying, addresses })]
+    : [];
+  const after = new Map([...joining, ...returning, ...staying].map((voter) => [voter.name, voter]));
+  return { leaving: [leaving], returning, after: [...after.values()] };
+}
+
+/** Each client that is left with too few members, with the shortest of its lists that loses one. */
+function affectedBy(
+  { clients }: ClientRecord,
+  { leaving, returning, after }: Transition,
+): readonly Affected[] {
+  return clients.filter(needsAddress).flatMap((client) => {
+    const isAssumptionReplaced = client.list.origin === "assumed" && listedMembers(client, after).isRunning;
+    const lists = isAssumptionReplaced ? [listedByProcess] : [listedAtNextStart, listedByProcess];
+    const [listed] = lists.flatMap((listedIn) => {
+      const countAmong = (members: readonly VoterAddress[]) => listedIn(client, members)?.members.length ?? 0;
+      const losesMember = countAmong(leaving) > countAmong(returning);
+      return losesMember ? listedIn(client, after) ?? [] : [];
+    }).sort((one, other) => one.members.length - other.members.length);
+    return listed !== undefined && isTooShort(listed, after.length) ? { client, listed } : [];
+  });
+}
+
+function strandingOf(state: State, affected: readonly Affected[]): Stranding | undefined {
+  if (affected.length === 0) return undefined;
+  const stranded = affected.map(({ client, listed }) => ({ name: client.name, ...listed }));
+  const endpoints = desiredEndpoints(state);
   return { stranded, ...endpoints !== undefined && { endpoints } };
+}
+
+/** The clients that the change leaves with one member or none. Undefined if there are none. */
+export function strandedBy(state: State, change: Change): Stranding | undefined {
+  const record = state.memory.clients;
+  if (record === undefined || !removesVoter(change)) return undefined;
+  return strandingOf(state, affectedBy(record, transitionOf(state, record, change)));
 }
 
 /** The same for a recovery or a restore, after which only the desired nodes join. */
-export function strandedByRecovery(
-  input: Pick<RuleInput, "target" | "seen" | "memory" | "judge">,
-): Stranding | undefined {
-  const { target, memory: { clients: record } } = input;
+export function strandedByRecovery(state: State): Stranding | undefined {
+  const record = state.memory.clients;
   if (record === undefined) return undefined;
-  const after = target.desired.map((node) =>
-    record.voters.find(({ name }) => name === node.name) ??
-      { name: node.name, hosts: hostsOfNode(node, record.addresses) }
-  );
-  const stranded = record.clients.filter(needsAddress).flatMap((client) => {
-    const listed = listedMembers(client, after);
-    const losesMember = listedMembers(client, record.voters).members.some((one) =>
-      !listed.members.includes(one)
-    );
-    return losesMember && isTooShort(listed, after.length) ? { name: client.name, ...listed } : [];
-  });
-  if (stranded.length === 0) return undefined;
-  const endpoints = desiredEndpoints(input);
-  return { stranded, ...endpoints !== undefined && { endpoints } };
+  const after = state.target.desired.map((node) => desiredAddress(node, record));
+  return strandingOf(state, affectedBy(record, { leaving: record.voters, returning: after, after }));
 }
 
-/** Only a list that was read can forbid a change: an assumed one may be wrong. */
+/** The previous removal of the same run may have disconnected a client for a moment. */
+const RECONNECT_MS = 60_000;
+
+/** Without a unit or a file, only a lasting client counts, and only while nothing contradicts its list. */
+function blocksRemoval({ client, listed }: Affected, wallMs: number): boolean {
+  if (listed.members.length > 0) return false;
+  if (client.list.origin === "read" || (listed.isRunning && client.unit !== undefined)) return true;
+  const isPresent = client.connectedTo.length > 0 || wallMs - client.sinceMs < RECONNECT_MS;
+  // A client of localhost, such as kubeadm's API server, leaves with its member.
+  if (!client.isRegular || !isPresent || client.list.isLocal) return false;
+  return listed.isRunning === true || !client.knowsNewerMember;
+}
+
 export function removesLastAddress(input: RuleInput, change: Change): Refusal | undefined {
-  if (!removesLiveVoter(change)) return undefined;
-  const all = strandedBy(input, change);
-  const stranded = all?.stranded.filter(({ origin, members }) => origin === "read" && members.length === 0) ??
-    [];
-  if (stranded.length === 0) return undefined;
+  const record = input.memory.clients;
+  if (record === undefined || !removesLiveVoter(change)) return undefined;
+  const affected = affectedBy(record, transitionOf(input, record, change));
+  const stranding = strandingOf(input, affected.filter((one) => blocksRemoval(one, input.wallMs)));
+  if (stranding === undefined) return undefined;
+  const { stranded } = stranding;
   const node = memberText(change.member);
+  const would = stranded.every(({ origin }) => origin === "read") ? "would" : "might";
   return {
     rule: "S31",
     nodes: [],
-    evidence: `without ${node}, ${strandedText(stranded)}, and would not find the cluster after a restart`,
-    unblock: updateAdvice(input.target.service, { ...all, stranded }),
+    evidence: `without ${node}, ${strandedText(stranded)}, and ${would} not find the cluster`,
+    unblock: updateAdvice(input.target.service, stranding),
     reason: { kind: "lastAddress", node, clients: stranded.map(({ name }) => name) },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],
   };

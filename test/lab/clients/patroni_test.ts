@@ -125,7 +125,8 @@ Deno.test(
       HOSTS,
       `sed -i 's|^  hosts:.*|  hosts: ${hosts}|' ${CONFIG} && patronictl -c ${CONFIG} list | grep Leader`,
     );
-    operator.mustNotSay(await operator.plans(LAST), /new list/);
+    // Patroni may not have asked for the members yet, so its running process can still keep n3.
+    operator.mustNotSay(await operator.plans(LAST), /read from/);
     // Before n3 leaves, the operator automates that.
     operator.edit({ members: ["n4", "n5", "n3"] });
     await publishAsDocumented(operator);

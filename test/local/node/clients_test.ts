@@ -3,6 +3,7 @@ import { clientConfig } from "../../../plugins/ceph-mon/settings/mon_host.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { askClientUnits, readClientUnits } from "../../../src/node/client_units.ts";
 import { askConnections, readConnections } from "../../../src/node/connections.ts";
+import { askNewClient, newClientOn, readNewClient } from "../../../src/node/new_client.ts";
 import { readAsks } from "../../../src/node/parse.ts";
 import { Host, n1, service } from "../../unit/node/host.ts";
 
@@ -49,8 +50,8 @@ Deno.test("the check names the programs that are connected, but neither the memb
       isTruncated: false,
       logins: ["10.0.0.7"],
       outgoing: new Set([
-        { to: "10.0.0.2", program: "osd@0.service", isUnit: true },
-        { to: "10.0.0.2", program: "my app", isUnit: false },
+        { to: "10.0.0.2", program: "osd@0.service", pid: 20, isUnit: true },
+        { to: "10.0.0.2", program: "my app", pid: 40, isUnit: false },
       ]),
     });
   }
@@ -61,6 +62,48 @@ Deno.test("the list of connections is bounded, and unknown without the kernel's 
   const found = await connectionsOf([3300], many);
   assert.deepEqual([found?.incoming.length, found?.isTruncated], [500, true]);
   assert.equal(await connectionsOf([3300], []), undefined);
+});
+
+Deno.test("the check names a local client beside 50,000 connections of the member", async () => {
+  const found = await connectionsOf([3300], [
+    ...Array(50_000).fill("0100000A:0CE4 0900000A:9000 01 9"),
+    ...[2, 5].map((inode) => `0100000A:9001 0200000A:0CE4 01 ${inode}`),
+  ]);
+  assert.deepEqual(found?.outgoing.map(({ program }) => program), ["my app"]);
+});
+
+Deno.test("a plugin's clientConfig has a list and a checksum, which an edit changes", async () => {
+  await using host = new Host();
+  const subject = service(host, {
+    clientConfig: { ...clientConfig, file: host.path("client's conf") },
+    ports: () => [{ port: 1, use: "client" }],
+  });
+  const client = newClientOn(subject, n1) ?? assert.fail();
+  const check = async () => {
+    const lines = [
+      askClientUnits(subject, { units: [], ports: [], names: [] }),
+      askConnections(subject, n1),
+      askNewClient(client, true),
+    ];
+    const { rights: _, ...asks } =
+      readAsks((await host.sh(askScript(subject, lines.join("\n")))).bytes, subject) ?? {};
+    const { list } = readNewClient(asks, client, n1);
+    return [typeof list === "string" ? list : list.hosts.join(), readConnections(asks, "")?.configChecksum];
+  };
+  assert.deepEqual(await check(), ["absent", undefined]);
+  const texts = [
+    "mon_host = 10.0.0.12",
+    "\uFEFF[global]\r\nmon host = '10.0.0.12' # é\r\n",
+    "mon_host = 10.0.0.21",
+  ];
+  const checksums = new Set<unknown>();
+  for (const text of [...texts, ...texts]) {
+    host.write("client's conf", text);
+    const [hosts, checksum] = await check();
+    assert.equal(hosts, /[\d.]+/.exec(text)?.[0]);
+    checksums.add(checksum);
+  }
+  assert.equal(checksums.size, texts.length);
 });
 
 /** Surveys one failed unit. DIR stands for a directory with the file `app.yml`. */
@@ -95,6 +138,9 @@ Deno.test("a client's list is read in the usual formats, without comments and se
     ["EnvironmentFiles=DIR/app.yml (ignore_errors=no)", "URL=http://localhost:2379/root", n1.address],
     ["Environment=KEY=hunter2 HOSTS=10.0.0.3:2379", "", "10.0.0.3"],
     [WITH_FILE, "hosts: db", undefined],
+    [WITH_FILE, "connect=10.0.0.1,db,10.0.0.3:2379/kafka\r\n", "10.0.0.1 10.0.0.3 10.0.0.5 db"],
+    [WITH_FILE, "hosts: [10.0.0.1:2379, 10.0.0.9:80, [fd00::1], 10.0.0.2]", "10.0.0.1 10.0.0.2 fd00::1"],
+    [WITH_FILE, "options=password=hunter2,10.0.0.1:2379,db=3", "10.0.0.1"],
   ] as const;
   for (const [properties, text, hosts] of cases) {
     assert.equal((await survey("app.service", properties, text))?.list?.hosts.join(" "), hosts, text);

@@ -2,80 +2,13 @@ import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { recordClients } from "../../../src/engine/client_review.ts";
 import type { RunState } from "../../../src/engine/run_state.ts";
-import { type ClientRecord, type Connections, MOST_CLIENTS } from "../../../src/model/clients.ts";
+import { MOST_CLIENTS } from "../../../src/model/clients.ts";
 import type { Memory } from "../../../src/model/observation.ts";
-import type { SurveyedUnit } from "../../../src/node/client_units.ts";
 import { afterUpdate, trackClients } from "../../../src/observe/clients/track.ts";
 import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";
-import { memoryOf } from "../../../src/state/memory_format.ts";
-import { cluster, down, host, input, sick, target } from "../core_samples.ts";
+import { cluster, input, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
-
-const ALL = "n1 n2 n3 n4 n5 n6";
-const REMOTE = "192.0.2.1";
-
-interface Scene {
-  readonly members?: string;
-  readonly desired?: string;
-  readonly dead?: string;
-  readonly isLost?: true;
-  /** Differs after a restart of all members. */
-  readonly run?: string;
-  readonly from?: readonly string[];
-  /** A unit on n1, with the nodes of its list. It is connected while it runs. */
-  readonly app?: readonly [SurveyedUnit["state"], string];
-}
-
-class Manager {
-  record: ClientRecord | undefined;
-  wallMs = 0;
-  constructor(readonly config = { publishes: false, hasLease: false }) {}
-
-  /** One check, two minutes after the last. */
-  check(
-    { members = "n1 n2 n3", desired = members, dead = "", isLost, run = "first", from = [], app }: Scene,
-  ) {
-    const wanted = target(desired, ALL);
-    const connectionsOn = (node: string): Connections => ({
-      // The peers connect from addresses that the config does not have.
-      own: [`10.1.0.${node[1]}`],
-      incoming: ["127.0.0.1", "10.1.0.2", "10.0.0.6", ...from],
-      isTruncated: false,
-      logins: [REMOTE],
-      outgoing: node === "n1" && app?.[0] === "running"
-        ? [{ to: host(members.slice(0, 2)).address, program: "app.service", isUnit: true }]
-        : [],
-    });
-    const seen = cluster(wanted, members, {
-      ...isLost && { state: "lost" },
-      members: { [dead]: sick },
-      nodes: Object.fromEntries(
-        ALL.split(" ").map((node) => [
-          node,
-          { connections: connectionsOn(node), activity: { run, workBytes: 0 }, ...node === dead && down },
-        ]),
-      ),
-    });
-    const hosts = app?.[1].split(" ").map((node) => host(node).address) ?? [];
-    const list = { origin: "read", hosts, files: ["/etc/app"] } as const;
-    const units = { n1: app ? [{ unit: "app.service", state: app[0], list, isDependent: false }] : [] };
-    const check = { target: wanted, seen, wallMs: this.wallMs += 120_000, survey: { units, resolved: {} } };
-    const clients = trackClients(this.record, { ...check, ...this.config });
-    const memory = memoryOf(JSON.stringify({ attempts: {}, clients })) ??
-      assert.fail("the memory is damaged");
-    this.record = memory.clients;
-    const state = input(wanted, seen, { memory });
-    const { verdict, standing, warnings } = assess(state);
-    return {
-      state,
-      verdict,
-      names: clients?.clients.map(({ name }) => name) ?? [],
-      alerts: standing.map(({ reason }) => reason?.kind),
-      warnings: warnings.filter(({ code }) => code === "client").map(({ evidence }) => evidence).join("\n"),
-      stranding: verdict.kind === "change" ? strandedBy(state, verdict.change) : undefined,
-    };
-  }
-}
+import { ALL, Manager, REMOTE, type Scene } from "./client_manager.ts";
 
 Deno.test("peers, managed hosts and a manager with a lease are no clients", () => {
   assert.deepEqual(new Manager().check({ from: [REMOTE] }).names, [REMOTE]);
@@ -105,7 +38,7 @@ Deno.test("passing clients cause no alert during an outage or the replacement of
   }
 });
 
-Deno.test("an assumed list is named in the plan, forbids nothing, and is renewed by the operator", () => {
+Deno.test("the assumed list of a client that uses newer members is named in the plan, and the operator renews it", () => {
   const manager = new Manager(), from = [REMOTE];
   assert.equal(manager.check({ from, desired: "n2 n3 n4" }).stranding, undefined);
   assert.deepEqual(manager.check({ from, members: "n2 n3 n4", desired: "n3 n4 n5" }).stranding, {
@@ -146,7 +79,7 @@ Deno.test("with publish, only a client that is seen to have another list is repo
   manager.check(scene);
   assert.match(
     manager.check({ ...scene, members: "n3 n4 n5" }).warnings,
-    /^among the clients, app.service on n1 lists only one[^;]*$/,
+    /^a client needs the new addresses: app.service on n1 lists only one[^;]*$/,
   );
 });
 

@@ -13,9 +13,17 @@ export interface InspectionCapability {
   readonly elections?: ElectionTraits;
   /**
    * For clients whose units do not name the file with the members' addresses. `units` is a shell pattern, and `key` an extended
-   * regular expression for the name in a line `NAME = HOST, HOST`.
+   * regular expression for the name in a line `NAME = HOST, HOST`. `followsMembers`: these units learn of new members while they run,
+   * so an edit of the file needs no restart.
    */
-  readonly clientConfig?: { readonly units: string; readonly file: string; readonly key: string };
+  readonly clientConfig?: {
+    readonly units: string;
+    readonly file: string;
+    readonly key: string;
+    readonly followsMembers?: boolean;
+  };
+  /** The service's own client configuration, which this node may have. Its list counts for S31 without any connection. */
+  newClient?(node: HostNode): NewClient | undefined;
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
@@ -33,6 +41,22 @@ export interface InspectionCapability {
   fatalLine?(log: string): FatalLine | undefined;
   /** @deprecated Use an entry of `nodeTests` with `when: "rebuild"`. */
   damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
+}
+
+/** How a new client finds the cluster. Both scripts run as root, may call the plugin's shell functions, and must change nothing. */
+export interface NewClient {
+  readonly file: string;
+  /** The name of the list in messages, such as `mon_host`. */
+  readonly setting: string;
+  /** Shell text that prints the list. It exits with 1 if the file configures no client, and with a higher code if that is unknown. */
+  readonly addresses: string;
+  /**
+   * Shell text that makes one request with the unchanged file, within 20 s. It exits with 1 if the client cannot connect, and with a
+   * higher code if the test could not run. The last line on standard error says why.
+   */
+  readonly connect?: string;
+  /** A file that lists only its own host is meant for the member there, and counts only while that member is healthy. */
+  readonly mayBeLocal?: boolean;
 }
 
 /** How a step with a `judged` command ends. */

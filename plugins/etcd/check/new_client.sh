@@ -1,0 +1,17 @@
+# Uses the file of ETCDCTL_* variables as an operator's etcdctl would. The node check overrides its endpoints.
+
+# FILE: prints its endpoints. 1: it has none.
+etcd_client_endpoints() (
+	unset ETCDCTL_ENDPOINTS
+	quorate_load_variables "$1" ETCDCTL_ >/dev/null || exit 2
+	printf '%s\n' "${ETCDCTL_ENDPOINTS-}" | grep .
+)
+
+# FILE: connects. A spare may get its certificates only when it joins, so a missing file proves nothing.
+etcd_client_connect() (
+	endpoints=$(etcd_client_endpoints "$1") || exit 2
+	errors=$(etcd_ctl "$endpoints" 8 member list 2>&1) && exit
+	printf '%s\n' "$errors" >&2
+	case $errors in *'no such file'*) exit 2 ;; *'Error: '*) exit 1 ;; esac
+	exit 2
+)

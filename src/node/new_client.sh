@@ -1,0 +1,16 @@
+# Runs the scripts of a plugin's `newClient`, and keeps their exit codes. new_client.ts decodes the answers.
+
+# FILE SCRIPT: prints the hosts among the addresses that SCRIPT prints.
+new_client_list() (
+	timeout 2 test -f "$1" || exit
+	addresses=$(eval "$2" 2>/dev/null) || exit
+	printf '%s\n' "$addresses" | client_hosts "$1" ''
+)
+
+# FILE SCRIPT: passes on the last error of SCRIPT, without the secrets of FILE.
+new_client_connect() (
+	errors=$(eval "$2" 2>&1 >/dev/null) && exit
+	code=$?
+	printf '%s\n' "$errors" | sed -n '$p' | quorate_hide_secrets "$1" >&2
+	exit "$code"
+)

@@ -1,0 +1,60 @@
+/**
+ * Reads the service's own client configuration on a host, and connects with it as a new client would.
+ *
+ * @module
+ */
+import type { ConnectResult, StartList } from "../model/clients.ts";
+import type { HostNode } from "../model/node.ts";
+import { lastErrorOf } from "../playbook/checks/answers.ts";
+import type { Asked, Asks, NewClient, Service } from "../playbook/contract/plugin.ts";
+import { quote, terse } from "../playbook/dsl/render.ts";
+import { listIn } from "./client_lists.ts";
+import shell from "./new_client.sh" with { type: "text" };
+
+/** The time that `NewClient.connect` may take. */
+export const CONNECT_TIMEOUT_MS = 20_000;
+const LONGEST_ERROR = 200;
+
+/** A plugin with only `clientConfig` has a list, but no command that connects. */
+export function newClientOn(
+  { newClient, clientConfig }: Pick<Service, "newClient" | "clientConfig">,
+  node: HostNode,
+): NewClient | undefined {
+  if (newClient !== undefined || clientConfig === undefined) return newClient?.(node);
+  const { file, key } = clientConfig;
+  return { file, setting: file, addresses: `client_setting ${quote(file)} ${quote(key)} | grep .` };
+}
+
+/** These lines need the functions of `askClientUnits`. */
+export function askNewClient({ file, addresses, connect }: NewClient, connects: boolean): string {
+  const lines = [terse(shell), `ask new-client-list 0 new_client_list ${quote(file)} ${quote(addresses)}`];
+  if (connects && connect !== undefined) {
+    lines.push(`[ "$asked" != 0 ] || ask new-client 0 new_client_connect ${quote(file)} ${quote(connect)}`);
+  }
+  return lines.join("\n");
+}
+
+export interface ConfigReading extends Pick<NewClient, "file" | "setting" | "mayBeLocal"> {
+  /** `absent`: the file configures no client. */
+  readonly list: StartList | "absent" | "unknown";
+  /** Undefined: no connection was tried. */
+  readonly result: ConnectResult | undefined;
+}
+
+export function readNewClient(asks: Asks, client: NewClient, node: HostNode): ConfigReading {
+  const { file, setting, mayBeLocal = false } = client;
+  const connected = asks["new-client"];
+  const list = listOf(asks["new-client-list"], file, node);
+  return { file, setting, mayBeLocal, list, result: connected && resultOf(connected) };
+}
+
+function listOf(asked: Asked | undefined, file: string, node: HostNode): ConfigReading["list"] {
+  if (asked?.code === 0) return listIn(asked.out, node) ?? { origin: "read", hosts: [], files: [file] };
+  return asked?.code === 1 ? "absent" : "unknown";
+}
+
+function resultOf(asked: Asked): ConnectResult {
+  if (asked.code === 0) return { connects: "yes" };
+  const why = lastErrorOf(asked)?.replace(/\p{Cc}/gu, "?").slice(0, LONGEST_ERROR);
+  return { connects: asked.code === 1 ? "no" : "unknown", why: why ?? `exit code ${asked.code}` };
+}

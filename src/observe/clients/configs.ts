@@ -1,0 +1,93 @@
+/**
+ * Records the service's own client configuration on each host as a client that is never connected. Pure.
+ *
+ * @module
+ */
+import { type Client, type ClientRecord, listedAmong, type StartList } from "../../model/clients.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { ConfigReading } from "../../node/new_client.ts";
+import { type Cluster, hostsOfNode } from "../../rules/clients/lists.ts";
+import { clientName } from "./connected.ts";
+import { canonicalIp } from "../../playbook/formats/ip_address.ts";
+import type { HostNode } from "../../model/node.ts";
+
+/** By node, for those that were asked. */
+export type ConfigReadings = Readonly<Record<string, ConfigReading | undefined>>;
+
+export const configOn = ({ clients }: ClientRecord, node: string): Client | undefined =>
+  clients.find((client) => client.node === node && client.config !== undefined);
+
+/** The file is only for the member on its host, which does not serve. */
+export const lacksOwnMember = (seen: Observation, { list, node = "" }: Client): boolean =>
+  list.isLocal === true && memberOn(seen, node)?.health !== "healthy";
+
+/** The file has not been tested since it last changed, or since the voters did. */
+export function isConfigUntested(record: ClientRecord, seen: Observation, node: string): boolean {
+  const connections = seen.nodes[node]?.connections;
+  if (connections === undefined) return false;
+  if (connections.configChecksum === undefined) return configOn(record, node) !== undefined;
+  return connections.configChecksum !== record.testedConfigs?.[node];
+}
+
+export function configClients(
+  record: ClientRecord,
+  { target, seen, wallMs }: Cluster & { readonly wallMs: number },
+  readings: ConfigReadings = {},
+): readonly Client[] {
+  return target.nodes.flatMap((node) => {
+    const reading = readings[node.name];
+    const client = reading === undefined
+      ? configOn(record, node.name)
+      : afterReading(record, node, reading, wallMs);
+    if (client === undefined) return [];
+    // Nobody can correct the file on a dead host.
+    const isIgnored = seen.nodes[node.name]?.reached !== true || lacksOwnMember(seen, client);
+    return { ...client, config: { result: isIgnored ? undefined : client.config?.result, isIgnored } };
+  });
+}
+
+function afterReading(
+  record: ClientRecord,
+  node: HostNode,
+  reading: ConfigReading,
+  wallMs: number,
+): Client | undefined {
+  const { list, setting, mayBeLocal, result } = reading;
+  const former = configOn(record, node.name);
+  if (list === "absent") return undefined;
+  if (list === "unknown") {
+    return former &&
+      { ...former, config: { result: { connects: "unknown", why: "the file could not be read" } } };
+  }
+  const unedited = former?.list.hosts.join() === list.hosts.join() ? former : undefined;
+  const isLocal = mayBeLocal === true && listsOnly(list, hostsOfNode(node, record.addresses));
+  return {
+    name: clientName(setting, node.name),
+    node: node.name,
+    connectedTo: [],
+    firstSeenMs: former?.firstSeenMs ?? wallMs,
+    sinceMs: wallMs,
+    mostListed: listedAmong(list, record.voters).length,
+    ...unedited,
+    list: { ...list, ...isLocal && { isLocal } },
+    config: { result: result ?? unedited?.config?.result },
+  };
+}
+
+/** A name needs no comparison, because the list also has what it resolves to. */
+const listsOnly = ({ hosts }: StartList, own: readonly string[]): boolean =>
+  hosts.some((host) => own.includes(host)) &&
+  hosts.every((host) => own.includes(host) || canonicalIp(host) === undefined);
+
+/** The checksums after a check in which the files on `nodes` were tested. A host that was unreachable is tested again. */
+export function testedConfigs(
+  before: ClientRecord["testedConfigs"],
+  seen: Observation,
+  nodes: readonly string[] = [],
+): ClientRecord["testedConfigs"] {
+  const entries = Object.values(seen.nodes).flatMap(({ node, reached, connections }) => {
+    const checksum = nodes.includes(node) ? connections?.configChecksum : before?.[node];
+    return reached && checksum !== undefined ? [[node, checksum] as const] : [];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}

@@ -1,0 +1,59 @@
+/**
+ * Decides which addresses a client's process knows. It keeps the list that it started with, until something shows otherwise. Pure.
+ *
+ * @module
+ */
+import {
+  type Client,
+  listedAmong,
+  type ProcessReading,
+  type RunningList,
+  type StartList,
+  type VoterAddress,
+} from "../../model/clients.ts";
+import { remoteHosts } from "../../rules/clients/lists.ts";
+
+interface Evidence {
+  readonly process: ProcessReading;
+  /** What its settings say now. */
+  readonly written: StartList | undefined;
+  /** The voters that it is connected to. */
+  readonly connected: readonly VoterAddress[];
+  /** Those of them that stay. A client with a new list may keep its connection to one that is about to leave. */
+  readonly staying: readonly VoterAddress[];
+}
+
+export const listsAll = (list: Pick<StartList, "hosts">, members: readonly VoterAddress[]): boolean =>
+  listedAmong(list, members).length === members.length;
+
+/** `client` has the lists of the previous survey. Undefined if nothing is known about the process. */
+export function runningList(client: Client, evidence: Evidence): RunningList | undefined {
+  const { written, staying } = evidence;
+  const known = knownList(client, evidence);
+  if (known === undefined || known.origin === "follows" || listsAll(known, staying)) return known;
+  if (known.origin === "assumed") {
+    return { ...known, hosts: remoteHosts([...known.hosts, ...staying.flatMap(({ hosts }) => hosts)]) };
+  }
+  // One reload says nothing about the next edit.
+  const mayHaveReloaded = written !== undefined && listsAll(written, staying);
+  if (mayHaveReloaded) return { ...known, origin: "updated", hosts: written.hosts };
+  // The connections were listed before the survey, and may be those of a previous process.
+  return client.running?.id === known.id ? { ...known, origin: "follows" } : known;
+}
+
+function knownList(
+  { running, list }: Client,
+  { process, written, connected }: Evidence,
+): RunningList | undefined {
+  const { id, hosts } = process;
+  const remembered = running?.id === id ? running : undefined;
+  if (remembered?.origin === "updated" || remembered?.origin === "follows") return remembered;
+  // A new reading comes first, because a name may resolve to another address by now.
+  if (hosts !== undefined) return { id, hosts, origin: "read" };
+  if (remembered !== undefined) return remembered;
+  if (list.origin === "read" && listsAll(list, connected)) {
+    return { id, hosts: list.hosts, origin: "assumed" };
+  }
+  if (written === undefined || connected.length === 0) return undefined;
+  return { id, hosts: remoteHosts(connected.flatMap((voter) => voter.hosts)), origin: "assumed" };
+}

@@ -141,6 +141,6 @@ Deno.test("the check of a healthy etcd member takes one round trip, and starts t
   // Only a process with a single thread, unlike etcd, costs the readlink.
   assert.equal(
     host.read("started").trim().split("\n").sort().join(" "),
-    "awk base64 bash cat ls mktemp od readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",
+    "awk base64 bash cat mktemp od readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",
   );
 });

@@ -40,6 +40,9 @@ function evidenceFor(input: Input, change: Change): string {
     case "restart":
       return stoppedMembers(input, change);
     case "add":
+      if (input.seen.members.some((member) => member.node === node && member.role === "voter")) {
+        return `${node} has a vote, but has not finished its join`;
+      }
       return `${node} is not a voter yet`;
     case "remove":
       if (change.why !== undefined) return `${memberText(change.member)} has to join again: ${change.why}`;

@@ -51,10 +51,18 @@ export function pathCellText(cell: PathCell): Span {
   return [isIdle ? "yellow" : "green", at(`ok (${size}${isIdle ? ", no listener" : ""})`)];
 }
 
+/** The results of a connection that cannot follow a port as they are. */
+const PREDICATES: Readonly<Record<string, string>> = {
+  "a loopback address": "is at a loopback address",
+  "unknown name": "is at an unknown name",
+};
+
 /** "2380, 2379 timed out". */
 const blockedPorts = ({ ports }: PathCell): string =>
   [...Map.groupBy(ports.filter(({ state }) => state === "blocked"), ({ why }) => why)]
-    .map(([why, same]) => `${same.map(({ port }) => port).join(", ")} ${why}`).join("; ");
+    .map(([why, same]) => `${same.map(({ port }) => port).join(", ")} ${PREDICATES[why ?? ""] ?? why}`).join(
+      "; ",
+    );
 
 /** The matrix as a table. The first row is the heading, and each further row shows the paths from one node. */
 const pathRows = (matrix: PathMatrix): readonly (readonly Span[])[] => [

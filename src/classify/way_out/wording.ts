@@ -162,14 +162,14 @@ function applyWords({ seen, target }: Input, { change, failed, frozen, moved }: 
   }
   const steps = obstacleSteps(seen, frozen.map((node) => ({ kind: "frozen", node }))).map(byHand);
   if (failed.length > 0) steps.unshift(errorWords(seen, failed));
-  if (steps.length === 0) return { text: run, effect: effectOf(change) };
+  if (steps.length === 0) return { text: run, effect: effectOf(change, target) };
   return {
     text: [...steps.map(({ text }) => text), run].join(". Then "),
     instruction: steps.map(({ instruction }) => instruction).join("; "),
   };
 }
 
-function effectOf(change: Change): string {
+function effectOf(change: Change, { desired }: Input["target"]): string {
   switch (change.case) {
     case "restart":
       return `This starts ${listed(stoppedIn(change))} with the existing data`;
@@ -182,6 +182,11 @@ function effectOf(change: Change): string {
       return `This gives ${change.node.name} a copy of the data from the other members`;
     case "rebuild":
       return `This tests the data. If it is damaged, ${change.node.name} gets a new copy`;
+    case "retire": {
+      const { name } = change.node;
+      const effect = `This stops the former member on ${name}, and sets its data aside`;
+      return desired.some((node) => node.name === name) ? `${effect}. Then ${name} joins again` : effect;
+    }
     case "task":
       return `This runs ${change.task} on ${change.node.name}`;
     default:

@@ -67,6 +67,8 @@ function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
 }
 
 const FATAL = /\b(fatal|panic)\b/i;
+/** Such an error follows from the exit, whatever its level is. So it ranks below a warning, which may name the cause. */
+const SHUTDOWN = /\bserver is (stopping|shutting down)\b/;
 
 function scoreOf({ from, text, thrown, isUrgent }: Entry, process: string): number {
   if (from === "kernel") return text.includes(process) ? 80 : TROUBLE.test(text) ? 45 : 0;
@@ -76,6 +78,7 @@ function scoreOf({ from, text, thrown, isUrgent }: Entry, process: string): numb
     return TROUBLE.test(text) ? 75 : text.includes("status=") ? 55 : 0;
   }
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
+  if (SHUTDOWN.test(text)) return 40;
   const [error, warning] = LEVELS;
   return isUrgent
     ? 80

@@ -1,13 +1,15 @@
 /**
- * Chooses the data and the node that `recover` or `restore` starts a new cluster from (S19). The resulting change then passes
- * through the list of rules, like any other.
+ * The one proposal for a new cluster (S19): its data, its node, and what the rules say against it. `recover` and `restore` ask these
+ * functions, and so does the advice to run them.
  *
  * @module
  */
+import type { Change, KeptSnapshot } from "../model/change.ts";
+import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
-import { plain, type Refusal } from "../model/refusal.ts";
+import { distinct, plain, type Refusal } from "../model/refusal.ts";
 import type { Surveyed } from "../playbook/contract/capabilities/recovery.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
+import type { Consequences, Service } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import {
   type DefaultSnapshot,
@@ -15,14 +17,16 @@ import {
   withSnapshotCaveats,
 } from "../playbook/survey/newer_snapshot.ts";
 import { logIsUsable, type MemberDatabase } from "../rules/recovery/s19_member_database.ts";
-import type { RecoveryOptions } from "../rules/recovery/s19_new_cluster.ts";
+import { cannotBeginOn, type RecoveryOptions } from "../rules/recovery/s19_new_cluster.ts";
 import { judgeRecovery, type Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { judgeRestore, type Restore } from "../rules/recovery/s19_restore.ts";
 import { readOnly } from "../rules/s23_paused.ts";
+import type { Input } from "./input.ts";
+import { objectionsToRunning } from "./objections.ts";
 
 interface Recovered {
   readonly target: Target;
-  readonly service: Pick<Service, "withoutData" | "cannotRestore">;
+  readonly service: Partial<Pick<Service, "withoutData" | "cannotRestore">>;
 }
 type Disks = Readonly<Record<string, Surveyed>>;
 
@@ -54,6 +58,83 @@ export function chooseRestore(
   const facts = seen.nodes[restore.node.name];
   const objection = facts && service.cannotRestore?.(snapshot, facts);
   return objection === undefined ? restore : [plain(objection)];
+}
+
+/** The change of a recovery. */
+export const recoveryChange = (recovery: Recovery, token: string): Change & { readonly case: "recover" } => ({
+  case: "recover",
+  node: recovery.node,
+  others: recovery.others,
+  former: recovery.former,
+  memberId: recovery.memberId,
+  token,
+  decided: recovery.kind === "decided",
+});
+
+/** The change of a restore. */
+export const restoreChange = (
+  { node, others, former, memberId }: Restore,
+  token: string,
+  snapshot: KeptSnapshot,
+): Change => ({
+  case: "restore",
+  node,
+  others,
+  former,
+  ...(memberId === undefined ? {} : { memberId }),
+  token,
+  decided: false,
+  behind: {
+    ageMs: Math.max(0, snapshot.ageMs ?? 0),
+    isExact: (snapshot.ageMs ?? -1) >= 0 && !snapshot.isFileTime,
+  },
+  snapshot,
+});
+
+interface NewClusterFacts {
+  readonly surveyed: Disks;
+  readonly snapshot?: SnapshotSight | undefined;
+  /** Whether the missing certificates are issued first. Left out: they are if the service has a signer. */
+  readonly issuesCertificates?: boolean;
+  /** Prepared data may itself have filled the disk, so the free space is not tested again. */
+  readonly mayHavePreparedData?: boolean;
+}
+
+/** Asks the rules and the plugin about the change of a recovery or a restore. */
+export function judgeNewCluster(
+  input: Input,
+  change: Change,
+  facts: NewClusterFacts,
+): { readonly objections: readonly Refusal[]; readonly consequences: Consequences } {
+  if (change.case !== "recover" && change.case !== "restore") {
+    throw new TypeError(`${change.case} starts no new cluster`);
+  }
+  const { seen, judge } = input;
+  const { surveyed, snapshot, issuesCertificates = judge.certificates?.issue !== undefined } = facts;
+  const raised = objectionsToRunning(input, change).filter((one) =>
+    !(issuesCertificates && lacksCertificate(one))
+  );
+  // An interrupted recovery has already given up the old cluster, so nothing else may hold it back.
+  if (change.decided) return { objections: raised.map(plain), consequences: {} };
+
+  const { node, behind } = change;
+  const consequences = judge.consequences?.({ case: change.case, node, behind, seen, surveyed, snapshot }) ??
+    {};
+  const ofHosts = facts.mayHavePreparedData ? [] : cannotBeginOn(node, seen);
+  return { objections: distinct([...raised, consequences.objection, ...ofHosts]).map(plain), consequences };
+}
+
+export const lacksCertificate = ({ reason }: Refusal): boolean =>
+  reason?.kind === "unsupported" && reason.what === "certificate";
+
+/** The observation after an operator has stopped and disabled these members, which are all that may serve. */
+export function afterStopOf(seen: Observation, running: readonly NodeFacts[]): Observation {
+  const nodes = { ...seen.nodes };
+  for (const facts of running) {
+    const unit = { ...facts.unit, active: "inactive", enabled: "disabled" } as const;
+    nodes[facts.node] = { ...facts, process: "no", view: undefined, unit };
+  }
+  return { ...seen, nodes, ...seen.state === "held" && { state: "lost" } };
 }
 
 /** A cluster that is first met during its outage has no snapshot. The operator chooses the database, because it lags behind its log. */

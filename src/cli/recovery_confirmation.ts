@@ -9,14 +9,20 @@ import { recoveryRuledOut } from "../classify/recovery.ts";
 import type { Chosen, Config } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
-import { type Proposal, proposeRecovery, type RecoveryMethod } from "../engine/recovery_proposal.ts";
+import {
+  isRefused,
+  type Proposal,
+  proposeRecovery,
+  proposeRollback,
+  type RecoveryMethod,
+} from "../engine/recovery_proposal.ts";
 import { hasSigner } from "../features/certs/job.ts";
 import type { Work } from "../features/job.ts";
 import { compose, type Composed, type Composition } from "../manager/compose.ts";
 import { duration } from "../model/duration.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { distinct } from "../model/refusal.ts";
 import { isRecovery } from "../report/headline.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import { blank } from "../report/lines.ts";
@@ -106,13 +112,26 @@ async function show(
   const nobody: RecoveryMethod = { ...how, judge, watching: () => {}, confirm: () => Promise.resolve(false) };
   const found = await proposeRecovery(run, nobody);
   if (isRefused(found)) {
+    const isRollback = snapshot !== undefined && found.some(({ reason }) => reason?.kind === "quorumHeld");
+    const afterStop = isRollback ? await proposeRollback(run, nobody) : [];
+    if (!isRefused(afterStop)) {
+      say(cli, flags, [
+        [[
+          "bold",
+          `${run.service.name}: the cluster still serves. Once it is stopped, this restore passes the rules`,
+        ]],
+        ...statement(afterStop.begins, snapshot, afterStop.seen, afterStop.consequences),
+        ...refusalBlock(found),
+      ]);
+      return EXIT.refused;
+    }
     // A plugin may be able to rank the logs although it cannot recover from them.
     const onlyRanks = found.some(({ reason }) => reason?.kind === "unsupported" && reason.what === "recover");
     say(cli, flags, [
       ...onlyRanks && judged !== undefined && "kind" in judged ? dataAndLoss(judged) : [],
       ...sourceLines(snapshot),
       [["yellow", `${run.service.name}: refused by a safety rule`]],
-      ...refusalBlock(found),
+      ...refusalBlock(distinct([...afterStop, ...found])),
     ]);
     return EXIT.refused;
   }
@@ -120,8 +139,6 @@ async function show(
   await printPlans(cli, flags, [planOf(run, found)], services);
   return EXIT.ok;
 }
-
-const isRefused = (found: Proposal | readonly Refusal[]): found is readonly Refusal[] => Array.isArray(found);
 
 const planOf = (
   { service }: ServiceRun,

@@ -111,7 +111,10 @@ class RecoveryRun {
   async #addOtherMembers(): Promise<End> {
     // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
-    const target = { ...this.run.target, policy: approving(this.run.target.policy, kinds) };
+    const { policy } = this.run.target;
+    // A rollback needs `policy.paused`, which must not leave the new cluster with one member.
+    const approved = policy.paused ? { ...policy, paused: false, allow: kinds } : approving(policy, kinds);
+    const target = { ...this.run.target, policy: approved };
     const rest = await runLoop(
       { ...this.run, target, afterRecovery: true },
       this.held,

@@ -3,19 +3,18 @@
  *
  * @module
  */
-import { objectionsToRunning } from "../classify/objections.ts";
-import type { Change, KeptSnapshot } from "../model/change.ts";
+import { afterStopOf, judgeNewCluster, lacksCertificate } from "../classify/recovery.ts";
+import type { Change } from "../model/change.ts";
 import { strandingText } from "../model/client_text.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
-import { distinct, eachOf, plain, type Refusal } from "../model/refusal.ts";
+import { distinct, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
-import type { Consequences, RecoverySource, Surveyed } from "../playbook/contract/plugin.ts";
+import type { Consequences, Surveyed } from "../playbook/contract/plugin.ts";
 import { strandedByRecovery } from "../rules/clients/s31_last_address.ts";
 import { type MemberDatabase, memberDatabases } from "../rules/recovery/s19_member_database.ts";
-import { cannotBeginOn } from "../rules/recovery/s19_new_cluster.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
 import { StateError } from "../state/state_error.ts";
@@ -26,6 +25,8 @@ import { type View, viewOf } from "./facts/view.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { behindOf } from "../playbook/survey/lost_writes.ts";
 import { type Loads, withLoads } from "./recovery_loads.ts";
+
+export { recoveryChange, restoreChange } from "../classify/recovery.ts";
 
 /** The node and the data from which the new cluster starts. */
 export type Begins = Recovery | Restore;
@@ -93,6 +94,21 @@ export async function proposeRecovery(
   return await propose(run, method, view, "<token>");
 }
 
+/** The proposal for a cluster that still serves, as if the operator had stopped it. It is only shown, and never carried out. */
+export function proposeRollback(
+  run: ServiceRun,
+  method: RecoveryMethod,
+): Promise<Proposal | readonly Refusal[]> {
+  const view = viewOf(run);
+  const observe = async (): Promise<Observation> => {
+    const seen = await view.observe();
+    return afterStopOf(seen, Object.values(seen.nodes).filter(({ process }) => process === "yes"));
+  };
+  return propose(run, method, { observe, forget: () => view.forget() }, "<token>");
+}
+
+type NodeChecks = Pick<View, "observe" | "forget">;
+
 /**
  * Surveys the disks, chooses the source of the new cluster, and asks the rules. `isFirst`: no certificate has been
  * issued and no data has been prepared yet.
@@ -100,7 +116,7 @@ export async function proposeRecovery(
 export async function propose(
   run: ServiceRun,
   method: RecoveryMethod,
-  view: View,
+  view: NodeChecks,
   token: string,
   isFirst = true,
   loads: Loads = new Map(),
@@ -117,17 +133,22 @@ export async function propose(
     return [...await method.obstacles?.(seen, { node, others: [] }) ?? [], ...begins];
   }
   const change = withDisks(run, method.change(begins, token), begins, surveyed, loads);
-  const consequences = consequencesOf(run, change, { seen, surveyed, snapshot: method.snapshot });
-  // No rule for a recovery uses the stored memory, so an unreadable one must not hold it up.
-  const raised = objectionsToRunning(inputOf(run, seen, { attempts: {} }, false), change);
   const { certificates = [], certificateSteps = [], refusals = [] } = await method.certificates?.due(seen) ??
     {};
-  const issuesCertificates = isFirst && certificates.length > 0;
+  // No rule for a recovery uses the stored memory, so an unreadable one must not hold it up.
+  const { consequences, objections: raised } = judgeNewCluster(
+    inputOf(run, seen, { attempts: {} }, false),
+    change,
+    {
+      surveyed,
+      snapshot: method.snapshot,
+      issuesCertificates: isFirst && certificates.length > 0 && refusals.length === 0,
+      mayHavePreparedData: !isFirst,
+    },
+  );
   const objections = distinct([
-    ...afterIssuing(raised, issuesCertificates, refusals),
-    ...eachOf(consequences.objection).map(plain),
-    // The prepared data of a committed recovery may itself have filled the disk.
-    ...begins.kind === "disk" && isFirst ? cannotBeginOn(begins.node, seen) : [],
+    ...raised.some(lacksCertificate) ? refusals : [],
+    ...raised,
     ...isFirst && begins.kind !== "decided" ? await method.obstacles?.(seen, begins) ?? [] : [],
   ]);
   if (objections.length > 0) return objections;
@@ -142,18 +163,6 @@ export async function propose(
     certificates,
     certificateSteps,
   };
-}
-
-/** A missing certificate is no objection if Quorate issues it first. If it cannot, `cannotIssue` says why, and is reported too. */
-function afterIssuing(
-  objections: readonly Refusal[],
-  issuesCertificates: boolean,
-  cannotIssue: readonly Refusal[],
-): readonly Refusal[] {
-  const all = objections.map(plain);
-  const others = all.filter(({ reason }) => reason?.kind !== "unsupported" || reason.what !== "certificate");
-  if (others.length === all.length) return all;
-  return issuesCertificates && cannotIssue.length === 0 ? others : [...cannotIssue, ...all];
 }
 
 /** Adds what is known about the disks to the change of a recovery. */
@@ -179,17 +188,6 @@ function withDisks(
     toLoad: begins.survivors.map(({ node }) => node).filter(({ name }) => isDue(name)),
     ...!isDue(chosen) && typeof log === "object" && { loadedEnd: log },
   };
-}
-
-/** An interrupted recovery has already given up the old cluster, so nothing may hold it back. */
-function consequencesOf(
-  { service }: ServiceRun,
-  change: Change,
-  facts: Pick<RecoverySource, "seen" | "surveyed" | "snapshot">,
-): Consequences {
-  if ((change.case !== "recover" && change.case !== "restore") || change.decided) return {};
-  return service.consequences?.({ ...facts, case: change.case, node: change.node, behind: change.behind }) ??
-    {};
 }
 
 /** Only the stored memory knows the clients. An unreadable one must not hold up a recovery. */
@@ -226,7 +224,7 @@ const YOUNG_MS = 5_000;
 const MOST_CHECKS = 10;
 
 /** Only a process that has exited proves damage. So while systemd tries a member again, its disk looks usable for a moment. */
-async function betweenRestarts({ outside: { clock } }: ServiceRun, view: View): Promise<Observation> {
+async function betweenRestarts({ outside: { clock } }: ServiceRun, view: NodeChecks): Promise<Observation> {
   for (let checks = 1;; checks++) {
     const seen = await view.observe();
     if (checks === MOST_CHECKS || !Object.values(seen.nodes).some(isRestarting)) return seen;
@@ -275,34 +273,3 @@ export async function survey(
 
 export const isRefused = (found: Begins | Proposal | readonly Refusal[]): found is readonly Refusal[] =>
   Array.isArray(found);
-
-/** The change of a recovery. */
-export const recoveryChange = (recovery: Recovery, token: string): Change => ({
-  case: "recover",
-  node: recovery.node,
-  others: recovery.others,
-  former: recovery.former,
-  memberId: recovery.memberId,
-  token,
-  decided: recovery.kind === "decided",
-});
-
-/** The change of a restore. */
-export const restoreChange = (
-  { node, others, former, memberId }: Restore,
-  token: string,
-  snapshot: KeptSnapshot,
-): Change => ({
-  case: "restore",
-  node,
-  others,
-  former,
-  ...(memberId === undefined ? {} : { memberId }),
-  token,
-  decided: false,
-  behind: {
-    ageMs: Math.max(0, snapshot.ageMs ?? 0),
-    isExact: (snapshot.ageMs ?? -1) >= 0 && !snapshot.isFileTime,
-  },
-  snapshot,
-});

@@ -21,6 +21,16 @@ export const hasFailed = (facts: NodeFacts): boolean =>
   facts.unit.active === "failed" || (facts.process === "no" && facts.unit.active === "activating") ||
   keepsFailingToStart(facts);
 
+/** The last error of a process that was stopped or killed. A JVM then exits with 128 plus the signal's number. */
+const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|137|143))\)?$/;
+
+/** The error with which a member has failed, or keeps crashing. A start that has timed out may only have waited for a quorum. */
+export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
+  if (facts === undefined || facts.unit.result === "timeout") return undefined;
+  const error = facts.activity?.crashLoop?.line ?? (hasFailed(facts) ? facts.lastError : undefined);
+  return BY_SIGNAL.test(error ?? "") ? undefined : error;
+}
+
 /** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */
 export const isMute = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" && facts.view?.local === "unknown";

@@ -76,6 +76,8 @@ export interface UnitFacts {
   readonly dependents?: readonly string[];
   /** Why it does not start at boot, and what enables it. Under systemd, only for an enabled unit whose target is disabled. */
   readonly disabled?: { readonly what: string; readonly now: string };
+  /** The command with which an operator stops the member and keeps it stopped. Left out: that of systemd. */
+  readonly stopCommand?: string;
 }
 
 export interface DataFacts {

@@ -142,6 +142,13 @@ export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions
   const { name } = n, facts = seen.nodes[name], pod = podOf(facts), path = options.manifest ?? "";
   const stuck = cannotStop(n, seen, options);
   if (pod === undefined || stuck !== undefined) return stuck;
+  // `kubeadm join` needs a cluster that serves.
+  if (pod.manifest === undefined && seen.state !== "held") {
+    const fix = `on ${name}, move its manifest to ${
+      parkedManifest(path, "disabled")
+    }, where the kubelet does not start it`;
+    return unsupported("noManifest", name, `${name} has no manifest for etcd`, fix);
+  }
   if (pod.manifest === undefined) {
     const refusal = unsupported(
       "noManifest",

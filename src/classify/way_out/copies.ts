@@ -3,15 +3,11 @@
  *
  * @module
  */
-import type { Beginning, Change } from "../../model/change.ts";
-import { distinct, plain, type Refusal } from "../../model/refusal.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { NewestSnapshot } from "../../playbook/survey/newer_snapshot.ts";
-import { cannotBeginOn } from "../../rules/recovery/s19_new_cluster.ts";
 import { toDeclareGone, unaccounted } from "../../rules/recovery/s19_split_brain.ts";
 import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
 import type { Input } from "../input.ts";
-import { objectionsToRunning } from "../objections.ts";
 
 /** What is known about the copies of the data, beyond the node checks. */
 export interface Copies {
@@ -44,14 +40,6 @@ export function hostsToGiveUp(
   const withMembers = withStoredMembers(target, seen, surveyed, memory);
   return toDeclareGone(unaccounted(target, withMembers, surveyed, [], command === "recover"));
 }
-
-/** A missing certificate is no objection, because both commands first issue the certificates that Quorate manages. */
-export const objectionsToNewCluster = (
-  input: Input,
-  change: Extract<Change, Beginning>,
-): readonly Refusal[] =>
-  distinct([...objectionsToRunning(input, change), ...cannotBeginOn(change.node, input.seen)]).map(plain)
-    .filter(({ reason }) => reason?.kind !== "unsupported" || reason.what !== "certificate");
 
 /** Both commands ask before they change anything, so the command to paste needs no dry run. */
 export const withoutDryRun = (args: readonly string[]): readonly string[] =>

@@ -9,6 +9,7 @@ import { quorate } from "../../model/remedy.ts";
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
+import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type Candidate, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
@@ -35,14 +36,10 @@ export const isRecoveryNeedless = (input: Input, copies: Copies): boolean =>
 const unqueriedMembers = ({ seen }: Input): readonly NodeFacts[] =>
   unqueriedIn(seen).filter(({ process }) => process === "yes");
 
-function afterStops(input: Input): Input {
-  const nodes = { ...input.seen.nodes };
-  for (const facts of unqueriedMembers(input)) {
-    const unit = { ...facts.unit, active: "inactive", enabled: "disabled" } as const;
-    nodes[facts.node] = { ...facts, process: "no", view: undefined, unit };
-  }
-  return { ...input, seen: { ...input.seen, nodes } };
-}
+const afterStops = (input: Input): Input => ({
+  ...input,
+  seen: afterStopOf(input.seen, unqueriedMembers(input)),
+});
 
 function recoverOrRestore(input: Input, copies: Copies, mayStart: boolean): readonly Attempt[] {
   const fromDisks = recoveries(input, copies);

@@ -4,20 +4,11 @@
  * @module
  */
 import type { Change } from "../../model/change.ts";
-import { hasFailed } from "../../model/member_process.ts";
-import type { NodeFacts } from "../../model/node.ts";
+import { ownErrorOf } from "../../model/member_process.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Precondition } from "../../model/precondition.ts";
 
-/** The last error of a process that was stopped or killed. A JVM then exits with 128 plus the signal's number. */
-const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|137|143))\)?$/;
-
-/** The error with which a member has failed, or keeps crashing. A start that has timed out may only have waited for a quorum. */
-export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
-  if (facts === undefined || facts.unit.result === "timeout") return undefined;
-  const error = facts.activity?.crashLoop?.line ?? (hasFailed(facts) ? facts.lastError : undefined);
-  return BY_SIGNAL.test(error ?? "") ? undefined : error;
-}
+export { ownErrorOf };
 
 /** The nodes on which a change starts an existing member. */
 export function startedBy(change: Change): readonly string[] {

@@ -4,19 +4,19 @@
  * @module
  */
 import type { ReasonKind } from "../../model/reason.ts";
-import { eachOf, plain, preconditionsOf } from "../../model/refusal.ts";
+import { preconditionsOf } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { votersOf } from "../../model/voters.ts";
-import type { Consequences } from "../../playbook/contract/plugin.ts";
 import { behindOf } from "../../playbook/survey/lost_writes.ts";
 import { survivorsOf } from "../../playbook/survey/survivors.ts";
-import { judgeRecovery, type Recovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
+import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.ts";
 import { startsOf, toTestByStart } from "../../rules/recovery/s19_suspected_damage.ts";
 import { type Input, isDesired, lacks } from "../input.ts";
+import { chooseRecovery, judgeNewCluster, recoveryChange } from "../recovery.ts";
 import { type Attempt, type Candidate, isOpen, type Obstacle } from "./candidate.ts";
-import { type Copies, hostsToGiveUp, objectionsToNewCluster, surveyOf, withoutDryRun } from "./copies.ts";
+import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfRecovery, NOT_ON_DISK, withDroppedData } from "./loss.ts";
 import { dataObstacle, hostDown } from "./obstacles.ts";
 import { toWork } from "./own_errors.ts";
@@ -40,17 +40,21 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
     known: memory,
     ...from !== undefined && { from },
   };
-  const recovery = judgeRecovery(target, seen, surveyOf(input, copies), options, judge.withoutData);
+  const surveyed = surveyOf(input, copies);
+  const recovery = chooseRecovery({ target, service: judge }, seen, surveyed, options, copies.snapshot);
   const closed = { rung: "recover", ...from !== undefined && { node: from } } as const;
   if (!("kind" in recovery)) return { ...closed, objections: recovery };
 
   const decided = recovery.kind === "decided";
-  const toLift = objectionsToNewCluster(input, { ...recovery, case: "recover", token: "", decided });
+  const behind = decided ? undefined : behindOf(recovery, surveyed);
+  const { objections: toLift, consequences } = judgeNewCluster(input, {
+    ...recoveryChange(recovery, ""),
+    behind,
+  }, { surveyed });
   const preconditions = toLift.flatMap(preconditionsOf);
-  const consequences = consequencesOf(input, copies, recovery);
   // Any other objection leaves the way open, because a missing setting is no reason to lose more data.
   if (consequences.objection !== undefined || preconditions.some(({ kind }) => kind === "changedByHand")) {
-    return { ...closed, objections: [...eachOf(consequences.objection).map(plain), ...toLift] };
+    return { ...closed, objections: toLift };
   }
 
   const isSurveyed = copies.surveyed !== undefined;
@@ -67,14 +71,6 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
   const node = recovery.node.name;
   if (decided) return { ...way, node, action: { kind: "finishRecovery", args, toLift, isSurveyed } };
   return { ...way, ...isSurveyed && { node }, source: "disk", action: { kind: "newCluster", args, toLift } };
-}
-
-function consequencesOf(input: Input, copies: Copies, recovery: Recovery): Consequences {
-  if (recovery.kind === "decided") return {};
-  const { judge, seen } = input;
-  const surveyed = surveyOf(input, copies);
-  const behind = behindOf(recovery, surveyed);
-  return judge.consequences?.({ case: "recover", node: recovery.node, behind, seen, surveyed }) ?? {};
 }
 
 export function isRecoveryRefusedFor(

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { eachOf, plain } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
 import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
 import { type Input, lacks } from "../input.ts";
+import { judgeNewCluster, restoreChange } from "../recovery.ts";
 import type { Attempt, Candidate } from "./candidate.ts";
-import { type Copies, hostsToGiveUp, objectionsToNewCluster, surveyOf, withoutDryRun } from "./copies.ts";
+import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";
 
 const ANY_SNAPSHOT = { path: "", sha256: "" } as const;
@@ -23,18 +23,9 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   const restore = judgeRestore(target, seen, surveyed, { gone, known: memory });
   if (!("kind" in restore)) return [{ rung: "restore", objections: restore }];
 
-  const consequences =
-    judge.consequences?.({ case: "restore", node: restore.node, behind: { ageMs: 0 }, seen, surveyed }) ?? {};
-  const objections = [
-    ...objectionsToNewCluster(input, {
-      ...restore,
-      case: "restore",
-      token: "",
-      decided: false,
-      snapshot: ANY_SNAPSHOT,
-    }),
-    ...eachOf(consequences.objection).map(plain),
-  ];
+  const { objections, consequences } = judgeNewCluster(input, restoreChange(restore, "", ANY_SNAPSHOT), {
+    surveyed,
+  });
   if (objections.length > 0) return [{ rung: "restore", objections }];
 
   const fromDatabases = memberDatabases(seen, surveyed, gone).map((database): Candidate => ({
@@ -43,7 +34,10 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
     source: "database",
     loses: withDroppedData(lossOfDatabase(input, copies, database), consequences),
   }));
-  const fromSnapshot = snapshotWay(input, copies, restoreArgs(target.service, gone));
+  // If a disk has later writes, the command accepts the newest snapshot only by its name.
+  const isDefault = "kind" in judgeRestore(target, seen, surveyed, { gone, known: memory }, copies.snapshot);
+  const args = restoreArgs(target.service, gone, isDefault ? undefined : copies.snapshot?.name);
+  const fromSnapshot = snapshotWay(input, copies, args);
   return [...fromDatabases, {
     ...fromSnapshot,
     source: "snapshot",

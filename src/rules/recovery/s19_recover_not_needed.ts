@@ -9,7 +9,7 @@ import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { findCause } from "../../model/diagnosis.ts";
-import { hasFailed, hasMoved } from "../../model/member_process.ts";
+import { hasFailed, hasMoved, ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
@@ -67,8 +67,11 @@ export function recoveryNotNeeded(
   // `apply` would refuse to start members with different histories.
   if (divergedOnDisk(seen, able.map(({ node }) => node)) !== undefined) return divergence;
 
-  const wasTried = failedStarts.length > 0;
-  if (canStart(sound) || (canStart(able) && !wasTried)) {
+  // A start is not always remembered: its run may have been interrupted, or another manager's. But it leaves its error on the host.
+  const untried = able.filter((facts) =>
+    !hasFailed(facts) || (failedStarts.length === 0 && ownErrorOf(facts) === undefined)
+  );
+  if (canStart(untried)) {
     return {
       ...enoughData(seen, majority),
       unblock: `\`quorate apply ${seen.service}\` starts them`,
@@ -169,7 +172,9 @@ function repairFirst(
 ): Refusal {
   const hasObstacle = majority.holders.some((facts) => obstacleOn(seen, facts) !== undefined);
   const repair = causesIn(seen)?.cure ??
-    (hasObstacle ? "correct that" : `they run and find no leader, so ${findCause(newest)}`);
+    (hasObstacle
+      ? `correct that, and run \`quorate apply ${seen.service}\``
+      : `they run and find no leader, so ${findCause(newest)}`);
   // The newest disk may be the one on which the service cannot start.
   const fallback = (survivors.find((survivor) => !isSuspect(seen, survivor)) ?? survivors[1])?.node.name ??
     newest;

@@ -18,7 +18,7 @@ import { quorate } from "../../model/remedy.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { holdsLog } from "../../playbook/survey/survivors.ts";
-import { unqueriedMembers } from "./s19_unqueried.ts";
+import { stopText, unqueriedMembers } from "./s19_unqueried.ts";
 
 /** The host may have data or a process of the service. */
 export const holdsSomething = (facts: NodeFacts): boolean =>
@@ -60,11 +60,14 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
     reason: { kind: "quorumHeld", cluster: id, nodes },
   } as const;
   if (!isReplaced) {
+    const running = Object.values(seen.nodes).filter((facts) =>
+      facts.process === "yes" || serves(facts.view)
+    );
     return {
       ...problem,
       unblock:
         "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first set `policy.paused: true`, " +
-        "so that no run starts the members again. Then stop the service on all hosts",
+        `so that no run starts the members again. Then ${stopText(running)}`,
       remedies: [quorate("apply", seen.service)],
     };
   }

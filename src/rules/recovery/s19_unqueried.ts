@@ -23,9 +23,14 @@ export function unqueriedIn({ nodes, members }: Observation): readonly NodeFacts
 }
 
 /** The unit is disabled too, so that no run of the timer starts it again. */
-export const stopText = (running: readonly NodeFacts[]): string =>
-  `stop the service on ${running.map(({ node }) => node).join(", ")} with ` +
-  `${systemctl("disable --now", ...running.map(({ unit }) => unit))}`;
+export function stopText(running: readonly NodeFacts[]): string {
+  const commands = running.map(({ unit }) =>
+    unit.stopCommand ? `\`${unit.stopCommand}\`` : systemctl("disable --now", unit)
+  );
+  return `stop the service on ${running.map(({ node }) => node).join(", ")} with ${
+    [...new Set(commands)].join(" or ")
+  }`;
+}
 
 export function unqueriedMembers(seen: Observation): Refusal | undefined {
   const running = unqueriedIn(seen);

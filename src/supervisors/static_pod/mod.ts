@@ -116,6 +116,7 @@ function read(asks: Asks, { manifest }: StaticPod): UnitReading {
     restarts: undefined,
     result: "",
     mainPid: Number(get("MainPID")) || undefined,
+    stopCommand: `mv ${manifest} ${parkedManifest(manifest, "disabled")}`,
     ...enabled === "disabled" && { disabled: howDisabled(manifest, readPod(asks).manifest !== undefined) },
   };
   return { facts, id: undefined, ignoresFence: false };

@@ -367,7 +367,13 @@ export {
   takesPart,
   voters,
 } from "./src/model/observation.ts";
-export { CHANGING_MEMBERS, movingDataAside, oneAtATime, ONLY_ON_OWN_DATA } from "./src/model/manual_work.ts";
+export {
+  CHANGING_MEMBERS,
+  type ManualEffect,
+  movingDataAside,
+  oneAtATime,
+  ONLY_ON_OWN_DATA,
+} from "./src/model/manual_work.ts";
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
 export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";

@@ -55,6 +55,6 @@ export function advertisingAdvice(
   if (value === undefined || [undefined, own, endpoint(n.host, o.port)].includes(recorded)) return [];
   const text =
     `Kafka has recorded this voter at ${recorded}, because advertised.listeners has no address for ${o.listener}. ` +
-    `To advertise ${own}, set advertised.listeners=${value} in ${o.config}, and restart it with \`quorate maintain ${n.name} -- true\``;
-  return [{ code: "network", text }];
+    `To advertise ${own}, set advertised.listeners=${value} in ${o.config}, which needs a restart`;
+  return [{ code: "network", text, effect: { does: "restarts" } }];
 }

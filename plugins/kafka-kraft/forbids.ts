@@ -67,7 +67,7 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
     const hasPart = changed.some(({ name }) => name === node) || memberOn(seen, node) !== undefined ||
       (typeof data.identity === "object" && !isBroker(facts.settings)) || typeof latch === "object";
     if (found === undefined || !hasPart) continue;
-    const { what, evidence, unblock } = found;
+    const { what, evidence, unblock, effect } = found;
     // A process that exits during the check has no command line.
     const passes = what === "unreadable";
     return {
@@ -75,6 +75,7 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
       evidence,
       unblock,
       reason: { kind: "unsupported", what, node },
+      ...effect && { effect: { ...effect, nodes: [node] } },
       preconditions: [{ kind: "hostSetting", node }],
       passes,
     };

@@ -41,6 +41,7 @@ export function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation
         through.join(", ")
       } (${o.clientSasl}) is not allowed to change the members`,
       unblock: giveRights(votersIn(seen)),
+      effect: { does: "restarts" },
       reason,
       preconditions: [{ kind: "hostSetting", setting: "superUser" }],
     };

@@ -6,8 +6,7 @@
  */
 import { lasting } from "../report/format.ts";
 import { createHash } from "node:crypto";
-import type { Problem } from "../model/problem.ts";
-import type { ReasonKind } from "../model/reason.ts";
+import { isUrgent, type Problem } from "../model/problem.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
 import type { RunSummary } from "./run_summary.ts";
 import { isUpgradePause } from "../report/headline.ts";
@@ -24,9 +23,6 @@ export type TrackedProblem = Problem & {
 
 const QUORUM = "quorum";
 
-/** Clients already feel these standing problems, so their alerts do not wait. */
-const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "unstable"];
-
 /** The fingerprint of a lost quorum of this service. */
 export const quorumFingerprint = (service: string): string => hashOf([service, QUORUM]);
 
@@ -35,7 +31,7 @@ export function problemsOf(summary: RunSummary): readonly TrackedProblem[] {
   if (summary.end === undefined) return [];
   const decisive = decisiveProblems(summary);
   const standing = (summary.seen?.troubles ?? []).map((refusal) => {
-    return tracked(summary.service, refusal, !URGENT.includes(refusal.reason?.kind));
+    return tracked(summary.service, refusal, !isUrgent(refusal));
   });
   return [...decisive, ...standing.filter(({ key }) => decisive.every((other) => other.key !== key))];
 }

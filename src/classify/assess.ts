@@ -28,39 +28,51 @@ import { isRoutine, problemBehind } from "./pending.ts";
 import { slowProblems, slowWays } from "./slow_members.ts";
 import { withSpares } from "./spares/desired.ts";
 import { warningsOf } from "./warnings.ts";
-import type { Copies } from "./way_out/copies.ts";
+import { type Background, withFirstWay } from "./first_way.ts";
+import { severityOf } from "./severity.ts";
+import { judgeAdvice } from "./way_out/manual_advice.ts";
 import { failedAmong } from "./way_out/own_errors.ts";
 import { curesAlarm, lastFailureOf, waysOf } from "./ways.ts";
 import { clientProblems, clientWarnings, shownClientProblems } from "../rules/clients/reports.ts";
 
-export type { Copies };
+export { type Background, judgeAdvice as assessAdvice };
 
 /** Assesses a real or an imagined state. `configured` has the target of the config: spares are substituted here. */
-export function assess(configured: Input, copies: Copies = {}): Assessment {
+export function assess(configured: Input, background: Background = {}): Assessment {
   const { input, explained } = withSpares(configured);
-  return assessVerdict(input, explained(classify(input)), copies);
+  return assessVerdict(input, explained(classify(input)), background);
 }
 
 /** Every objection to a change in a real or an imagined state, the most important one first. */
 export const assessChange = (input: Input, change: Change): readonly Objection[] =>
-  objectionsTo(input, change);
+  objectionsTo(input, change).map((objection) => judgeAdvice(input, objection));
 
 /** Assesses a state whose verdict is known. A run can end with refusals that only a step or a lock has raised. */
-export function assessVerdict(input: Input, verdict: Verdict, copies: Copies = {}): Assessment {
+export function assessVerdict(input: Input, verdict: Verdict, background: Background = {}): Assessment {
   const { seen, target } = input;
   const decisive = decisiveState(input, verdict);
-  const problems = problemsOf(input, decisive.verdict);
-  return {
+  const problems = problemsOf(input, decisive.verdict).map((problem) => judgeAdvice(input, problem));
+  const warnings = [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)];
+  const ways = [
+    ...waysOf(decisive.input, decisive.verdict, problems, background),
+    ...slowWays(seen.slow ?? []),
+  ];
+  const assessment = {
     availability: availabilityOf(input),
     verdict,
     problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
-    warnings: [...warningsOf(seen, target.policy, problems), ...clientWarnings(input, problems)],
-    ways: [...waysOf(decisive.input, decisive.verdict, problems, copies), ...slowWays(seen.slow ?? [])],
+    warnings: warnings.map((warning) => judgeAdvice(input, warning)),
+    ways: withFirstWay(input, problems, ways, background),
     outage: outageOf(seen, verdict),
-    standing: [...lastingProblems(seen), ...clientProblems(input)],
+    standing: standingProblems(input),
     lastFailure: lastFailureOf(input, verdict),
   };
+  return { ...assessment, severity: severityOf(assessment) };
 }
+
+/** The part of the assessment that no verdict changes. A run reports it after each check, for the alerts. */
+export const standingProblems = (input: Input): readonly Refusal[] =>
+  [...lastingProblems(input.seen), ...clientProblems(input)].map((problem) => judgeAdvice(input, problem));
 
 /**
  * The state whose verdict the operator needs. That is the present one, unless its pending change is known to solve nothing: a
@@ -152,5 +164,7 @@ function blockedVoters({ seen: { state, blocked = [], quorum }, target }: Input)
 function failedBeforeFirstQuorum({ target, seen }: Input, refusals: readonly Refusal[]): readonly Problem[] {
   if (!refusals.some(({ rule }) => rule === "S1")) return [];
   const nodes = failedAmong(seen, target.desired.map(({ name }) => name));
-  return nodes.length === 0 ? [] : [{ nodes, evidence: `the service has failed on ${nodes.join(", ")}` }];
+  return nodes.length === 0
+    ? []
+    : [{ nodes, certainty: "proven", evidence: `the service has failed on ${nodes.join(", ")}` }];
 }

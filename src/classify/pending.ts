@@ -19,7 +19,9 @@ export function isRoutine(change: Change): boolean {
 
 export function problemBehind(input: Input, change: Change): Problem {
   const problem = { nodes: affectedNodes(change), evidence: evidenceFor(input, change) };
-  return change.case === "rebuild" && !change.requested ? { ...problem, certainty: "probable" } : problem;
+  return change.case === "rebuild" && !change.requested
+    ? { ...problem, certainty: "probable" }
+    : { ...problem, certainty: "proven" };
 }
 
 function affectedNodes(change: Change): readonly string[] {

@@ -6,7 +6,7 @@
 import type { Warning } from "../model/assessment.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { duration } from "../model/duration.ts";
-import { pathAdvice, pathText } from "../model/network.ts";
+import { effectOfPathAdvice, pathAdvice, pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import { memberOn, type Observation, type Policy } from "../model/observation.ts";
 import { surplus } from "../model/old_data.ts";
@@ -49,7 +49,9 @@ const serviceWarnings = ({ blocked = [], notices = [] }: Observation): readonly 
     code: "network",
     nodes: [],
     evidence: pathText(path),
+    certainty: "proven",
     unblock: pathAdvice([path]),
+    ...effectOfPathAdvice([path]),
   })),
   ...notices.map((notice) => fromNotice(notice)),
 ];
@@ -94,6 +96,7 @@ function nodeWarnings(facts: NodeFacts, problems: readonly Problem[]): readonly 
 const warn = ({ node }: NodeFacts, code: Warning["code"], evidence: string, unblock?: string): Warning => ({
   code,
   nodes: [node],
+  certainty: "proven",
   evidence,
   ...unblock !== undefined && { unblock },
 });
@@ -214,6 +217,7 @@ function mixedVersions({ members }: Observation): readonly Warning[] {
   if (versions.length < 2) return [];
   return [{
     code: "version",
+    certainty: "proven",
     nodes: [],
     evidence: `the members run different versions: ${versions.join(", ")}`,
   }];

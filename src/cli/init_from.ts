@@ -61,7 +61,12 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
 
   // An earlier config may have stored a snapshot.
   const snapshot = await newestSnapshot(run);
-  const assessed = await examine(run, result, { snapshot, hasSnapshot: snapshot !== undefined });
+  const areMembersGuessed = plan.seen.state !== "held" && doubts.includes(ONLY_SETTINGS);
+  const assessed = await examine(run, result, {
+    areMembersGuessed,
+    snapshot,
+    hasSnapshot: snapshot !== undefined,
+  });
   const { availability, problems } = assessed.assessment;
   const isOutage = availability !== "serving" && !flags.unattended;
   // Without a problem, the next action is to review the config.
@@ -76,9 +81,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   say(cli, flags, [
     ...firstScreen({ ...assessed, assessment: { availability, problems, ways } }, {
       ...screenOptions({ ...flags, ...configOf(cli, flags, file) }, cli.err),
-      widerSearch: plan.seen.state !== "held" && doubts.includes(ONLY_SETTINGS)
-        ? initAgain(flags, file)
-        : undefined,
+      widerSearch: areMembersGuessed ? initAgain(flags, file) : undefined,
     }),
     blank,
     [writtenText(adopted, file)],

@@ -3,13 +3,12 @@
  *
  * @module
  */
-import { assessVerdict } from "../classify/assess.ts";
+import { assessVerdict, standingProblems } from "../classify/assess.ts";
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
 import { outageOf } from "../classify/outage.ts";
 import { withSpares } from "../classify/spares/desired.ts";
 import { countStalls } from "../classify/stalled.ts";
-import { wayOut } from "../classify/way_out/way_out.ts";
 import type { Verdict } from "../model/change.ts";
 import type { Assessed } from "../model/event.ts";
 import type { Memory, Observation } from "../model/observation.ts";
@@ -23,7 +22,6 @@ import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
 import type { Spares } from "./spares.ts";
 import { remember } from "./stored_memory.ts";
-import { clientProblems } from "../rules/clients/reports.ts";
 import { recordClients } from "./client_review.ts";
 
 export class Observer {
@@ -56,11 +54,15 @@ export class Observer {
 
   /** Returns the verdict, with spares in the place of the members that they replace. The run then aims at those nodes. */
   classify(seen: Observation): Verdict {
+    return this.#classify(seen).verdict;
+  }
+
+  #classify(seen: Observation): { readonly input: Input; readonly verdict: Verdict } {
     const { input, explained } = withSpares(this.inputFor(seen));
     this.state.aimAt(input.target);
     const verdict = explained(classify(input));
     this.#lastClassified = { input, verdict };
-    return verdict;
+    return this.#lastClassified;
   }
 
   /** The observation, with all that this run has learned besides. */
@@ -84,11 +86,9 @@ export class Observer {
     // If the run ends within a change, its steps have seen a newer state than the classification.
     const newest = verdict.kind === "change" ? view.newest : input.seen;
     const final: Input = { ...input, seen: newest, memory: stored.now };
-    const assessment = assessVerdict(final, end.verdict ?? verdict);
-    // What has kept the certificates from being renewed may be the cause of the outage, so its fix comes first.
-    const refusals = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
-    const ways = [...wayOut(final, { kind: "refused", refusals }).ways, ...assessment.ways];
-    return { seen: withFlapping(final), target: input.target, assessment: { ...assessment, ways } };
+    const causes = end.verdict?.kind === "quorumLost" ? end.preparation?.refusals ?? [] : [];
+    const assessment = assessVerdict(final, end.verdict ?? verdict, { causes });
+    return { seen: withFlapping(final), target: input.target, assessment };
   }
 
   /**
@@ -118,15 +118,14 @@ export class Observer {
   }
 
   #report(seen: Observation, wallMs: number, durationMs: number): void {
-    const verdict = this.classify(seen);
+    const { input, verdict } = this.#classify(seen);
     const { grace, stored, emit, run: { outside, target } } = this.state;
     const outage = verdict.kind === "wait" && grace.mayBeElection ? undefined : outageOf(seen, verdict);
     outside.onObserved?.(seen);
     outside.onChecked?.(seen, outage);
     const shown = withFlapping({ seen, memory: stored.now, target, wallMs });
     const event = observedEvent(shown, verdict.kind, durationMs, outage);
-    const ofClients = clientProblems({ seen, memory: stored.now, target, judge: this.state.run.service });
-    emit({ ...event, troubles: [...event.troubles ?? [], ...ofClients] });
+    emit({ ...event, troubles: standingProblems(input) });
   }
 }
 

@@ -44,7 +44,7 @@ export class ReadOnlyInspector implements Inspector {
   }
 
   warn(text: string): void {
-    this.notices.push({ code: "tool", text });
+    this.notices.push({ code: "tool", certainty: "unknown", text });
   }
 
   /** The survey has covered every node that is going to join, but not a member that an operator asks to rebuild. */

@@ -1,9 +1,20 @@
 /**
- * The conditions under which work by hand is as safe as Quorate's own steps. No rule checks what an operator does, so advice that
- * stops, starts or adds a member, or that takes its data away, states them. test/files/manual_work_test.ts enforces that.
+ * Work by hand. Advice declares its effect, so that the rules can judge it. Before a cluster is observed no rule can, so advice also
+ * states the conditions under which it is safe. test/files/manual_work_test.ts enforces that.
  *
  * @module
  */
+
+/** What advice for work by hand does to members. */
+export interface ManualEffect {
+  readonly does: "restarts" | "stops";
+  /** One at a time. Left out: the node of a notice, or else all members. */
+  readonly nodes?: readonly string[];
+  /** The part of the advice that helps without this effect. It remains if the rules forbid the effect. */
+  readonly otherwise?: string;
+  /** Quorate sets this once the rules have judged the effect. */
+  readonly isPermitted?: boolean;
+}
 
 /** S6: ends a sentence that stops or restarts working members. `command` shows their health. */
 export const oneAtATime = (command?: string): string =>

@@ -4,6 +4,7 @@
  * @module
  */
 import { hostAndPort } from "./endpoint.ts";
+import type { Problem } from "./problem.ts";
 import type { Member } from "./observation.ts";
 import { type Quorum, quorumOf } from "./quorum.ts";
 
@@ -34,8 +35,17 @@ export const pathText = ({ from, to, address, port, use, why, onlyLarge }: Block
     ? `large packets from ${from} to ${to} at ${address} are lost`
     : `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
 
+/** A member advertises another address only after a restart. */
+export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem, "effect"> {
+  const recorded = paths.filter((path) => path.configured !== undefined && !path.onlyLarge);
+  if (recorded.length === 0) return {};
+  const nodes = [...new Set(recorded.map(({ to }) => to))];
+  const otherwise = pathAdvice(paths, false);
+  return { effect: { does: "restarts", nodes, ...otherwise !== "" && { otherwise } } };
+}
+
 /** What opens these paths. */
-export function pathAdvice(all: readonly BlockedPath[]): string {
+export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): string {
   const blocked = all.filter((p) => !p.onlyLarge);
   const lossy = new Set(all.filter((p) => p.onlyLarge).map((p) => [p.from, p.to].sort().join(" and ")));
   const own = blocked.filter((p) => p.configured === undefined);
@@ -43,16 +53,18 @@ export function pathAdvice(all: readonly BlockedPath[]): string {
   return [
     ...[...recorded].map(([to, paths]) => {
       const each = (of: (p: Path) => string | undefined): string => [...new Set(paths.map(of))].join(", ");
-      return `make ${each((p) => hostAndPort(p.address, p.port))} lead to ${to} from ${
+      const reroute = `make ${each((p) => hostAndPort(p.address, p.port))} lead to ${to} from ${
         each((p) => p.from)
-      }, ` +
-        `or let ${to} advertise ${each((p) => p.configured)}`;
+      }`;
+      const advertise = `let ${to} advertise ${each((p) => p.configured)}, which needs a restart`;
+      const isLoopback = paths.every(({ address }) => /^(localhost$|127\.|::1$)/.test(address));
+      return [...isLoopback ? [] : [reroute], ...mayRestart ? [advertise] : []].join(", or ");
     }),
     ...own.length === 0 ? [] : [openPorts(own)],
     ...lossy.size === 0
       ? []
       : [`correct the MTU or the packet filter between ${[...lossy].join(", and between ")}`],
-  ].join("; ");
+  ].filter((advice) => advice !== "").join("; ");
 }
 
 /** "open TCP port 2380 and 2379 of n4 for n1, n2". */

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Trouble } from "./fleet.ts";
+import type { Problem } from "./problem.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
@@ -209,7 +210,7 @@ interface FreeLock {
 }
 
 /** A person should see this before it hurts: a disk that fills, a certificate that expires, a clock that is off. */
-export interface Notice {
+export interface Notice extends Pick<Problem, "effect" | "certainty"> {
   readonly code:
     | "disk"
     | "certificate"

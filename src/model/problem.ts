@@ -4,8 +4,9 @@
  *
  * @module
  */
+import type { ManualEffect } from "./manual_work.ts";
 import type { Precondition } from "./precondition.ts";
-import type { Reason } from "./reason.ts";
+import type { Reason, ReasonKind } from "./reason.ts";
 import type { Remedy } from "./remedy.ts";
 
 /** `proven`: Quorate has observed it. `probable`: the evidence points to it. `unknown`: Quorate could not check it. */
@@ -19,10 +20,12 @@ export interface Problem {
   readonly evidence: string;
   /** `evidence` as data. Custom playbooks and plugins may leave it out. */
   readonly reason?: Reason;
-  /** @default "proven" */
+  /** Left out: that of its `reason`. Without a reason, it is unknown. */
   readonly certainty?: Certainty;
   /** What an operator can do about it. */
   readonly unblock?: string;
+  /** What the work by hand in `unblock` does to members. Left out: what `remedies` and `preconditions` imply. */
+  readonly effect?: ManualEffect | undefined;
   /** The recommended part of `unblock`, if that goes on to name alternatives. */
   readonly firstStep?: string;
   /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
@@ -34,6 +37,11 @@ export interface Problem {
   /** False if an operator has nothing to do: a later run continues, or everything stays as it is. @default true */
   readonly actionable?: false;
 }
+
+const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "unstable"];
+
+/** Clients already feel the problem. Its alert does not wait, and `status --check` fails whatever `apply` is about to do. */
+export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);
 
 /** The nodes that have the problem. */
 export function nodesOf({ nodes, reason }: Problem): readonly string[] {

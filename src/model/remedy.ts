@@ -11,8 +11,8 @@ export type Remedy =
   | { readonly do: "quorate"; readonly args: readonly string[] }
   /** Run the command that was refused again, with these additional arguments. */
   | { readonly do: "again"; readonly args: readonly string[] }
-  /** Run a shell command as root on a node. */
-  | { readonly do: "run"; readonly node: string; readonly command: string }
+  /** Run a shell command as root on a node. `needsQuorum`: it is a request to the service. */
+  | { readonly do: "run"; readonly node: string; readonly command: string; readonly needsQuorum?: true }
   /** Run `systemctl VERB` for the service's unit on a node. */
   | { readonly do: "unit"; readonly node: string; readonly verb: "unmask" | "enable" | "restart" | "stop" }
   /** Remove a node from `members:` of the service. `replace`: put any free node in its place. */

@@ -26,6 +26,8 @@ export interface Way {
   readonly source?: "disk" | "database" | "snapshot" | "awaited";
   /** The way only lets Quorate see the cluster, so the next command is another check. */
   readonly restoresView?: true;
+  /** The next command repeats the search for the cluster with more hosts. */
+  readonly widensSearch?: true;
   /** The way for people, as an instruction without a full stop. */
   readonly text: string;
   /** For the first screen: what to do before `command`. Left out: nothing. */

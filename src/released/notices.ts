@@ -7,11 +7,17 @@ import type { Warning } from "../model/assessment.ts";
 import type { Notice } from "../model/node.ts";
 
 /** `node` is left out for a notice about the whole service. */
-export function fromNotice({ code, text, minor, about, cure, loses }: Notice, node?: string): Warning {
+export function fromNotice(
+  { code, text, minor, about, cure, loses, effect, certainty }: Notice,
+  node?: string,
+): Warning {
   return {
     code,
     nodes: node === undefined ? [] : [node],
     evidence: text,
+    // A notice quotes what a check has read. With a cure, it also names that as the cause of an outage.
+    certainty: certainty ?? (cure === undefined ? "proven" : "probable"),
+    ...effect && { effect: { ...node !== undefined && { nodes: [node] }, ...effect } },
     ...cure !== undefined && { unblock: cure },
     ...loses !== undefined && { loses },
     ...minor && { minor },

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Assessment, Availability } from "../model/assessment.ts";
+import { certaintyOf } from "../model/certainty.ts";
 import { type Certainty, nodesOf, type Problem } from "../model/problem.ts";
 import { isRefusal } from "../model/refusal.ts";
 import type { Way } from "../model/way.ts";
@@ -24,7 +25,7 @@ export interface AssessmentJson {
 const problemJson = (problem: Problem): ProblemJson => ({
   nodes: nodesOf(problem),
   evidence: problem.evidence,
-  certainty: problem.certainty ?? "proven",
+  certainty: certaintyOf(problem),
   ...isRefusal(problem) && { rule: problem.rule },
   ...problem.reason && { reason: problem.reason },
   ...problem.unblock !== undefined && { unblock: problem.unblock },

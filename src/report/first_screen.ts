@@ -16,7 +16,7 @@ import { causeOf } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { failures } from "./format.ts";
 import { blank, type Line } from "./lines.ts";
-import { actionOf, commandLine, type Invocation, waysFor } from "./next_action.ts";
+import { actionOf, commandLine, type Invocation } from "./next_action.ts";
 import { sentence } from "./sentence.ts";
 import { wrapAroundCommands } from "./wrap.ts";
 
@@ -96,7 +96,7 @@ export function sectionsOf(
     const cause = causeOf(diagnoses, nodesOf(problems[0]));
     if (cause !== undefined) sections.push({ label: "Cause", paragraphs: [cause.evidence] });
   }
-  const ways = waysFor(assessment.ways, options);
+  const { ways } = assessment;
   for (const way of options.verbose ? ways : ways.slice(0, 1)) {
     sections.push({
       label: way === ways[0] ? "Next" : "Other",
@@ -133,7 +133,7 @@ const PURPOSES: Readonly<Partial<Record<Rung, string>>> = {
 };
 
 function otherWaysLines({ assessment }: Assessed, options: ScreenOptions): readonly Line[] {
-  const [purpose] = waysFor(assessment.ways, options).slice(1).flatMap(({ rung }) => PURPOSES[rung] ?? []);
+  const [purpose] = assessment.ways.slice(1).flatMap(({ rung }) => PURPOSES[rung] ?? []);
   if (purpose === undefined) return [];
   const command = options.search === undefined
     ? commandLine(["audit", "-v"], options)

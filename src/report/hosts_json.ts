@@ -109,9 +109,11 @@ function noticesOf(
 }
 
 const networkProblem = (blocked: readonly BlockedPath[]): readonly HostProblem[] =>
-  blocked.length === 0
-    ? []
-    : [{ code: "network", detail: blocked.map(pathText).join("; "), unblock: pathAdvice(blocked) }];
+  blocked.length === 0 ? [] : [{
+    code: "network",
+    detail: blocked.map(pathText).join("; "),
+    unblock: pathAdvice(blocked, false) || "see `quorate status`",
+  }];
 
 const distinct = (all: readonly HostProblem[]): readonly HostProblem[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),

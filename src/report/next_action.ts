@@ -18,28 +18,6 @@ export interface Invocation {
   readonly widerSearch?: readonly string[] | undefined;
 }
 
-const SEARCH_FIRST =
-  "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
-  "Give one --from for each host that may be a member";
-
-const WIDER_SEARCH: Way = {
-  rung: "correct",
-  text: SEARCH_FIRST,
-  instruction: SEARCH_FIRST,
-  preconditions: [{ kind: "configured", key: "members" }],
-  remedies: [],
-  loses: null,
-};
-
-/**
- * The rules know only the hosts of the config. If those are a guess, the rules may permit a new cluster while other hosts serve. So
- * a wider search comes before any way that may lose writes.
- */
-export function waysFor(ways: readonly Way[], { widerSearch }: Invocation): readonly Way[] {
-  const mayLoseWrites = ways[0] !== undefined && ways[0].loses !== null;
-  return widerSearch !== undefined && mayLoseWrites ? [WIDER_SEARCH, ...ways] : ways;
-}
-
 /** A command of Quorate for the config of this invocation. */
 export const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
   ["quorate", ...words, ...args].map(quote).join(" ");
@@ -54,7 +32,7 @@ const optionFlags = ({ remedies }: Way): string =>
 
 /** The commands are not joined with `&&`, because `init` exits with 2 to 4 if the cluster needs a repair. */
 function commandsOf(service: string, way: Way, invocation: Invocation): readonly string[] {
-  if (way === WIDER_SEARCH) return invocation.widerSearch ?? [];
+  if (way.widensSearch) return invocation.widerSearch ?? [];
   const search = invocation.search && invocation.search + optionFlags(way);
   if (search && way.command?.[0] === "audit") return [`quorate audit ${search}`];
   if (way.command === undefined) {
@@ -63,10 +41,11 @@ function commandsOf(service: string, way: Way, invocation: Invocation): readonly
   return [...search ? [`quorate init ${search}`] : [], commandLine(way.command, invocation)];
 }
 
-/** Without a config, `explain` finds the cluster as `audit` has. */
+/** Without a config, `explain` finds the cluster as `audit` has, and a restart needs `init` first. */
 function withSearch(text: string, { search }: Invocation): string {
   if (search === undefined) return text;
-  return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``);
+  return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``)
+    .replace(/(?<=with )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }
 
 /** A way as `audit -o json` prints it. */
@@ -87,7 +66,7 @@ export function actionOf(
   const commands = commandsOf(service, way, invocation);
   if (way.instruction === undefined) return { paragraphs: [], commands };
   const instruction = sentence(withSearch(way.instruction.trimEnd(), invocation));
-  if (way === WIDER_SEARCH) return { paragraphs: [instruction], commands };
+  if (way.widensSearch) return { paragraphs: [instruction], commands };
   const then = way.command === undefined ? "Then check again:" : "Then run:";
   // An instruction of several lines ends with a shell command, to which nothing may be added.
   return {

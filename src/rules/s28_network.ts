@@ -9,7 +9,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import { type BlockedPath, pathAdvice, pathText, quorumOver } from "../model/network.ts";
+import { type BlockedPath, effectOfPathAdvice, pathAdvice, pathText, quorumOver } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberById, memberOn, type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -129,6 +129,7 @@ function refusalFor(paths: readonly BlockedPath[], situation: string): Refusal |
         ? ", or correct `address` in the config"
         : "") +
       "; the next run continues",
+    ...effectOfPathAdvice(paths),
     reason: {
       kind: "pathBlocked",
       from: first.from,

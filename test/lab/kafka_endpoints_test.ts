@@ -88,12 +88,8 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
     assert.match(out, /3 of 3 voters healthy\. It tolerates no failure/);
     for (const host of followers) {
       const line = `advertised.listeners=CONTROLLER://${site.address(host)}:9093`;
-      assert.ok(
-        out.includes(
-          `set ${line} in ${properties}, and restart it with \`quorate maintain ${host} -- true\``,
-        ),
-        out,
-      );
+      assert.ok(out.includes(`set ${line} in ${properties}`), out);
+      assert.ok(out.includes(`quorate maintain ${host} -- true`), out);
       await lab.must(host, `echo ${line} >>${properties}`);
       await site.exits(config, 0, `maintain ${host} -- true`);
     }

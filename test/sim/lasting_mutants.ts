@@ -57,7 +57,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "recover sends the operator back to apply, although the members do not start",
     invariant: "advice improves the situation",
     edits: [
-      edit("src/rules/recovery/s19_recover_not_needed.ts", "(canStart(able) && !wasTried)", "canStart(able)"),
+      edit("src/rules/recovery/s19_recover_not_needed.ts", "canStart(untried)", "canStart(able)"),
     ],
   },
   {

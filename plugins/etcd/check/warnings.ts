@@ -100,12 +100,15 @@ function settingNotices(
     layout && `this member cannot be removed: ${layout.evidence}; ${layout.unblock}`,
     ...crlWarnings(program, told),
     ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
-    ...otherwise(told, options),
-    ...plainPeersByFlag(told, options),
     ...overriddenByLaterFile(told, options),
+    ...unwantedClientCa(told, options),
     ...overriddenCa(options),
   ];
-  return texts.filter((text) => text !== undefined).map((text) => ({ code: "unit", text }));
+  const needRestart = [...overriddenByFlag(told, options), ...plainPeersByFlag(told, options)];
+  return [
+    ...texts.filter((text) => text !== undefined).map((text): Notice => ({ code: "unit", text })),
+    ...needRestart.map((text): Notice => ({ code: "unit", text, effect: { does: "restarts" } })),
+  ];
 }
 
 const passes = (unit: string, told: EtcdSettings, key: string): string =>
@@ -149,18 +152,24 @@ function overriddenByLaterFile(told: EtcdSettings, o: EtcdOptions): readonly str
 }
 
 /** Where the config is not what a member does, and Quorate leaves it so. */
-function otherwise(told: EtcdSettings, options: EtcdOptions): readonly string[] {
-  const { configureMembers, env, tls, unit } = options;
+function overriddenByFlag(told: EtcdSettings, options: EtcdOptions): readonly string[] {
+  const { configureMembers, env, unit } = options;
   if (!configureMembers || configFileOf(told) !== undefined) return [];
   const overridden = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted);
-  const flags = overridden.map(([key, wanted]) =>
+  return overridden.map(([key, wanted]) =>
     `${passes(unit, told, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
     `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). The next run sets the matching ETCD_* variable`
   );
+}
+
+function unwantedClientCa(
+  told: EtcdSettings,
+  { configureMembers, env, tls }: EtcdOptions,
+): readonly string[] {
+  if (!configureMembers || configFileOf(told) !== undefined) return [];
   const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
     (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
-  return !asks ? flags : [
-    ...flags,
+  return !asks ? [] : [
     "ETCD_TRUSTED_CA_FILE is set, so clients need a certificate although the config says clientCertAuth: false. To accept clients without a certificate, set " +
     "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
   ];

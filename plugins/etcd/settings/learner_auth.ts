@@ -6,7 +6,6 @@
  * @module
  */
 import { type Change, minorOf, type Observation, parseVersion, type Refusal, voters } from "quorate";
-import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import { type EtcdOptions, tlsFor } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect, placeOf } from "./effective.ts";
@@ -30,18 +29,12 @@ export function unreadableLearner(
   const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== name);
   const hasNoToken = others.length > 0 &&
     others.every((m) => detailsOf(seen.nodes[m.node ?? ""]).noGateway !== undefined);
+  const issuer = hasNoToken ? (others.find(({ leader }) => !leader) ?? others[0])?.node : undefined;
   const edits = [
     ...(own === undefined || isOn(own.value)
       ? []
       : [`remove ${own.name} from ${placeOf(own, told, options)} on ${name}, and from options.env`]),
-    ...(hasNoToken
-      ? [
-        seen.quorum.margin > 0
-          ? `remove enable-grpc-gateway on one other voter and restart it, ${ONE_AT_A_TIME}`
-          : "remove enable-grpc-gateway on one other voter and restart it. That restart causes a short " +
-            "outage, because the quorum needs every healthy voter",
-      ]
-      : []),
+    ...(issuer === undefined ? [] : [`remove enable-grpc-gateway on ${issuer}, which needs a restart`]),
   ];
   return edits.length === 0 ? undefined : {
     rule: "S22",
@@ -49,6 +42,7 @@ export function unreadableLearner(
       `${name} could not be promoted, because etcd's HTTP gateway is off. With password authentication ` +
       "on etcd 3.6 or later, Quorate needs that gateway to check a learner",
     unblock: edits.join("; "),
+    ...issuer !== undefined && { effect: { does: "restarts", nodes: [issuer] } },
     reason: { kind: "unsupported", what: "setting", node: name },
     preconditions: [{ kind: "hostSetting", setting: "enable-grpc-gateway", value: "true" }],
   };

@@ -36,6 +36,7 @@ export function layoutProblem(
     evidence: `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`,
     unblock:
       `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if that log is in use, and remove the setting. Then start etcd if it was running before. Do this ${ONE_AT_A_TIME}`,
+    effect: { does: "stops", otherwise: `set options.walDir: ${log} in the config` },
     kind: "logElsewhere",
   };
 }
@@ -55,6 +56,7 @@ export function notWhole(options: EtcdOptions, change: Change, seen: Observation
       rule: "node",
       evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${problem.evidence}`,
       unblock: `on ${name}: ${problem.unblock}`,
+      ...problem.effect && { effect: { ...problem.effect, nodes: [name] } },
       reason: { kind: "unsupported", what: problem.kind, node: name },
       preconditions: [{ kind: "changedByHand", what: problem.kind, node: name }],
     };

@@ -30,7 +30,8 @@ export function forbidsRemoval(change: Change, seen: Observation, config: string
   return node === undefined || !hasAutoJoin(seen.nodes[node]?.settings) ? undefined : {
     rule: "S22",
     evidence: `${config} on ${node} enables auto-join, so that controller would undo its removal`,
-    unblock: AUTO_JOIN_FIX,
+    unblock: `set ${KEY}=false there, which needs a restart`,
+    effect: { does: "restarts", nodes: [node] },
     reason: { kind: "unsupported", what: "autoJoin", node },
     preconditions: [{
       kind: "hostSetting",

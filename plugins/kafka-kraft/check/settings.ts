@@ -73,6 +73,7 @@ function otherQuorum(file: string, settings: Settings): Unsupported | undefined 
     evidence:
       `${file} sets metadata.max.idle.interval.ms=${idle}, but Quorate needs a record each second to prove the quorum`,
     unblock: `delete that line, and restart that controller: ${oneAtATime()}`,
+    effect: { does: "restarts" },
   };
 }
 

@@ -32,11 +32,19 @@ export function coldStartNotices(
   return [...scram(asks, settings, o), ...authorizer(asks, settings, o)].map((
     { evidence, unblock, isActive },
   ) =>
-    isActive ? { code: "unit", text: evidence, cure: `${unblock}, and restart the controller` } : {
-      code: "coldStart",
-      text:
-        `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`,
-    }
+    isActive
+      ? {
+        code: "unit",
+        text: evidence,
+        cure: `${unblock}, and restart the controller`,
+        effect: { does: "restarts" },
+      }
+      : {
+        code: "coldStart",
+        effect: { does: "restarts" },
+        text:
+          `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`,
+      }
   );
 }
 

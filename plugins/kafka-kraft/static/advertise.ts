@@ -51,6 +51,7 @@ export function unadvertised(
       unblock: overridesAdvertised
         ? `use \`--override advertised.listeners=${value}\` in ${o.unit} on ${node}, and restart that controller: ${oneAtATime()}`
         : `set advertised.listeners=${value} in ${o.config} on ${node}`,
+      ...overridesAdvertised && { effect: { does: "restarts", nodes: [node] } },
     };
   }
   return undefined;

@@ -22,7 +22,7 @@ export const conversion: q.Task<Bound> = {
     if (unhealthy) return cannot(`${q.memberText(unhealthy)} is not healthy`, "repair that voter first");
     const lacking = tooOldToConvert(seen, options.kafka) ?? unadvertised(seen, options.kafka, isPlanned);
     return lacking
-      ? cannot(lacking.evidence, lacking.unblock)
+      ? { ...cannot(lacking.evidence, lacking.unblock), ...lacking.effect && { effect: lacking.effect } }
       : "the quorum is static, and the config asks for a dynamic one; this cannot be undone";
   },
   steps: (f) => [...endpointChecks(f), ...convert(f)],

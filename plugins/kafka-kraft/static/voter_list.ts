@@ -85,5 +85,6 @@ export function missingList(
       `the controller knows no voters: its data is that of a static quorum (kraft.version=0), and ${VOTERS} is not set`,
     cure: `put the former ${VOTERS}=ID@HOST:PORT,… back into ${o.config}, and restart the controller. ` +
       "Bootstrap servers do not replace that list. Do not format anything",
+    effect: { does: "restarts" },
   }];
 }

@@ -59,6 +59,7 @@ const unverified = (change: Change): Refusal | undefined =>
       evidence: `this kind of change (${change.case}) is not verified for ZooKeeper in containers: ${LIMIT}`,
       unblock:
         `make this change by hand, then update the config to match. Restart ${oneAtATime()}. ${CHANGING_MEMBERS}`,
+      effect: { does: "restarts" },
       reason: { kind: "unsupported", what: "container" },
       preconditions: [{ kind: "changedByHand", what: "container" }],
     };

@@ -9,6 +9,7 @@ import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay } from "../../model/way.ts";
 import type { Input } from "../input.ts";
 import type { Candidate } from "./candidate.ts";
+import { judgeAdvice } from "./manual_advice.ts";
 import { tryRungs } from "./way_out.ts";
 import { type Advice, adviceText } from "./wording.ts";
 
@@ -19,7 +20,8 @@ export function withAdvice(input: Input, verdict: Verdict): Verdict {
 }
 
 /** The refusal with the remedies of all ways, and with a text that names the best of them. */
-export function advised(input: Input, refusal: Refusal): Refusal {
+export function advised(input: Input, unjudged: Refusal): Refusal {
+  const refusal = judgeAdvice(input, unjudged);
   if (!needsOperator(refusal)) return refusal;
   const { open, closed } = tryRungs(input, { kind: "refused", refusals: [refusal] });
   // If a disk turns out to be unusable, `recover` itself refers to `restore`.

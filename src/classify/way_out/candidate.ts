@@ -59,7 +59,7 @@ export interface Actions {
   readonly finishRecovery: Actions["newCluster"] & { readonly isSurveyed: boolean };
   readonly awaitDisk: { readonly args: readonly string[]; readonly obstacles: readonly Obstacle[] };
   readonly testDisks: { readonly args: readonly string[]; readonly suspects: readonly NodeFacts[] };
-  /** Find out whether `recover` can use the damaged data on these nodes, before the restore that `args` shows. */
+  /** Find out whether `recover` can use the damaged data on these nodes. `args` is its dry run. */
   readonly surveyDisks: { readonly args: readonly string[]; readonly nodes: readonly string[] };
   readonly findSnapshot: Readonly<Record<never, never>>;
 }

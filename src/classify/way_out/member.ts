@@ -25,6 +25,7 @@ import { holdsNothing } from "../rebuild.ts";
 import { cannotRepair } from "../start_objection.ts";
 import { type Attempt, type Candidate, isClosed } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
+import { judgeAdvice } from "./manual_advice.ts";
 
 /** The ways for the members that a refusal is about, if neither waiting nor a start has helped. */
 export function memberWays(input: Input, { rule, reason, preconditions }: Refusal): readonly Attempt[] {
@@ -107,9 +108,11 @@ function withNewData(input: Input, name: string): readonly Attempt[] {
 }
 
 /** S28: the objection to the blocked paths from and to this node. */
-export function blockedPathsOf({ seen, target }: Input, node: string): Refusal | undefined {
+export function blockedPathsOf(input: Input, node: string): Refusal | undefined {
+  const { seen, target } = input;
   const paths = seen.blocked?.filter(({ from, to }) => from === node || to === node) ?? [];
-  return joinBlocked(paths, [node], target.desired.map(({ name }) => name));
+  const refusal = joinBlocked(paths, [node], target.desired.map(({ name }) => name));
+  return refusal && judgeAdvice(input, refusal);
 }
 
 function hostObjections({ seen }: Input, node: HostNode): readonly Refusal[] {

@@ -5,6 +5,7 @@
  */
 import { quorate } from "../../model/remedy.ts";
 import { memberDatabases, restoreArgs } from "../../rules/recovery/s19_member_database.ts";
+import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
 import { type Input, lacks } from "../input.ts";
 import { judgeNewCluster, restoreChange } from "../recovery.ts";
@@ -12,6 +13,7 @@ import type { Attempt, Candidate } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";
 
+const AT_MOST_SNAPSHOT = "any write that the chosen disk or snapshot lacks";
 const ANY_SNAPSHOT = { path: "", sha256: "" } as const;
 
 /** Tries `restore` from each database, and then from the newest snapshot. */
@@ -41,7 +43,10 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   return [...fromDatabases, {
     ...fromSnapshot,
     source: "snapshot",
-    loses: withDroppedData(SINCE_SNAPSHOT, consequences),
+    loses: withDroppedData(
+      fromSnapshot.action.kind === "surveyDisks" ? AT_MOST_SNAPSHOT : SINCE_SNAPSHOT,
+      consequences,
+    ),
   }];
 }
 
@@ -53,18 +58,20 @@ const restoreWith = (args: readonly string[]): Omit<Candidate, "loses"> => ({
   command: withoutDryRun(args),
 });
 
-function snapshotWay(
-  { seen, judge }: Input,
-  copies: Copies,
-  args: readonly string[],
-): Omit<Candidate, "loses"> {
+function snapshotWay(input: Input, copies: Copies, args: readonly string[]): Omit<Candidate, "loses"> {
   const way = restoreWith(args);
   // Damaged data may have a usable log or database, and `restore` then refuses the snapshot. Only a survey shows that.
-  const nodes = Object.values(seen.nodes).filter(({ data }) => data.state === "damaged").map(({ node }) =>
-    node
-  );
-  if (nodes.length > 0 && copies.surveyed === undefined && !lacks(judge, "survey")) {
-    return { ...way, action: { kind: "surveyDisks", args, nodes }, command: ["audit"] };
+  const nodes = Object.values(input.seen.nodes).filter(({ data }) => data.state === "damaged").map((
+    { node },
+  ) => node);
+  if (nodes.length > 0 && copies.surveyed === undefined && !lacks(input.judge, "survey")) {
+    const command = recoverFrom(input.target.service, undefined, hostsToGiveUp(input, copies, "recover"));
+    return {
+      ...way,
+      action: { kind: "surveyDisks", args: command, nodes },
+      remedies: [quorate(...command)],
+      command,
+    };
   }
   if (copies.hasSnapshot !== false) return way;
   return {

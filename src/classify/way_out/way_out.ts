@@ -17,6 +17,7 @@ import type { Input } from "../input.ts";
 import { type Attempt, type Candidate, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
+import { judgeAdvice } from "./manual_advice.ts";
 import { memberWays } from "./member.ts";
 import { isRecoveryNeedless, newClusters } from "./new_cluster.ts";
 import { ownAdvice, sharedAdvice } from "./own_advice.ts";
@@ -25,6 +26,7 @@ import { failedAmong, startedBy, toWork } from "./own_errors.ts";
 import { restores } from "./restore.ts";
 import { startAgain } from "./start.ts";
 import { startByHand } from "./start_by_hand.ts";
+import { isUseless } from "./useless_advice.ts";
 import { worded } from "./wording.ts";
 
 /** The ways out of the state that has this verdict, the recommended one first. Pure. */
@@ -134,7 +136,10 @@ function forPendingChange(input: Input, change: Change, copies: Copies): readonl
   return [{ ...apply, action: { ...action, moved }, preconditions }, ...newClusters(input, copies, true)];
 }
 
-function forRefusals(input: Input, refusals: readonly Refusal[], copies: Copies): readonly Attempt[] {
+function forRefusals(input: Input, unjudged: readonly Refusal[], copies: Copies): readonly Attempt[] {
+  const refusals = unjudged.filter((refusal) => !isUseless(input, refusal)).map((refusal) =>
+    judgeAdvice(input, refusal)
+  );
   if (input.seen.state !== "held") {
     return refusals.flatMap((refusal) => withoutQuorum(input, refusal, copies));
   }

@@ -113,15 +113,12 @@ function wordsOf(input: Input, way: Candidate): Words {
       }`;
       return { instruction, text };
     }
-    case "surveyDisks":
-      return {
-        text:
-          `first run \`quorate audit\`, which shows whether the damaged data on ${
-            listed(action.nodes)
-          } can be recovered. ` +
-          `If it cannot, start a new cluster from the newest snapshot: ${quoted(action.args)}`,
-        effect: `This shows whether the damaged data on ${listed(action.nodes)} can be recovered`,
-      };
+    case "surveyDisks": {
+      const shows = `shows whether the damaged data on ${
+        listed(action.nodes)
+      } can be recovered, or a snapshot is needed`;
+      return { text: `run ${quoted(action.args)}, which ${shows}`, effect: `This ${shows}` };
+    }
     case "findSnapshot":
       return {
         text: `find a snapshot, and pass it to \`quorate restore ${service}\` with --snapshot`,
@@ -220,6 +217,7 @@ function startByHandWords(seen: Observation, nodes: readonly string[]): Words {
   const first = cure === undefined && failed.length > 0
     ? errorWords(seen, failed)
     : byHand(cure ?? findCause(nodes[0] ?? "NODE"));
+  if (nodes.every((node) => seen.nodes[node]?.process === "yes") && failed.length === 0) return first;
   return {
     text:
       `${first.text}. Then start the members by hand, because Quorate starts none whose data has no history. ${ONLY_ON_OWN_DATA}`,

@@ -109,13 +109,12 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     management: undefined,
   };
   const from = searchFlags(flags), selected = cli.env["QUORATE_CONFIG"];
+  const areMembersGuessed = checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS);
   const invocation: Invocation = {
     search: from,
     // If the selected config exists, `init` writes quorate.yaml instead, and the next command must use that file.
     args: selected && await defaultFile(cli, flags) !== selected ? ["-c", "quorate.yaml"] : [],
-    widerSearch: checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS)
-      ? [`quorate audit ${from} --from HOST`]
-      : undefined,
+    widerSearch: areMembersGuessed ? [`quorate audit ${from} --from HOST`] : undefined,
   };
   const canAsk = cli.ask !== undefined && !flags.noInput;
   const predicted = {
@@ -123,7 +122,11 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     next: `quorate init ${from}${canAsk ? " --unattended" : ""}`,
   };
   const audits = [
-    withPresentState(predicted, await examine(run, checked, { hasSnapshot: false }), invocation),
+    withPresentState(
+      predicted,
+      await examine(run, checked, { hasSnapshot: false, areMembersGuessed }),
+      invocation,
+    ),
   ];
   await report(cli, flags, audits, invocation);
   // A guess about a member's data bears on the way back.

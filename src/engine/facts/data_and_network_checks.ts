@@ -136,6 +136,7 @@ function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fin
     : limited?.[0]?.partial ?? "too few members gave a hash that can be compared";
   return {
     code: "identity",
+    certainty: "unknown",
     text: `the identity of ${
       nodes.toSorted().join(", ")
     } is unproven, because the members' data was not compared in full: ${why}`,

@@ -15,7 +15,7 @@ import type { Verdict } from "../../model/change.ts";
 import { ownerProblems } from "../../observe/other_owner.ts";
 import { voters } from "../../model/observation.ts";
 import { stateText } from "../../report/format.ts";
-import { type Invocation, wayBack, waysFor } from "../../report/next_action.ts";
+import { type Invocation, wayBack } from "../../report/next_action.ts";
 import { managerLoss, totalLoss } from "./disasters.ts";
 import { type Examined, reassess } from "./examine.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
@@ -72,7 +72,7 @@ export function withPresentState(
   { assessment, diagnoses, copies }: Examined,
   invocation: Invocation,
 ): Audit {
-  const ways = waysFor(assessment.ways, invocation).map((way) => wayBack(audit.name, way, invocation));
+  const ways = assessment.ways.map((way) => wayBack(audit.name, way, invocation));
   const problems = assessment.problems.map(({ evidence }) => evidence);
   return {
     ...audit,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { assessVerdict, type Copies } from "../../classify/assess.ts";
+import { assessVerdict, type Background } from "../../classify/assess.ts";
 import { copiesOf } from "../../classify/data_copies.ts";
 import { measurePaths } from "../../engine/facts/path_matrix.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
@@ -30,14 +30,14 @@ export interface Examined {
 export const reassess = (
   run: ServiceRun,
   { seen, memory, verdict, target = run.target }: Omit<CheckResult, "assessment">,
-  copies?: Copies,
-): Assessment => assessVerdict(inputOf({ ...run, target }, seen, memory, false), verdict, copies);
+  background?: Background,
+): Assessment => assessVerdict(inputOf({ ...run, target }, seen, memory, false), verdict, background);
 
 /** `dir` is the state directory, if there is one. */
 export async function examine(
   run: ServiceRun,
   checked: CheckResult,
-  { dir, ...snapshots }: { readonly dir?: string } & Pick<Copies, "snapshot" | "hasSnapshot">,
+  { dir, ...background }: { readonly dir?: string } & Background,
 ): Promise<Examined> {
   const { seen, assessment = reassess(run, checked) } = checked;
   if (assessment.availability === "notCreated") return { seen, assessment, diagnoses: [] };
@@ -55,9 +55,9 @@ export async function examine(
   }
   return {
     seen,
-    assessment: reassess(run, measured, { ...snapshots, surveyed }),
+    assessment: reassess(run, measured, { ...background, surveyed }),
     diagnoses,
-    copies: copiesOf(run, seen, surveyed, snapshots.snapshot),
+    copies: copiesOf(run, seen, surveyed, background.snapshot),
   };
 }
 

@@ -4,8 +4,7 @@
  * @module
  */
 import type { Problem } from "../../model/problem.ts";
-import { oneAtATime } from "../../model/manual_work.ts";
-import { assessChange } from "../../classify/assess.ts";
+import { assessAdvice, assessChange } from "../../classify/assess.ts";
 import { nodeObjection } from "../../classify/objections.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { AuditFinding } from "../../model/audit.ts";
@@ -58,6 +57,15 @@ function bootFaults(
   ];
 }
 
+function withRestart({ run, checked: { seen, memory } }: Situation, change: string): string {
+  const advice = {
+    evidence: "",
+    unblock: `${change}, which needs a restart`,
+    effect: { does: "restarts" },
+  } as const;
+  return assessAdvice(inputOf(run, seen, memory, false), advice).unblock;
+}
+
 export const powerLoss = (situation: Situation): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
     const { tests, outlook: { unflushed } } = voter;
@@ -68,7 +76,7 @@ export const powerLoss = (situation: Situation): readonly AuditFinding[] =>
           outcome: "dangerous",
           trap: "noFlush",
           evidence: `acknowledged writes are lost (${unflushed})`,
-          unblock: `remove ${unflushed}, and restart ${oneAtATime()}`,
+          unblock: withRestart(situation, `remove ${unflushed}`),
         } as const,
       ],
       ...voter.facts.notices.filter(({ code }) => code === "coldStart")

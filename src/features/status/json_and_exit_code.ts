@@ -19,13 +19,12 @@ import {
 } from "../../model/observation.ts";
 import type { PathMatrix } from "../../model/path_matrix.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../../model/readiness.ts";
-import { needsOperator, type Refusal } from "../../model/refusal.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import type { Protection, ProtectionName, SpareUse } from "../../model/protection.ts";
 import { type AssessmentJson, assessmentJson } from "../../report/assessment_json.ts";
 import { expiriesIn } from "../../model/certificate_expiry.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { clientConfigsOf, type ClientConfigStatus, clientsOf, type ClientStatus } from "./clients.ts";
-import { isAboutClients } from "../../model/clients.ts";
 
 /** One service, with the result of its check. */
 export interface CheckedService {
@@ -299,45 +298,14 @@ function measuresOf(
   };
 }
 
-/** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
-export const resolvesAutomatically = ({ assessment: { verdict, standing } }: CheckedService): boolean =>
-  verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsOperator) &&
-  standing.length === 0;
-
-const isAlarm = ({ reason }: Refusal): boolean =>
-  reason?.kind === "refusesWrites" || reason?.kind === "diverged" || reason?.kind === "unstable";
-
-/** An assumed list proves nothing. */
-const harmsClients = (problem: Refusal): boolean =>
-  isAboutClients(problem) && problem.certainty !== "probable";
-
 /** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
-export function checkCode(checked: CheckedService): number {
-  const { verdict, outage, lastFailure, standing } = checked.assessment;
-  if (verdict.kind === "quorumLost" || outage !== undefined) return exitCodeOf.quorumLost;
-  if (lastFailure !== undefined) return exitCodeOf.refused;
-  if (checked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
-  if (standing.some(harmsClients)) return exitCodeOf.refused;
-  if (resolvesAutomatically(checked)) return exitCodeOf.unfinished;
-  if (verdict.kind === "refused" || standing.some(isAlarm)) return exitCodeOf.refused;
-  if (verdict.kind === "wait") return isTransient(checked) ? exitCodeOf.unfinished : exitCodeOf.refused;
-  const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
-    verdict.change.case === "prune";
-  if (!isRoutine) return exitCodeOf.unfinished;
-  return failuresIn(checked.readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
-}
-
-/** A member whose process is younger than this may still be starting. */
-const STARTING_SECONDS = 60;
-
-/**
- * Whether a wait is likely to end without an operator. One check cannot see how long a member has been unhealthy, so only a
- * member that has just started is given time: a member that hangs must not count as pending work forever.
- */
-function isTransient({ seen, uptimes = {} }: CheckedService): boolean {
-  const isStarting = ({ node = "" }: Member): boolean => (uptimes[node] ?? Infinity) < STARTING_SECONDS;
-  return seen.state === "held" && seen.conflicts.length === 0 &&
-    seen.members.every((m) => m.health === "healthy" || m.maintenance === true || isStarting(m));
+export function checkCode({ assessment: { severity }, protections = [], readiness }: CheckedService): number {
+  if (severity === "outage") return exitCodeOf.quorumLost;
+  if (severity === "needsOperator" || protections.some(({ state }) => state === "broken")) {
+    return exitCodeOf.refused;
+  }
+  if (severity !== "none") return exitCodeOf.unfinished;
+  return failuresIn(readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
 }
 
 /** The state of the unit on a node; a mask says more than what the unit is doing. */

@@ -9,7 +9,7 @@ import { problemsIn } from "../../model/readiness.ts";
 import { hang, type Line, type Span, type Style } from "../../report/lines.ts";
 import type { ScreenOptions } from "../../report/first_screen.ts";
 import { isGoodNews } from "../../report/warning_text.ts";
-import { type CheckedService, resolvesAutomatically } from "./json_and_exit_code.ts";
+import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn } from "./protections.ts";
 import { statusText } from "./text.ts";
 import { count, votersText } from "../../report/format.ts";
@@ -50,7 +50,7 @@ const urgencyOf = (result: StatusResult): Urgency => {
     case "quorumLost":
       return "quorum lost";
     case "refused":
-      return resolvesAutomatically(result) ? unlessBroken("waiting") : "blocked";
+      return result.assessment.severity === "waiting" ? unlessBroken("waiting") : "blocked";
     case "wait":
       return unlessBroken("waiting");
     case "change":

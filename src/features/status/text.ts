@@ -18,13 +18,7 @@ import { bytes, stateText } from "../../report/format.ts";
 import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
 import { PAUSED, warningLines } from "../../report/warning_text.ts";
-import {
-  type CheckedService,
-  membersOf,
-  type MemberStatus,
-  resolvesAutomatically,
-  unitText,
-} from "./json_and_exit_code.ts";
+import { type CheckedService, membersOf, type MemberStatus, unitText } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
 import { clientLines } from "./clients.ts";
 
@@ -137,7 +131,9 @@ function stateFact(checked: CheckedService): Span {
     case "wait":
       return ["yellow", `${state}; waiting: ${verdict.why}`];
     case "refused":
-      if (resolvesAutomatically(checked)) return ["cyan", `${state}; waiting; no operator is needed`];
+      if (checked.assessment.severity === "waiting") {
+        return ["cyan", `${state}; waiting; no operator is needed`];
+      }
       return ["yellow", `${state}; an operator is needed`];
     case "quorumLost":
       return ["red", state];

@@ -43,7 +43,7 @@ export function refusesWrites(seen: Observation): readonly Refusal[] {
     reason: { kind: "refusesWrites", alarm: alarm.name },
     ...alarm.script === undefined
       ? { preconditions: [{ kind: "changedByHand", what: alarm.name }] }
-      : { remedies: [{ do: "run", node: alarm.node, command: alarm.script }] },
+      : { remedies: [{ do: "run", node: alarm.node, command: alarm.script, needsQuorum: true }] },
   }));
 }
 

@@ -118,10 +118,13 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
     );
   }
   return change.case === "upgrade" || change.case === "downgrade"
-    ? refusal(
-      "Quorate does not change the image of a container",
-      `remove the version key from the config. Change the image in each unit, and restart ${oneAtATime()}`,
-    )
+    ? {
+      ...refusal(
+        "Quorate does not change the image of a container",
+        `remove the version key from the config. Change the image in each unit, and restart ${oneAtATime()}`,
+      ),
+      effect: { does: "restarts" },
+    }
     : undefined;
 }
 

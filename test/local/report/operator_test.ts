@@ -138,7 +138,7 @@ Deno.test("an edit needs a new timer if it adds a folder to write to, and not fo
   assert.ok(!needsTimer(unreachable.replace("n2, n3]", "n2, n4]")));
 });
 
-Deno.test("status --check counts a wait as pending, unless a member stays unhealthy or the quorum is lost", () => {
+Deno.test("status --check counts a wait as pending, unless the quorum is lost", () => {
   const verdict = { kind: "wait", why: "", refusals: [refusal] } as const;
   const members = fiveMembers.seen.members.map((m) =>
     m.node === "n3" ? { ...m, health: "unhealthy" as const } : m
@@ -147,11 +147,8 @@ Deno.test("status --check counts a wait as pending, unless a member stays unheal
   const reason = { kind: "quorumLost", missing: [], needed: 3, voters: 5 } as const;
   assert.deepEqual([
     checkCode(assessed({ ...fiveMembers, verdict })),
-    checkCode({ ...unhealthy, uptimes: { n3: 2 } }),
-    checkCode(unhealthy),
-    checkCode({ ...unhealthy, uptimes: {} }),
     checkCode(assessed({ ...unhealthy, verdict: { ...verdict, refusals: [{ ...refusal, reason }] } })),
-  ], [5, 5, 3, 3, 4]);
+  ], [5, 4]);
 });
 
 Deno.test("a node in maintenance is not called masked", () => {

@@ -225,12 +225,12 @@ Deno.test("the last copy is tested by a start before a restore, if its damage is
   const { fix, ways: [first] } = outage((n) => n === "n3" ? n3(true) : wiped(n));
   assert.match(
     fix,
-    /^test the data on n3, .*`systemctl daemon-reload; systemctl reset-failed kv.service; systemctl restart --no-block kv.service` there.*recover kv.*quorate restore/,
+    /^test the data on n3, .*`systemctl daemon-reload; systemctl reset-failed kv.service; systemctl restart --no-block kv.service` there.*recover kv.*snapshot/,
   );
   assert.deepEqual(first?.remedies, [{ do: "unit", node: "n3", verb: "restart" }]);
   assert.match(
     outage((n) => n === "n3" ? n3(true) : unreachable).fix,
-    /test the data on n3.*quorate restore/,
+    /test the data on n3.*snapshot/,
   );
   const { name: _, ...ofPod } = unit;
   assert.match(

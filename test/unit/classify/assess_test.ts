@@ -116,7 +116,7 @@ Deno.test("a recovery names its wait, and what the plugin revokes", () => {
 Deno.test("damaged data is surveyed before a restore is advised", () => {
   const n1 = { ...stopped("n1"), data: { state: "damaged", identity: identity("n1"), place } } as const;
   const state = lost({ n1, n2: wiped("n2"), n3: wiped("n3") });
-  assert.deepEqual(assess(state).ways[0]?.command, ["audit"]);
+  assert.deepEqual(assess(state).ways[0]?.command, ["recover", "kv", "--dry-run"]);
   const none = { log: "none", answering: [] } as const;
   const surveyed = {
     n1: { log: { term: 2n, index: 9n }, answering: [], replayable: true },

@@ -29,10 +29,10 @@ const data = (memberId: string, cluster = clusterId) => ({
 const at = (index: bigint) => ({ log: { term: 2n, index }, answering: [] });
 const surveyed = { n1: at(7n), n2: at(9n) };
 
-function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>) {
+function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>, areMembersGuessed = false) {
   const names = Object.keys(nodes).join(" "), run = { target: target(names, names, { existing: true }) };
   const seen = cluster(run.target, "", { nodes, state: "lost" }),
-    assessment = assess(input(run.target, seen), { surveyed });
+    assessment = assess(input(run.target, seen), { surveyed, areMembersGuessed });
   return {
     ...run,
     seen,
@@ -158,12 +158,12 @@ Deno.test("a member that was stopped, was killed or has waited for a quorum only
 // https://github.com/etcd-io/etcd/issues/6292
 Deno.test("with a guessed member list, the next step is a wider search, and no new cluster", () => {
   const widerSearch = ["rm q.yaml", `${INIT} --from HOST q.yaml`];
-  const text = screen(outage({ n1: empty }), { widerSearch });
+  const text = screen(outage({ n1: empty }, true), { widerSearch });
   assert.match(text, /Next +Look for the other members.*\n +rm q.yaml\n +quorate init .* HOST q.yaml\n/);
   assert.doesNotMatch(text, /quorate restore|quorum is lost/);
   const start = outage({ n1: data("a1") });
   assert.deepEqual(
-    screenBody(start, { widerSearch }),
+    screenBody(outage({ n1: data("a1") }, true), { widerSearch }),
     screenBody(start),
     "a start on its own data does no harm",
   );

@@ -142,6 +142,9 @@ Deno.test("a voter is tested at its recorded hosts, of which one has to be reach
 Deno.test("a follower that cannot reach the leader's recorded endpoint is not stopped, but that leader is", () => {
   const now = seen("n1 n2 n3", blocked("n2>n1 n3>n1").map((p) => ({ ...p, configured: "10.0.0.1" })));
   const stop = forbidsEffect(now, { does: "restarts", node: "n2" });
-  assert.match(stop?.unblock ?? "", /^make n1:2380 lead to n1 from n2, or let n1 advertise 10\.0\.0\.1;/);
+  assert.match(
+    stop?.unblock ?? "",
+    /^make n1:2380 lead to n1 from n2, or let n1 advertise 10\.0\.0\.1, which needs a restart;/,
+  );
   assert.equal(forbidsEffect(now, { does: "restarts", node: "n1", elects: true }), undefined);
 });

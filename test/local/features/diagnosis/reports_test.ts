@@ -21,6 +21,13 @@ import {
 const quotes = (answers: Answers, secrets = new Secrets([])): readonly string[] =>
   quotesOf(host(3, answers), [], { process: "kv" }, secrets).map(({ text }) => text);
 
+Deno.test("quotesOf() ranks the errors of a shutdown below the warning that explains it", () => {
+  const [first] = quotes(
+    journal("kv[7]: WARN the member has been removed", "kv[7]: FATAL listener failed: server is stopping"),
+  );
+  assert.match(first ?? "", /has been removed/);
+});
+
 /** The differences of a host from peers that are unhealthy too. */
 function inOutage(own: Gathered, peers: readonly Gathered[], errors = ""): readonly string[] {
   const stateOf = (one: Gathered) => hostStateOf(one, new Secrets([]));

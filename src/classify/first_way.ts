@@ -1,0 +1,52 @@
+/**
+ * Decides what comes before the ways that the verdict has led to. No later code changes the first way.
+ *
+ * @module
+ */
+import { nodesOf, type Problem } from "../model/problem.ts";
+import { needsOperator, type Refusal } from "../model/refusal.ts";
+import type { Way } from "../model/way.ts";
+import type { Input } from "./input.ts";
+import type { Copies } from "./way_out/copies.ts";
+import { UNKNOWN_LOSS } from "./way_out/loss.ts";
+import { noSafeAction } from "./way_out/manual_advice.ts";
+import { wayOut } from "./way_out/way_out.ts";
+
+/** What a command knows beyond the node checks. */
+export interface Background extends Copies {
+  /** Only the settings of a host name the members, so others may exist. */
+  readonly areMembersGuessed?: boolean;
+  /** Refusals that may have caused the outage, such as that of a certificate's renewal. */
+  readonly causes?: readonly Refusal[];
+}
+
+const SEARCH_FIRST =
+  "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
+  "Give one --from for each host that may be a member";
+
+const WIDER_SEARCH: Way = {
+  rung: "correct",
+  text: SEARCH_FIRST,
+  instruction: SEARCH_FIRST,
+  preconditions: [{ kind: "configured", key: "members" }],
+  remedies: [],
+  loses: null,
+  widensSearch: true,
+};
+
+export function withFirstWay(
+  input: Input,
+  problems: readonly Problem[],
+  found: readonly Way[],
+  { areMembersGuessed, causes = [] }: Background,
+): readonly Way[] {
+  const ways = [...wayOut(input, { kind: "refused", refusals: causes }).ways, ...found];
+  // The rules know only the hosts of the config, so they may permit a new cluster while other hosts serve.
+  if (ways[0] !== undefined) {
+    return areMembersGuessed && ways[0].loses !== null ? [WIDER_SEARCH, ...ways] : ways;
+  }
+  const problem = problems.find(needsOperator);
+  if (problem === undefined) return [];
+  const text = noSafeAction(nodesOf(problem)[0] ?? input.target.desired[0]?.name ?? "NODE");
+  return [{ rung: "correct", text, instruction: text, preconditions: [], remedies: [], loses: UNKNOWN_LOSS }];
+}

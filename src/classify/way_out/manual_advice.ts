@@ -1,0 +1,132 @@
+/**
+ * Judges advice for work by hand. Its declared effect passes through the same rules as `quorate restart`.
+ *
+ * @module
+ */
+import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
+import { memberOn, takesPart, voters } from "../../model/observation.ts";
+import type { Problem } from "../../model/problem.ts";
+import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { hostNode, type Input } from "../input.ts";
+import { objectionsTo, policyObjections } from "../objections.ts";
+import { requestedTask, shutdownBeside } from "../requests.ts";
+
+/** The problem, with advice that leads through Quorate's own stop, or that says what comes first. A second call changes nothing. */
+export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advised): Advised {
+  const declared = effectOf(problem);
+  if (declared === undefined || declared.isPermitted !== undefined) return problem;
+  // Without a quorum there is none to lose, and while the members contradict each other no rule can count it.
+  if (input.seen.state !== "held" || input.seen.conflicts.length > 0) return problem;
+  const nodes = votersAtStake(input, declared);
+  if (nodes.length === 0) return problem;
+
+  const raised = nodes.flatMap((node) =>
+    objectionsToStop(input, node).map((objection) => ({ node, objection }))
+  );
+  const forbidding = raised.filter(({ objection }) => !isOwnLimit(problem, objection));
+  const [first] = forbidding;
+  const effect = { ...declared, isPermitted: first === undefined };
+  const verb = effect.does === "stops" ? "stop" : "restart";
+  if (first === undefined) {
+    const isByHand = raised.length > 0 || input.target.policy.readOnly !== undefined;
+    const how = isByHand
+      ? `by hand, ${oneAtATime("quorate status")}`
+      : `with ${commandsFor(input, effect, nodes)}`;
+    const completed = (advice: string | undefined): string =>
+      advice === undefined ? `do the ${verb} ${how}` : `${advice}. Do the ${verb} ${how}`;
+    const { unblock, firstStep } = problem;
+    return {
+      ...problem,
+      effect,
+      unblock: completed(unblock),
+      ...firstStep && { firstStep: completed(firstStep) },
+    };
+  }
+
+  const { node, objection } = first;
+  const names = [...new Set(forbidding.map((one) => one.node))].join(" or ");
+  const isTooSmall = objection.reason?.kind === "restartStopsAll";
+  const why = isTooSmall ? "a cluster of fewer than 3 voters does not serve meanwhile" : objection.evidence;
+  const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
+  const before = effect.otherwise ?? whatComesFirst(input, problem, objection);
+  const remedies = problem.remedies?.filter((remedy) => remedy.do !== "unit");
+  const forbidden = { ...problem, effect, ...remedies && { remedies } };
+  if (before === undefined) {
+    const unblock = `${ban}. ${noSafeAction(node)}`;
+    return { ...forbidden, unblock, firstStep: unblock };
+  }
+  const firstStep = `${before}. But ${ban}`;
+  const hasLaterWork = effect.otherwise === undefined && problem.unblock !== undefined;
+  return {
+    ...forbidden,
+    firstStep,
+    unblock: hasLaterWork ? `${firstStep}. Only afterwards, ${problem.unblock}` : firstStep,
+  };
+}
+
+export const noSafeAction = (node: string): string =>
+  `Quorate knows no action that is safe and would help; \`quorate explain ${node}\` shows the evidence`;
+
+/** The declared effect, or else the one that follows from the remedies and the preconditions. */
+function effectOf(problem: Problem): ManualEffect | undefined {
+  if (problem.effect !== undefined) return problem.effect;
+  const [remedy] = problem.remedies ?? [];
+  if (remedy?.do === "unit" && remedy.verb === "restart") return { does: "restarts", nodes: [remedy.node] };
+  if (remedy?.do === "unit" && remedy.verb === "stop") return { does: "stops", nodes: [remedy.node] };
+  const nodes = (isRefusal(problem) ? preconditionsOf(problem) : []).flatMap((one) =>
+    one.kind === "serviceStopped" || one.kind === "foreignDataRemoved" ? one.node : []
+  );
+  return nodes.length === 0 ? undefined : { does: "stops", nodes };
+}
+
+/** The nodes on which the effect takes away a vote that may work. The leader comes last (S11). */
+const votersAtStake = ({ seen }: Input, { nodes }: ManualEffect): readonly string[] =>
+  voters(seen).filter((member) => takesPart(member) || member.health === "unknown")
+    .toSorted((one, other) => Number(one.leader) - Number(other.leader))
+    .flatMap(({ node }) => node ?? []).filter((node) => nodes?.includes(node) ?? true);
+
+function objectionsToStop(input: Input, name: string): readonly Refusal[] {
+  const member = memberOn(input.seen, name);
+  const node = hostNode(input, name);
+  if (member === undefined || node === undefined) return [];
+  // These keys limit only what Quorate does.
+  const { readOnly: _readOnly, allow: _allow, ...policy } = input.target.policy;
+  const byHand = { ...input, target: { ...input.target, policy } };
+  const restart = requestedTask("restart", member, node, "advised", { do: "restart" });
+  return distinct([
+    ...objectionsTo(byHand, restart),
+    shutdownBeside(input, name),
+    ...policyObjections(byHand, restart),
+  ]);
+}
+
+/** The problem itself keeps Quorate from making the stop, which is no reason against a stop by hand. */
+const isOwnLimit = (problem: Problem, objection: Refusal): boolean =>
+  objection.reason?.kind === "unsupported" && isRefusal(problem) && keyOf(problem) === keyOf(objection);
+
+function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly string[]): string {
+  if (effect.does === "restarts" && effect.nodes === undefined) {
+    return `\`quorate restart ${target.service}\``;
+  }
+  const work = effect.does === "restarts" ? " -- true" : "";
+  return nodes.map((node) => `\`quorate maintain ${node}${work}\``).join(", then ");
+}
+
+/** The advice that lifts the objection. Undefined if that needs a forbidden stop too, or the very fix that it holds back. */
+function whatComesFirst(input: Input, problem: Problem, objection: Refusal): string | undefined {
+  if (objection.reason?.kind === "restartStopsAll") {
+    return "first add members, or choose a time when clients can wait";
+  }
+  const effect = effectOf(objection);
+  if (effect !== undefined) {
+    const isForbidden = votersAtStake(input, effect).some((node) => objectionsToStop(input, node).length > 0);
+    return isForbidden ? effect.otherwise : judgeAdvice(input, objection).unblock;
+  }
+  const cutOff = problem.preconditions?.flatMap((one) => one.kind === "portOpen" ? one.from : []) ?? [];
+  const toRepair = preconditionsOf(objection).flatMap((one) =>
+    one.kind === "serviceWorks" ? one.node ?? [] : []
+  );
+  if (toRepair.length === 0) return objection.unblock;
+  const others = toRepair.filter((node) => !cutOff.includes(node));
+  return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
+}

@@ -1,0 +1,120 @@
+/**
+ * How certain a problem is. Every kind of reason has to be listed here, so nothing counts as proven by omission.
+ *
+ * @module
+ */
+import type { Certainty, Problem } from "./problem.ts";
+import type { ReasonKind } from "./reason.ts";
+
+/** A problem that has neither a certainty nor a reason claims nothing. */
+export function certaintyOf(problem: Problem): Certainty {
+  const { certainty, reason } = problem;
+  if (certainty !== undefined) return certainty;
+  if (reason === undefined || !Object.hasOwn(BY_REASON, reason.kind)) return "unknown";
+  // S24 is the rule for what Quorate could not check.
+  if ("rule" in problem && problem.rule === "S24") return "unknown";
+  if (reason.kind === "pathBlocked" && reason.largePackets === "unknown") return "unknown";
+  return BY_REASON[reason.kind];
+}
+
+const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
+  leaderNotSeen: "unknown",
+  leaseUnknown: "unknown",
+  listNotSeen: "unknown",
+  membersUnread: "unknown",
+  quorumUnknown: "unknown",
+  stepUnknown: "unknown",
+  unqueried: "unknown",
+  unreadable: "unknown",
+
+  asideNeeded: "probable",
+  damageUnproven: "probable",
+  dataDamaged: "probable",
+  lastCopy: "probable",
+  notThisService: "probable",
+
+  answers: "proven",
+  backupMissing: "proven",
+  backupsExist: "proven",
+  bootstrapLostData: "proven",
+  cannotFence: "proven",
+  certificateExpires: "proven",
+  changedMeanwhile: "proven",
+  clientCannotConnect: "proven",
+  clientFailed: "proven",
+  clientStranded: "proven",
+  contradicts: "proven",
+  currentData: "proven",
+  dataMissing: "proven",
+  diskFull: "proven",
+  diskReadOnly: "proven",
+  diverged: "proven",
+  enoughData: "proven",
+  enoughRemoved: "proven",
+  fileFault: "proven",
+  foreignData: "proven",
+  givenUpIsBack: "proven",
+  heldByPerson: "proven",
+  holdsData: "proven",
+  inMaintenance: "proven",
+  joinUnderWay: "proven",
+  justRecovered: "proven",
+  keepsNobody: "proven",
+  lacksPrograms: "proven",
+  lastAddress: "proven",
+  latched: "proven",
+  leaderStays: "proven",
+  listEdited: "proven",
+  listsApart: "proven",
+  listsDiffer: "proven",
+  marginAtRisk: "proven",
+  memberSilent: "proven",
+  memberTwice: "proven",
+  newCaNotLoaded: "proven",
+  newerDatabase: "proven",
+  noData: "proven",
+  noSuchHost: "proven",
+  notAllowed: "proven",
+  notDesired: "proven",
+  notFenced: "proven",
+  notGone: "proven",
+  notInConfig: "proven",
+  notInSync: "proven",
+  notLocked: "proven",
+  notPublished: "proven",
+  notRecorded: "proven",
+  notRoot: "proven",
+  notServing: "proven",
+  notWritable: "proven",
+  otherBootstrap: "proven",
+  pathBlocked: "proven",
+  paused: "proven",
+  quorumAtRisk: "proven",
+  quorumHeld: "proven",
+  quorumLost: "proven",
+  reachedByOthers: "proven",
+  reachesNobody: "proven",
+  readOnly: "proven",
+  refusesWrites: "proven",
+  restartStopsAll: "proven",
+  reverted: "proven",
+  runs: "proven",
+  runsExpired: "proven",
+  serverNeeded: "proven",
+  stepForbids: "proven",
+  stillCounted: "proven",
+  stopsDependents: "proven",
+  triedInVain: "proven",
+  triedJustNow: "proven",
+  twoBootstraps: "proven",
+  twoClusters: "proven",
+  twoLeaders: "proven",
+  undeclaredEffect: "proven",
+  unreachable: "proven",
+  unstable: "proven",
+  unsupported: "proven",
+  upgradePaused: "proven",
+  vanished: "proven",
+  wrongData: "proven",
+  wrongStep: "proven",
+};

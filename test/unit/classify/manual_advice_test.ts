@@ -1,0 +1,106 @@
+/** The rules judge advice for work by hand. */
+import assert from "node:assert/strict";
+import { assess, assessVerdict } from "../../../src/classify/assess.ts";
+import { judgeAdvice } from "../../../src/classify/way_out/manual_advice.ts";
+import type { BlockedPath } from "../../../src/model/network.ts";
+import type { Refusal } from "../../../src/model/refusal.ts";
+import type { Remedy } from "../../../src/model/remedy.ts";
+import { recount } from "../../../src/playbook/projection.ts";
+import { cluster, down, input, target } from "../core_samples.ts";
+
+const THREE = "n1 n2 n3";
+const three = target(THREE);
+const members = { n3: { health: "unhealthy" } } as const;
+const healthy = input(three, cluster(three, THREE));
+const degraded = input(three, cluster(three, THREE, { members, nodes: { n3: down } }));
+
+const problem: Refusal = { rule: "plugin", evidence: "a flag is wrong", unblock: "remove the flag" };
+const restartOf = (node: string): Refusal => ({ ...problem, effect: { does: "restarts", nodes: [node] } });
+
+Deno.test("judgeAdvice() leads a permitted restart through Quorate, and only once", () => {
+  const judged = judgeAdvice(healthy, restartOf("n1"));
+  assert.match(judged.unblock, /`quorate maintain n1 -- true`$/);
+  assert.deepEqual(judgeAdvice(healthy, judged), judged);
+  assert.match(
+    judgeAdvice(healthy, { ...problem, effect: { does: "restarts" } }).unblock,
+    /`quorate restart kv`$/,
+  );
+});
+
+Deno.test("judgeAdvice() names no command that a read-only service refuses", () => {
+  const state = { ...healthy, target: target(THREE, THREE, { readOnly: "no unit" }) };
+  assert.match(judgeAdvice(state, restartOf("n2")).unblock, /by hand, one member at a time/);
+});
+
+Deno.test("judgeAdvice() puts the repair of another voter before a restart", () => {
+  const { firstStep = "", effect } = judgeAdvice(degraded, restartOf("n2"));
+  assert.equal(effect?.isPermitted, false);
+  assert.match(firstStep, /^first repair n3\. .*not restart n2.*\(S6\)$/);
+  assert.deepEqual(judgeAdvice(degraded, restartOf("n3")), restartOf("n3"), "n3 has no vote to lose");
+});
+
+Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
+  const forbids = (): Refusal => ({
+    rule: "S22",
+    evidence: "it would start alone",
+    unblock: "edit its unit",
+  });
+  const state = { ...healthy, judge: { ...healthy.judge, forbids } };
+  assert.match(judgeAdvice(state, restartOf("n2")).unblock, /^edit its unit\. .*not restart n2/);
+});
+
+Deno.test("judgeAdvice() removes a forbidden stop from the remedies", () => {
+  const judged = judgeAdvice(degraded, { ...problem, remedies: [{ do: "unit", node: "n2", verb: "stop" }] });
+  assert.deepEqual(judged.remedies, []);
+  assert.match(judged.unblock, /not stop n2/);
+});
+
+Deno.test("assess() judges the effect of a plugin's notice", () => {
+  const notices = [{ code: "unit", text: "remove the flag", effect: { does: "restarts" } }] as const;
+  const { warnings } = assess(
+    input(three, cluster(three, THREE, { members, nodes: { n2: { notices }, n3: down } })),
+  );
+  assert.match(warnings[0]?.unblock ?? "", /not restart n2 now/);
+});
+
+// https://issues.apache.org/jira/browse/KAFKA-20661
+Deno.test("assess() advises no restart of the last two voters, although they are recorded at localhost", () => {
+  const nodes = THREE.split(" ");
+  const endpoint = {
+    address: "localhost",
+    port: 9093,
+    use: "peer",
+    why: "a loopback address",
+    bridged: true,
+  } as const;
+  const blocked = nodes.flatMap((from) =>
+    nodes.filter((to) => to !== from).map((to): BlockedPath => ({ ...endpoint, from, to, configured: to }))
+  );
+  const { ways, warnings } = assess(
+    input(three, recount({ ...cluster(three, THREE, { members }), blocked })),
+  );
+  assert.match(ways[0]?.instruction ?? "", /^do not restart n2 or n1 .*no action that is safe/);
+  assert.doesNotMatch(ways.map(({ text }) => text).join(), /let n[12] advertise/);
+  for (const { unblock = "" } of warnings) assert.doesNotMatch(unblock, /^let n[12] advertise/);
+});
+
+const lost = input(three, cluster(three, THREE, { state: "lost" }));
+const uselessRemedies: readonly { readonly what: string; readonly remedy: Remedy }[] = [
+  { what: "enables an enabled unit", remedy: { do: "unit", node: "n1", verb: "enable" } },
+  { what: "removes a node that is not listed", remedy: { do: "removeMember", node: "n4" } },
+  {
+    what: "sends a request without a quorum",
+    remedy: { do: "run", node: "n1", command: "compact", needsQuorum: true },
+  },
+  { what: "defragments without a quorum", remedy: { do: "quorate", args: ["defrag", "kv"] } },
+];
+
+for (const { what, remedy } of uselessRemedies) {
+  Deno.test(`assessVerdict() skips advice that ${what}, and says if nothing is left`, () => {
+    const useless = { ...problem, evidence: "other", unblock: "useless", remedies: [remedy] };
+    const next = (...refusals: Refusal[]) =>
+      assessVerdict(lost, { kind: "refused", refusals }).ways[0]?.text ?? "";
+    assert.equal(next(useless, problem), problem.unblock);
+    assert.match(next(useless), /no action that is safe.*`quorate explain n1`/);
+  });
+}

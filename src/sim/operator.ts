@@ -160,7 +160,7 @@ export class Operator {
         return "done";
       case "unit":
         if (remedy.verb === "restart") this.#restart(world.host(remedy.node));
-        else if (remedy.verb === "stop") world.end(world.host(remedy.node), "success");
+        else if (remedy.verb === "stop") this.#end(world.host(remedy.node), "success");
         else world.host(remedy.node).unit.enabled = true;
         return "done";
       case "run":
@@ -171,7 +171,7 @@ export class Operator {
 
   /** A process that is killed is started again by its unit, or by the timer. */
   #restart(h: Host): void {
-    if (h.process) this.world.end(h, "signal");
+    if (h.process) this.#end(h, "signal");
     else this.world.start(h);
   }
 
@@ -244,13 +244,45 @@ export class Operator {
   #taskFor(refusal: Refusal): ManualTask | undefined {
     const { world } = this;
     if (refusal.reason?.kind === "undeclaredEffect") return { name: "reviews a step", work: () => {} };
-    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal) ?? this.#stop(refusal);
+    const task = world.cluster.manualTask?.(refusal) ?? this.#installation(refusal) ?? this.#stop(refusal) ??
+      this.#declaredWork(refusal);
     if (task !== undefined) return task;
     const preconditions = preconditionsOf(refusal);
     if (preconditions.some((one) => one.kind === "changedByHand" && one.what === "chooseData")) {
       return { name: "chooses the right data", work: () => this.#chooseData() };
     }
     return preconditions.map((one) => taskToMeet(world, one)).find((one) => one !== undefined);
+  }
+
+  /** The operator trusts the advice, and stops the members without any check of Quorate. */
+  #declaredWork({ effect }: Refusal): ManualTask | undefined {
+    if (effect === undefined || effect.isPermitted === false) return undefined;
+    const { world } = this;
+    const hosts = [...world.hosts.values()].filter(({ name, process }) =>
+      process && (effect.nodes?.includes(name) ?? this.#isMember(name))
+    );
+    const work = async (): Promise<void> => {
+      for (const host of hosts) {
+        this.#end(host, "success");
+        if (effect.does === "restarts") world.start(host);
+        await world.settle(30_000);
+      }
+    };
+    return hosts.length === 0 ? undefined : { name: `${effect.does} members by hand`, work };
+  }
+
+  /** Ends a process on advice. If the cluster serves, a majority of its voters must keep running. */
+  #end(host: Host, result: "success" | "signal"): void {
+    const { world } = this;
+    const voters = world.record()?.filter(({ role }) => role === "voter") ?? [];
+    const hasMajority = (): boolean =>
+      2 * voters.filter(({ id }) => [...world.hosts.values()].some(({ peer }) => peer?.id === id)).length >
+        voters.length;
+    const hadMajority = hasMajority();
+    world.end(host, result);
+    if (hadMajority && !hasMajority()) {
+      world.violate("advice never costs the quorum", `${host.name} was stopped on advice`);
+    }
   }
 
   /** A member that cannot be queried blocks a new cluster. The operator stops it only if clients get no service. */

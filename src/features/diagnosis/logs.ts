@@ -78,7 +78,7 @@ function scoreOf({ from, text, thrown, isUrgent }: Entry, process: string): numb
     return TROUBLE.test(text) ? 75 : text.includes("status=") ? 55 : 0;
   }
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
-  if (SHUTDOWN.test(text)) return 40;
+  if (SHUTDOWN.test(text)) return 30;
   const [error, warning] = LEVELS;
   return isUrgent
     ? 80

@@ -13,7 +13,11 @@ type OptionSchema = v.GenericSchema<unknown, OptionValue>;
 /** The schema that reads options by a spec. */
 export function optionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Options> {
   const entries = Object.entries(spec).map(([name, option]) => {
-    const schema = valueSchema(option), { doc, required, default: fallback } = option;
+    const { doc, required, default: fallback } = option;
+    // Texts and paths cannot be empty otherwise.
+    const schema = fallback === ""
+      ? v.union([v.literal(""), valueSchema(option)], `a ${option.kind}, or ""`)
+      : valueSchema(option);
     return [name, required === true ? v.pipe(schema, v.description(doc)) : setting(schema, doc, fallback)];
   });
   return v.strictObject(Object.fromEntries(entries), `a map of options: ${Object.keys(spec).join(", ")}`);

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import * as v from "valibot";
+import { optionsSchema } from "../../../src/config/options.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import type { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
@@ -12,6 +14,12 @@ const spec = {
   tls: { kind: "group", doc: "TLS.", options: { ca: { kind: "path", doc: "A CA.", required: true } } },
 } as const satisfies OptionsSpec;
 const read: OptionsOf<typeof spec> = { unit: "a.service", port: 1, tls: { ca: "/ca" } };
+
+Deno.test("optionsSchema() accepts an empty default, and still checks other values", () => {
+  const schema = optionsSchema({ file: { kind: "path", doc: "A file.", default: "" } });
+  assert.deepEqual(v.parse(schema, {}), { file: "" });
+  assert.equal(v.is(schema, { file: "relative" }), false);
+});
 
 Deno.test("a plugin's description gets the options as its own spec types them", () => {
   const plugin = definePlugin({

@@ -15,7 +15,12 @@ import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findLeaderTransfer, findRestart } from "./requests.ts";
 import { findReplacedClusters, findRetirees } from "./retire.ts";
-import { findDriftOfLeavingMembers, findFirstLatches, findLatchesAndSettings } from "./settings_drift.ts";
+import {
+  findDriftOfLeavingMembers,
+  findFirstLatches,
+  findLatchesAndSettings,
+  findLatchesBeforeJoin,
+} from "./settings_drift.ts";
 import { findTasks } from "./tasks.ts";
 import { findUnfinishedJoins } from "./unfinished_joins.ts";
 import { findUpgrades } from "./upgrades.ts";
@@ -32,6 +37,7 @@ const FINDERS: readonly Finder[] = [
   // These give the cluster more healthy voters, so they come before any change that takes a vote away.
   findExpired,
   findRepairs,
+  findLatchesBeforeJoin,
   findUnfinishedJoins,
   // A node must be cleaned up before it can join again.
   findRetirees,

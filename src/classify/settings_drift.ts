@@ -40,6 +40,15 @@ export function findFirstLatches(input: Input): readonly Finding[] {
   return findDrift(input, ({ node }) => isDesired(input, node)).filter(writesLatch);
 }
 
+/** An adopted cluster may have a learner that never gets its vote. The voters' latches must not wait for that. */
+export function findLatchesBeforeJoin(input: Input): readonly Finding[] {
+  const { members, nodes } = input.seen;
+  if (!members.some(({ role }) => role === "learner")) return [];
+  return findDrift(input, ({ node = "" }) => isDesired(input, node) && nodes[node]?.latch === "none").filter(
+    writesLatch,
+  );
+}
+
 const isUnhealthyAndLeaving = (input: Input, { node, health }: Member): boolean =>
   health !== "healthy" && !isDesired(input, node);
 const writesLatch = (finding: Finding): boolean =>

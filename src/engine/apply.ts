@@ -4,6 +4,7 @@
  * @module
  */
 import { type Change, disturbs, provisionedBy, subjectOf, type Verdict } from "../model/change.ts";
+import { completedKey, SAME_CHANGE_LIMIT } from "../model/change_key.ts";
 import type { Failure, Happening } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import type { HostNode } from "../model/node.ts";
@@ -25,11 +26,8 @@ import { reviewSettings } from "./settings_review.ts";
 import { ShortWaits } from "./short_waits.ts";
 import { Spares } from "./spares.ts";
 import { stabilize } from "./stabilize.ts";
-import { completedKey, failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
+import { failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts";
 import { recordClients, reportClients } from "./client_review.ts";
-
-/** A change that one run completes this often does not last, so it counts as failed. */
-const SAME_CHANGE_LIMIT = 3;
 
 /**
  * Brings one service in line with its config, as far as is safe now. A problem on a node is an outcome, never an exception. When

@@ -17,10 +17,6 @@ import {
   type Observation,
 } from "../model/observation.ts";
 
-/** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
-export const completedKey = (change: Change): string =>
-  change.case === "repairConfig" ? `${tryKey(change)} ${JSON.stringify(change.settings)}` : tryKey(change);
-
 /**
  * Records the cluster's id and when each join began, and forgets the failures of members that have recovered. Returns
  * the same object if nothing changed.

@@ -24,6 +24,13 @@ export const joinKey = (member: string): string => `join:${member}`;
 export const tryKey = (c: Change): string =>
   c.case === "replace" ? caseKey("add", c.node.name) : caseKey(c.case, subjectOf(c));
 
+/** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
+export const completedKey = (change: Change): string =>
+  change.case === "repairConfig" ? `${tryKey(change)} ${JSON.stringify(change.settings)}` : tryKey(change);
+
+/** A change that one run completes this often does not last, so it counts as failed. */
+export const SAME_CHANGE_LIMIT = 3;
+
 export function namedBy(key: string): Named {
   const [kind = "", subject = ""] = key.split(/:(.*)/s, 2);
   if (kind === "task") return { case: kind, subject, task: subject.split(" on ", 1).join(), nodes: [] };

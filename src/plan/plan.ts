@@ -16,6 +16,7 @@ import type { Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import { runsAgain } from "./step_expectations.ts";
 import { afterMarks, afterStarts } from "./forecast.ts";
+import { repetitionOf } from "./repetition.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask, tasksBeside } from "../classify/tasks.ts";
@@ -44,6 +45,12 @@ export function planService(
   let restarted = false;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
+    const repetition = repetitionOf(changes, change, seen);
+    if (repetition !== undefined) {
+      changes.splice(repetition.from);
+      verdict = { kind: "refused", refusals: [repetition.refusal] };
+      break;
+    }
     const { planned, after, started } = planChange(service, target, seen, change, changes.length === 0);
     const context = { ...stepContext(target, seen), joinTimeoutMs: 0 };
     const steps = stepsFor(service, target, change, context);

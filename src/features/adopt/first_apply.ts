@@ -15,7 +15,9 @@ export function firstApplyText(plan: ServicePlan): string {
   const { changes, refusals } = plan;
   const titles = beyondLatches(plan).map(({ change }) => changeTitle(namedChange(change)));
   if (titles.length > 0) {
-    return `the first \`quorate apply\` would change the cluster: ${titles.join(", ")}`;
+    const flaw = refusals.find(({ rule }) => rule === "playbook");
+    const end = flaw === undefined ? "" : `. But ${flaw.evidence}: see \`quorate plan\``;
+    return `the first \`quorate apply\` would change the cluster: ${titles.join(", ")}${end}`;
   }
   if (refusals.length > 0) return "the first `quorate apply` would be refused";
   const names = new Set(changes.flatMap(({ change }) => "node" in change ? change.node?.name ?? [] : []));

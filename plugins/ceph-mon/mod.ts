@@ -53,6 +53,7 @@ export const cephMon = definePlugin({
     placeOn: (node) => placeOf(monitorOn(node, options)),
     dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
     process: "ceph-mon",
+    testsWrites: true,
     programs: [
       ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
       ...(options.createCluster ? ["ceph-authtool"] : []),

@@ -97,6 +97,7 @@ export const etcd = definePlugin({
       ? { data: "member/wal/*.wal" }
       : { data: "member/snap/db", log: "*.wal" },
     process: "etcd",
+    testsWrites: true,
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
     shell,

@@ -81,6 +81,7 @@ export const kafkaKraft = definePlugin({
     dataPattern: /^meta\.properties$|\/\d+\.log$/,
     dataFiles: { data: "__cluster_metadata-0/*.log" },
     process: "java",
+    testsWrites: true,
     programs: ["bash", "gzip", "setpriv", "tar"],
     check: (node) => settingsCheck(options) + shareableCheck(options) + controllerCheck(options, node),
     shell: `${shell}\n${securityShell(options)}`,

@@ -97,6 +97,7 @@ export const zookeeper = definePlugin({
     dataPattern: /^version-2\/(log|snapshot)\./,
     dataFiles: { data: "version-2/[sl]*.*", log: "version-2/log.*" },
     process: "java",
+    testsWrites: true,
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [
       "bash",

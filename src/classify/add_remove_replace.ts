@@ -46,7 +46,9 @@ export function findMembership(input: Input): readonly Finding[] {
   const unwanted = seen.members.filter((member) =>
     !isDesired(input, member.node) && member.role === "voter" && !neverStarted(member)
   );
-  const absent = target.desired.filter(({ name }) => memberOn(seen, name) === undefined);
+  const absent = target.desired.filter(({ name }) =>
+    memberOn(seen, name) === undefined || hasObserver(input, name)
+  );
   if (unwanted.length === 0 && absent.length === 0) return [];
   const replacesAll = keepsNobody(target, seen);
   if (replacesAll !== undefined) return [refused(replacesAll)];
@@ -95,14 +97,28 @@ function inSafeOrder(
   return isJoinStuck || isJoinUnfinished ? findings : [...findings, ...liveRemovals];
 }
 
+const hasObserver = ({ seen }: Input, node: string): boolean => memberOn(seen, node)?.role === "observer";
+
+/** It counts as a join that is refused, so no healthy voter leaves in its favour. */
+const listedObserver = ({ name }: HostNode): Refusal => ({
+  rule: "S22",
+  evidence: `${name} is a permanent non-voter, and \`members:\` lists only voters`,
+  unblock:
+    `remove ${name} from \`members:\`, which leaves it in the cluster; or give it a vote with the service's own client`,
+  reason: { kind: "unsupported", what: "observer", node: name },
+  preconditions: [{ kind: "configured", key: "members" }],
+});
+
 function sortJoiners(input: Input, nodes: readonly HostNode[], nextToLeave: Member | undefined): Joiners {
-  const toProvision = nodes.filter((node) => provisionReason(input, node) !== undefined);
+  const toProvision = nodes.filter((node) =>
+    !hasObserver(input, node.name) && provisionReason(input, node) !== undefined
+  );
   const ready: HostNode[] = [];
   const refusals: Finding[] = [];
   let reservedPlaces = toProvision.length;
   for (const node of nodes) {
     if (toProvision.includes(node)) continue;
-    const refusal = cannotJoin(input, node);
+    const refusal = hasObserver(input, node.name) ? listedObserver(node) : cannotJoin(input, node);
     if (refusal === undefined) {
       ready.push(node);
       continue;

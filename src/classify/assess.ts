@@ -16,6 +16,7 @@ import {
   plain,
   type Refusal,
 } from "../model/refusal.ts";
+import { failedWriteProbes } from "../model/write_probe.ts";
 import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
 import { classify } from "./classify.ts";
@@ -90,7 +91,8 @@ function decisiveState(
 function availabilityOf({ seen, target, memory }: Input): Availability {
   switch (seen.state) {
     case "held":
-      return refusesWrites(seen).length > 0 ? "refusesWrites" : "serving";
+      if (refusesWrites(seen).length > 0) return "refusesWrites";
+      return failedWriteProbes(seen).length > 0 ? "unknown" : "serving";
     case "lost":
       return "notServing";
     case "never-formed":

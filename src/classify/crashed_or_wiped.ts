@@ -41,8 +41,8 @@ export function findRepairs(input: Input): readonly Finding[] {
 
 function needsRepair(input: Input, member: Member): boolean {
   if (member.health === "healthy" || member.maintenance || !isDesired(input, member.node)) return false;
-  // `findUnfinishedJoins` handles these.
-  if (member.role === "learner" || neverStarted(member)) return false;
+  // `findUnfinishedJoins` handles learners, and observers are not managed.
+  if (member.role !== "voter" || neverStarted(member)) return false;
   // No restart helps a running member whose data has diverged. S27 reports it.
   return !member.diverged || input.seen.nodes[member.node ?? ""]?.process !== "yes";
 }

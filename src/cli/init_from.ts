@@ -184,7 +184,12 @@ function writtenText({ plan: { seen }, unconfirmed }: Adopted, file: string): st
     return `${written} lists ${Object.keys(seen.nodes).join(", ")}`;
   }
   if (unconfirmed === undefined) {
-    return `${written} lists the ${count(seen.members.length, "member")} of cluster ${seen.clusterId ?? ""}`;
+    const observers = seen.members.filter(({ role }) => role === "observer").length;
+    const listed = count(seen.members.length - observers, "member");
+    const omitted = observers === 0
+      ? ""
+      : `, without ${count(observers, "non-voter")} that Quorate leaves alone`;
+    return `${written} lists the ${listed} of cluster ${seen.clusterId ?? ""}${omitted}`;
   }
   return `${written} lists ${
     Object.keys(seen.nodes).join(", ")

@@ -164,6 +164,11 @@ export interface ServiceView {
    * the member's own answer has to do.
    */
   readonly durable?: Tri;
+  /**
+   * For a service whose proof of the quorum involves no write. `probe`: `durable` is the result of a write that a majority must
+   * commit. `index`: nothing is written, so the member counts for the margin only if it has reached the leader's index.
+   */
+  readonly storageProof?: "probe" | "index";
   /** The member list that it gave; `linearizable` says whether it may be taken for the truth (S2). */
   readonly members: readonly RecordedMember[] | undefined;
   /**

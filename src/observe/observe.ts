@@ -117,7 +117,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
       : healthOf(m, facts, answers);
     const writeFault = held && health === "healthy" ? writeFaultOf(m, facts, ofCluster) : undefined;
     const isCounted = held && m.role === "voter" && health === "healthy" && writeFault === undefined;
-    const unproven = isCounted ? unprovenOf(m, facts) : undefined;
+    const unproven = isCounted ? unprovenOf(m, facts, leaderView) : undefined;
     return {
       ...m,
       node,

@@ -1,6 +1,6 @@
 /**
  * Makes a planned stop undo itself. The rules allow a stop by what the other members have shown so far; only a write after the
- * stop proves that they can do without the member.
+ * stop proves that they can do without the member. If the plugin tests no write, their health has to do.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { memberOn, voters } from "../model/observation.ts";
 import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
 import { sh } from "../playbook/dsl/command.ts";
-import { not, running, writeCommits } from "../playbook/dsl/probe.ts";
+import { majorityWorks, not, probeText, running } from "../playbook/dsl/probe.ts";
 import { type Step, step, wait } from "../playbook/dsl/step.ts";
 import { isOutageAccepted } from "../rules/accepted_risks.ts";
 
@@ -29,8 +29,9 @@ export function withStopConfirmation(
   const start = service.steps({ case: "repairCrashed", member, node: n }, context)
     .find(({ effect }) => effect.does === "starts" && effect.as === "itself");
   if (start?.action.do !== "run") return steps;
-  const confirmation = step("wait-write", wait(writeCommits), {
-    title: `wait until a write commits without ${n.name}; otherwise start ${n.name} again`,
+  const works = majorityWorks(service);
+  const confirmation = step("wait-write", wait(works), {
+    title: `wait until ${probeText(works)} without ${n.name}; otherwise start ${n.name} again`,
     timeoutMs: ELECTION_GRACE_MS,
   });
   const undo = {

@@ -32,6 +32,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "lacksPrograms":
       return `${reason.node} cannot be managed`;
     case "notServing":
+      if (rule === "S24") return `the health of ${reason.node} is not proven`;
       return `${reason.node} is running but does not serve requests`;
     case "heldByPerson":
       return `the unit on ${reason.node} is ${reason.unit}`;

@@ -89,9 +89,10 @@ export function statement(
       "  replaced     ",
       `cluster ${begins.former.join(", ")}: ${fateOfOldCluster(begins)}`,
     )),
-    ...(begins.others.length === 0
-      ? []
-      : hang("  fenced       ", `${names(begins.others)}: they join the new cluster with empty disks`)),
+    ...(begins.others.length === 0 ? [] : hang(
+      "  fenced       ",
+      `${names(begins.others)}: those under \`members:\` join the new cluster with empty disks`,
+    )),
     ...(begins.gone.length === 0 ? [] : hang(
       "  gone         ",
       `${begins.gone.join(", ")}, as you specified. Keep these hosts powered off. If enough of them ` +

@@ -25,8 +25,8 @@ export function healthOf(
   const view = facts?.view;
   const peers = answer ?? "unknown";
   if (facts?.reached === true && view?.identity?.memberId === member.id) {
-    // A learner serves no linearizable reads ("rpc not supported for learner"): its status decides.
-    if (member.role === "learner") return asHealth(view.local);
+    // A learner serves no linearizable reads ("rpc not supported for learner"): the status of a non-voter decides.
+    if (member.role !== "voter") return asHealth(view.local);
     if (view.linearizable === "yes" && view.local === "yes") return "healthy";
     if (view.linearizable === "no" || view.local === "no") return "unhealthy";
   }
@@ -67,7 +67,11 @@ const STORES_NOTHING: WriteFault = { why: "it answers clients, but stores no wri
  * What a healthy voter has not proven on its own node; undefined if it counts. The other members see only that it answers. The check
  * itself makes a write, so an idle cluster gives the proof too.
  */
-export function unprovenOf(member: RecordedMember, facts: NodeFacts | undefined): Unproven | undefined {
+export function unprovenOf(
+  member: RecordedMember,
+  facts: NodeFacts | undefined,
+  leader?: ServiceView,
+): Unproven | undefined {
   if (facts?.reached !== true) {
     return { lacks: "check", why: facts?.trouble?.detail ?? "its node was not checked" };
   }
@@ -77,10 +81,17 @@ export function unprovenOf(member: RecordedMember, facts: NodeFacts | undefined)
   }
   if (facts.disk === undefined) return { lacks: "disk", why: "its disk could not be measured" };
   const { view } = facts;
-  if (view !== undefined && showsStoredWrite(member, view)) return undefined;
+  if (view !== undefined && showsStoredWrite(member, view)) return lagOf(view, leader);
   const why = view?.trouble ??
     (facts.notRoot ? "only root can test that" : "its own node shows no stored write");
   return { lacks: "write", why };
+}
+
+/** A member that was only checked a moment before the leader is checked again (src/engine/facts/refresh.ts). */
+function lagOf({ storageProof, index }: ServiceView, leader: ServiceView | undefined): Unproven | undefined {
+  if (storageProof !== "index" || index === undefined || leader?.index === undefined) return undefined;
+  if (index >= leader.index) return undefined;
+  return { lacks: "write", why: `it stays behind the leader, at index ${index} of ${leader.index}` };
 }
 
 /** The node's data or latch has the member's id. A member that has never started has only its address. */

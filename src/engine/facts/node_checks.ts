@@ -94,9 +94,9 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
 
   const checked = checkedNodes.getOrInsertComputed(fleet, () => new Set());
 
-  const run = async (node: HostNode, script: string): Promise<Answer> => {
+  const run = async (node: HostNode, script: string, timeoutMs: number): Promise<Answer> => {
     const sentMs = clock.wall();
-    const reply = await fleet.run(node.name, script, { timeoutMs: checkTimeoutMs, isRepeatable: true });
+    const reply = await fleet.run(node.name, script, { timeoutMs, isRepeatable: true });
     return { reply, sentMs, receivedMs: clock.wall() };
   };
 
@@ -107,9 +107,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
     const short = checked.has(node.name) ? undefined : shortCheckScript(services, node);
     checked.add(node.name);
-    const first = short === undefined ? undefined : await run(node, short);
+    const timeoutMs = checkTimeoutMs + Math.max(0, ...services.map(({ extraCheckMs = 0 }) => extraCheckMs));
+    const first = short === undefined ? undefined : await run(node, short, timeoutMs);
     const answer = first === undefined || needsFullCheck(first.reply)
-      ? await run(node, checkScript(services, node))
+      ? await run(node, checkScript(services, node), timeoutMs)
       : first;
     if (answer.reply.kind === "exited") silent.delete(node.name);
     else silent.set(node.name, { last: answer, at: clock.now(), attempt: undefined });
@@ -189,7 +190,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       };
       const toAsk = members.filter((member) => !isKnownDead(member));
       const reports = toAsk.length === 0 ? [] : await Promise.all(from.map(async (node) => {
-        const asks = await askOn(fleet, service, node, service.askPeers(toAsk, node), PEERS_TIMEOUT_MS);
+        const timeoutMs = PEERS_TIMEOUT_MS + (service.extraCheckMs ?? 0);
+        const asks = await askOn(fleet, service, node, service.askPeers(toAsk, node), timeoutMs);
         return asks === undefined ? {} : service.readPeers(asks, toAsk);
       }));
       return Object.fromEntries(members.map((member) => {

@@ -13,6 +13,9 @@ import { stillSilent } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { CurrentObservation } from "./current_observation.ts";
 
+/** The pause before each further check of a member that is behind the leader. */
+const LAG_PAUSES_MS: readonly number[] = [0, 1_000];
+
 interface RefreshOptions {
   readonly maxAgeMs: number;
   /** Whether the peers are also asked about members that are on no node of the config. */
@@ -89,6 +92,7 @@ export class Refresher {
         this.hosts(waiting).forEach((node) => this.#stopWaitingFor(node));
       } else await Promise.all([allAnswered, asked]);
     }
+    await this.#recheckLagging();
     await this.#askPeers(question, new Set());
     // The new answers replace all earlier ones about the same members.
     const concerned = this.current.now.members.filter(question.concerns);
@@ -96,6 +100,19 @@ export class Refresher {
       concerned.every((member) => member.id !== id)
     );
     this.current.peers = Object.fromEntries([...others, ...question.answers]);
+  }
+
+  /** In a busy cluster, no two checks show the same index. A member lags only if it does not reach what the leader had earlier. */
+  async #recheckLagging(): Promise<void> {
+    if (!this.current.cache.current.some(({ facts }) => facts.view?.storageProof === "index")) return;
+    for (const pauseMs of LAG_PAUSES_MS) {
+      const lagging = this.current.now.members.filter(({ unproven }) => unproven?.lacks === "write");
+      if (lagging.length === 0) return;
+      await this.run.outside.clock.sleep(pauseMs);
+      await Promise.all(
+        this.hosts(lagging.flatMap(({ node }) => node ?? [])).map((node) => this.#check(node)),
+      );
+    }
   }
 
   async #check(node: HostNode): Promise<void> {

@@ -6,7 +6,7 @@
 import type { Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
-import { probeText, writeCommits } from "../../playbook/dsl/probe.ts";
+import { majorityWorks, probeText } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./send.ts";
@@ -60,11 +60,16 @@ async function whetherWritesReturn({ run, view, stop }: Execution, limitMs: numb
   const mayReturn = ({ nodes }: Observation): boolean =>
     2 * Object.values(nodes).filter(({ process }) => process === "yes").length > run.target.desired.length;
   const seen = await view.until(
-    writeCommits,
+    majorityWorks(run.service),
     (_, seen) => stop.aborted || clock.now() - startedAt > (mayReturn(seen) ? limitMs : STARTED_MS),
     "all",
   );
   const seconds = Math.ceil((clock.now() - startedAt) / 1000);
+  if (!run.service.testsWrites) {
+    return seen === undefined
+      ? `no majority has been healthy in the ${seconds} s since that start`
+      : `a majority was healthy again ${seconds} s after that start`;
+  }
   return seen === undefined
     ? `no write has committed in the ${seconds} s since that start: the service is still down`
     : `the stop interrupted the writes; they returned ${seconds} s after that start`;

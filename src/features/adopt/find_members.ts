@@ -81,7 +81,7 @@ export async function findMembers(
     if (record.kind !== "memberOut") return record;
     const { seen } = record;
     first ??= seen;
-    const lists = storedLists(seen, await outside.survey(seen));
+    const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
     const listed = lists.flatMap(({ members }) => members.map((m) => addressOf(search, m)));
     const more = await withHostsAt(search, hosts, [...listed, ...peersOf(hosts)]);
     const hasNews = more.slice(hosts.length).some((h) => h.asks !== undefined);
@@ -129,11 +129,13 @@ async function ofList(
       remarks: strangers.map((h) => noMember(h, members)),
     };
   }
+  // Observers never vote, so a config does not list them.
+  const managed = members.filter(({ role }) => role !== "observer");
   const known = hosts.flatMap((host) => {
     const member = memberOn(host);
-    return member === undefined ? [] : [{ ...host, member }];
+    return member === undefined || member.role === "observer" ? [] : [{ ...host, member }];
   });
-  const all = await hostsOfMembers(search, known, members);
+  const all = await hostsOfMembers(search, known, managed);
   return "kind" in all ? all : { hosts: all, ...about };
 }
 

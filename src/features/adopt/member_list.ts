@@ -99,10 +99,7 @@ export async function readRecord(
   for (const text of texts) {
     const planned = await planWithRetries(plan, adopt, text);
     if ("kind" in planned) return planned;
-    // Observers never vote, so a config does not list them.
-    if (planned.seen.state === "held" && planned.seen.members.length > 0) {
-      return planned.seen.members.filter((m) => m.role !== "observer");
-    }
+    if (planned.seen.state === "held" && planned.seen.members.length > 0) return planned.seen.members;
     if (seen === undefined || answersIn(planned.seen) >= answersIn(seen)) ({ seen } = planned);
   }
   if (seen === undefined) throw new RangeError("Cannot read the member list without a config");
@@ -118,7 +115,15 @@ export async function readRecord(
   const isLockedOut =
     nodes.some((n) => n.view?.local === "yes" && n.view.pristine !== "yes" && !hasSilentLeader(n)) &&
     !nodes.some(isOut) && !onlyFollowersAsked(seen) && causesIn(seen) === undefined && !hasExpired(seen);
-  return isLockedOut ? unreadList(seen, adopt) : { kind: "memberOut", seen };
+  const isUnread = isLockedOut || (adopt.needsAnswer && leavesMembersUnknown(nodes));
+  return isUnread ? unreadList(seen, adopt) : { kind: "memberOut", seen };
+}
+
+/** A member runs, and none has answered. Several named hosts still make a useful config, unless the login is what fails. */
+function leavesMembersUnknown(nodes: readonly NodeFacts[]): boolean {
+  const views = nodes.flatMap(({ view }) => view ?? []);
+  if (views.length === 0 || views.some(({ identity }) => identity !== undefined)) return false;
+  return nodes.length === 1 || views.some(({ toQuery }) => toQuery !== undefined);
 }
 
 /** Members that need the same fix answer alike, so one answer stands for all. */
@@ -165,8 +170,9 @@ export function onlyFollowersAsked({ nodes }: Observation): boolean {
   const views = Object.values(nodes).flatMap(({ view }) => view ?? []);
   const asked = views.map(({ identity }) => identity?.memberId);
   return views.length > 0 &&
-    views.every(({ local, linearizable, trouble, toQuery, members = [], leaderId }) =>
-      local === "yes" && linearizable === "unknown" && trouble === undefined && toQuery === undefined &&
+    views.every(({ local, linearizable, trouble, toQuery, storageProof, members = [], leaderId }) =>
+      local === "yes" && linearizable === "unknown" && (trouble === undefined || storageProof === "probe") &&
+      toQuery === undefined &&
       members.some(({ id }) => id === leaderId) && !asked.includes(leaderId)
     );
 }

@@ -66,6 +66,8 @@ export interface Discovery {
   runs(asks: Asks): boolean;
   /** Advice for the operator if the service runs, but its member list cannot be read. */
   readonly unread: string;
+  /** Only a running member can name the others: the plugin reads them neither from settings nor from a disk. */
+  readonly needsAnswer?: true;
   /**
    * Advice, in whole sentences, on how a node joins after it has been stopped and the data of another cluster has been moved aside.
    * Left out: the first `apply` lets it join.

@@ -201,6 +201,10 @@ export interface ServiceCore {
    */
   check(node: HostNode, reads?: boolean): string;
   read(asks: Asks, node: HostNode): NodeReading;
+  /** Each check tests that the members store writes (`durable`). Left out: no output says that a write has committed. */
+  readonly testsWrites?: true;
+  /** How much longer than the usual 8 seconds `check` and `askPeers` may take, in milliseconds. */
+  readonly extraCheckMs?: number;
   /** Whether the entry in the member list points at this node, usually by its peer URL. This is the last resort of S3. */
   claims(member: RecordedMember, node: HostNode): boolean;
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */

@@ -12,6 +12,7 @@ import {
   type Observation,
 } from "../../model/observation.ts";
 import { allTri, anyTri, known, notTri, type Tri } from "../../model/tri.ts";
+import { failedWriteProbes } from "../../model/write_probe.ts";
 import type { Subject } from "./command.ts";
 import type { FactName, Probe } from "./probe.ts";
 
@@ -48,6 +49,7 @@ export function evaluate(
     }
     case "quorum":
       if (seen.state !== "held") return seen.state === "unknown" ? "unknown" : "no";
+      if (probe.writes && failedWriteProbes(seen).length > 0) return "unknown";
       return known(!probe.writes || seen.quorum.healthy >= seen.quorum.needed);
     case "settled":
       return allTri([

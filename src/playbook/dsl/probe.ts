@@ -32,13 +32,15 @@ export type Probe =
   | { readonly ask: "fact"; readonly fact: FactName; readonly of: Subject }
   /** A value of the service's configuration on a node. */
   | { readonly ask: "setting"; readonly node: string; readonly key: string; readonly is: string }
-  /** The service holds its quorum. */
-  /** `writes`: a majority of the voters is also healthy, which each proves with a write (S5). */
-  | { readonly ask: "quorum"; readonly writes?: true }
+  /**
+   * The service holds its quorum. `writes`: a majority of the voters is also healthy, which each proves with a write (S5), unless
+   * that is `untested`.
+   */
+  | { readonly ask: "quorum"; readonly writes?: true; readonly untested?: true }
   /** Every `well` is a healthy voter, there is a leader, and none of `before` (ids) got worse, unless it is gone. */
   | { readonly ask: "settled"; readonly well: readonly Subject[]; readonly before: readonly string[] }
-  /** Exit code 0 is yes, 1 is no, anything else (a time-out, a lost connection) is unknown. */
-  | { readonly ask: "command"; readonly command: Command; readonly on: Where }
+  /** Exit code 0 is yes, 1 is no, anything else (a time-out, a lost connection) is unknown. `text` says what yes means. */
+  | { readonly ask: "command"; readonly command: Command; readonly on: Where; readonly text?: string }
   | { readonly ask: "not"; readonly probe: Probe }
   | { readonly ask: "all" | "any"; readonly probes: readonly Probe[] };
 
@@ -72,7 +74,12 @@ export const markedStarted = fact("markedStarted");
 export const enabled = fact("enabled");
 export const fenced = fact("fenced");
 export const quorumHeld: Probe = { ask: "quorum" };
-export const writeCommits: Probe = { ask: "quorum", writes: true };
+/** The strongest evidence that a service has of working: a committed write, or else a healthy majority. */
+export const majorityWorks = ({ testsWrites }: { readonly testsWrites?: true }): Probe => ({
+  ask: "quorum",
+  writes: true,
+  ...!testsWrites && { untested: true },
+});
 export const setting = (n: { readonly name: string }, key: string, is: string): Probe => ({
   ask: "setting",
   node: n.name,
@@ -97,6 +104,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
     case "setting":
       return `${probe.key} on ${probe.node} is ${probe.is}`;
     case "quorum":
+      if (probe.untested) return "a majority is healthy";
       return probe.writes ? "a write commits" : "the quorum is held";
     case "settled":
       return probe.well.length === 0
@@ -105,6 +113,7 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
           probe.well.length === 1 ? "is" : "are"
         } healthy, and no other member became unhealthy`;
     case "command": {
+      if (probe.text !== undefined) return probe.text;
       const command = renderCommand(probe.command, (l) => l.late === "derived" ? `<${l.key}>` : "<id>");
       return `\`${command}\` succeeds ${probe.on.on === "management" ? "" : "on "}${whereText(probe.on)}`;
     }
@@ -134,6 +143,7 @@ function negatedText(probe: Probe, members: readonly NamedMember[]): string {
     case "setting":
       return `${probe.key} on ${probe.node} is not ${probe.is}`;
     case "quorum":
+      if (probe.untested) return "no majority is healthy";
       return probe.writes ? "no write commits" : "the quorum is not held";
     case "not":
       return probeText(probe.probe, members);

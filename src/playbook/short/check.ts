@@ -5,62 +5,65 @@
  */
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import { known, type Tri } from "../../model/tri.ts";
-import { lastErrorOf } from "../checks/answers.ts";
 import type { Asked, Asks, NodeReading, Service } from "../contract/plugin.ts";
-import { quote } from "../dsl/render.ts";
+import { quote, quoteScript } from "../dsl/render.ts";
+import { type Answer, answerOf, failureOf, lacking } from "./answer.ts";
+import { askAttributes, readAttributes } from "./attributes.ts";
 import { onNode, socketOf } from "./endpoints.ts";
 import { assignedClusterId, DISK_ID, isId, readDisk, recordsIds } from "./identity.ts";
 import { scriptText } from "./scripts.ts";
 import type { BaseOptions, ListedMember, OnNode, RaftFacts, RaftStatus, Spec } from "./spec.ts";
+import { secondsFor } from "./timeouts.ts";
 
 type On = OnNode<BaseOptions>;
 
 /** The nodes are checked at slightly different moments, so a learner of a busy cluster never shows the leader's index. */
 const IN_SYNC_ENTRIES = 1000n;
-/** The exit code of `timeout`. */
-const TIMED_OUT = 124;
 
-const askLine = (spec: Spec, name: "status" | "quorumRead", on: On, answer: string = name): string =>
-  `ask ${quote(answer)} 0 raft_exec 3 / ${quote(scriptText(name, spec[name]?.(on)))}`;
+function askLine(
+  spec: Spec,
+  name: "status" | "quorumRead" | "writeProbe",
+  on: On,
+  answer: string = name,
+): string {
+  const seconds = secondsFor("status", spec, on.options);
+  return `ask ${quote(answer)} 0 raft_exec ${seconds} / ${quoteScript(scriptText(name, spec[name]?.(on)))}`;
+}
 
 /** The read comes before the status, so the member list is at least as new as the majority's answer (S2). */
 export const checkOf = (spec: Spec, on: On): string =>
   [
     `ask disk 0 ${DISK_ID} "$dir"`,
     ...recordsIds(spec) ? ['[ "$asked" = 0 ] || ask recorded-ids 0 raft_recorded_ids "$dir"'] : [],
+    askAttributes,
     'if [ -n "$pid" ]; then',
+    ...spec.writeProbe ? [`${askLine(spec, "writeProbe", on, "write-probe")} & raft_probe_pid=$!`] : [],
     ...spec.quorumRead ? [askLine(spec, "quorumRead", on, "quorum-read")] : [],
     askLine(spec, "status", on),
     '[ "$asked" = 0 ] || look_errors',
+    ...spec.writeProbe ? ['wait "$raft_probe_pid"'] : [],
     "fi",
   ].join("\n");
 
-function failureOf(name: string, asked: Asked | undefined): string {
-  if (asked?.code === "timedOut" || asked?.code === TIMED_OUT) return `\`${name}\` of the plugin timed out`;
-  return `\`${name}\` of the plugin failed: ${lastErrorOf(asked) ?? `exit code ${asked?.code ?? "unknown"}`}`;
+function roleOf({ isLearner, isNonVoter }: Partial<ListedMember>): RecordedMember["role"] {
+  if (isNonVoter) return "observer";
+  return isLearner ? "learner" : "voter";
 }
-
-/** The status, or why there is none. */
-function statusOf(spec: Spec, asked: Asked | undefined, on: On): RaftStatus | string {
-  if (asked?.code !== 0) return failureOf("status", asked);
-  try {
-    const status = spec.parse(asked.out, on);
-    return isId(status.memberId) ? status : lacking("memberId");
-  } catch (error) {
-    return `\`parse\` of the plugin failed: ${error instanceof Error ? error.message : error}`;
-  }
-}
-
-const lacking = (field: keyof RaftStatus): string => `\`parse\` of the plugin returned no valid \`${field}\``;
 
 /** A list counts whole or not at all: an entry that cannot be read must not look like a member that has left. */
 function membersOf(listed: RaftStatus["members"]): readonly RecordedMember[] | undefined {
   if (!Array.isArray(listed) || listed.length === 0) return undefined;
   const members = listed.flatMap((entry: ListedMember | undefined): readonly RecordedMember[] => {
-    const { id, url, isLearner, hasStarted } = entry ?? {};
+    const { id, url, hasStarted } = entry ?? {};
     if (!isId(id) || typeof url !== "string" || url === "") return [];
-    const role = isLearner ? "learner" : "voter";
-    return [{ id, name: hasStarted === false ? "" : id, role, peerUrls: [url], clientUrls: [] }];
+    const role = roleOf(entry ?? {});
+    return [{
+      id,
+      name: hasStarted === false && role !== "observer" ? "" : id,
+      role,
+      peerUrls: [url],
+      clientUrls: [],
+    }];
   });
   return new Set(members.map(({ id }) => id)).size === listed.length ? members : undefined;
 }
@@ -71,7 +74,7 @@ function membersOf(listed: RaftStatus["members"]): readonly RecordedMember[] | u
  */
 function majorityInContact({ memberId, leaderId, members = [] }: RaftStatus): readonly string[] | undefined {
   if (leaderId !== memberId) return undefined;
-  const voters = members.filter(({ isLearner }) => !isLearner);
+  const voters = members.filter((member) => roleOf(member) === "voter");
   const inContact = voters.filter(({ id, isInContact }) => id === memberId || isInContact === true);
   return inContact.length * 2 > voters.length ? inContact.flatMap(({ id }) => id ?? []) : undefined;
 }
@@ -86,9 +89,9 @@ const NO_ANSWER: ServiceView = {
   pristine: "no", trouble: undefined,
 };
 
-function viewOf(spec: Spec, asks: Asks, on: On): ServiceView {
-  const status = statusOf(spec, asks.status, on);
-  if (typeof status === "string") return { ...NO_ANSWER, trouble: status };
+function viewOf(spec: Spec, answer: Answer, asks: Asks, on: On): ServiceView {
+  if ("failure" in answer) return { ...NO_ANSWER, ...answer.failure };
+  const { status } = answer;
   const { memberId = "", leaderId } = status;
   const clusterId = spec.hasClusterId === false ? assignedClusterId(asks) : status.clusterId;
   if (!isId(clusterId)) {
@@ -110,14 +113,29 @@ function viewOf(spec: Spec, asks: Asks, on: On): ServiceView {
   if (leaderId === null) return { ...view, linearizable: "no", local: "no", leaderless: "yes" };
   if (!isId(leaderId)) return { ...view, trouble: `${lacking("leaderId")}; \`null\` means no leader` };
   const following: ServiceView = { ...view, leaderId, local: "yes", leaderless: "no" };
-  if (view.role === "learner") return following;
+  if (view.role === "learner" || view.role === "observer") return following;
   if (members === undefined) return { ...following, trouble: lacking("members") };
-  return { ...following, ...quorumProof(spec, status, asks["quorum-read"]) };
+  return {
+    ...following,
+    ...storageProof(spec, asks["write-probe"], on),
+    ...quorumProof(spec, status, asks["quorum-read"], on),
+  };
 }
 
-function quorumProof(spec: Spec, status: RaftStatus, read: Asked | undefined): Partial<ServiceView> {
+/** A failed probe may be the fault of other members, and a lock may be deliberate. So it never leads to a restart. */
+function storageProof(spec: Spec, probe: Asked | undefined, on: On): Partial<ServiceView> {
+  if (!spec.writeProbe) return { storageProof: "index" };
+  if (probe?.code === 0) return { storageProof: "probe", durable: "yes" };
+  return {
+    storageProof: "probe",
+    durable: "unknown",
+    trouble: failureOf(spec, "writeProbe", probe, on).trouble,
+  };
+}
+
+function quorumProof(spec: Spec, status: RaftStatus, read: Asked | undefined, on: On): Partial<ServiceView> {
   if (spec.quorumRead) {
-    return read?.code === 0 ? { linearizable: "yes" } : { trouble: failureOf("quorumRead", read) };
+    return read?.code === 0 ? { linearizable: "yes" } : failureOf(spec, "quorumRead", read, on);
   }
   const inQuorum = majorityInContact(status);
   if (inQuorum !== undefined) return { linearizable: "yes", inQuorum };
@@ -128,9 +146,16 @@ function quorumProof(spec: Spec, status: RaftStatus, read: Asked | undefined): P
 }
 
 export function readNode(spec: Spec, asks: Asks, on: On): NodeReading {
-  const view = asks.status && viewOf(spec, asks, on);
+  const answer = answerOf(spec, asks.status, on);
+  const view = asks.status && viewOf(spec, answer, asks, on);
+  const listed = view?.members && "status" in answer ? answer.status.members : [];
   const unmanaged = { dataPath: undefined, settings: undefined, installed: undefined, notices: [] };
-  return { view, ...readDisk(asks, view?.identity), ...unmanaged };
+  return {
+    view,
+    ...readDisk(asks, view?.identity),
+    ...unmanaged,
+    details: readAttributes(asks, listed ?? []),
+  };
 }
 
 export function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
@@ -148,8 +173,10 @@ export function peerQuestions(
   const statusName = ({ name }: HostNode): string => `status.${name}`;
   const leadersList = (asks: Asks): readonly ListedMember[] =>
     nodes.flatMap((node) => {
-      const status = statusOf(spec, asks[statusName(node)], onNode(spec, node, options));
-      if (typeof status === "string" || !membersOf(status.members) || !majorityInContact(status)) return [];
+      const answer = answerOf(spec, asks[statusName(node)], onNode(spec, node, options));
+      if ("failure" in answer) return [];
+      const { status } = answer;
+      if (!membersOf(status.members) || !majorityInContact(status)) return [];
       return status.members?.filter(({ id }) => id !== status.memberId) ?? [];
     });
   return {

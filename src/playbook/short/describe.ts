@@ -5,6 +5,7 @@
  */
 import type { Described } from "../contract/define_plugin.ts";
 import type { OptionsSpec } from "../contract/options.ts";
+import { hasAttributes } from "./attributes.ts";
 import { caughtUp, checkOf, peerQuestions, readNode } from "./check.ts";
 import { UNIT_PATTERN } from "./discovery.ts";
 import { endpointOf, onNode } from "./endpoints.ts";
@@ -13,32 +14,34 @@ import { derivedOf } from "./membership.ts";
 import { missingFunctions, surveyOf } from "./recovery.ts";
 import { sampleScripts, writtenFiles } from "./scripts.ts";
 import type { RaftFacts, Spec } from "./spec.ts";
+import { extraCheckMs, timeoutOptions } from "./timeouts.ts";
 
-export const optionsOf = ({ unit, data, port, options }: Spec) =>
+export const optionsOf = (spec: Spec) =>
   ({
     unit: {
       kind: "string",
       doc: "The systemd unit.",
-      default: unit,
+      default: spec.unit,
       pattern: UNIT_PATTERN,
-      example: unit,
+      example: spec.unit,
       exclusive: "unit",
     },
     dataDir: {
       kind: "path",
       doc: "The data directory.",
-      default: data.dir,
-      ...!data.sharesDir && { exclusive: "path" },
+      default: spec.data.dir,
+      ...!spec.data.sharesDir && { exclusive: "path" },
     },
     port: {
       kind: "integer",
       doc: "The port in a member's URL.",
-      default: port,
+      default: spec.port,
       min: 1,
       max: 65535,
       exclusive: "port",
     },
-    ...options,
+    ...timeoutOptions(spec),
+    ...spec.options,
   }) as const satisfies OptionsSpec;
 
 export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
@@ -51,10 +54,12 @@ export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
     ...sharesDir && { dataPattern: new RegExp(`^${RegExp.escape(file)}(/|$)`) },
     process: spec.process,
     programs: spec.programs ?? [],
-    shell: shellOf(spec),
+    shell: shellOf(spec, options),
     diskId: DISK_ID,
     check: (node) => checkOf(spec, onNode(spec, node, options)),
     read: (asks, node) => readNode(spec, asks, onNode(spec, node, options)),
+    extraCheckMs: extraCheckMs(spec, options),
+    ...spec.writeProbe && { testsWrites: true },
     claims: (member, node) => member.peerUrls.includes(endpointOf(spec, node, options).url),
     derived: derivedOf(spec, facts),
     ...spec.promote ? { caughtUp } : { joinsAs: "voter" },
@@ -62,6 +67,10 @@ export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
     ...peerQuestions(spec, facts),
     ports: () => [{ port: options.port, use: "peer" }],
     ...spec.restore && { survey: surveyOf(spec, options), cannotRestore: () => undefined },
+    consequences: ({ seen }) =>
+      hasAttributes(seen)
+        ? { drops: [{ what: "the members' attributes in the member list", present: "yes" }] }
+        : {},
     writtenFiles: (node) => writtenFiles(spec, onNode(spec, node, options)),
     innerScripts: sample ? sampleScripts(spec, onNode(spec, sample, options)) : {},
   };

@@ -88,5 +88,6 @@ export const discoveryOf = (spec: Spec): Discovery => ({
     `raft_probe ${[spec.process, spec.unit, spec.data.file, spec.data.dir].map(quote).join(" ")}`,
   runs: (asks) => ownProcesses(spec, asks, {}).length > 0,
   unread: "correct `status` or `parse` in the plugin, or pass the option that they need with --option",
+  needsAnswer: true,
   read: (found, wishes) => read(spec, found, wishes),
 });

@@ -7,9 +7,12 @@ import type { HostNode, RecordedMember } from "../../model/node.ts";
 import type { Member } from "../../model/observation.ts";
 import type { BaseOptions, Endpoint, OnNode, Spec } from "./spec.ts";
 
+/** An address as the host of a URL (RFC 3986). */
+export const urlHost = (address: string): string => address.includes(":") ? `[${address}]` : address;
+
 export function endpointOf(spec: Spec, { name, address }: HostNode, { port }: BaseOptions): Endpoint {
-  const host = address.includes(":") ? `[${address}]` : address;
-  return { name, address, url: spec.url?.(host, port) ?? `${host}:${port}` };
+  const host = urlHost(address);
+  return { name, address, host, url: spec.url?.(host, port) ?? `${host}:${port}` };
 }
 
 export const onNode = (spec: Spec, node: HostNode, options: BaseOptions): OnNode<BaseOptions> => ({
@@ -29,5 +32,6 @@ export function socketOf(
 export const endpointOfMember = (member: Member): Endpoint => ({
   name: member.node ?? member.id,
   address: socketOf(member).address ?? "",
+  host: urlHost(socketOf(member).address ?? ""),
   url: member.peerUrls[0] ?? "",
 });

@@ -6,17 +6,19 @@
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
 import { type Arg, type Command, derived, memberId, sh } from "../dsl/command.ts";
-import { answers } from "../dsl/probe.ts";
+import type { Probe } from "../dsl/probe.ts";
 import { run, type Step, step, wait } from "../dsl/step.ts";
 import { node as at } from "../dsl/where.ts";
 import { holdsItsData, startNew } from "../standard/fence_latch_steps.ts";
 import { configureNewStep, configureStep } from "../standard/membership_steps.ts";
 import type { AllOperations, ChangeOf, JoinCase } from "../standard/operations.ts";
 import { enableFormed, type PlanContext } from "../standard/steps.ts";
+import { attributesOn } from "./attributes.ts";
 import { endpointOf, endpointOfMember, onNode } from "./endpoints.ts";
 import { DISK_ID, layoutOf, PENDING, recordsIds } from "./identity.ts";
 import { firstStartOf, inTurn, script, writeSettings } from "./scripts.ts";
 import type { BaseOptions, FirstStart, Spec } from "./spec.ts";
+import { secondsFor } from "./timeouts.ts";
 
 type Context = PlanContext<BaseOptions>;
 type Operations = AllOperations<Context>;
@@ -29,7 +31,13 @@ export const founderOf = ({ desired }: Context): HostNode | undefined =>
 export function waitForFounder(spec: Spec, founder: HostNode, { options }: Context): Step {
   const name = spec.quorumRead ? "quorumRead" : "status";
   const question = script(name, spec[name]?.(onNode(spec, founder, options)));
-  return step("wait-founder", wait(answers(sh`raft_exec 3 / ${question}`, at(founder))), {
+  const answers: Probe = {
+    ask: "command",
+    command: sh`raft_exec ${secondsFor("status", spec, options)} / ${question}`,
+    on: at(founder),
+    text: `${founder.name} answers \`${name}\` of the plugin within options.statusTimeout`,
+  };
+  return step("wait-founder", wait(answers), {
     title: `wait until ${founder.name} answers, before the others join it`,
     timeoutMs: 120_000,
   });
@@ -47,6 +55,7 @@ function joinOfNewCluster(
     members: desired.map((member) => endpointOf(spec, member, options)),
     peers: peers.map((peer) => endpointOf(spec, peer, options).url),
     clusterId: undefined,
+    attributes: {},
   });
   return firstStartOf(spec, "join", start);
 }
@@ -73,6 +82,7 @@ function inRunningCluster(spec: Spec, { options, seen }: Context, change: Change
     members: [...others.map(endpointOfMember), endpointOf(spec, change.node, options)],
     peers: others.filter(({ health }) => health === "healthy").map((member) => endpointOfMember(member).url),
     clusterId: seen.clusterId,
+    attributes: attributesOn(seen, change.node.name) ?? {},
   });
   return firstStartOf(spec, "join", start);
 }

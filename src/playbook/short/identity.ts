@@ -11,8 +11,9 @@ import type { ServiceLayout } from "../contract/service_layout.ts";
 import { quote } from "../dsl/render.ts";
 import type { PlanContext } from "../standard/steps.ts";
 import raftShell from "./raft.sh" with { type: "text" };
-import { scriptText } from "./scripts.ts";
+import { dataScript } from "./scripts.ts";
 import type { BaseOptions, Spec } from "./spec.ts";
+import { secondsFor } from "./timeouts.ts";
 
 export const DISK_ID = "raft_disk_id";
 /** A recorded id that is not known yet. */
@@ -26,6 +27,8 @@ export const isId = (value: unknown): value is string =>
 
 export const recordsIds = ({ data }: Spec): boolean => !data.clusterId || !data.memberId;
 
+export const idsFileOf = ({ data }: Spec): string => `.${data.sharesDir ? data.file : "member"}.quorate-ids`;
+
 export const layoutOf = (
   { process }: Spec,
   { service, options }: PlanContext<BaseOptions>,
@@ -38,13 +41,17 @@ export const layoutOf = (
 });
 
 /** The shell functions of the plugin. */
-export function shellOf({ data }: Spec): string {
+export function shellOf(spec: Spec, options: BaseOptions): string {
+  const { data } = spec;
   // The empty quotes keep a line of the author from looking like a comment, or like the end of the function.
   const scriptOf = (name: "clusterId" | "memberId"): string =>
-    quote(data[name] ? scriptText(`data.${name}`, data[name]) : "").replaceAll("\n", "\n''");
+    quote(dataScript(spec, name, options)).replaceAll("\n", "\n''");
   return `${raftShell}
 raft_settings() {
-\traft_file=${quote(data.file)} raft_ids_file=.${data.sharesDir ? data.file : "member"}.quorate-ids
+\traft_file=${quote(data.file)} raft_ids_file=${idsFileOf(spec)}
+\traft_id_seconds=${secondsFor("status", spec, options)} raft_copy_seconds=${
+    secondsFor("copy", spec, options)
+  }
 \traft_cluster_script=${scriptOf("clusterId")}
 \traft_member_script=${scriptOf("memberId")}
 }

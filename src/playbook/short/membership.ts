@@ -16,9 +16,10 @@ import { promoteStep, registerStep, removeStep, transferSteps } from "../standar
 import { nextLeader } from "../standard/next_leader.ts";
 import type { AllOperations } from "../standard/operations.ts";
 import type { PlanContext } from "../standard/steps.ts";
-import { endpointOf, endpointOfMember, onNode, socketOf } from "./endpoints.ts";
+import { attributesOn, dropSavedAttributes, saveAttributes } from "./attributes.ts";
+import { endpointOf, endpointOfMember, onNode, socketOf, urlHost } from "./endpoints.ts";
 import { layoutOf, recordsIds } from "./identity.ts";
-import { idPlaceholder, placeholder, script } from "./scripts.ts";
+import { idPlaceholder, inTurn, placeholder, script } from "./scripts.ts";
 import type { BaseOptions, OnVoter, RaftFacts, Spec } from "./spec.ts";
 
 type Context = PlanContext<BaseOptions>;
@@ -28,10 +29,13 @@ type Subject = OnVoter<BaseOptions>["member"];
 const LEADER = "leader-address";
 const VOTER = "voter-address";
 const VOTER_EXCEPT = `${VOTER}-except.`;
+/** Before the key of an address: the same as the host of a URL. */
+const IN_URL = "host-of.";
 const SUCCESSOR: Subject = {
   id: placeholder("successor-id"),
   name: placeholder("successor-name"),
   address: placeholder("successor-address"),
+  host: placeholder("successor-host"),
   url: placeholder("successor-url"),
 };
 
@@ -39,30 +43,37 @@ const SUCCESSOR: Subject = {
 const retry = { forMs: 15_000, everyMs: 500 };
 
 /** The values of this file's placeholders. */
-export const derivedOf =
-  (spec: Spec, { nodes, options }: RaftFacts): Service["derived"] => (key, seen, desired) => {
-    if (seen.state !== "held") return undefined;
-    const hostOf = (name: string | undefined): HostNode | undefined =>
-      nodes.find((node) => node.name === name);
-    if (key === LEADER) {
-      const leader = seen.members.find((member) => member.leader);
-      return hostOf(leader?.node)?.address ?? socketOf(leader).address;
-    }
-    if (key.startsWith(VOTER)) {
-      return hostOf(resolveWhere(anyVoter({ not: key.slice(VOTER_EXCEPT.length) }), seen))?.address;
-    }
-    const successor = nextLeader(seen, desired), host = hostOf(successor?.node);
-    if (successor === undefined || host === undefined) return undefined;
-    const fields = Object.entries({ ...endpointOf(spec, host, options), id: successor.id });
-    return fields.find(([field]) => key === `successor-${field}`)?.[1];
-  };
+export const derivedOf = (spec: Spec, facts: RaftFacts): Service["derived"] => (key, seen, desired) => {
+  if (key.startsWith(IN_URL)) {
+    const address = derivedOf(spec, facts)(key.slice(IN_URL.length), seen, desired);
+    return address && urlHost(address);
+  }
+  const { nodes, options } = facts;
+  if (seen.state !== "held") return undefined;
+  const hostOf = (name: string | undefined): HostNode | undefined => nodes.find((node) => node.name === name);
+  if (key === LEADER) {
+    const leader = seen.members.find((member) => member.leader);
+    return hostOf(leader?.node)?.address ?? socketOf(leader).address;
+  }
+  if (key.startsWith(VOTER)) {
+    return hostOf(resolveWhere(anyVoter({ not: key.slice(VOTER_EXCEPT.length) }), seen))?.address;
+  }
+  const successor = nextLeader(seen, desired), host = hostOf(successor?.node);
+  if (successor === undefined || host === undefined) return undefined;
+  const fields = Object.entries({ ...endpointOf(spec, host, options), id: successor.id });
+  return fields.find(([field]) => key === `successor-${field}`)?.[1];
+};
 
 /** Writes the latch, and the ids that the data lacks. */
 function latchSteps(spec: Spec, node: HostNode, context: Context): readonly Step[] {
   const standard: Step = latch(node, layoutOf(spec, context), [...formerClusters(context.seen.nodes)]);
-  if (!recordsIds(spec) || standard.action.do !== "run") return [standard];
+  if (standard.action.do !== "run") return [standard];
   const ids = [derived("clusterId"), memberId({ node: node.name })];
-  const command = sh`raft_complete_ids ${context.options.dataDir} ${ids} && ${standard.action.command}`;
+  const command = inTurn(
+    recordsIds(spec) ? sh`raft_complete_ids ${context.options.dataDir} ${ids}` : undefined,
+    standard.action.command,
+    dropSavedAttributes(node, context),
+  );
   return [{ ...standard, action: run(command) }];
 }
 
@@ -94,12 +105,23 @@ export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "l
     member: Subject,
     runner = VOTER,
   ): Command {
-    const on = { options, member, address: placeholder(runner), leaderAddress: placeholder(LEADER) };
+    const on = {
+      options,
+      member,
+      address: placeholder(runner),
+      leaderAddress: placeholder(LEADER),
+      host: placeholder(IN_URL + runner),
+      leaderHost: placeholder(IN_URL + LEADER),
+    };
     return sh`raft_run ${script(name, spec[name]?.(on))}`;
   }
-  function joining(node: HostNode, { options }: Context): Subject {
+  function joining(node: HostNode, { options, seen }: Context): Subject {
     const endpoint = endpointOf(spec, node, options);
-    return { ...endpoint, id: spec.idOf?.(endpoint) ?? idPlaceholder(node.name) };
+    return {
+      ...endpoint,
+      id: spec.idOf?.(endpoint) ?? idPlaceholder(node.name),
+      attributes: attributesOn(seen, node.name) ?? {},
+    };
   }
   const register: Operations["register"] = (node, context) => {
     const member = joining(node, context), undo = request("remove", context, member);
@@ -121,6 +143,7 @@ export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "l
       const command = request("remove", context, subject, VOTER_EXCEPT + member.id);
       return [
         ...latchBeforeStop(spec, member, context),
+        ...saveAttributes(member, context),
         ...leaveSteps(spec, member, context),
         removeStep(member, command, { retry }),
       ];

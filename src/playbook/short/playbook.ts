@@ -5,8 +5,8 @@
  */
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import type { CaseContext, Cases } from "../dsl/playbook.ts";
-import { type ChangeOf, defaultOperations, type Operations } from "../standard/operations.ts";
-import { standardPhases } from "../standard/phases.ts";
+import { type ChangeOf, defaultOperations, type Operations, type StepIds } from "../standard/operations.ts";
+import { type StandardPhases, standardPhases } from "../standard/phases.ts";
 import { standardTable } from "../standard/playbook.ts";
 import { recoveryPhases } from "../standard/recovery.ts";
 import { type PlanContext, planContext } from "../standard/steps.ts";
@@ -18,6 +18,7 @@ import { missingFunctions, newCluster, snapshotOperation } from "./recovery.ts";
 import type { BaseOptions, RaftFacts, Spec } from "./spec.ts";
 
 type Context = PlanContext<BaseOptions>;
+type Phases = StandardPhases<Context, StepIds>;
 
 function operationsOf(spec: Spec): Operations<RaftFacts, Context> {
   const base = {
@@ -30,6 +31,24 @@ function operationsOf(spec: Spec): Operations<RaftFacts, Context> {
   const own = { ...base, ...firstStartOperations(spec, defaults) };
   return { ...own, ...spec.override?.operations?.({ ...defaults, ...own }) };
 }
+
+/** Learners can only join a running cluster. So the founder forms a cluster of one, and the case `add` brings in the others. */
+function forFounderOnly(phases: Phases): Phases {
+  function alone<Of extends object>(change: Of, context: Context): Of {
+    if (!isBootstrap(change) || context.seen.state === "held") return change;
+    return { ...change, nodes: change.nodes.filter(({ name }) => name === founderOf(context)?.name) };
+  }
+  return {
+    ...phases,
+    startNew: (change, context) => phases.startNew(alone(change, context), context),
+    waitHealthy: (change, context) => phases.waitHealthy(alone(change, context), context),
+    enable: (change, context) => phases.enable(alone(change, context), context),
+    latch: (change, context) => phases.latch(alone(change, context), context),
+  };
+}
+
+const isBootstrap = (change: object): change is ChangeOf<"bootstrap"> =>
+  "case" in change && change.case === "bootstrap";
 
 export function playbookOf(spec: Spec): Cases<RaftFacts> {
   const operations = operationsOf(spec), phases = standardPhases<RaftFacts, Context, unknown>(operations);
@@ -60,8 +79,10 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
     operations.layout,
     (change: ChangeOf<"recover" | "restore">, context: Context) => newCluster(spec, change, context),
   );
-  const { task, ...table } = standardTable({ ...phases, startNew }, operations),
-    missing = missingFunctions(spec);
+  const growsFromOne = spec.promote && !spec.createsTogether;
+  const ownPhases: Phases = growsFromOne ? forFounderOnly(phases) : { ...phases, startNew };
+  const { task, ...table } = standardTable(ownPhases, operations);
+  const missing = missingFunctions(spec);
   const derived: Cases<RaftFacts> = defineTable<RaftFacts, Context>({ operations })({
     ...table,
     ...operations.transfer && { task },

@@ -3,7 +3,7 @@
 
 # SECONDS DIR SCRIPT: runs a command of the author in DIR, as the unit's user.
 raft_exec() (
-	cd -- "$2" || exit
+	cd -- "$2" && quorate_export_secrets "$3" || exit
 	quorate_unit_user
 	quorate_exec_timeout -k 1 "$1" $quorate_become sh -c "$3"
 )
@@ -122,7 +122,9 @@ raft_backup() (
 # DIR SCRIPT [SERVER ADDRESS LIVE]: SCRIPT creates the data of a member in DIR, or loads the backup into SERVER.
 raft_restore_into() {
 	if [ $# = 2 ]; then raft_exec 3600 "$1" "$2"; else raft_restore_online "$@"; fi || return
-	raft_has_data "$1" || quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"
+	raft_has_data "$1" || { quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"; return; }
+	[ ! -e "$1/$raft_ids_file" ] || raft_recorded_ids "$1" | head -n 1 | grep -qE '^[A-Za-z0-9_.:@+=-]+ [^ ]+$' ||
+		quorate_fail "\`restoredClusterId\` of the plugin must print one id"
 }
 
 # DIR SCRIPT SERVER ADDRESS LIVE: copies the data of a temporary server to DIR. The real unit starts only on the complete data, so no
@@ -149,6 +151,7 @@ raft_remove_server() {
 # nor the sockets in /run and /tmp.
 raft_load() (
 	address=$(getent ahosts "$4" | sed -n '1s/ .*//p')
+	quorate_export_secrets "$2" || exit
 	# The server starts when its file appears, after the network is proven to be private.
 	quorate_scratch_start "$1" --property=TemporaryFileSystem=/run:mode=1777 --property=InaccessiblePaths="-$5" --setenv=PATH="$PATH" \
 		$quorate_become sh -c 'until [ -e ../server ]; do sleep 0.1; done; trap : TERM; . ../server' &&

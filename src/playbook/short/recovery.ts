@@ -21,8 +21,8 @@ import {
 } from "../standard/recovery.ts";
 import { type PlanContext, snapshotSteps } from "../standard/steps.ts";
 import { onNode } from "./endpoints.ts";
-import { DISK_ID, PENDING } from "./identity.ts";
-import { firstStartOf, inTurn, script, scriptText, writeSettings } from "./scripts.ts";
+import { DISK_ID, idsFileOf, PENDING } from "./identity.ts";
+import { dataScript, firstStartOf, inTurn, script, writeSettings } from "./scripts.ts";
 import type { BaseOptions, FirstStart, OnNode, RaftFacts, Spec } from "./spec.ts";
 
 type Context = PlanContext<BaseOptions>;
@@ -60,9 +60,21 @@ const take = (spec: Spec, { dir, on }: Work, file: string): Command =>
 const restoreOf = (spec: Spec, { on }: Work): FirstStart =>
   firstStartOf(spec, "restore", spec.restore?.(on) ?? {});
 
+/** A temporary server may be the only one that knows the new cluster id, so the same script records it. */
+function restoreCommand(spec: Spec, work: Work): Command | undefined {
+  const restore = restoreOf(spec, work).beforeStart;
+  if (restore === undefined || !spec.restoredClusterId) return restore;
+  return inTurn(
+    sh`( ${restore}\n)`,
+    sh`cluster=$( ${spec.restoredClusterId(work.on)}\n)`,
+    sh`echo "$cluster" ${spec.idOf?.(work.on) ?? PENDING} >${idsFileOf(spec)}`,
+  );
+}
+
 /** The last arguments of `raft_restore_into`. */
 function restoreArguments(spec: Spec, work: Work): Command {
-  const { on } = work, restore = script("restore", restoreOf(spec, work).beforeStart);
+  const { on } = work;
+  const restore = script("restore", restoreCommand(spec, work));
   if (!spec.restoreServer) return sh`${restore}`;
   return sh`${restore} ${
     script("restoreServer", spec.restoreServer(on))
@@ -147,11 +159,11 @@ export function newCluster(
   return { ...common, whose: change.memberId ?? "none", steps };
 }
 
-export const surveyOf = ({ data: { logEnd } }: Spec, { port }: BaseOptions): Survey => ({
+export const surveyOf = (spec: Spec, options: BaseOptions): Survey => ({
   ask: (_, silent) =>
     [
-      ...askPorts("raft_connects", silent, [port]),
-      `ask log 0 raft_log_end "$dir" ${quote(logEnd ? scriptText("data.logEnd", logEnd) : "")}`,
+      ...askPorts("raft_connects", silent, [options.port]),
+      `ask log 0 raft_log_end "$dir" ${quote(dataScript(spec, "logEnd", options))}`,
       `ask ready 0 quorate_ready "$dir" ${DISK_ID}`,
       "wait",
     ].join("\n"),
@@ -160,6 +172,6 @@ export const surveyOf = ({ data: { logEnd } }: Spec, { port }: BaseOptions): Sur
     const end = term && index
       ? { log: { term: BigInt(term), index: BigInt(index) } }
       : noLogEnd(asks.log, "`data.logEnd` of the plugin did not print TERM INDEX");
-    return { ...end, ...hostsProbed(asks, silent, [port]), ready: readyIn(asks.ready) };
+    return { ...end, ...hostsProbed(asks, silent, [options.port]), ready: readyIn(asks.ready) };
   },
 });

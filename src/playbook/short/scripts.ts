@@ -6,6 +6,7 @@
  */
 import { type Command, derived, type Late, memberId, sh, type Text } from "../dsl/command.ts";
 import { renderCommand } from "../dsl/render.ts";
+import { SECRET_REFERENCE } from "../dsl/secret.ts";
 import type { BaseOptions, FirstStart, OnNode, OnVoter, Spec } from "./spec.ts";
 import { kindOf, validateFirstStart } from "./validate.ts";
 
@@ -15,6 +16,7 @@ const FIRST_STARTS = ["create", "join", "restore"] as const;
 // deno-fmt-ignore
 const PLAIN_COMMANDS = [
   "status", "quorumRead", "register", "promote", "remove", "leave", "transfer", "backup", "backupOffline", "restoreServer",
+  "restoredClusterId", "writeProbe",
 ] as const;
 
 /** Stands for a value of `derived`. The value is not quoted again inside the script, so it must be a plain word. */
@@ -32,9 +34,14 @@ export function scriptText(name: string, command: Command | undefined): string {
   if (command.args.flat().some((argument) => argument === undefined || argument === null)) {
     throw new TypeError(`the command of \`${name}\` has an argument that is undefined`);
   }
-  return renderCommand(command, () => {
+  const text = renderCommand(command, () => {
     throw new TypeError(`\`${name}\` cannot use a late value: use the fields of its argument`);
   });
+  const isConfined = name.startsWith("data.") || name === "backupOffline" || name === "restoreServer";
+  if (isConfined && text.includes(SECRET_REFERENCE)) {
+    throw new TypeError(`\`${name}\` runs confined, and gets no secret(): let it read a file on the node`);
+  }
+  return text;
 }
 
 /** The same as one argument of a step's command, with its late values. */
@@ -45,6 +52,17 @@ export function script(name: string, command: Command | undefined): Text {
     with: parts.filter((_, index) => index % 2 === 1).map(lateOf),
   };
 }
+
+type DataName = "clusterId" | "memberId" | "logEnd";
+
+function dataCommand({ data }: Spec, name: DataName, options: BaseOptions): Command | undefined {
+  const command = data[name];
+  return typeof command === "function" ? command({ options }) : command;
+}
+
+/** The text of a command under `data`; empty if the plugin has none. */
+export const dataScript = (spec: Spec, name: DataName, options: BaseOptions): string =>
+  spec.data[name] ? scriptText(`data.${name}`, dataCommand(spec, name, options)) : "";
 
 /** Runs the commands until one fails. */
 export function inTurn(...commands: readonly (Command | undefined)[]): Command {
@@ -83,8 +101,10 @@ function sampleArgument(node: OnNode<BaseOptions>): AnyArgument {
     clusterId: "1",
     token: "1",
     leaderAddress: node.address,
+    leaderHost: node.host,
+    attributes: {},
   };
-  return { ...node, ...cluster, member: { ...node, id: "1" }, file: "/backup" };
+  return { ...node, ...cluster, member: { ...node, id: "1", attributes: {} }, file: "/backup" };
 }
 
 /** The paths that `env` and `files` write on this node. */
@@ -99,7 +119,7 @@ export function sampleScripts(spec: Spec, node: OnNode<BaseOptions>): Readonly<R
   const on = sampleArgument(node);
   const commands = new Map<string, Command | undefined>();
   for (const name of ["clusterId", "memberId", "logEnd"] as const) {
-    commands.set(`data.${name}`, spec.data[name]);
+    commands.set(`data.${name}`, dataCommand(spec, name, node.options));
   }
   for (const name of PLAIN_COMMANDS) commands.set(name, spec[name]?.(on));
   for (const name of FIRST_STARTS) {

@@ -23,6 +23,8 @@ export interface BaseOptions {
 export interface Endpoint {
   readonly name: string;
   readonly address: string;
+  /** `address` for a URL: an IPv6 address has brackets. */
+  readonly host: string;
   /** Its entry in the member list. */
   readonly url: string;
 }
@@ -44,7 +46,12 @@ interface OnJoiningNode<O> extends OnNewNode<O> {
   readonly peers: readonly string[];
   /** Undefined while the cluster is being created. */
   readonly clusterId: string | undefined;
+  /** In a repair, the `attributes` that this node's member had before its removal. Otherwise empty. */
+  readonly attributes: Attributes;
 }
+
+/** A member's own settings in the member list, such as its priority or tags. They must be JSON, and no secret. */
+export type Attributes = Readonly<Record<string, unknown>>;
 
 /** A command about `member`, which a healthy voter runs. Use its texts unchanged: some are filled in right before it runs. */
 export interface OnVoter<O> {
@@ -52,7 +59,11 @@ export interface OnVoter<O> {
   /** The address of the voter that runs the command. */
   readonly address: string;
   readonly leaderAddress: string;
-  readonly member: Endpoint & { readonly id: string };
+  /** The same two for a URL: an IPv6 address has brackets. */
+  readonly host: string;
+  readonly leaderHost: string;
+  /** `attributes` are those of `join`. Only `register` and `promote` get them. */
+  readonly member: Endpoint & { readonly id: string; readonly attributes?: Attributes };
 }
 
 /** How a member starts for the first time. The parts apply in this order. */
@@ -74,7 +85,7 @@ export interface RaftStatus {
   /** `null` only if the member says that it has no leader. */
   readonly leaderId: string | null | undefined;
   readonly term?: string | number | bigint | undefined;
-  /** The position in its log. Quorate promotes a learner whose index is close to the leader's. */
+  /** The position in its log. Quorate promotes a learner whose index is close to the leader's. See also `writeProbe`. */
   readonly index?: string | number | bigint | undefined;
   readonly version?: string | undefined;
   /** For a learner that cannot list the members. */
@@ -86,15 +97,23 @@ export interface RaftStatus {
 export interface ListedMember {
   readonly id: string | undefined;
   readonly url: string | undefined;
+  /** It is joining, and is going to get a vote. */
   readonly isLearner?: boolean | undefined;
+  /** It is never going to vote. Quorate reports it as an observer, and does not manage it. */
+  readonly isNonVoter?: boolean | undefined;
+  /** `join` gets them back when this member is repaired. */
+  readonly attributes?: Attributes | undefined;
   /** False for a member that was registered, and has never started. */
   readonly hasStarted?: boolean | undefined;
   /** Only read on the leader: this member has answered within the election timeout. */
   readonly isInContact?: boolean | undefined;
 }
 
+/** A command that reads a member's data, or a function that makes it from the options. */
+type DataCommand<O> = Command | { make(on: { readonly options: O }): Command }["make"];
+
 /** The data of a member. The commands run in its directory, whether or not the service runs, and must change nothing. */
-export interface RaftData {
+export interface RaftData<O = BaseOptions> {
   /** The default of `options.dataDir`. */
   readonly dir: string;
   /** A file in `dir` that every member has, and a wiped node has not. It may contain `/` and `*`. */
@@ -102,11 +121,11 @@ export interface RaftData {
   /** `file` is all of the data, and the rest of `dir` belongs to others. */
   readonly sharesDir?: true;
   /** Prints the id of the cluster. Left out: Quorate records it in a hidden file beside the data. */
-  readonly clusterId?: Command;
+  readonly clusterId?: DataCommand<O>;
   /** The same for the id of the member. */
-  readonly memberId?: Command;
+  readonly memberId?: DataCommand<O>;
   /** Prints `TERM INDEX` of the last log entry. `recover` needs it. */
-  readonly logEnd?: Command;
+  readonly logEnd?: DataCommand<O>;
 }
 
 /** What the playbook of such a plugin finds as `options`. */
@@ -126,9 +145,11 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   readonly port: number;
   /** A node as the member list shows it. An IPv6 `host` has brackets. Default: `HOST:PORT`. */
   url?(host: string, port: number): string;
-  readonly data: RaftData;
+  readonly data: RaftData<O>;
   /** Further options. */
   readonly options?: S;
+  /** The defaults of the options `statusTimeout`, `logEndTimeout` and `copyTimeout`, such as "10s". */
+  readonly timeouts?: { readonly status?: string; readonly logEnd?: string; readonly copy?: string };
   /** Binaries that each node needs. */
   readonly programs?: readonly string[];
   /** The unit's environment file, for `env`. */
@@ -146,6 +167,18 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   parse(output: string, on: OnNode<O>): RaftStatus;
   /** Succeeds only if a majority confirms a request through this member. Left out: `isInContact` proves the quorum. */
   quorumRead?(on: OnNode<O>): Command;
+  /**
+   * Succeeds only if a majority commits a harmless write, and the member on this node has stored it. It runs in every check. Left
+   * out: a planned stop relies on the voters that have reached the leader's `index`.
+   */
+  writeProbe?(on: OnNode<O>): Command;
+  /** How a failed `status` shows that the service has refused its login. */
+  readonly login?: {
+    /** Matches its output, or the error of `parse`. Default: the usual words, such as "unauthorized". */
+    readonly refused?: RegExp;
+    /** The option that supplies the login. */
+    readonly option?: string;
+  };
 
   /** Starts a new cluster. A plain command is `beforeStart`. `token` is unique to this cluster. */
   create(on: OnNewNode<O> & { readonly token: string }): Command | FirstStart;
@@ -171,6 +204,8 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
    * Quorate repeats the command of `restore` until it succeeds, and stops this server. Both run in a private network.
    */
   restoreServer?(on: OnNode<O>): Command;
+  /** Prints the id of the new cluster, right after `restore` and in the same place. For a service without `data.clusterId`. */
+  restoredClusterId?(on: OnNode<O>): Command;
 
   /** Replaces single parts of what Quorate derives. Each function gets the derived ones. */
   readonly override?: {

@@ -4,9 +4,10 @@
  * @module
  */
 import { nearest } from "../../model/did_you_mean.ts";
+import { DURATION } from "../../model/duration.ts";
 import type { FirstStart, RaftData, Spec } from "./spec.ts";
 
-type Kind = "string" | "number" | "boolean" | "object" | "function" | "command";
+type Kind = "string" | "number" | "boolean" | "object" | "function" | "command" | "dataCommand" | "RegExp";
 /** A question mark makes a field optional. */
 type Fields<T> = Readonly<Record<keyof T, Kind | `${Kind}?`>>;
 
@@ -17,11 +18,13 @@ const SERVICE: Fields<Spec> = {
   createsTogether: "boolean?", status: "function", parse: "function", quorumRead: "function?", create: "function",
   join: "function", remove: "function", leave: "function?", register: "function?", promote: "function?",
   transfer: "function?", backup: "function?", backupOffline: "function?", restore: "function?",
-  restoreServer: "function?", override: "object?",
+  restoreServer: "function?", restoredClusterId: "function?", writeProbe: "function?", login: "object?",
+  timeouts: "object?", override: "object?",
 };
 // deno-fmt-ignore
 const DATA: Fields<RaftData> = {
-  dir: "string", file: "string", sharesDir: "boolean?", clusterId: "command?", memberId: "command?", logEnd: "command?",
+  dir: "string", file: "string", sharesDir: "boolean?", clusterId: "dataCommand?", memberId: "dataCommand?",
+  logEnd: "dataCommand?",
 };
 // deno-fmt-ignore
 const OVERRIDE: Fields<NonNullable<Spec["override"]>> = {
@@ -31,12 +34,25 @@ const OVERRIDE: Fields<NonNullable<Spec["override"]>> = {
 const FIRST_START: Fields<FirstStart> = {
   env: "object?", files: "object?", beforeStart: "command?", afterStart: "command?",
 };
+const LOGIN: Fields<NonNullable<Spec["login"]>> = { refused: "RegExp?", option: "string?" };
+const TIMEOUTS: Fields<NonNullable<Spec["timeouts"]>> = {
+  status: "string?",
+  logEnd: "string?",
+  copy: "string?",
+};
+
+const KIND_TEXTS: Readonly<Record<string, string>> = {
+  command: "a command: sh`…`",
+  dataCommand: "a command: sh`…`, or a function that returns one",
+  object: "an object",
+};
 
 /** The kernel cuts the name of a process to this length. */
 const COMM_LENGTH = 15;
 
 export function kindOf(value: unknown): string {
   if (value === null) return "null";
+  if (value instanceof RegExp) return "RegExp";
   return typeof value === "object" && "sh" in value ? "command" : typeof value;
 }
 
@@ -55,8 +71,9 @@ function checkFields(owner: string, value: object, fields: Readonly<Record<strin
   for (const [name, kind] of Object.entries(fields)) {
     if (kind.endsWith("?") && given.get(name) === undefined) continue;
     const expected = kind.replace("?", "");
-    const text = { command: "a command: sh`…`", object: "an object" }[expected] ?? `a ${expected}`;
-    demand(kindOf(given.get(name)) === expected, `\`${name}\` of ${owner} must be ${text}`);
+    const text = KIND_TEXTS[expected] ?? `a ${expected}`;
+    const accepted = expected === "dataCommand" ? ["command", "function"] : [expected];
+    demand(accepted.includes(kindOf(given.get(name))), `\`${name}\` of ${owner} must be ${text}`);
   }
 }
 
@@ -65,6 +82,16 @@ export function validateSpec(spec: Spec): void {
   checkFields("raftService", spec, SERVICE);
   checkFields("data", spec.data, DATA);
   checkFields("override", spec.override ?? {}, OVERRIDE);
+  checkFields("login", spec.login ?? {}, LOGIN);
+  checkFields("timeouts", spec.timeouts ?? {}, TIMEOUTS);
+  for (const [name, text] of Object.entries(spec.timeouts ?? {})) {
+    demand(DURATION.test(text), `\`timeouts.${name}\` must be a duration such as 10s or 2m`);
+  }
+  const loginOption = spec.login?.option;
+  demand(
+    loginOption === undefined || spec.options?.[loginOption],
+    "`login.option` must name one of `options`",
+  );
   const { data, process: comm, register, promote, restore } = spec;
   demand(
     comm.length <= COMM_LENGTH && !comm.includes("/"),
@@ -86,16 +113,13 @@ export function validateSpec(spec: Spec): void {
     !register || promote,
     "`register` adds a learner, so it needs `promote`. A command that adds a voter belongs in `afterStart` of `join`",
   );
-  demand(
-    !promote || spec.createsTogether,
-    "`promote` needs `createsTogether: true`, because all members of a new cluster must start as voters",
-  );
   demand(!restore || spec.backup, "`restore` needs `backup`");
   demand(!spec.restoreServer || restore, "`restoreServer` needs `restore`");
+  demand(!spec.restoredClusterId || restore, "`restoredClusterId` needs `restore`");
   // A recovery records the new ids before the first start, so that an interrupted one can continue (S19).
   demand(
-    !restore || data.clusterId || spec.hasClusterId === false,
-    "`restore` needs the cluster id of data that has never been started: add `data.clusterId`, or set `hasClusterId: false`",
+    !restore || data.clusterId || spec.restoredClusterId || spec.hasClusterId === false,
+    "`restore` needs the cluster id of data that has never been started: add `data.clusterId` or `restoredClusterId`, or set `hasClusterId: false`",
   );
   demand(
     !restore || data.memberId || spec.idOf,

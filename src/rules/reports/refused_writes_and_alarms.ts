@@ -7,13 +7,16 @@
 import { expiring } from "../../model/certificate_expiry.ts";
 import { memberOn, type Observation, type Target } from "../../model/observation.ts";
 import { eachOf, type Refusal } from "../../model/refusal.ts";
+import { failedWriteProbes } from "../../model/write_probe.ts";
 import { unfit } from "../node_fit.ts";
+import { answersText } from "../s24_unknown_quorum.ts";
 import { diverged } from "../s27_diverged.ts";
 import { unstable } from "../s30_unstable.ts";
 
 /** The problems that last until an operator acts, the most urgent first. */
 export const lastingProblems = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
+  ...eachOf(noWriteCommits(seen)),
   ...eachOf(unstable(seen)),
   ...unmanageable(seen),
   ...expiring(seen),
@@ -45,6 +48,20 @@ export function refusesWrites(seen: Observation): readonly Refusal[] {
       ? { preconditions: [{ kind: "changedByHand", what: alarm.name }] }
       : { remedies: [{ do: "run", node: alarm.node, command: alarm.script, needsQuorum: true }] },
   }));
+}
+
+/** The fault may also be in the probe, so this does not prove an outage. */
+function noWriteCommits(seen: Observation): Refusal | undefined {
+  const failed = seen.state === "held" ? failedWriteProbes(seen) : [];
+  if (failed.length === 0) return undefined;
+  return {
+    rule: "S24",
+    evidence: `the members have a leader, but no test write has succeeded: ${answersText(failed)}`,
+    unblock:
+      "try a write with the service's own client. If that fails too, find the voters that are stopped, locked or behind",
+    reason: { kind: "unsupported", what: "writeProbe" },
+    preconditions: [{ kind: "serviceWorks" }],
+  };
 }
 
 /** The hosts that have a healthy member, but on which Quorate could not make a repair. */

@@ -136,8 +136,9 @@ function commandFor(original: Command, effect: Effect, context: Context): Comman
   // A bootstrap may found the cluster on one node, and let the others join it.
   const intent = all.map((s) => s.effect).find((e) => e.does === "intends")?.intent ??
     seen.nodes[effect.node]?.intent;
+  const joinsLater = (name: string): boolean => declares("intends", name) && !declares("starts", name);
   const founders = (typeof intent === "object" ? intent.members : []).filter((name) =>
-    !declares("promotes", name)
+    !declares("promotes", name) && !joinsLater(name)
   );
   return sh`raft_first_start new ${founders} && ${command}`;
 }

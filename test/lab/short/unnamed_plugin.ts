@@ -1,5 +1,6 @@
 /**
  * The same etcd as a service that has no cluster id, names its members after their addresses, and takes a whole file of settings.
+ * Its cluster begins with one member.
  *
  * @module
  */
@@ -15,8 +16,10 @@ const fileOf = (variables: Record<string, string>): Record<string, string> => ({
   "/etc/default/etcd": Object.entries(variables).map(([name, value]) => `${name}=${value}\n`).join(""),
 });
 
+const { createsTogether: _, ...fromOneMember } = plainEtcd;
+
 export default raftService({
-  ...plainEtcd,
+  ...fromOneMember,
   hasClusterId: false,
   idOf: ({ address }) => address,
   parse(output, on) {

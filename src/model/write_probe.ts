@@ -1,0 +1,15 @@
+/**
+ * The result of the write probes of all members (`storageProof`).
+ *
+ * @module
+ */
+import type { NodeFacts } from "./node.ts";
+import type { Observation } from "./observation.ts";
+
+/** The nodes on which a write was tried, if it has succeeded on none. One success proves that a majority commits. */
+export function failedWriteProbes({ nodes, clusterId }: Observation): readonly NodeFacts[] {
+  const probed = Object.values(nodes).filter(({ view }) =>
+    view?.storageProof === "probe" && view.identity?.clusterId === clusterId
+  );
+  return probed.some(({ view }) => view?.durable === "yes") ? [] : probed;
+}

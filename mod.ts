@@ -271,6 +271,7 @@ export type {
   FatalLine,
   InspectionCapability,
   Judgement,
+  LogSearch,
   NewClient,
   ServicePort,
 } from "./src/playbook/contract/capabilities/inspection.ts";
@@ -356,6 +357,7 @@ export type {
   UnitFacts,
   WriteFault,
 } from "./src/model/node.ts";
+export type { Position } from "./src/model/position.ts";
 export {
   formerClusters,
   type Member,

@@ -11,6 +11,7 @@ import { versionText } from "./cli/version.ts";
  * on its line no command can write, whatever it imports.
  */
 const WRITING = [
+  "accept-rollback",
   "alert",
   "apply",
   "audit",

@@ -12,6 +12,7 @@ import copy from "./check/store_copy.sh" with { type: "text" };
 import { provesDamageShell } from "./check/damage.ts";
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import osds from "./recovery/osds.sh" with { type: "text" };
+import position from "./check/position.sh" with { type: "text" };
 import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
@@ -23,6 +24,7 @@ import load from "./recovery/load.sh" with { type: "text" };
 export const cephMonShell: string = [
   check,
   proof,
+  position,
   copy,
   damageTests,
   provesDamageShell,

@@ -13,6 +13,7 @@ import checkShell from "./check/check.sh" with { type: "text" };
 import { askPeers, controllerCheck } from "./check/check.ts";
 import { readPeers } from "./check/progress.ts";
 import { readController } from "./check/read.ts";
+import { logSearch } from "./check/position.ts";
 import { controllerForbids, sameIds } from "./forbids.ts";
 import { endpoint, nodeIdFor, nodeIdIn } from "./options.ts";
 import { kafkaKraftOptions } from "./options_spec.ts";
@@ -127,6 +128,7 @@ export const kafkaKraft = definePlugin({
     ],
     inspection: {
       fatalLine,
+      logSearch,
       // Pre-vote came with 4.0 (KIP-996).
       elections: {
         wonLine: "Completed transition to Leader",

@@ -30,6 +30,7 @@ import { isStatic, peerAddress } from "./options.ts";
 import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
+import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
 import { withPause } from "./static/pause.ts";
 import { listText, listToJoin } from "./static/server_list.ts";
@@ -177,6 +178,7 @@ export const zookeeper = definePlugin({
       ],
       comparison: zookeeperComparison(options),
       fatalLine,
+      logSearch,
       // Only an elected leader raises the epoch.
       elections: { wonLine: "LEADING - LEADER ELECTION TOOK", lacksPreVote: () => false },
     },

@@ -10,6 +10,7 @@ import { loginShell } from "./check/sasl_login.ts";
 import { sessionsAreLocal } from "./check/read.ts";
 import again from "./recovery/recovery.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
+import position from "./check/position.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
 import ownFile from "./settings/own_file.sh" with { type: "text" };
@@ -31,6 +32,7 @@ export const zookeeperShell: string = [
   failure,
   damageTests,
   comparison,
+  position,
   steps,
   restart,
   preflight,

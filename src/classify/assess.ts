@@ -19,6 +19,7 @@ import {
 import { failedWriteProbes } from "../model/write_probe.ts";
 import { alarms, lastingProblems, refusesWrites } from "../rules/reports/refused_writes_and_alarms.ts";
 import { joinBlocked } from "../rules/s28_network.ts";
+import { servesOldData } from "../rules/s32_rollback.ts";
 import { classify } from "./classify.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { afterFailedRestart, afterLatches } from "./future.ts";
@@ -110,6 +111,7 @@ function problemsOf(input: Input, verdict: Verdict): readonly Problem[] {
     !nodesOf(problem).some((node) => covered.includes(node))
   );
   const all = [
+    ...servesOldData(input.seen),
     ...decisive,
     ...others,
     ...blockedVoters(input),

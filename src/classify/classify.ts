@@ -10,6 +10,7 @@ import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
 import { undeclaredEffect } from "../rules/s13_undeclared_effect.ts";
 import { readOnly } from "../rules/s23_paused.ts";
+import { servesOldData } from "../rules/s32_rollback.ts";
 import { bootstrapOrRefuse } from "./bootstrap.ts";
 import { choose } from "./choose.ts";
 import { withConfirmation } from "./confirmation.ts";
@@ -27,6 +28,12 @@ export function classify(unconfirmed: Input): Verdict {
   const { request } = input;
   if (isExclusive(request) && "node" in request && isBystander(input, request.node)) {
     return { kind: "steady" };
+  }
+
+  // The nodes of a read-only service get no mark, so the check has already recorded the acceptance.
+  if (request?.do === "acceptRollback" && input.target.policy.readOnly !== undefined) {
+    const refusals = input.seen.state === "held" ? clusterObjections(input) : [withoutQuorum(input)];
+    return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals };
   }
 
   const asksForChange = isExclusive(request) || request?.do === "rebuild" || request?.do === "defrag";
@@ -98,7 +105,7 @@ function underPolicy(input: Input, verdict: Verdict): Verdict {
 
 /** A service with an alarm is repaired like any other, but it is never steady. */
 function withAlarms(input: Input, verdict: Verdict): Verdict {
-  const raised = [undeclaredEffect(input) ?? [], alarms(input.seen)].flat();
+  const raised = [servesOldData(input.seen), undeclaredEffect(input) ?? [], alarms(input.seen)].flat();
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
 

@@ -15,6 +15,7 @@ import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findLeaderTransfer, findRestart } from "./requests.ts";
 import { findReplacedClusters, findRetirees } from "./retire.ts";
+import { findAcceptance } from "./rollback_acceptance.ts";
 import {
   findDriftOfLeavingMembers,
   findFirstLatches,
@@ -79,6 +80,8 @@ function findRequested(
       return findResume(input, request, ordinary);
     case "restart":
       return findRestart(input, request.sinceMs);
+    case "acceptRollback":
+      return findAcceptance(input, request.sinceMs);
     case "moveLeader":
       return findLeaderTransfer(input, request.sinceMs, request.to);
   }

@@ -10,6 +10,7 @@ import { distinct, isRefusal, type Refusal } from "../model/refusal.ts";
 import type { Way } from "../model/way.ts";
 import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
 import { failedBefore } from "../rules/retry_backoff.ts";
+import { servesOldData } from "../rules/s32_rollback.ts";
 import { restartOfFrozen } from "./future.ts";
 import type { Input } from "./input.ts";
 import { isRoutine } from "./pending.ts";
@@ -24,6 +25,20 @@ export const lastFailureOf = ({ memory }: Input, verdict: Verdict): Refusal | un
   verdict.kind === "change" ? failedBefore(memory, tryKey(verdict.change)) : undefined;
 
 export function waysOf(
+  input: Input,
+  verdict: Verdict,
+  problems: readonly Problem[],
+  copies: Copies,
+): readonly Way[] {
+  const ways = waysOfVerdict(input, verdict, problems, copies);
+  const refusals = servesOldData(input.seen);
+  if (refusals.length === 0) return ways;
+  // Each new write makes it harder to go back, so the decision about a rollback comes before any repair.
+  const decisions = wayOut(input, { kind: "refused", refusals }, copies).ways;
+  return [...decisions, ...ways.filter((way) => decisions.every(({ text }) => text !== way.text))];
+}
+
+function waysOfVerdict(
   input: Input,
   verdict: Verdict,
   problems: readonly Problem[],

@@ -45,6 +45,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   recover: () => import("./commands/recover.ts"),
   restore: () => import("./commands/restore.ts"),
   bootstrap: () => import("./commands/bootstrap.ts"),
+  "accept-rollback": () => import("./commands/accept_rollback.ts"),
   forget: () => import("./commands/forget.ts"),
   edit: () => import("./commands/edit.ts"),
   validate: () => import("./commands/validate.ts"),

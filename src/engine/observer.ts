@@ -12,11 +12,13 @@ import { countStalls } from "../classify/stalled.ts";
 import type { Verdict } from "../model/change.ts";
 import type { Assessed } from "../model/event.ts";
 import type { Memory, Observation } from "../model/observation.ts";
+import type { PositionRecord } from "../model/position.ts";
 import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
 import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
+import { PositionTracker } from "./facts/position_tracker.ts";
 import { StabilityCounter } from "./facts/stability.ts";
 import { inputOf } from "./read_only_check.ts";
 import type { RunState } from "./run_state.ts";
@@ -27,9 +29,11 @@ import { recordClients } from "./client_review.ts";
 export class Observer {
   #lastClassified: { readonly input: Input; readonly verdict: Verdict } | undefined;
   readonly #counter: StabilityCounter;
+  readonly #positions: PositionTracker;
 
   constructor(readonly state: RunState, readonly spares: Spares) {
     this.#counter = new StabilityCounter(state.view);
+    this.#positions = new PositionTracker(state.view);
   }
 
   /** Checks the nodes, and records and reports the result. */
@@ -37,7 +41,8 @@ export class Observer {
     const { state } = this;
     const { clock } = state.end;
     const startedAt = clock.now();
-    let seen = await this.#checkNodes();
+    const tracked = await this.#positions.track(await this.#checkNodes(), state.stored.now);
+    let { seen } = tracked;
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
     state.window.open(seen, state.stored.now, clock.wall());
     const counted = await this.#counter.count(seen, state.stored.now, {
@@ -46,7 +51,7 @@ export class Observer {
     });
     seen = counted.seen;
     const wallMs = clock.wall();
-    await this.#updateMemory(seen, counted.memory, wallMs);
+    await this.#updateMemory(seen, counted.memory, tracked.record, wallMs);
     await recordClients(state, seen, () => this.classify(seen));
     this.#report(seen, wallMs, clock.now() - startedAt);
     return seen;
@@ -107,12 +112,23 @@ export class Observer {
     }
   }
 
-  async #updateMemory(seen: Observation, before: Memory, wallMs: number): Promise<void> {
+  async #updateMemory(
+    seen: Observation,
+    before: Memory,
+    committed: PositionRecord | undefined,
+    wallMs: number,
+  ): Promise<void> {
     const { stored, changed, run: { target } } = this.state;
     // A cluster that may belong to another service must not be remembered as this one's.
     const isOwnCluster = seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
     const remembered = isOwnCluster ? remember(before, seen, wallMs) : stored.now;
-    const memory = countStalls(remembered, seen, wallMs, target.policy);
+    const isRecorded = committed === undefined || committed === remembered.committed;
+    const memory = countStalls(
+      isRecorded ? remembered : { ...remembered, committed },
+      seen,
+      wallMs,
+      target.policy,
+    );
     await stored.write(countOutages({ seen, memory, target, wallMs }, changed === 0));
     await this.spares.countDowntimes(() => this.inputFor(seen));
   }

@@ -20,6 +20,7 @@ import { backupStatusOf } from "./facts/backups_check.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
+import { withRollback } from "./facts/position_tracker.ts";
 import { withStability } from "./facts/stability.ts";
 import { inspectChange } from "./inspections.ts";
 import { tooFewToLock } from "./node_locks.ts";
@@ -57,7 +58,8 @@ export const inputOf = (
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
   const view = viewOf(run);
-  const [observed, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
+  const stored = await run.outside.store.readMemory();
+  const observed = await withRollback(view, await view.observe(), stored);
   const { seen: checked } = await withStability(view, observed, stored);
   // Restarts the counts of downtime that `apply` would restart.
   const { memory: remembered, warnings } = run.target.spares === undefined

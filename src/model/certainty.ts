@@ -49,6 +49,7 @@ const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
   diskFull: "proven",
   diskReadOnly: "proven",
   diverged: "proven",
+  rolledBack: "proven",
   enoughData: "proven",
   enoughRemoved: "proven",
   fileFault: "proven",

@@ -6,6 +6,7 @@
  */
 import type { Trouble } from "./fleet.ts";
 import type { Problem } from "./problem.ts";
+import type { Position } from "./position.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
@@ -190,6 +191,8 @@ export interface ServiceView {
   /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
   readonly term: bigint | undefined;
   readonly index: bigint | undefined;
+  /** S32: what the quorum has committed. It counts only if `linearizable` is `yes`. Left out: a rollback is not noticed. */
+  readonly committed?: Position;
   readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
   /** For `status` only. No quota: the database has no limit. */
@@ -390,6 +393,8 @@ export interface NodeFacts {
   readonly boot?: string;
   /** This node's copy of the mark `maintenance`, by the node that each entry is about. */
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
+  /** The serial number in the mark `accepted` (S32). */
+  readonly acceptance?: number;
   /** This node is in maintenance, by the copies of all members. */
   readonly hold?: Hold;
   /** A directory whose disk is too full for Quorate's marks and drop-ins. */

@@ -10,6 +10,7 @@ import type { DrillPolicy } from "./drill.ts";
 import type { Maintenance } from "./maintenance.ts";
 import type { BlockedPath, Path } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
+import type { PositionRecord, Rollback } from "./position.ts";
 import type { Stall, Unproven } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
@@ -64,6 +65,8 @@ export interface Observation {
   readonly conflicts: readonly Refusal[];
   /** S27. Left out: no difference was found in the members' data. */
   readonly divergence?: Divergence;
+  /** S32. Left out: none is known. `hasBackups`: the plugin can restore a backup. */
+  readonly rollback?: Rollback & { readonly hasBackups: boolean };
   /** S28. Left out: no blocked path was found, or the network was not checked. */
   readonly blocked?: readonly BlockedPath[];
   /** S28. Only before a planned stop: the paths between voters on which no test of large packets had a result. */
@@ -160,6 +163,8 @@ export interface Memory {
   readonly former?: readonly string[];
   /** The members' data differed at the last comparison, so the next run compares it thoroughly again (S27). */
   readonly diverged?: true;
+  /** The last position that the quorum was seen to have committed (S32). */
+  readonly committed?: PositionRecord;
   /** When each task was last completed on each node, by the key of its tries. */
   readonly done?: Readonly<Record<string, number>>;
   /** The reboot that was sent for a change which is not complete: the key of its tries, and the boot id before it. */

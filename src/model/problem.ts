@@ -38,7 +38,7 @@ export interface Problem {
   readonly actionable?: false;
 }
 
-const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "unstable"];
+const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
 
 /** Clients already feel the problem. Its alert does not wait, and `status --check` fails whatever `apply` is about to do. */
 export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);

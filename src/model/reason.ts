@@ -108,6 +108,8 @@ export interface Reasons {
     readonly groups: readonly (readonly string[])[];
     readonly minority: readonly string[];
   };
+  /** The cluster lacks writes that it had committed when `counter` had the value `committed`. */
+  readonly rolledBack: { readonly counter: string; readonly committed: string };
   /** The data belongs to a member of the record. */
   readonly currentData: { readonly node: string; readonly member: string };
   /** Nobody else may have what this data holds. */

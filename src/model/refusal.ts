@@ -47,6 +47,7 @@ export const ruleNames = [
   "S29",
   "S30",
   "S31",
+  "S32",
   "masked",
   "node",
   "alarm",
@@ -124,6 +125,7 @@ export const needsOperator = (problem: Problem): boolean => problem.actionable !
 export function gistOf(refusals: readonly Refusal[]): string {
   const kinds = refusals.map((refusal) => refusal.reason?.kind);
   const all = (kind: ReasonKind): boolean => kinds.length > 0 && kinds.every((k) => k === kind);
+  if (kinds.includes("rolledBack")) return "its data was rolled back";
   if (kinds.includes("refusesWrites")) return "refuses writes";
   if (kinds.includes("diverged")) return "its members hold different data";
   if (all("reachesNobody")) return "no host can be reached";

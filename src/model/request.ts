@@ -23,6 +23,8 @@ interface Requests {
   readonly moveLeader: Since & { readonly to?: string | undefined };
   /** Gives the member on `node` a new copy of the data, before anything else. `confirmed`: see `Objection.untilConfirmed`. */
   readonly rebuild: { readonly node: string; readonly confirmed?: boolean };
+  /** Accepts the data that the cluster serves now, although it lacks earlier writes (S32). */
+  readonly acceptRollback: Since;
   /** Puts the configured members in place of the spares. */
   readonly failback: unknown;
   readonly defrag: Since;
@@ -45,11 +47,11 @@ export type Request<K extends keyof Requests = keyof Requests> = {
 }[K];
 
 /** A request that changes nothing but what it is about. The others also make the changes that `apply` would make. */
-export type ExclusiveRequest = Request<"maintain" | "resume" | "restart" | "moveLeader">;
+export type ExclusiveRequest = Request<"maintain" | "resume" | "restart" | "moveLeader" | "acceptRollback">;
 
 export const isExclusive = (request: Request | undefined): request is ExclusiveRequest =>
   request?.do === "maintain" || request?.do === "resume" || request?.do === "restart" ||
-  request?.do === "moveLeader";
+  request?.do === "moveLeader" || request?.do === "acceptRollback";
 
 /** The node whose member an operator wants rebuilt. */
 export const toRebuild = (request: Request | undefined): string | undefined =>
@@ -110,6 +112,7 @@ export type RequestedWork =
   | HostWork
   | ProvisionWork
   | { readonly do: "restart" | "transfer" }
+  | { readonly do: "acceptRollback"; readonly serial: number; readonly nodes: readonly HostNode[] }
   | {
     /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */
     readonly do: "stop" | "mark" | "await";

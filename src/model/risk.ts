@@ -97,6 +97,7 @@ export const ruleKinds: Readonly<Record<RuleName, RuleKind>> = {
   S29: { protects: ["availability"], risks: ["stoppedDependents"] },
   S30: { protects: ["availability"], risks: ["instability"] },
   S31: { protects: ["availability"], risks: ["strandedClient"] },
+  S32: { protects: ["data"] },
   masked: { protects: ["decision"] },
   node: { protects: ["data", "prerequisite"] },
   alarm: { protects: ["prerequisite"] },

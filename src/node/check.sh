@@ -47,6 +47,7 @@ look() {
 	[ ! -s unit.out ] || quorate_note_unit_user "$unit" <unit.out
 	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
 	[ ! -e "/var/lib/quorate/$service/maintenance" ] || ask maintenance 0 look_mark "/var/lib/quorate/$service/maintenance"
+	[ ! -e "/var/lib/quorate/$service/accepted" ] || ask acceptance 0 look_mark "/var/lib/quorate/$service/accepted"
 	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	if [ "$name" = "$process" ] && ! quorate_is_shell "$main"; then

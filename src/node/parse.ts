@@ -11,6 +11,7 @@ import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plu
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { UnitReading } from "../playbook/contract/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
+import { readAcceptance } from "./acceptance_mark.ts";
 import { readActivity } from "./activity.ts";
 import { tools } from "./check.ts";
 import { clockNotices, diskNotices, memoryNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
@@ -101,6 +102,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(sight.details && { details: sight.details }),
     installed: sight.installed,
     ...readTaskChecks(asks),
+    ...readAcceptance(asks.acceptance?.out),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
     ...(asks["no-room"] && { noRoomIn: asks["no-room"].out }),
     ...(unwritable && { unwritable }),

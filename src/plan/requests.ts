@@ -9,6 +9,7 @@ import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { HostWork, RequestedWork } from "../model/request.ts";
+import { ACCEPTANCE_MARK, acceptanceLine } from "../node/acceptance_mark.ts";
 import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -74,6 +75,9 @@ function requestedSteps(
     return service.steps({ ...task, case: "task" }, context);
   }
   if (requested.do === "provision") return provisionSteps(service, task.node, requested, context.seen);
+  if (requested.do === "acceptRollback") {
+    return requested.nodes.map((host) => acceptanceStep(service.name, host, requested.serial));
+  }
   const settled = waitSettled("wait-all", [task.node], context.seen);
   const marks = "entries" in requested ? markSteps(service.name, task.node.name, requested) : [];
   if (requested.do === "mark") return marks;
@@ -116,6 +120,14 @@ function markSteps(
     })
   );
 }
+
+const acceptanceStep = (service: string, host: HostNode, serial: number): Step =>
+  step(`accept:${host.name}`, run(sh`quorate_mark ${service} ${ACCEPTANCE_MARK} ${acceptanceLine(serial)}`), {
+    title: `record on ${host.name} that the cluster's present data is accepted`,
+    on: node(host),
+    effect: { does: "configures", node: host.name, join: "unchanged" },
+    idempotent: true,
+  });
 
 const cannotTransfer = ({ name, plugin }: Service): Step =>
   step(

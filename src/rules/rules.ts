@@ -20,6 +20,7 @@ import { notAllowed } from "./s23_allowed_work.ts";
 import { paused, readOnly } from "./s23_paused.ts";
 import { noAgreedData } from "./s27_diverged.ts";
 import { waitsForStability } from "./s30_unstable.ts";
+import { discardsAfterRollback } from "./s32_rollback.ts";
 import { unclearCluster } from "./unclear_cluster.ts";
 import { removesLastAddress } from "./clients/s31_last_address.ts";
 
@@ -36,6 +37,7 @@ export const rules: Rule[] = [
   // A read-only service gets its backups, and does not block the reboot of a host that it does not use.
   { about: "change", check: ({ target }) => readOnly(target), isFinal: true, except: ["backup", "hostWork"] },
   { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
+  { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
   { about: "change", check: forbidsExpiredRestart, only: ["expiredRestart"] },
   { about: "change", check: forbidsHostWork, only: ["hostWork"] },
   { about: "change", check: ({ judge }, change) => judge.refused?.(change) },

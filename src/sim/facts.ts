@@ -70,6 +70,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
     missing: [],
     boot: String(h.boots),
     ...maintenanceOn(w, h),
+    ...h.marks.has("accepted") && { acceptance: Number(h.marks.get("accepted")?.get("serial")) },
     clockOffsetMs: h.clockMs,
     disk: { freeBytes: h.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],

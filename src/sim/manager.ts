@@ -120,6 +120,13 @@ export class Run {
       writeMemory: (memory) => {
         const text = JSON.stringify(memory);
         if (memoryOf(text) === undefined) throw new Error(`The next run could not read this memory: ${text}`);
+        const rollback = memory.committed?.rollback;
+        if (rollback !== undefined && !world.wasRolledBack) {
+          world.violate(
+            "no rollback is reported without one",
+            `${manager.name}: ${JSON.stringify(rollback)}`,
+          );
+        }
         manager.memory = memory;
         return Promise.resolve();
       },

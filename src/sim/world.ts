@@ -25,6 +25,8 @@ export class World {
   /** The newest entry that a client was told to be safe. */
   acknowledged: Entry | undefined;
   acknowledgedIn: string | undefined;
+  /** A test has put older data on the disks. Only then may a manager report a rollback (S32). */
+  wasRolledBack = false;
   /** Clusters that a person gave up for another one. */
   readonly givenUp = new Set<string>();
   /** What snapshots hold that were brought to a manager, the newest last; and the one that a person restores. */

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Memory } from "../model/observation.ts";
+import { isCounter } from "../model/position.ts";
 import { isClientRecord } from "./client_record_format.ts";
 
 /** Undefined if the text is damaged. */
@@ -28,6 +29,7 @@ export function isMemory(value: unknown): value is Memory {
     isRecord(down) && isClientRecord(value["clients"]) && isCounters(value["counters"]) &&
     isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
     Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
+    isPositionRecord(value["committed"]) &&
     isRecord(outages) &&
     Object.values(outages).every((one) => isRecord(one) && isNumbers({ ...one, isDown: 0 })) &&
     [done, removals].every(isNumbers) && Object.values(down).every(isDowntime) &&
@@ -56,6 +58,17 @@ function isCounters(value: unknown): boolean {
     recent.every((one) =>
       isRecord(one) && [one["count"], one["sinceMs"], one["atMs"]].every(Number.isFinite)
     );
+}
+function isPositionRecord(value: unknown): boolean {
+  if (!isRecord(value)) return value === undefined;
+  const { clusterId, position, atMs, acceptance, rollback } = value;
+  return typeof clusterId === "string" && isNumbers({ atMs, acceptance }) && isRollback(rollback) &&
+    isRecord(position) && Object.values(position).every(isCounter);
+}
+function isRollback(value: unknown): boolean {
+  if (!isRecord(value)) return value === undefined;
+  const { counter, committed, committedMs, foundMs } = value;
+  return typeof counter === "string" && isCounter(committed) && isNumbers({ committedMs, foundMs });
 }
 function isSettingsRecord(value: unknown): boolean {
   if (!isRecord(value)) return false;

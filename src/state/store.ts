@@ -49,7 +49,9 @@ export function fileStore(
     open: openSnapshot,
     async snapshot(kind) {
       await makeDir(snapshots);
-      return await snapshotFile(snapshots, safeKind(kind), surplus);
+      // S32: an old snapshot may have the writes that the cluster has lost.
+      const keepsAll = readMemory(paths.memory).committed?.rollback !== undefined;
+      return await snapshotFile(snapshots, safeKind(kind), keepsAll ? () => Promise.resolve([]) : surplus);
     },
     async newestSnapshot(kind) {
       const all = await listSnapshots(dir, service, backupDir).catch(() => []);

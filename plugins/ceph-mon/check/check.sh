@@ -61,12 +61,13 @@ ceph_ask() {
 	return "$ceph_code"
 }
 
-# ID MONITORS: prints the map, then the entries for public_network in the config database, which a running monitor does not report.
+# ID MONITORS [DIR]: prints the map, then the entries for public_network in the config database, which a running monitor does not report.
 # Then comes the leader's last comparison of the clocks. One `ceph` process takes all commands for the price of one. The rest of that
 # database may hold secrets, and stays on the node. Without the override, the client goes on with any monitor of the map.
+# The Paxos version comes last: once the monitor has served a read, its store has every earlier commit.
 ceph_record() {
 	ceph_said=$(printf '%s\n' 'mon dump' 'config dump' time-sync-status | ceph_ask "$1" "$2" 8 --mon_host_override="$2" -f json) || return
-	printf '%s\n' "$ceph_said" | grep -oE '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
+	printf '%s\n' "$ceph_said" | ceph_filter_and_add_version "${3-}" '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
 }
 
 # ID MONITORS STATES: the part of the check. What a monitor reads through the cluster speaks for all that are in its quorum, so
@@ -83,7 +84,7 @@ ceph_look() {
 			proving=$!
 		fi
 		if [ "$ceph_state" = leader ] || { [ -n "$ceph_state" ] && [ "$3" != leader ]; }; then
-			ask record 0 ceph_record "$1" "$(ceph_own_addresses "$1" "$2")" &
+			ask record 0 ceph_record "$1" "$(ceph_own_addresses "$1" "$2")" "$dir" &
 			reading=$!
 			# The leader's read has failed.
 			[ "$3" = leader ] || look_errors

@@ -104,6 +104,7 @@ function diskOf(asked: Asked | undefined): NodeReading["disk"] {
  */
 function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
   const record = readMap(parseJson(/^\{.*/m.exec(outputOf(asks.record) ?? "")?.[0]));
+  const paxosVersion = /^committed (\d+)$/m.exec(outputOf(asks.record) ?? "")?.[1];
   const takesPart = status !== undefined && (status.state === "leader" || status.state === "peon");
   const couldRead = status?.state === "peon" && asks.record === undefined;
   // A failed read proves nothing about the quorum: the host may be busy, or its key rejected. A monitor that is cut off stops calling
@@ -125,6 +126,7 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
     role: status?.members.some((m) => m.id === status.name) ? "voter" : undefined,
     term: status?.epoch,
     index: undefined,
+    ...paxosVersion !== undefined && { committed: { "Paxos version": paxosVersion } },
     version,
     alarms: [],
     pristine: "no",

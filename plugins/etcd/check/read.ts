@@ -45,6 +45,7 @@ import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
 import { lacksLogin, LOGIN_ERROR, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
+import { committedPosition } from "./position.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -143,6 +144,7 @@ function viewOf(
     role: status === undefined ? undefined : status.isLearner === true ? "learner" : "voter",
     term: wholeOf(status?.raftTerm),
     index: wholeOf(status?.raftAppliedIndex),
+    ...linearizable === "yes" && { committed: committedPosition(asks, status) },
     fingerprints: revisionAtIndex(status, asks.get, indexAfterWrite(asks, status)),
     version: textOf(status?.version),
     ...databaseOf(status, settings),

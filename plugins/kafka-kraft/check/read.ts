@@ -27,6 +27,7 @@ import { missingList, successionIn } from "../static/voter_list.ts";
 import { featuresIn } from "../upgrade/features.ts";
 import { ERRORS, errorText } from "../wire/errors.ts";
 import { type Answers, answersIn, type Quorum } from "./answers.ts";
+import { committedPosition } from "./position.ts";
 import { fetchingObservers, hasCommitted, hasReached, leaderOf, progressIn, replicaIn } from "./progress.ts";
 import { settingsIn, unsupportedOn } from "./settings.ts";
 import { accessOf } from "./access.ts";
@@ -184,7 +185,9 @@ function viewOf(
       : "the leader or the voters changed during the check";
     return { ...following, trouble };
   }
-  if (hasReached(progress, memberId)) return { ...following, linearizable: "yes" };
+  if (hasReached(progress, memberId)) {
+    return { ...following, linearizable: "yes", committed: committedPosition(progress.last) };
+  }
   const trouble = hasCommitted(progress)
     ? "the controller does not get the leader's newest records"
     : "the leader commits no records";

@@ -26,6 +26,7 @@ import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings
 import { zookeeperFaults } from "../versions/advisories.ts";
 import { identityOf, lacksHistory, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { idNotices } from "./myid.ts";
+import { committedPosition } from "./position.ts";
 import { slowSyncNotices } from "./slow_sync.ts";
 import { isStandalone, standaloneNotices } from "./standalone.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
@@ -220,6 +221,7 @@ function viewOf(
     // The upper half of a zxid is the epoch of its leader.
     term: zxid === undefined ? undefined : zxid >> 32n,
     index: zxid,
+    ...session && { committed: committedPosition(session) },
     ...(fingerprints.length === 0 ? {} : { fingerprints }),
     version: versionOf(asks.srvr),
     alarms: [],

@@ -162,6 +162,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ports: () => [],
     newClient: () => undefined,
     fatalLine: () => undefined,
+    logSearch: () => undefined,
     exchanged: () => false,
     upgrades: () => [],
     backupData: () => undefined,
@@ -187,6 +188,10 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
         installerIds: guard(service.installerIds, { of: () => "", toJoin: () => undefined }, "installerIds."),
       }),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    logSearch(recorded, current) {
+      const search = safe.logSearch?.(recorded, current);
+      return search && guard(search, { isInLog: () => "unknown" }, "logSearch.");
+    },
     ...(diagnostics &&
       { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
     ...(effective && { effective: guard(effective, { ask: () => "", read: () => undefined }, "effective.") }),

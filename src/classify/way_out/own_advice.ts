@@ -38,7 +38,13 @@ function hasLastingFault({ seen }: Input, { rule, reason }: Refusal, node: strin
 }
 
 /** These commands give up data. A refusal names them only under a condition, so they are never offered for pasting. */
-const DESTRUCTIVE: ReadonlySet<string | undefined> = new Set(["recover", "restore", "forget", "rebuild"]);
+const DESTRUCTIVE: ReadonlySet<string | undefined> = new Set([
+  "recover",
+  "restore",
+  "forget",
+  "rebuild",
+  "accept-rollback",
+]);
 
 function commandOf({ remedies = [] }: Refusal): Candidate["command"] {
   const [remedy] = remedies;

@@ -9,7 +9,15 @@ export const groups: readonly (readonly [heading: string, commands: readonly str
   ["CHECK", ["status", "plan", "journal", "drill", "alert", "endpoints", "inventory", "wait"]],
   ["REPAIR AND CHANGE", ["apply", "watch", "rebuild", "failback"]],
   ["PLANNED MAINTENANCE", ["maintain", "reboot", "restart", "move-leader", "defrag", "certs", "ca"]],
-  ["BACKUP AND RECOVERY", ["backup", "snapshots", "recover", "restore", "bootstrap", "forget"]],
+  ["BACKUP AND RECOVERY", [
+    "backup",
+    "snapshots",
+    "recover",
+    "restore",
+    "accept-rollback",
+    "bootstrap",
+    "forget",
+  ]],
   ["PLAYBOOKS AND PLUGINS", ["playbook", "check", "types", "simulate"]],
   ["REFERENCE", ["explain", "man", "schema", "completion"]],
 ];

@@ -220,6 +220,11 @@ export const manual = {
     brief: "Start an empty cluster although backups of the service exist",
     examples: [["bootstrap metadata", "names the newest backup, asks for confirmation, and applies"]],
   },
+  "accept-rollback": {
+    usage: "SERVICE [--dry-run]",
+    brief: "Accept older data that you restored by hand",
+    examples: [["accept-rollback metadata", "ends the alert on all managers; old backups expire again"]],
+  },
   forget: {
     usage: "SERVICE --cluster-id ID [--yes]",
     brief: "Forget a cluster that you destroyed on purpose",

@@ -31,6 +31,7 @@ export class CurrentObservation {
   lastMembers: readonly Member[] | undefined;
   #inspection: Included = {};
   #stability: Stability | undefined;
+  #rollback: Observation["rollback"];
   #lastingLeaders: readonly string[] = [];
   /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
   #last: CachedObservation | undefined;
@@ -49,6 +50,12 @@ export class CurrentObservation {
   set stability(stability: Stability) {
     if (stability.unstable === undefined && this.#stability === undefined) return;
     this.#stability = stability.unstable && { ...stability, added: [] };
+    this.#last = this.#newest = undefined;
+  }
+
+  set rollback(rollback: Observation["rollback"]) {
+    if (rollback === this.#rollback) return;
+    this.#rollback = rollback;
     this.#last = this.#newest = undefined;
   }
 
@@ -110,6 +117,7 @@ export class CurrentObservation {
     return {
       ...seen,
       ...this.#stability && { stability: this.#stability },
+      ...this.#rollback && { rollback: this.#rollback },
       ...unprovenPaths && { unprovenPaths },
       ...accepted && { accepted: accepted.risks },
     };

@@ -62,7 +62,7 @@ export interface Checks {
   /** Tests whether paths carry large writes (S28). Left out: the network is simulated, and its packets have no size. */
   writePaths?(service: Service, query: WritePathQuery): Promise<WritePaths>;
   /** Runs lines of `ask` that read logs. Left out: the hosts are simulated, and have none. */
-  logs?(service: Service, node: HostNode, question: string): Promise<Asks | undefined>;
+  logs?(service: Service, node: HostNode, question: string, timeoutMs?: number): Promise<Asks | undefined>;
 }
 
 interface Answer {
@@ -218,7 +218,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       return asks === undefined ? [] : comparison.read(asks, node);
     },
     paths: (service, query) => testPaths(fleet, service, query),
-    logs: (service, node, question) => askOn(fleet, service, node, question, LOGS_TIMEOUT_MS),
+    logs: (service, node, question, timeoutMs = LOGS_TIMEOUT_MS) =>
+      askOn(fleet, service, node, question, timeoutMs),
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }

@@ -239,6 +239,16 @@ export class View {
     this.#current.stability = stability;
   }
 
+  /** Every observation shows this rollback, or none. */
+  includeRollback(rollback: Observation["rollback"]): void {
+    this.#current.rollback = rollback;
+  }
+
+  /** When the check began that has given the cached facts of this node, by the monotonic clock. */
+  checkBeganAt(node: string): number {
+    return this.#cache.known.find(({ facts }) => facts.node === node)?.at ?? -Infinity;
+  }
+
   /** Counts these hosts as involved, because the next steps act on them. */
   concern(nodes: readonly string[]): void {
     this.#concerned = nodes;

@@ -5,6 +5,7 @@
  */
 import { clusterObjections, nodeObjection, objectionsToRunning } from "../../classify/objections.ts";
 import { compareData } from "../../engine/facts/data_and_network_checks.ts";
+import { withRollback } from "../../engine/facts/position_tracker.ts";
 import type { View } from "../../engine/facts/view.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
@@ -45,7 +46,8 @@ type Choice =
 /** Checks the nodes, compares the members' data, and gets the steps from the playbook. Changes nothing. */
 export async function chooseSource(run: ServiceRun, backups: Backups, view: View): Promise<Choice> {
   const { target } = run;
-  const [first, memory] = await Promise.all([view.observe(true), run.outside.store.readMemory()]);
+  const memory = await run.outside.store.readMemory();
+  const first = await withRollback(view, await view.observe(true), memory);
   const input = inputOf(run, first, memory, false);
   // The members that answer may belong to another service, or may be out of date.
   const doubt = clusterObjections(input)[0] ??

@@ -55,7 +55,8 @@ export async function storeCopy(
   try {
     const present = (await manifestsIn(destination, files))
       .filter(({ name, copy }) => name !== backup.name && files.includes(`${name}${copy?.suffix}`));
-    for (const { name, copy } of expired([backup, ...present], backup, nowMs, backups.policy.retain)) {
+    const candidates = backups.keepsAll?.() ? [] : [backup, ...present];
+    for (const { name, copy } of expired(candidates, backup, nowMs, backups.policy.retain)) {
       await destination.remove(`${name}.json`);
       await destination.remove(`${name}${copy?.suffix}`);
     }

@@ -29,13 +29,17 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
     import("./run.ts"),
     import("./take.ts"),
   ]);
+  // A run that only copies checks no node, so the memory decides. An unreadable memory may hide a rollback.
+  let isRolledBack = await run.outside.store.readMemory()
+    .then(({ committed }) => committed?.rollback !== undefined, () => true);
   return await runBackups({
-    backups,
+    backups: { ...backups, keepsAll: () => isRolledBack },
     clock,
     request: run.request,
     stop,
     emit,
-    take: (onDownload) => takeBackup(run, backups, emit, stop, onDownload),
+    take: (onDownload) =>
+      takeBackup(run, backups, emit, stop, onDownload, (seen) => isRolledBack = seen.rollback !== undefined),
   });
 };
 

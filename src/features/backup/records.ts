@@ -26,6 +26,8 @@ export interface Backups {
   /** For `ssh://` targets. */
   readonly ssh: SshSettings;
   readonly surroundings?: Surroundings | undefined;
+  /** Whether no backup may expire now, because the cluster's data was rolled back (S32). */
+  keepsAll?(): boolean;
   readSnapshot(file: SnapshotBytes): Promise<SnapshotSight>;
 }
 

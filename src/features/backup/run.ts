@@ -111,7 +111,8 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
           "if you no longer need them, delete them by hand",
       });
     }
-    for (const { name } of expired(localBackups(backups), taken, clock.wall(), backups.policy.retain)) {
+    const candidates = backups.keepsAll?.() ? [] : localBackups(backups);
+    for (const { name } of expired(candidates, taken, clock.wall(), backups.policy.retain)) {
       await Deno.remove(snapshotPath(backups, name));
       await Deno.remove(manifestPath(backups, name));
     }

@@ -47,6 +47,7 @@ export async function takeBackup(
   report: Emit,
   stop: AbortSignal,
   onDownload: (source: SnapshotSource) => void = () => {},
+  onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock, store } = base.outside;
   let downloaded: Downloaded | undefined, contents = "";
@@ -64,6 +65,7 @@ export async function takeBackup(
   };
 
   const view = viewOf(run), choice = await chooseSource(run, backups, view);
+  onChecked(choice.seen);
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 

@@ -12,9 +12,11 @@ import { unfit } from "../node_fit.ts";
 import { answersText } from "../s24_unknown_quorum.ts";
 import { diverged } from "../s27_diverged.ts";
 import { unstable } from "../s30_unstable.ts";
+import { rolledBack } from "../s32_rollback.ts";
 
 /** The problems that last until an operator acts, the most urgent first. */
 export const lastingProblems = (seen: Observation): readonly Refusal[] => [
+  ...eachOf(rolledBack(seen)),
   ...alarms(seen),
   ...eachOf(noWriteCommits(seen)),
   ...eachOf(unstable(seen)),

@@ -42,6 +42,7 @@ export function viewOf(ceph: Ceph, h: Host): ServiceView {
     role: mon.rank >= 0 ? "voter" : undefined,
     term: BigInt(2 * term),
     index: BigInt(commit.index),
+    ...leader && { committed: { "Paxos version": String(leader.store.commit.index) } },
     version: ceph.programs.of(mon),
     trouble: leader === undefined ? `it is in the state ${stateOf(mon)}` : undefined,
   };

@@ -68,6 +68,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
       role,
       term: BigInt(disk.term),
       index: BigInt(disk.commit.index),
+      ...leader && { committed: { index: String(leader.disk.commit.index) } },
       fingerprints: [{ at: `index ${disk.commit.index}`, is: `revision ${countOf(disk)}` }],
       version: this.programs.of(peer),
     };

@@ -83,6 +83,7 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
     identity: clusterId === "" ? undefined : { clusterId, memberId: server.id },
     linearizable: "yes",
     members: server.members,
+    committed: { zxid: String(zxidOf(at.leader.disk.commit)) },
     fingerprints: fingerprintsOf(zk, server),
     leaderId: observes ? undefined : leader?.id,
     trouble: clusterId === "" ? "the ensemble has no name yet: give it one" : undefined,

@@ -30,7 +30,7 @@ const short = (services: readonly Service[], node = n1): string =>
 const BUDGETS = [
   { plugin: "etcd", example: "both", first: 40_500, later: 83_500 },
   { plugin: "zookeeper", example: "both", first: 36_500, later: 71_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 30_500, later: 51_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 31_500, later: 52_500 },
   { plugin: "kafka-kraft", example: "kafka", first: 76_000, later: 76_000 },
 ] as const;
 

@@ -52,6 +52,58 @@ async function surveyed(files: Files) {
   return { last: cut.toString(16), gap };
 }
 
+const older = { "snapshot.0": SNAPSHOT };
+const untilNine = { "log.100000008": log(record(8), record(9)) };
+const nextEpoch = { "log.200000001": log(record(1, 2)) };
+const rolledBack = { ...older, ...untilNine, ...nextEpoch };
+// The zxid 0x10000000a contains a newline, so only the scan finds it.
+const searches: readonly { history: string; files: Files; answer: string; zxid?: number }[] = [
+  { history: "has the zxid", files: rolledBack, zxid: 0x100000009, answer: "logged" },
+  {
+    history: "has a zxid that grep cannot find",
+    files: { "log.100000009": log(record(9), record(10), record(1, 2)) },
+    answer: "logged",
+  },
+  { history: "continues in a new log without it", files: rolledBack, answer: "skipped" },
+  {
+    history: "continues in the same log without it",
+    files: { ...older, "log.100000009": log(record(9), record(1, 2)) },
+    answer: "skipped",
+  },
+  { history: "continues from an older snapshot alone", files: { ...older, ...nextEpoch }, answer: "skipped" },
+  {
+    history: "has the leader's snapshot in its place",
+    files: { ...rolledBack, "snapshot.200000000": SNAPSHOT },
+    answer: "",
+  },
+  {
+    history: "may have had such a snapshot",
+    files: { ...untilNine, ...nextEpoch, "snapshot.200000005": SNAPSHOT },
+    answer: "",
+  },
+  {
+    history: "has lost its old logs",
+    files: { ...older, ...nextEpoch, "snapshot.200000005": SNAPSHOT },
+    answer: "",
+  },
+  {
+    history: "lacks a log within the epoch",
+    files: { ...rolledBack, "log.10000000c": log(record(12)) },
+    answer: "",
+  },
+  {
+    history: "has a damaged log",
+    files: { ...rolledBack, "log.100000008": log(record(8), hole, record(10), record(11)) },
+    answer: "",
+  },
+];
+for (const { history, files, answer, zxid = 0x10000000a } of searches) {
+  Deno.test(`zk_find_transaction prints ${answer || "nothing"} if the history ${history}`, async () => {
+    await using host = hostWith(files);
+    assert.equal((await run(host, `zk_find_transaction ${host.path("data")} ${zxid}`)).out.trim(), answer);
+  });
+}
+
 Deno.test("a log counts up to a hole, a bad length or a missing file, and the survey says what is lost", async () => {
   const later = { "log.100000005": log(record(5)) };
   for (

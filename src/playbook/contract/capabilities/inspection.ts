@@ -1,6 +1,8 @@
 import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { ElectionTraits } from "../../../model/stability.ts";
+import type { Position } from "../../../model/position.ts";
+import type { Tri } from "../../../model/tri.ts";
 import type { Command } from "../../dsl/command.ts";
 import type { Asked, Asks } from "../plugin.ts";
 import type { DamageTests } from "../node_tests.ts";
@@ -27,6 +29,11 @@ export interface InspectionCapability {
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
+  /**
+   * For counters that may pass their recorded values after a rollback (S32). Return undefined unless there was an election between
+   * the two positions, because the search costs a command on each voter.
+   */
+  logSearch?(recorded: Position, current: Position): LogSearch | undefined;
   /** @deprecated Use an entry of `nodeTests` with `when: "restart"`. */
   startCheck?(
     node: HostNode,
@@ -57,6 +64,16 @@ export interface NewClient {
   readonly connect?: string;
   /** A file that lists only its own host is meant for the member there, and counts only while that member is healthy. */
   readonly mayBeLocal?: boolean;
+}
+
+/** Searches a voter's log for a position that was committed earlier. */
+export interface LogSearch {
+  /** The name of the counter that is searched for. */
+  readonly counter: string;
+  /** Lines of `ask NAME SECONDS COMMAND…`. */
+  readonly question: string;
+  /** `no` only if the log continues without that position. A log that was compacted is `unknown`. */
+  isInLog(asks: Asks): Tri;
 }
 
 /** How a step with a `judged` command ends. */

@@ -1,0 +1,30 @@
+/**
+ * Reads the position that the quorum has committed (S32). The revision rises only when keys change, so restarts cannot hide a
+ * rollback. The Raft index also shows a restore whose revision was raised with `--bump-revision`.
+ *
+ * @module
+ */
+import { type Asks, outputOf, type Position } from "quorate";
+import { idOf, type JsonObject, objectOf, parseJson, wholeOf } from "./json.ts";
+import { identityOf } from "./member_list.ts";
+
+/** `status`: the member's status before the write of the check. */
+export function committedPosition(asks: Asks, status: JsonObject | undefined): Position {
+  const read = objectOf(parseJson(outputOf(asks.get) ?? ""));
+  const revision = wholeOf(objectOf(read.header).revision);
+  const index = leadersIndex(status ?? {}, objectOf(parseJson(outputOf(asks.later) ?? "")));
+  return {
+    ...revision !== undefined && { revision: String(revision) },
+    ...index !== undefined && { "Raft index": String(index) },
+  };
+}
+
+/** A follower's commit index may lag. So may a leader's, until it has committed an entry in its own term. */
+function leadersIndex(first: JsonObject, later: JsonObject): bigint | undefined {
+  const leader = idOf(first.leader);
+  const leads = leader !== undefined && leader === identityOf(first.header)?.memberId;
+  if (!leads || wholeOf(first.raftTerm) !== wholeOf(later.raftTerm)) return undefined;
+  const before = wholeOf(first.raftIndex);
+  const after = wholeOf(later.raftIndex);
+  return before !== undefined && after !== undefined && after > before ? after : undefined;
+}

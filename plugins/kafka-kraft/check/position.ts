@@ -1,0 +1,37 @@
+/**
+ * Reads the position that the quorum has committed (S32). An idle leader appends two records a second, so the high watermark soon
+ * passes its former value after a rollback. Each controller's list of leader epochs still shows where the histories part.
+ *
+ * @module
+ */
+import { type LogSearch, outputOf, type Position, type Tri } from "quorate";
+import type { Quorum } from "./answers.ts";
+
+const WATERMARK = "high watermark";
+const EPOCH = "leader epoch";
+
+/** The leader must have committed a record during the check. The record before the high watermark then has its epoch. */
+export const committedPosition = ({ highWatermark, epoch }: Quorum): Position => ({
+  [WATERMARK]: String(highWatermark),
+  [EPOCH]: String(epoch),
+});
+
+export function logSearch(recorded: Position, current: Position): LogSearch | undefined {
+  const { [WATERMARK]: watermark, [EPOCH]: epoch } = recorded;
+  if (watermark === undefined || epoch === undefined || epoch === current[EPOCH]) return undefined;
+  return {
+    counter: WATERMARK,
+    question: 'ask epochs 2 tail -n 5000 -- "$dir/__cluster_metadata-0/leader-epoch-checkpoint"',
+    isInLog: (asks) => hasRecord(outputOf(asks.epochs) ?? "", BigInt(watermark) - 1n, BigInt(epoch)),
+  };
+}
+
+/** `checkpoint`: a line `EPOCH FIRST_OFFSET` for each epoch that has records in the log. */
+function hasRecord(checkpoint: string, offset: bigint, epoch: bigint): Tri {
+  const entries = [...checkpoint.matchAll(/^(\d+) (\d+)\n/gm)]
+    .map(([, number = "", start = ""]) => ({ epoch: BigInt(number), start: BigInt(start) }));
+  const covering = entries.findLast(({ start }) => start <= offset);
+  if (covering === undefined) return "unknown";
+  if (covering.epoch === epoch) return "yes";
+  return entries.some((entry) => entry.epoch > epoch) ? "no" : "unknown";
+}

@@ -1,0 +1,60 @@
+# Searches a server's transaction logs for a committed zxid; see position.ts. txn_log.sh describes the format.
+
+# DIR ZXID: prints `logged` if a log has this transaction, or `skipped` if the server's history goes from an earlier transaction
+# straight to a later epoch. It prints nothing if the files prove neither. ZXID is decimal.
+zk_find_transaction() (
+	zxid=$2
+	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit
+	zk_files_around snapshot "$zxid"
+	older_snapshot=$zk_file_before newer_snapshot=$zk_zxid_after
+	[ "$(zk_zxid "$older_snapshot")" != "$zxid" ] || { echo logged; exit; }
+
+	cd -- "$logs/version-2" || exit
+	zk_files_around log "$zxid"
+	next=$zk_zxid_after
+	if [ -n "$zk_file_before" ]; then
+		in_log=$(zk_first_from "$zk_file_before" "$zxid") || exit
+		next=${in_log:-$next}
+	elif [ -n "$newer_snapshot" ]; then
+		# The server no longer needs that log, so it may have been purged.
+		exit
+	fi
+	[ "$next" != "$zxid" ] || { echo logged; exit; }
+
+	# Any other gap is a missing file.
+	[ -n "$next" ] && [ "$((next & 0xffffffff))" -le 1 ] || exit
+	# A snapshot from the leader replaces the transactions before it. A purge deletes the oldest snapshots first, so while an older
+	# one exists, that snapshot would exist too.
+	[ -n "$older_snapshot" ] && [ "${newer_snapshot:-$next}" -ge "$next" ] && echo skipped
+)
+
+# KIND ZXID: of the logs or snapshots in this directory, finds the last one that is named after ZXID or an earlier one, and the next.
+# Sets: zk_file_before, and zk_zxid_after in decimal. Each is empty if there is no such file.
+zk_files_around() {
+	zk_file_before='' zk_zxid_after=''
+	for zk_candidate in $(zk_newest "$1"); do
+		zk_candidate_zxid=$(zk_zxid "$zk_candidate")
+		[ "$zk_candidate_zxid" -gt "$2" ] || { zk_file_before=$zk_candidate; return; }
+		zk_zxid_after=$zk_candidate_zxid
+	done
+}
+
+# FILE ZXID: prints the first zxid in the log that is not below ZXID, in decimal, if there is one. It fails if the log is damaged.
+zk_first_from() (
+	file=$1 zxid=$2
+	[ -f "$file" ] && [ -r "$file" ] || exit
+	# A repair may be waiting, and this is much faster than the scan. The time of the transaction follows its zxid.
+	pattern=$(printf %016x0000 "$zxid" | sed 's/../\\x&/g')
+	if LC_ALL=C grep -qaP -e "${pattern}[\\x01-\\x03]" -- "$file"; then echo "$zxid"; exit; fi
+
+	# shellcheck disable=SC2046
+	set -- $(zk_log_scan "$file" "$((zxid - 1))" "$zxid")
+	[ $# -ge 2 ] || exit
+	if [ "$((0x$2))" -ge "$zxid" ]; then
+		echo "$zxid"
+	elif [ $# = 3 ]; then
+		echo "$((0x$3))"
+	else
+		! zk_last_record_after "$file" "$1" >/dev/null
+	fi
+)

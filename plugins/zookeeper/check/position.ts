@@ -1,0 +1,26 @@
+/**
+ * Reads the position that the quorum has committed (S32). The upper half of a zxid is the epoch, which rises with each election. So
+ * the zxid is usually higher after a rollback than before it, and only the transaction logs show the loss.
+ *
+ * @module
+ */
+import { type LogSearch, outputOf, type Position, type Tri } from "quorate";
+import type { Session } from "./session.ts";
+
+/** The session was a write, so the server has applied everything that was committed before it. */
+export const committedPosition = ({ zxid }: Session): Position => ({
+  zxid: `0x${BigInt(`0x${zxid}`).toString(16)}`,
+});
+
+const ANSWERS: ReadonlyMap<string | undefined, Tri> = new Map([["logged\n", "yes"], ["skipped\n", "no"]]);
+
+export function logSearch(recorded: Position, current: Position): LogSearch | undefined {
+  if (recorded.zxid === undefined || current.zxid === undefined) return undefined;
+  const zxid = BigInt(recorded.zxid);
+  if (zxid >> 32n === BigInt(current.zxid) >> 32n) return undefined;
+  return {
+    counter: "zxid",
+    question: `ask transaction 0 zk_find_transaction "$dir" ${zxid}`,
+    isInLog: (asks) => ANSWERS.get(outputOf(asks.transaction)) ?? "unknown",
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * Follows the committed position of a cluster through the checks of one run, and finds a rollback (S32).
+ *
+ * @module
+ */
+import { lacks } from "../../classify/input.ts";
+import { clusterObjections } from "../../classify/objections.ts";
+import type { Memory, Observation } from "../../model/observation.ts";
+import type { PositionRecord, Rollback } from "../../model/position.ts";
+import {
+  isSuperseded,
+  laterPosition,
+  newestAcceptance,
+  type PositionReading,
+  readPosition,
+  rollbackOfCounters,
+} from "../../observe/position.ts";
+import type { View } from "./view.ts";
+
+const LOG_SEARCH_MS = 20_000;
+
+interface Tracked {
+  /** The observation with its rollback, if there is one. */
+  readonly seen: Observation;
+  /** The stored object, if nothing has to be written. */
+  readonly record: PositionRecord | undefined;
+}
+
+/** For a single check that stores nothing. `memory` must have been read before it began: another run may record a later position. */
+export const withRollback = async (view: View, seen: Observation, memory: Memory): Promise<Observation> =>
+  (await new PositionTracker(view).track(seen, memory)).seen;
+
+export class PositionTracker {
+  /** When this run last recorded a position, by the monotonic clock. Cached facts from before that may be behind it. */
+  #recordedAt = -Infinity;
+
+  constructor(readonly view: View) {}
+
+  async track(checked: Observation, memory: Memory): Promise<Tracked> {
+    const record = await this.#nextRecord(checked, memory);
+    const hasBackups = !lacks(this.view.run.service, "cannotRestore");
+    const rollback = record?.rollback && { ...record.rollback, hasBackups };
+    this.view.includeRollback(rollback);
+    const { rollback: _earlier, ...seen } = checked;
+    return { record, seen: { ...seen, ...rollback && { rollback } } };
+  }
+
+  async #nextRecord(seen: Observation, memory: Memory): Promise<PositionRecord | undefined> {
+    const { service, target, request, outside: { clock } } = this.view.run;
+    const { clusterId } = seen;
+    const stored = memory.committed;
+    if (seen.state !== "held" || clusterId === undefined) return stored;
+    const wallMs = clock.wall();
+    const isInDoubt = clusterObjections({ target, seen, memory, judge: service, wallMs }).length > 0;
+    if (isInDoubt && clusterId !== stored?.clusterId) return stored;
+
+    // The nodes of a read-only service get no mark.
+    const isAcceptedHere = request?.do === "acceptRollback" && target.policy.readOnly !== undefined;
+    const startsOver = stored === undefined || isAcceptedHere || isSuperseded(stored, seen);
+    const record: PositionRecord = startsOver
+      ? { clusterId, position: {}, atMs: wallMs, acceptance: newestAcceptance(seen, stored) }
+      : stored;
+    if (record.rollback !== undefined) {
+      return record.clusterId === clusterId ? record : { ...record, clusterId };
+    }
+
+    const reading = readPosition(seen, (node) => this.view.checkBeganAt(node) >= this.#recordedAt);
+    if (reading === undefined) return stored && record;
+    const rollback = rollbackOfCounters(record, reading.highest, wallMs) ??
+      await this.#rollbackInLogs(record, reading, wallMs);
+    if (rollback !== undefined) return { ...record, clusterId, rollback };
+
+    const position = laterPosition(record.position, reading.lowest);
+    if (isInDoubt || position === record.position) return record;
+    this.#recordedAt = clock.now();
+    return { ...record, clusterId, position, atMs: wallMs };
+  }
+
+  /** A counter may have passed its recorded value in another history. One damaged log must not outvote those that have the value. */
+  async #rollbackInLogs(
+    { position, atMs }: PositionRecord,
+    reading: PositionReading,
+    wallMs: number,
+  ): Promise<Rollback | undefined> {
+    const { service, target, outside: { checks } } = this.view.run;
+    const search = service.logSearch?.(position, reading.highest);
+    const committed = search && position[search.counter];
+    if (search === undefined || committed === undefined) return undefined;
+    const nodes = target.nodes.filter(({ name }) => reading.nodes.includes(name));
+    const answers = await Promise.all(nodes.map(async (node) => {
+      const asks = await checks.logs?.(service, node, search.question, LOG_SEARCH_MS);
+      return asks === undefined ? "unknown" : search.isInLog(asks);
+    }));
+    const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
+    if (no.length <= yes.length) return undefined;
+    return { counter: search.counter, committed, committedMs: atMs, foundMs: wallMs };
+  }
+}

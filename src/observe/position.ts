@@ -1,0 +1,82 @@
+/**
+ * Compares the cluster's committed position with the recorded one, and returns what to record next (S32). Pure.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import { type Observation, voters } from "../model/observation.ts";
+import { isCounter, type Position, type PositionRecord, type Rollback } from "../model/position.ts";
+
+/** What one check says about the history of a serving cluster. */
+export interface PositionReading {
+  /** The nodes that have reported a position. */
+  readonly nodes: readonly string[];
+  /** The lowest values are recorded, and the highest are compared. So one member with wrong data raises no alarm. */
+  readonly lowest: Position;
+  readonly highest: Position;
+}
+
+/** Undefined if the position is unknown. `isFresh`: the check of that node began after the last position was recorded. */
+export function readPosition(
+  seen: Observation,
+  isFresh: (node: string) => boolean,
+): PositionReading | undefined {
+  const sources = voterNodes(seen).filter((facts) => isFresh(facts.node) && speaksForCluster(facts, seen));
+  const ascending = sources.flatMap(({ view }) => Object.entries(view?.committed ?? {}))
+    .filter(([, value]) => isCounter(value));
+  if (ascending.length === 0) return undefined;
+  // Reports name the plugin's first counter, so the order of the names is kept.
+  const inPluginOrder = Object.fromEntries(ascending);
+  ascending.sort(([, one], [, other]) => Number(BigInt(one) - BigInt(other)));
+  return {
+    nodes: sources.map(({ node }) => node),
+    lowest: { ...inPluginOrder, ...Object.fromEntries(ascending.toReversed()) },
+    highest: { ...inPluginOrder, ...Object.fromEntries(ascending) },
+  };
+}
+
+const voterNodes = (seen: Observation): readonly NodeFacts[] =>
+  voters(seen).filter(({ diverged }) => !diverged).flatMap(({ node = "" }) => seen.nodes[node] ?? []);
+
+function speaksForCluster({ view }: NodeFacts, seen: Observation): boolean {
+  if (view?.linearizable !== "yes" || view.identity?.clusterId !== seen.clusterId) return false;
+  // A member that has started alone on an empty disk may have the cluster's id. The other members still have the data (S3).
+  const mayBeStray = view.members?.length === 1 && seen.conflicts.length > 0;
+  return !mayBeStray;
+}
+
+/** The highest serial number of an acceptance. The record counts too, because a rollback of whole disks also reverts the marks. */
+export const newestAcceptance = ({ nodes }: Observation, record: PositionRecord | undefined): number =>
+  Math.max(record?.acceptance ?? 0, ...Object.values(nodes).map(({ acceptance }) => acceptance ?? 0));
+
+/** Whether an operator has given up the recorded history, on any manager. */
+export function isSuperseded(record: PositionRecord, seen: Observation): boolean {
+  if (newestAcceptance(seen, record) > record.acceptance) return true;
+  // `recover`, `restore` and `bootstrap` give the cluster a new id, and write a mark before it serves.
+  const isMarked = ({ latch, intent }: NodeFacts): boolean =>
+    typeof intent === "object" || (typeof latch === "object" && latch.clusterId === seen.clusterId);
+  return seen.clusterId !== record.clusterId && Object.values(seen.nodes).some(isMarked);
+}
+
+/** The rollback that a counter shows, if one is lower than its recorded value. */
+export function rollbackOfCounters(
+  record: PositionRecord,
+  current: Position,
+  wallMs: number,
+): Rollback | undefined {
+  for (const [counter, committed] of Object.entries(record.position)) {
+    const found = current[counter];
+    if (found !== undefined && BigInt(found) < BigInt(committed)) {
+      return { counter, committed, committedMs: record.atMs, found, foundMs: wallMs };
+    }
+  }
+  return undefined;
+}
+
+/** The higher value of each counter. */
+export function laterPosition(recorded: Position, current: Position): Position {
+  const risen = Object.entries(current).filter(([name, value]) =>
+    BigInt(value) > BigInt(recorded[name] ?? -1)
+  );
+  return risen.length === 0 ? recorded : { ...recorded, ...Object.fromEntries(risen) };
+}

@@ -1,0 +1,97 @@
+/**
+ * S32: history does not go backwards. After a rollback, any copy of the data may be the last one with the lost writes. So every
+ * copy stays until an operator has decided.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { formerClusters, memberOn, type Observation, takesPart } from "../model/observation.ts";
+import { ACCEPT_ROLLBACK, type Rollback } from "../model/position.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import type { RuleInput } from "./rule.ts";
+
+/** The problem of a cluster that has lost committed writes. */
+export function rolledBack(seen: Observation): Refusal | undefined {
+  const { rollback, service } = seen;
+  if (rollback === undefined) return undefined;
+  const backups = `in the backups from before ${
+    timeText(rollback.foundMs)
+  } (\`quorate snapshots ${service}\`)`;
+  const places = [
+    ...Object.values(seen.nodes).flatMap((facts) => placesOn(facts, seen)),
+    ...rollback.hasBackups ? [backups] : [],
+    "on the disks or in the directories that the members used before",
+  ];
+  return {
+    rule: "S32",
+    nodes: [],
+    evidence: `the cluster's data was rolled back: ${comparisonText(rollback)}`,
+    unblock: `choose which data to keep. The lost writes may be ${places.join("; ")}. ` +
+      `Once the cluster serves the data that you want, run \`quorate ${ACCEPT_ROLLBACK} ${service}\`. ` +
+      "Until then, Quorate deletes no old data or backup, and replaces no member's data",
+    reason: { kind: "rolledBack", counter: rollback.counter, committed: rollback.committed },
+    preconditions: [{ kind: "changedByHand", what: "rollback" }],
+    remedies: [quorate(ACCEPT_ROLLBACK, service)],
+    loses: "the writes of the history that you do not keep",
+  };
+}
+
+/** The same while the cluster serves. It is then the first problem; otherwise the outage is. */
+export const servesOldData = (seen: Observation): readonly Refusal[] =>
+  seen.state === "held" ? [rolledBack(seen) ?? []].flat() : [];
+
+/** Forbids a change that would delete or replace data after a rollback. */
+export const discardsAfterRollback = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
+  seen.rollback !== undefined && discardsData(change, seen) ? rolledBack(seen) : undefined;
+
+function discardsData(change: Change, seen: Observation): boolean {
+  const hasData = (node = ""): boolean => mayHaveData(seen.nodes[node]);
+  switch (change.case) {
+    case "prune":
+      return true;
+    case "rebuild":
+      return hasData(change.node.name);
+    case "remove":
+    case "replace":
+      // A learner has only what the present leader has sent it.
+      return change.member.role !== "learner" && hasData(change.member.node);
+    case "retire": {
+      // A second cluster would take writes, so its fence cannot wait.
+      const identity = seen.nodes[change.node.name]?.data.identity;
+      const isReplaced = typeof identity === "object" && formerClusters(seen.nodes).has(identity.clusterId);
+      return !change.impostor && !isReplaced && hasData(change.node.name);
+    }
+    default:
+      return false;
+  }
+}
+
+/** No step touches the data of an unreachable node. */
+const mayHaveData = (facts: NodeFacts | undefined): boolean =>
+  facts?.reached === true && ["present", "damaged", "unknown"].includes(facts.data.state);
+
+/** The data on a node that the serving cluster does not use. */
+function placesOn(facts: NodeFacts, seen: Observation): readonly string[] {
+  const { node, latch, data, aside } = facts;
+  const member = memberOn(seen, node);
+  const isServing = member !== undefined && takesPart(member);
+  if (!facts.reached) return isServing ? [] : [`on ${node}, which cannot be reached`];
+
+  const latchedPath = typeof latch === "object" ? latch.dataPath : undefined;
+  const usesLatchedData = isServing && data.state === "present" &&
+    (latchedPath === undefined || latchedPath === data.place?.dataPath);
+  const unused = mayHaveData(facts) && !usesLatchedData ? latchedPath ?? data.place?.dataPath : undefined;
+  const newestAside = aside.toSorted((one, other) => one.at.localeCompare(other.at)).at(-1);
+  return [unused, newestAside?.path].flatMap((path) => path === undefined ? [] : [`in ${node}:${path}`]);
+}
+
+function comparisonText({ counter, committed, committedMs, found, foundMs }: Rollback): string {
+  const later = found === undefined ? "its logs had continued without it" : `it was back at ${found}`;
+  return `it had reached ${counter} ${committed} by ${timeText(committedMs)}, but at ${
+    timeText(foundMs)
+  } ${later}`;
+}
+
+const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;

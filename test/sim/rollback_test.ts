@@ -1,0 +1,130 @@
+/** S32 in the simulator: all disks return to an older image. Every other schedule checks that no rollback is reported without one. */
+import assert from "node:assert/strict";
+import type { Policy } from "../../src/model/observation.ts";
+import type { Request } from "../../src/model/request.ts";
+import { switchOff } from "../../src/sim/faults/random_faults.ts";
+import { Manager } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
+import { World } from "../../src/sim/world.ts";
+import { applyIn, finished, newRun, switchOn } from "./runs.ts";
+import { etcdOnFive } from "./subject.ts";
+
+class Scene {
+  readonly #subject = etcdOnFive();
+  readonly #nodes = this.#subject.target.nodes.slice(0, 3);
+  readonly first = new Manager("first");
+  readonly second = new Manager("second");
+  readonly world: World;
+
+  constructor(readonly policy: Partial<Policy>) {
+    const { target, model, service } = this.#subject;
+    this.world = new World(new Random(5), target.nodes, model, "3.5.30", service.dataDir);
+    this.world.cluster.form(this.#nodes);
+  }
+
+  /** The rules that have refused the run, or "ok". */
+  async apply(manager: Manager, request?: Request): Promise<string> {
+    const { service, target: all } = this.#subject;
+    const target = { ...all, desired: this.#nodes, policy: { ...all.policy, ...this.policy } };
+    const rules: string[] = [];
+    await this.world.pass(30_000, () => false);
+    const run = newRun(this.world, manager, new Random(1), target);
+    const applied = applyIn(run, { service, target, request }, (event) => {
+      if (event.event === "refused") rules.push(...event.refusals.map(({ rule }) => rule));
+    });
+    const outcome = await finished(this.world, applied) ?? `${this.world.violation?.invariant}`;
+    return outcome === "steady" || outcome === "converged" ? "ok" : rules.join() || outcome;
+  }
+
+  async applyBoth(): Promise<readonly string[]> {
+    return [await this.apply(this.first), await this.apply(this.second)];
+  }
+
+  accept(manager: Manager): Promise<string> {
+    return this.apply(manager, { do: "acceptRollback", sinceMs: manager.clockMs + this.world.time.now });
+  }
+
+  write(count: number): void {
+    for (let done = 0; done < count; done++) this.world.write();
+  }
+
+  /** Returns the function that rolls the data and the marks back to this moment. */
+  takeImage(): () => void {
+    const { world } = this;
+    const { acknowledged } = world;
+    const images = this.#nodes.map(({ name }) => world.host(name))
+      .map((host) => ({ host, disk: { ...host.own.disk ?? assert.fail() }, marks: [...host.marks] }));
+    return () => {
+      for (const { host } of images) switchOff(world, host);
+      Object.assign(world, { acknowledged, wasRolledBack: true });
+      for (const { host, disk, marks } of images) {
+        host.own.disk = { ...disk };
+        host.marks.clear();
+        for (const [name, lines] of marks) host.marks.set(name, lines);
+        switchOn(world, host.name);
+      }
+    };
+  }
+}
+
+/** Both managers have seen writes that the cluster has lost since. */
+async function rolledBack(
+  policy: Partial<Policy> = {},
+): Promise<{ scene: Scene; rollBackAgain: () => void }> {
+  const scene = new Scene(policy);
+  await scene.apply(scene.first);
+  const rollBack = scene.takeImage();
+  scene.write(20);
+  assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
+  rollBack();
+  return { scene, rollBackAgain: rollBack };
+}
+
+Deno.test("apply still reports a rollback after the cluster has passed the recorded position", async () => {
+  const { scene } = await rolledBack();
+  assert.equal(await scene.apply(scene.first), "S32");
+  scene.write(100);
+  assert.equal(await scene.apply(scene.first, { do: "retry" }), "S32");
+});
+
+Deno.test("accept-rollback on a manager without a record ends the problem for the others", async () => {
+  const { scene } = await rolledBack();
+  assert.equal(await scene.apply(scene.first), "S32");
+  assert.equal(await scene.accept(new Manager("laptop")), "ok");
+  assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
+});
+
+Deno.test("a second rollback needs its own acceptance, whether or not it erases the mark", async () => {
+  const { scene, rollBackAgain } = await rolledBack();
+  await scene.accept(scene.first);
+  for (const rollBack of [scene.takeImage(), rollBackAgain]) {
+    scene.write(20);
+    assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
+    rollBack();
+    assert.deepEqual(await scene.applyBoth(), ["S32", "S32"]);
+    await scene.accept(new Manager("laptop"));
+  }
+  assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
+});
+
+Deno.test("accept-rollback writes no mark for a read-only service, and counts for its own manager", async () => {
+  const { scene } = await rolledBack({ readOnly: "another tool owns it" });
+  assert.deepEqual(await scene.applyBoth(), ["S32", "S32"]);
+  assert.equal(await scene.accept(scene.first), "ok");
+  assert.deepEqual(await scene.applyBoth(), ["ok", "S32"]);
+});
+
+Deno.test("accept-rollback works while a host is down", async () => {
+  const { scene } = await rolledBack();
+  assert.equal(await scene.apply(scene.first), "S32");
+  switchOff(scene.world, scene.world.host("n1"));
+  assert.equal(await scene.accept(scene.first), "ok");
+  assert.equal(scene.first.memory.committed?.rollback, undefined);
+});
+
+Deno.test("the simulator fails a run that reports a rollback which the schedule has not declared", async () => {
+  const { scene } = await rolledBack();
+  scene.world.wasRolledBack = false;
+  await scene.apply(scene.first);
+  assert.equal(scene.world.violation?.invariant, "no rollback is reported without one");
+});

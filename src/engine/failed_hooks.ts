@@ -10,18 +10,16 @@ import { declaredEffects } from "./one_change.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { runChange } from "./steps/change.ts";
-import { storedHooks, storeHook } from "./steps/hook_results.ts";
+import { storedHooks, storeHook, storeHooks } from "./steps/hook_results.ts";
 import { failureText } from "./steps/runner.ts";
 
 /** Call it before the loop, so that it dismisses no failure that the operator has not seen. */
 export async function dismissHooks(state: RunState): Promise<void> {
   const hooks = storedHooks(state);
-  if (hooks.length === 0) state.emit({ event: "warned", text: "there is no failed hook to dismiss" });
+  if (!await storeHooks(state, [])) return;
+  if (hooks.length === 0) state.emit({ event: "warned", text: "no failed hook is recorded" });
   for (const hook of hooks) {
-    const isDismissed = await storeHook(state, hook, undefined);
-    if (isDismissed) {
-      state.emit({ event: "warned", text: `dismissed the hook ${hookText(hook)}: ${hook.why}` });
-    }
+    state.emit({ event: "warned", text: `dismissed the hook ${hookText(hook)}: ${hook.why}` });
   }
 }
 

@@ -59,23 +59,24 @@ export function storedHooks({ run, emit }: Reporting): readonly FailedHook[] {
   }
 }
 
-/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. Returns whether that was stored. */
+/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. */
 export async function storeHook(
   reporting: Reporting,
   call: HookCall,
   why: string | undefined,
-): Promise<boolean> {
-  const { failedHooks, clock } = reporting.run.outside;
+): Promise<void> {
   const others = storedHooks(reporting).filter((hook) => hookText(hook) !== hookText(call));
-  const own = why === undefined ? [] : [{ ...call, why, atMs: clock.wall() }];
+  const own = why === undefined ? [] : [{ ...call, why, atMs: reporting.run.outside.clock.wall() }];
+  await storeHooks(reporting, [...others, ...own]);
+}
+
+/** Replaces the whole record, and returns whether that has succeeded. */
+export async function storeHooks({ run, emit }: Reporting, hooks: readonly FailedHook[]): Promise<boolean> {
   try {
-    await failedHooks?.write([...others, ...own]);
+    await run.outside.failedHooks?.write(hooks);
     return true;
   } catch (error) {
-    reporting.emit({
-      event: "warned",
-      text: `the state of the hook ${hookText(call)} was not saved: ${messageOf(error)}`,
-    });
+    emit({ event: "warned", text: `the state of the hooks was not saved: ${messageOf(error)}` });
     return false;
   }
 }

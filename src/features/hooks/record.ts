@@ -24,7 +24,7 @@ export function failedHooksIn(dir: string, service: string): FailedHooks {
     read() {
       const { state, value = [] } = record.read();
       if (state === "valid" || state === "missing") return value;
-      throw new StateError(`${path} is ${state}`);
+      throw new StateError(`${path} is ${state}; \`quorate apply ${service} --dismiss-hooks\` deletes it`);
     },
     write: (hooks) => record.write(hooks.length === 0 ? undefined : hooks),
   };

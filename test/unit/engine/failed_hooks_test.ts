@@ -115,3 +115,11 @@ Deno.test("an unusable record of hooks causes a warning, and stops no change", a
   assert.equal(await site.outcome(), "converged");
   assert.match(JSON.stringify(site.told("warned")), /damaged.*was not saved: full/);
 });
+
+Deno.test("apply --dismiss-hooks clears a damaged record", async () => {
+  const site = new HookedWorld("n1 n2 n3", "");
+  site.failed = [{ hook: "afterJoin", node: "n1", why: "", atMs: 0 }];
+  site.failedHooks = { ...site.failedHooks, read: () => assert.fail("damaged") };
+  await site.outcome({ dismissesHooks: true });
+  assert.deepEqual(site.failed, []);
+});

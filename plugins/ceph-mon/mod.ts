@@ -82,6 +82,7 @@ export const cephMon = definePlugin({
     membership: {
       joinsAs: "voter",
       namesMembers: true,
+      newIds: () => "never",
       compareClusterIds,
       diskId: "ceph_disk_id",
       installerIds: { of: (m) => m.id, toJoin: (node) => monitorOn(node, options) },

@@ -7,6 +7,7 @@ import { definePlugin, type Observation, sh, voters } from "quorate";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
 import brokerShell from "./broker/broker.sh" with { type: "text" };
+import { isBroker } from "./broker/broker.ts";
 import { judgeReplicas } from "./broker/replica_check.ts";
 import { stopCheck } from "./broker/steps.ts";
 import checkShell from "./check/check.sh" with { type: "text" };
@@ -36,7 +37,7 @@ import { shareableCheck, withShareable } from "./settings/like_peers.ts";
 import { controllerWrites } from "./settings/steps.ts";
 import settingsShell from "./settings/settings.sh" with { type: "text" };
 import { securityShell } from "./security/security.ts";
-import { completeId } from "./static/ids.ts";
+import { completeId, isStatic } from "./static/ids.ts";
 import stepsShell from "./steps.sh" with { type: "text" };
 import featuresShell from "./upgrade/features.sh" with { type: "text" };
 import { readsMetadata } from "./upgrade/features.ts";
@@ -98,6 +99,8 @@ export const kafkaKraft = definePlugin({
       askPeers: (members, from) => askPeers(options, members, from),
       readPeers,
       completeId,
+      // The roster does not have the disks of a broker's topics.
+      newIds: (seen) => isStatic(seen) || hasCombinedMember(seen) ? undefined : "always",
       diskId: "kafka_disk_id",
       installerIds: {
         of: (m) => nodeIdIn(m.id),
@@ -146,6 +149,9 @@ export const kafkaKraft = definePlugin({
     upgrade: upgradeOf(name, options, nodes),
   }),
 });
+
+const hasCombinedMember = ({ members, nodes }: Observation): boolean =>
+  members.some(({ node = "" }) => isBroker(nodes[node]?.settings));
 
 function derivedValue(key: string, seen: Observation): string | undefined {
   if (key === "leader") return seen.members.find((m) => m.leader)?.peerUrls[0];

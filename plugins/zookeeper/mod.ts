@@ -132,6 +132,8 @@ export const zookeeper = definePlugin({
       readPeers,
       caughtUp,
       diskId: "zk_disk_id",
+      ...!isStatic(options) && !options.container && !options.initScript &&
+        { newIds: () => "onJoin" as const },
       installerIds: {
         of: (m) => m.id,
         toJoin: (_, seen, replaced) => idToJoin(seen, replaced, options, nodes),

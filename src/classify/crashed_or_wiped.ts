@@ -32,6 +32,8 @@ import { damaged, holdsNothing } from "./rebuild.ts";
 import { correction, driftOf } from "./settings_drift.ts";
 import { isStalled, notServing } from "./stalled.ts";
 import { cannotRepair, cannotStartAgain } from "./start_objection.ts";
+import { beforeRejoin } from "./before_rejoin.ts";
+import { reinstallationOf } from "./reinstalled.ts";
 
 export function findRepairs(input: Input): readonly Finding[] {
   return input.seen.members.filter((member) => needsRepair(input, member))
@@ -79,9 +81,13 @@ function repairOf(input: Input, member: Member): Finding {
       : wait(`${memberText(member)} is not seen`, silent);
   }
 
+  const preparation = beforeRejoin(input, member, node, facts);
+  if (preparation !== undefined) return preparation;
+
+  const isReinstalled = reinstallationOf(input, member)?.needs === "repair";
   // With `quorate rebuild`, an operator confirms that the data is gone.
   const isConfirmed = toRebuild(input.request) === node.name && holdsNothing(facts) && !neverRan(facts);
-  const isWiped = facts.process === "no" && (provenWiped(facts) || isConfirmed);
+  const isWiped = facts.process === "no" && (provenWiped(facts) || isReinstalled || isConfirmed);
   if (isWiped) {
     const provision = findProvision(
       input,

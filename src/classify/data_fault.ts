@@ -10,6 +10,7 @@ import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { neverRan } from "./bootstrap.ts";
 import type { Input } from "./input.ts";
+import { reinstallationOf } from "./reinstalled.ts";
 
 export function dataFault(input: Input, member: Member, facts: NodeFacts): Refusal {
   const { node, data } = facts;
@@ -23,14 +24,19 @@ export function dataFault(input: Input, member: Member, facts: NodeFacts): Refus
   };
 }
 
-function missingData({ target }: Input, { id }: Member, facts: NodeFacts): Refusal {
+function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
+  const { target } = input;
+  const { id } = member;
+  const reinstallation = reinstallationOf(input, member);
+  const byRoster = reinstallation?.needs === "operator" ? reinstallation : undefined;
   const { node, data, volatile } = facts;
   const refusal = {
     rule: "S3",
     evidence: `the data of member ${id} is not found on ${node}: ${
-      volatile?.what ?? data.why ?? "it may be wiped, or its disk may not be mounted"
+      volatile?.what ?? data.why ?? byRoster?.why ?? "it may be wiped, or its disk may not be mounted"
     }`,
-    unblock: identityFault(facts)?.cure ?? `mount the right disk on ${node}, or correct the path of its data`,
+    unblock: identityFault(facts)?.cure ?? byRoster?.unblock ??
+      `mount the right disk on ${node}, or correct the path of its data`,
     reason: { kind: "dataMissing", node, member: id },
   } as const;
   if (volatile !== undefined) {

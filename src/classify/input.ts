@@ -16,7 +16,14 @@ import { retryBackoff } from "../rules/retry_backoff.ts";
 export interface Judge extends
   Pick<
     Service,
-    "writes" | "certificates" | "placeOn" | "withoutData" | "provision" | "installerIds" | "consequences"
+    | "newIds"
+    | "writes"
+    | "certificates"
+    | "placeOn"
+    | "withoutData"
+    | "provision"
+    | "installerIds"
+    | "consequences"
   > {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   outdated?(facts: NodeFacts): boolean;

@@ -55,6 +55,7 @@ function evidenceFor(input: Input, change: Change): string {
       return `the config lists ${change.node.name} in place of ${memberText(change.member)}`;
     case "retire":
       if (change.impostor) return `${node} runs a cluster of its own in place of its member`;
+      if (change.staleId === "pristine") return `${node} is down: it has only the package's default instance`;
       return `${node} still has the data or the unit of a former member`;
     case "repairCrashed":
       if (input.seen.nodes[node]?.process === "yes") return `${node} is running but does not serve requests`;

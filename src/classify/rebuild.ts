@@ -14,6 +14,7 @@ import { dataStays } from "../rules/s15_unproven_damage.ts";
 import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { provisionReason } from "./provision.ts";
+import { hasPackageDefault } from "./reinstalled.ts";
 
 /** The refusal if recent tests of this member's data have not proven any damage. */
 export function unprovenDamage(input: Input, member: Member, node: HostNode): Refusal | undefined {
@@ -67,7 +68,7 @@ export function requestedRebuild(input: Input): Finding | undefined {
   const member = memberOn(input.seen, node.name);
   const refusal = nodeObjection(node, facts, "start");
   if (refusal !== undefined) return refused(refusal);
-  if (holdsNothing(facts) && isDesired(input, node.name)) return undefined;
+  if ((holdsNothing(facts) || hasPackageDefault(facts)) && isDesired(input, node.name)) return undefined;
   // Diverged data holds up all other changes, so it may go even if its member is to leave.
   const isWanted = isDesired(input, node.name) || member?.diverged === true;
   if (member === undefined || !isWanted || member.role === "observer") {

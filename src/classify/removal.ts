@@ -10,9 +10,10 @@ import { unlessAccepted } from "../rules/accepted_risks.ts";
 import { inMaintenance } from "../rules/node_fit.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { removalLimitReached } from "../rules/s09_removal_limit.ts";
-import { cannotFence } from "../rules/s17_unfenced.ts";
+import { cannotFence, notReplaced } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
+import { whyNotYetReplaced } from "./replaced_line.ts";
 
 /** `why` is given if the config still lists the node, which then joins again. */
 export function removal(input: Input, member: Member, why?: string): Finding {
@@ -27,7 +28,7 @@ export function removal(input: Input, member: Member, why?: string): Finding {
 
 export function replacement(input: Input, member: Member, node: HostNode): Finding {
   const oldNode = hostNode(input, member.node);
-  return dueUnless(cannotLeave(input, member), {
+  return dueUnless(cannotLeave(input, member, node), {
     case: "replace",
     member,
     node,
@@ -36,14 +37,23 @@ export function replacement(input: Input, member: Member, node: HostNode): Findi
   });
 }
 
-function cannotLeave({ target, seen, removals }: Input, member: Member): Refusal | undefined {
+function cannotLeave(
+  { target, seen, removals }: Input,
+  member: Member,
+  successor?: HostNode,
+): Refusal | undefined {
   const { node = "", role } = member;
   // A learner may leave during maintenance: it has no vote, and it would block every other join (S8).
   const maintenance = role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
   if (maintenance !== undefined) return maintenance;
 
+  const whyNotReplaced = member.node === undefined
+    ? target.notReplaced?.[member.id]
+    : whyNotYetReplaced({ target, seen }, member, successor);
   const refusal = allObjections([
-    cannotFence(member, target.policy.removeUnfenced),
+    whyNotReplaced === undefined
+      ? cannotFence(member, target.policy.removeUnfenced)
+      : notReplaced(member, whyNotReplaced),
     stopsForGood(target, seen, member.node),
   ]);
   if (refusal !== undefined) return refusal;

@@ -10,6 +10,7 @@ import { isInBootstrap } from "./bootstrap.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input, isChangeOf, isDesired } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { findBegunUpgrade } from "./upgrades.ts";
+import { hasCurrentRoster } from "../model/roster.ts";
 
 type MemberDrift = Changes["repairConfig"];
 
@@ -70,6 +71,8 @@ function findDrift(input: Input, isSelected: (member: Member) => boolean): reado
 function correctableDrift(input: Input, member: Member): readonly MemberDrift[] {
   if (member.role !== "voter" || member.diverged || member.writeFault || member.maintenance) return [];
   if (member.health === "healthy") return driftOf(input, member);
+  // A package's default instance is not the member.
+  if (input.seen.nodes[member.node ?? ""]?.data.state === "pristine") return [];
   // Wrong settings may be why a running member stays unhealthy. It does not serve, so its restart costs nothing.
   const isRunning = input.seen.nodes[member.node ?? ""]?.process === "yes";
   if (member.health !== "unhealthy" || input.mayWait || !isRunning) return [];
@@ -99,7 +102,8 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
   const found: MemberDrift[] = [];
 
   // During an outage, a latch with outdated voters would give the cluster a wrong size.
-  const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen);
+  const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen) &&
+    hasCurrentRoster(facts.latch, input.seen);
   const firstStartDiffers = Object.keys(firstStart).length > 0;
   const needsLatch = isStaying ? !isLatched || firstStartDiffers : firstStartDiffers && awaited;
   // A latch records where the data is, so the data has to be there (S3).

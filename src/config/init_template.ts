@@ -52,7 +52,6 @@ const POLICY_HINTS = `\
       # joinTimeout: 30m         # how long a new member may take to catch up
       # paused: false            # true: check, but change nothing
       # moveAll: false           # true: allow a change that keeps none of the present members
-      # removeUnfenced: false    # true: allow the removal of a member whose node is in no config
       # repairTries: 5           # failed tries of a repair before it is reported, and retried rarely
       # alertAfter: 5m           # how long a host must be unreachable before an alert is sent`;
 

@@ -222,7 +222,11 @@ function readValue(
         ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
         options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
         ...(service.nodeOptions === undefined ? {} : { nodeOptions: service.nodeOptions }),
-        policy: { ...policyOf(service.policy, sections, folder), ...service.existing && { existing: true } },
+        policy: {
+          ...policyOf(service.policy, sections, folder),
+          ...service.existing && { existing: true },
+          ...isMap(raw.policy) && raw.policy.removeUnfenced === false && { onlyListedHosts: true },
+        },
       };
       note(
         one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),

@@ -129,7 +129,7 @@ const policySchema = (sections: readonly PolicySection[]) =>
       ),
       removeUnfenced: setting(
         flag,
-        "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
+        "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back. An explicit false also forbids the replacement of a member whose line was replaced by another.",
         false,
       ),
       repairTries: setting(

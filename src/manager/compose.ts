@@ -12,8 +12,9 @@ import { askOn, type Checks, nodeChecks } from "../engine/facts/node_checks.ts";
 import { withPeerRenewal } from "../engine/facts/peer_renewal.ts";
 import { fileStore } from "../state/store.ts";
 import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
+import { sshFleet } from "../ssh/fleet.ts";
 import { sharedFleets } from "../ssh/shared.ts";
-import type { Chosen } from "../config/config.ts";
+import type { Chosen, NodeConfig } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import type { BackupRun } from "../features/backup/records.ts";
 import { scheduleOf } from "../features/backup/schedule.ts";
@@ -38,7 +39,16 @@ export interface Composed extends AsyncDisposable {
   runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
 /** A service with its real environment, its config file and its backups. */
-export type Composition = BackupRun;
+export type Composition = BackupRun & { readonly origin?: Origin };
+
+/** What a run was composed from, so that it can be composed again with former hosts. */
+export interface Origin {
+  readonly chosen: Chosen;
+  readonly stateDir: string;
+  /** The fleet of one host that the config does not have. */
+  connect(node: NodeConfig): Fleet;
+  compose(chosen: Chosen, fleet: Fleet): Composed;
+}
 
 /** What a command takes from its caller. The `fleet` of another command delivers secrets already. */
 interface Inherited {
@@ -63,11 +73,22 @@ export function compose(
 ): Composed {
   const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
   const configs = [...new Set(services.map(({ config }) => config))];
-  const fleets = given ? configs.map(() => given) : sharedFleets(configs.map((config) => config.nodes), {
+  const fleetOptions = {
     holder,
     triesOnce: reading !== undefined,
     ...(ssh === undefined ? {} : { surroundings: ssh }),
     ...(onFallback === undefined ? {} : { onFallback }),
+  };
+  const fleets = given
+    ? configs.map(() => given)
+    : sharedFleets(configs.map(({ nodes }) => nodes), fleetOptions);
+  const formerFleets = new Map<string, Fleet>();
+  const originOf = (chosen: Chosen): Origin => ({
+    chosen,
+    stateDir,
+    connect: (node) =>
+      given ?? formerFleets.getOrInsertComputed(JSON.stringify(node), () => sshFleet([node], fleetOptions)),
+    compose: (other, fleet) => compose([other], stateDir, { ...ssh && { ssh }, fleet }, onFallback, reading),
   });
   const shared = configs.map((config, i) => {
     const fleet = fleets[i];
@@ -81,7 +102,7 @@ export function compose(
   });
   return {
     runs(request, only) {
-      fleets[0]?.renew?.();
+      for (const fleet of [fleets[0], ...formerFleets.values()]) fleet?.renew?.();
       const byConfig = new Map(
         shared.map((one) => [one.config, { ...one, checks: checksOf(one.fleet, reading !== undefined) }]),
       );
@@ -133,7 +154,8 @@ export function compose(
           ...(leases && { leases }),
           ...(one.publish && { publish: publisher(one.publish, { service, target, format }, stateDir) }),
         };
-        const run = { service, target, outside, configPath: config.path, config, backups, request };
+        const origin = originOf({ config, service: one });
+        const run = { origin, service, target, outside, configPath: config.path, config, backups, request };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());
         return [{
@@ -144,7 +166,8 @@ export function compose(
       });
     },
     async [Symbol.asyncDispose]() {
-      await Promise.all([fleets[0]?.close(), ...shared.map(({ leases }) => leases?.close())]);
+      const open = [fleets[0], ...formerFleets.values(), ...shared.map(({ leases }) => leases)];
+      await Promise.all(open.map((one) => one?.close()));
     },
   };
 }

@@ -19,6 +19,7 @@ import { shuffled, sideBySide } from "./parallel.ts";
 import { runLog } from "./run_log.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
+import { recordingHosts, withFormerHosts } from "./former_hosts/mod.ts";
 
 interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
   onEvent(event: Event): void;
@@ -114,9 +115,10 @@ export class Manager {
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
       : (await import("../alerts/notifier.ts")).signals(configs, options);
+    const recording = recordingHosts(work, dir, clock.wall(), warn);
     const checked = notifier === undefined
-      ? work
-      : (await import("./report_protections.ts")).withProtections(work, dir, notifier.onProtections);
+      ? recording
+      : (await import("./report_protections.ts")).withProtections(recording, dir, notifier.onProtections);
 
     const ended = new Set<string>();
     const repairEnded = async (): Promise<void> => {
@@ -125,7 +127,9 @@ export class Manager {
       await notifier?.flush();
       await this.repair({ stop, parallel, only });
     };
-    const runOne = async (run: Composition): Promise<number> => {
+    const runOne = async (listed: Composition): Promise<number> => {
+      // An operator's command, such as `recover`, acts only on the hosts of the config.
+      const run = configs.length === 0 || stop.aborted ? listed : await withFormerHosts(listed);
       const log = runLog(run, id, this.settings);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {

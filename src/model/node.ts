@@ -19,6 +19,8 @@ export interface HostNode {
   /** The service's own network: peer and client URLs are made of it. */
   readonly address: string;
   readonly labels: Readonly<Record<string, string>>;
+  /** Set for a host that the config no longer has (S17): the name that it had there. */
+  readonly formerName?: string;
 }
 
 /** Which member of which cluster: both ids as the service prints them (etcd: lower-case hex). */
@@ -40,10 +42,33 @@ export interface DataPlace {
   readonly log?: Omit<DataPlace, "log">;
 }
 
+/** The place of one directory whose mount is known. */
+export type MountedDisk = Omit<DataPlace, "log"> & { readonly mount: string };
+
+/** The machine of a node. */
+export interface Machine {
+  /** Undefined if the host has no usable id. */
+  readonly id: string | undefined;
+  /** The place of the data, and then that of a separate log. */
+  readonly disks: readonly MountedDisk[];
+  /** The UUIDs of the file systems that udev knows. Only read on a node without a latch. */
+  readonly attached: readonly string[];
+}
+
+/** What the latches record about one voter (`roster.ts`). */
+export interface RosterEntry {
+  readonly member: string;
+  readonly node: string;
+  readonly peerUrl: string;
+  readonly machine: Machine["id"];
+  readonly disks: Machine["disks"];
+}
+
 /** What Quorate leaves on a node at the first healthy sight of a member (S3). */
 export interface Latch extends Identity, DataPlace {
   /** The voters' nodes when the latch was written: evidence of the size of a cluster that does not answer. */
   readonly voters: readonly string[];
+  readonly roster?: readonly RosterEntry[];
   /**
    * Clusters of this service that a person gave up for this one (S19), by `recover` or `restore`: what is left of them
    * is fenced and set aside wherever it turns up.
@@ -358,6 +383,8 @@ export interface NodeFacts {
   /** What was seen to lie aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";
+  /** Only read for a service that has `newIds`. */
+  readonly machine?: Machine;
   readonly intent: Intent | "none" | "unknown";
   /** Marked before its first start as `new`; where the data then was. */
   readonly started: DataPlace | "none" | "unknown";

@@ -104,6 +104,8 @@ export interface Target {
   readonly spares?: readonly HostNode[];
   /** Every host under `nodes:`. */
   readonly nodes: readonly HostNode[];
+  /** S17, by member id: why the deletion of its host from the config does not count as a replacement. */
+  readonly notReplaced?: Readonly<Record<string, string>>;
   /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
   readonly version?: string;
   readonly policy: Policy;
@@ -137,6 +139,8 @@ export interface Policy {
   readonly existing?: true;
   /** S17. */
   readonly removeUnfenced: boolean;
+  /** S17: the config itself says `removeUnfenced: false`, so Quorate contacts no former host. */
+  readonly onlyListedHosts?: true;
   /** S29: units that the removal of a member may stop for good; `true` allows all. Left out: none. */
   readonly stopDependents?: true | readonly string[];
   /** How long a member may run without serving before it is restarted. Left out: it is never restarted. */

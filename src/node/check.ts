@@ -20,8 +20,10 @@ import { exitIfIncomplete, hasShortCheck, markComplete, withoutRareFunctions } f
 import { withTaskChecks } from "./task_checks.ts";
 import connectionsShell from "./connections.sh" with { type: "text" };
 import { askConnections } from "./connections.ts";
+import machineShell from "./machine.sh" with { type: "text" };
+import { askMachine } from "./machine.ts";
 
-const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}\n${connectionsShell}`;
+const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -48,7 +50,7 @@ export const shortCheckScript = (services: readonly Service[], node: HostNode): 
 const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] =>
   services.map((s) => ({
     service: placedOn(s, node),
-    text: `look\n${askConnections(s, node)}\n${
+    text: `look\n${askMachine(s)}${askConnections(s, node)}\n${
       withTaskChecks(s, node, s.check(node))
     }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
       quote(node.address)

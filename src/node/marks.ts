@@ -5,7 +5,7 @@
  *
  * | mark | lines |
  * |---|---|
- * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) where others were given up for it; plugins may add lines |
+ * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) where others were given up for it; `roster` (JSON); plugins may add lines |
  * | `intent` | `token` `members` (node names with commas between) |
  * | `started` | `mount` `fsUuid` `dataPath` `fsId` |
  * | `fenced` | `unit`; `pristine` (a member id) where a package's default was fenced; `decider` (a node) where a service was to begin again there; `provisioning` until the `provision` command has succeeded |
@@ -18,6 +18,7 @@
  */
 import type { DataPlace, Intent, Latch } from "../model/node.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
+import { readRoster } from "./roster_line.ts";
 
 /** What `fenced` says. */
 export interface Fence {
@@ -76,7 +77,15 @@ export const readLatch = (asked: Asked | undefined): Latch | "none" | "unknown" 
     const voters = names(lines.get("voters"));
     const former = names(lines.get("former")) ?? [];
     if (!place || !clusterId || !memberId || !voters) return undefined;
-    const latch = { ...place, clusterId, memberId, voters, ...former.length > 0 && { former } };
+    const roster = readRoster(lines.get("roster"));
+    const latch = {
+      ...place,
+      clusterId,
+      memberId,
+      voters,
+      ...roster && { roster },
+      ...former.length > 0 && { former },
+    };
     return place.mount === undefined ? { ...latch, outdated: true } : latch;
   });
 

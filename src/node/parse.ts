@@ -27,6 +27,7 @@ import { readTaskChecks } from "./task_checks.ts";
 import { readMaintenance } from "./maintenance_mark.ts";
 import { otherEndpointNotices } from "./other_endpoint.ts";
 import { readConnections } from "./connections.ts";
+import { readMachine } from "./machine.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -64,6 +65,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     { latch, started, fence, process },
     bootedMs(document),
   );
+  const machine = readMachine(asks, data.place, latch);
   return {
     node: node.name,
     reached: true,
@@ -84,6 +86,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...sight.otherTool && { otherTool: sight.otherTool },
     ...sight.toolsPending && { toolsPending: true },
     latch,
+    ...machine && { machine },
     intent: readIntent(asks.intent),
     started,
     fenced: fencedOf(asks, fence, reading, service, process),

@@ -10,6 +10,7 @@ import type { Latch, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
 import type { Effect, Join } from "./dsl/effect.ts";
 import { interrupts, votesByItself } from "./dsl/effect_traits.ts";
+import { rosterOf } from "../model/roster.ts";
 
 /** The placeholder that a plan shows for the id of a new member. */
 const futureId = (node: string): string => `<id of ${node}>`;
@@ -250,8 +251,10 @@ const newLearner = (node: string): Member => ({
 
 function latchOf(seen: Observation, facts: NodeFacts): Latch {
   const former = [...formerClusters(seen.nodes)];
+  const roster = rosterOf(seen);
   return {
     ...(former.length === 0 ? {} : { former }),
+    ...roster.length > 0 && { roster },
     clusterId: seen.clusterId ?? "",
     memberId: memberOn(seen, facts.node)?.id ?? "",
     dataPath: facts.data.place?.dataPath ?? "",

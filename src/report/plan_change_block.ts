@@ -65,6 +65,9 @@ function whyOf(change: Change): string {
         : `the config asks for ${change.node.name} instead of ${memberText(change.member)}`;
     case "retire":
       if (change.impostor) return `${change.node.name} has lost its data, and started a separate cluster`;
+      if (change.staleId === "pristine") {
+        return `${change.node.name} has only the package's unused default instance; it then joins again`;
+      }
       return `${change.node.name} is not a member, but still has data or an enabled unit`;
     case "repairCrashed":
       return `the service on ${change.node.name} ${

@@ -20,3 +20,14 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
     remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],
   };
 }
+
+/** The same for a member whose host this manager remembers. `why`: a sentence from `src/classify/replaced_line.ts`. */
+export const notReplaced = (member: Member, why: string): Refusal => ({
+  rule: "S17",
+  evidence: `the config no longer has the host of member ${member.id} (${member.name}, ` +
+    `${member.peerUrls.join(", ")}). ${why}`,
+  unblock: "if the config is wrong, correct it. To remove that member anyway, add its host under `nodes:` " +
+    "with a name of its own (not to `members:`)",
+  reason: { kind: "cannotFence", member: member.id },
+  remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],
+});

@@ -76,7 +76,7 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
       return said;
     },
     quorate_start_new: () => startNew(w, h),
-    quorate_latch: async ([, , , member = "", , ...lines]) => {
+    quorate_latch: async ([, , , member = "", , ...lines], env) => {
       const at = place(h);
       await w.time.sleep(w.random.int(1, 10));
       const { disk } = h.volume;
@@ -84,6 +84,8 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
         return failed("there is no such data: is a disk not mounted?");
       }
       await w.time.sleep(w.random.int(1, 10));
+      const roster = env.get("quorate_roster") ?? h.marks.get("latch")?.get("roster");
+      if (roster !== undefined) lines.push(`roster=${roster}`);
       h.marks.set("latch", new Map([...at, ...pairs(lines)]));
       return guard(h);
     },

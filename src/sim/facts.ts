@@ -21,6 +21,7 @@ import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";
 import { readMaintenance } from "../node/maintenance_mark.ts";
 import { noAnswer } from "./model.ts";
+import { readRoster } from "../node/roster_line.ts";
 
 /** Looks at a host from itself. */
 export function factsOf(w: World, h: Host): NodeFacts {
@@ -57,6 +58,10 @@ export function factsOf(w: World, h: Host): NodeFacts {
     ...(h.process &&
       { activity: { run: String(h.turn), workBytes: workOf(w, h), ...h.suspended && { stopped: true } } }),
     latch,
+    ...h.machineId !== undefined && {
+      machine: { id: h.machineId, disks: [{ ...place, mount: h.volume.mount }], attached: [] },
+      addresses: { all: [h.node.address], named: [] },
+    },
     intent: intentOf(h.marks.get("intent")),
     started,
     ...(h.marks.has("joining") ? { joining: true as const } : {}),
@@ -166,8 +171,10 @@ const markedPlace = (mark: Mark | undefined): DataPlace | "none" =>
 function latchOf(mark: Mark | undefined, isJoining: boolean): Latch | "none" {
   const place = markedPlace(mark);
   if (mark === undefined || place === "none") return "none";
+  const roster = readRoster(mark.get("roster"));
   return {
     ...place,
+    ...roster && { roster },
     clusterId: mark.get("clusterId") ?? "",
     memberId: mark.get("memberId") ?? "",
     voters: (mark.get("voters") ?? "").split(",").filter((v) => v !== ""),

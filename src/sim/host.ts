@@ -51,6 +51,8 @@ type Restart = "on-abnormal" | "always" | "no";
 
 export class Host {
   readonly name: string;
+  /** Undefined: the host reports no machine, so the latches have no roster. */
+  machineId: string | undefined;
   /** Powered on; a frozen one is on and does nothing. */
   up = true;
   frozen = false;

@@ -38,6 +38,8 @@ export function servicePaths(dir: string, service: string) {
   return {
     /** What forbids or delays a change. It is the only record that safety depends on. */
     memory: join(dir, "memory", `${name}.json`),
+    /** How to reach the members, also after their lines were deleted from the config. */
+    hosts: join(dir, "hosts", `${name}.json`),
     /** Exists for a moment, to test that the disk has room. */
     writeTest: join(dir, "memory", `.probe-${name}`),
     /** Snapshots and their manifests, unless `backup.dir` is set. */

@@ -1,6 +1,6 @@
 /**
  * `plan -o sh`, typed by hand: each section in a root shell of the host that it names, in their order. Afterwards all
- * is as `apply` would have left it, so that the next `apply` finds nothing to do and says nothing.
+ * is as `apply` would have left it, except for the rosters in the latches.
  */
 import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";
@@ -42,6 +42,10 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
       const { code, stdout, stderr } = await lab.on(host, text, { timeoutMs: 120_000 });
       assert.equal(code, 0, `${title} on ${host} ended with ${code}: ${stderr}${stdout}\n${text}`);
     }
+    const steps = (await site.exits(config, 0, "apply -o json")).out.match(
+      /(?<="stepDone","step":\{"id":")[^"]+/g,
+    );
+    assert.deepEqual(steps?.filter((id) => !id.startsWith("latch:")) ?? [], []);
   };
 
   await t.step("nobody runs it as a whole by accident", async () => {

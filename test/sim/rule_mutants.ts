@@ -377,6 +377,54 @@ export const ruleMutants: readonly RuleMutant[] = [
       "member.node !== undefined || !removeUnfenced",
     ),
   ),
+  beyond(
+    "S3",
+    "a host whose recorded disk is not mounted counts as reinstalled",
+    ["test/unit/machines"],
+    edit("src/classify/reinstalled.ts", "if (why !== undefined) return", 'if (why === "") return'),
+  ),
+  beyond(
+    "S3",
+    "another machine takes over the id of a member",
+    ["test/unit/machines"],
+    edit("src/classify/reinstalled.ts", "isSame && replaced.every(isRoot)", "replaced.every(isRoot)"),
+  ),
+  beyond(
+    "S17",
+    "a truncated config counts as a replacement",
+    ["test/unit/machines"],
+    edit(
+      "src/classify/replaced_line.ts",
+      "target.desired.length < last.desired.length || successors.length < leaving.length",
+      "false",
+    ),
+  ),
+  beyond(
+    "S17",
+    "a reverted config undoes a replacement",
+    ["test/unit/machines"],
+    edit("src/classify/replaced_line.ts", "departedEntries(seen);", "departedEntries(seen).slice(0, 0);"),
+  ),
+  beyond(
+    "S17",
+    "a mistyped address replaces a working member",
+    ["test/unit/machines"],
+    edit(
+      "src/classify/replaced_line.ts",
+      "if (isDead(member)) return",
+      'if (member.role === "voter") return',
+    ),
+  ),
+  beyond(
+    "S17",
+    "another machine at a former address gets commands",
+    ["test/unit/machines"],
+    edit(
+      "src/manager/former_hosts/fleet.ts",
+      "hasLatch && machineIdIn(answer) === known.machine",
+      "hasLatch",
+    ),
+  ),
   mutant(
     "S18",
     "the members are changed without a snapshot",

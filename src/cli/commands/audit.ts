@@ -33,6 +33,7 @@ import {
   searchOf,
 } from "../from_hosts.ts";
 import { defaultFile } from "./init.ts";
+import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
 type AuditFlags = FromFlags & { readonly output: "text" | "json" | "yaml" | "html" };
 
@@ -78,7 +79,7 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
     onSlowHosts: firstAnswers(cli, flags),
   });
   const invocation = screenOptions(flags, cli.out);
-  const audits = await auditAll(composed.runs(), dir, invocation);
+  const audits = await auditAll(await Promise.all(composed.runs().map(withFormerHosts)), dir, invocation);
   await report(cli, flags, audits, invocation);
   return withBroken(read, auditExitCode(audits));
 }

@@ -23,6 +23,7 @@ import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
 import { allows } from "../../model/allowed_work.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
+import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
 type PlanFlags = PrintedPlan & AllowFlag & { readonly detailedExitcode?: boolean };
 
@@ -53,7 +54,8 @@ export async function showPlans(
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  return await showRuns(cli, flags, services, composed.runs(request), beforeSummary);
+  const runs = await Promise.all(composed.runs(request).map(withFormerHosts));
+  return await showRuns(cli, flags, services, runs, beforeSummary);
 }
 
 /** The same for runs that are composed already. */

@@ -29,6 +29,7 @@ import { firstAnswers } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
 import { screenOptions } from "../screen_options.ts";
 import { checkStatus } from "../status_facts.ts";
+import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -49,7 +50,8 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),
   });
-  const machine = localMachine(here), runs = composed.runs();
+  const machine = localMachine(here);
+  const runs = await Promise.all(composed.runs().map(withFormerHosts));
   const results = await Promise.all(runs.map((run) => checkStatus(run, dir, "current", machine)));
   const checked = results.filter((one): one is CheckedService => "assessment" in one);
   const failed = results.flatMap((one) => "failed" in one ? [one] : []);

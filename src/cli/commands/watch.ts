@@ -26,6 +26,7 @@ import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
 import { checkStatus } from "../status_facts.ts";
 import { statePaths } from "../../state/paths.ts";
+import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
 type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
 
@@ -153,7 +154,7 @@ function listen(address: Address, state: Served): AsyncDisposable | Error {
   let page: { readonly at: number; readonly text: Promise<string> } | undefined;
   let auditor: PageAudits | undefined;
   const render = async (): Promise<string> => {
-    const runs = state.composed?.runs() ?? [];
+    const runs = await Promise.all(state.composed?.runs().map(withFormerHosts) ?? []);
     const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
     auditor ??= new (await import("../auditor.ts")).PageAudits(state.dir, true);
     const audits = await auditor.of(runs, results);

@@ -12,6 +12,9 @@ import { type Source, withInput } from "./piped_input.ts";
 import type { Progress } from "./progress.ts";
 import { type Execution, script } from "./step_context.ts";
 import { putFile } from "./upload.ts";
+import type { Observation } from "../../model/observation.ts";
+import { rosterOf } from "../../model/roster.ts";
+import { quote } from "../../playbook/dsl/render.ts";
 
 /** S16: an irreversible command starts on its node within this time, or never. Later, the facts that permitted it are too old. */
 export const NOT_AFTER_MS = 10_000;
@@ -23,6 +26,12 @@ interface Delivery {
   /** The command on another node whose output is this command's input. */
   readonly source: Source | "none";
   readonly progress: Progress;
+}
+
+/** The roster is a variable, so that a custom step which calls `quorate_latch` writes it too. */
+function withRoster(command: string, seen: Observation): string {
+  const roster = command.includes("quorate_roster") && seen.state === "held" ? rosterOf(seen) : [];
+  return roster.length === 0 ? command : `quorate_roster=${quote(JSON.stringify(roster))}\n${command}`;
 }
 
 export async function send(
@@ -40,7 +49,7 @@ export async function send(
 
   // The time that another node takes to supply the input counts, because the facts age meanwhile.
   const latestStart = run.outside.clock.now() + NOT_AFTER_MS;
-  const command = script(text, run, session.node);
+  const command = withRoster(script(text, run, session.node), execution.view.newest);
   const body = source === "none" ? command : await withInput(command, source, run, timeoutMs);
   if (typeof body !== "string") return body;
   const mustStartSoon = irreversible(effect) || writesCertificates(effect) || isJoint(effect);

@@ -137,7 +137,11 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
     },
 
     // Data that is stale, lost or damaged. A blank member has remains of its data.
-    fence: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: C) => [fence(f.node, layout(c, f.node))],
+    fence: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: C) => {
+      const { state, identity } = c.seen.nodes[f.node.name]?.data ?? {};
+      const isDefault = state === "pristine" && typeof identity === "object";
+      return [fence(f.node, layout(c, f.node), isDefault ? identity.memberId : undefined)];
+    },
     checkEmpty: (f: ChangeOf<"repairWiped">, c: C) => [mustBeEmpty(f.node, isBlank(f.node, c))],
     setAside: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: C) => {
       const { node: n } = f, k = layout(c, n);

@@ -17,6 +17,8 @@ const HARMLESS: Record<string, string> = {
   "src/features/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
   "src/manager/secrets/delivery.ts": "passes the scripts of others on, with their secrets",
   "src/manager/data_size.ts": "reads the size of the data",
+  "src/manager/former_hosts/fleet.ts":
+    "reads the machine id and the latch, and passes the scripts of others on",
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
   "src/features/backup/snapshot_on_node.ts": "reads the checksum of a file that it has downloaded",
   "src/manager/watch/exit_trigger.ts": "waits for the exit of a process",

@@ -45,6 +45,7 @@ Deno.test("the state directory has the paths that earlier releases use", () => {
       "history/kv.jsonl",
       "history/last/kv.json",
       "hooks/kv.json",
+      "hosts/kv.json",
       "journal.jsonl",
     ],
     ...["locks", "locks/.alerts-kv", "locks/.backup-kv", "locks/.metrics", "locks/.schedule"],

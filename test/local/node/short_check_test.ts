@@ -28,10 +28,10 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, and of each later one. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 40_500, later: 83_500 },
-  { plugin: "zookeeper", example: "both", first: 36_500, later: 71_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 31_500, later: 52_500 },
-  { plugin: "kafka-kraft", example: "kafka", first: 76_000, later: 76_000 },
+  { plugin: "etcd", example: "both", first: 41_500, later: 84_500 },
+  { plugin: "zookeeper", example: "both", first: 38_000, later: 73_000 },
+  { plugin: "ceph-mon", example: "ceph", first: 33_000, later: 54_000 },
+  { plugin: "kafka-kraft", example: "kafka", first: 77_000, later: 77_000 },
 ] as const;
 
 for (const { plugin, example, first, later } of BUDGETS) {

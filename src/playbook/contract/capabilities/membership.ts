@@ -21,6 +21,11 @@ export interface MembershipCapability {
    */
   readonly namesMembers?: true;
   /**
+   * When a node gets an id that no earlier disk has: `always`; `onJoin`, if `repairWiped` keeps the id; or `never`. With it, Quorate
+   * repairs reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out: an operator does.
+   */
+  newIds?(seen: Observation): "always" | "onJoin" | "never" | undefined;
+  /**
    * For a service that lists a member by only a part of the id on its disk: the complete id, from the facts of all nodes. Any other
    * id is returned as it is. Left out: listed ids are complete.
    */

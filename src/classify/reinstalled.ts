@@ -1,0 +1,105 @@
+/**
+ * S3: decides from the roster what became of a member whose host has neither its data nor a mark. The argument is in
+ * docs/design/machines.md.
+ *
+ * @module
+ */
+import type { HostNode, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
+import type { Member } from "../model/observation.ts";
+import { isSameMachine, recordedEntries } from "../model/roster.ts";
+import { isDeviceNumber, pointOf } from "../node/mount_proof.ts";
+import { canonicalIp } from "../playbook/formats/ip_address.ts";
+import { isDead } from "../rules/s05_health.ts";
+import type { Input } from "./input.ts";
+
+type Reinstallation =
+  /** The playbook's `repairWiped` is safe. */
+  | { readonly needs: "repair" }
+  /** The old disk may return, and `repairWiped` would keep its id. */
+  | { readonly needs: "newId" }
+  | { readonly needs: "operator"; readonly why: string; readonly unblock?: string };
+
+/** Undefined if the host has marks or data, or if the roster cannot tell. */
+export function reinstallationOf({ seen, judge, target }: Input, member: Member): Reinstallation | undefined {
+  const node = target.nodes.find(({ name }) => name === member.node);
+  const facts = node && seen.nodes[node.name];
+  const machine = facts?.machine;
+  const newIds = judge.newIds?.(seen);
+  if (!node || !facts || !machine || newIds === undefined) return undefined;
+  if (seen.state !== "held" || !isDead(member) || !isUnused(facts)) return undefined;
+  // Latches differ after an interrupted run, and nothing shows which is the newest. So each has to permit the repair.
+  const entries = recordedEntries(seen).filter((entry) => entry.member === member.id);
+  if (entries.length === 0) return undefined;
+
+  const isSame = entries.every((entry) => isSameMachine(seen, entry, facts));
+  if (!isSame && !hasAddress(node, facts)) {
+    return {
+      needs: "operator",
+      why: `SSH reaches a machine that does not have the address ${node.address}`,
+      unblock: `correct the host of ${node.name} under \`nodes:\``,
+    };
+  }
+  const [why] = entries.flatMap(({ disks }) =>
+    disks.flatMap((disk, at) => whyNotMounted(disk, at, machine, isSame) ?? [])
+  );
+  if (why !== undefined) return { needs: "operator", why };
+
+  const replaced = entries.flatMap(({ disks }) =>
+    disks.filter((disk, at) => !isSameFileSystem(disk, machine.disks[at]))
+  );
+  const wasEmptied = isSame && replaced.length === 0;
+  if (wasEmptied || newIds === "always") return { needs: "repair" };
+  if (newIds === "onJoin") return { needs: "newId" };
+  // A machine runs one root file system at a time. A separate disk, though, may just be attached again.
+  if (isSame && replaced.every(isRoot)) return { needs: "repair" };
+  return {
+    needs: "operator",
+    why: "nothing proves that its former disk is gone, and that disk could return with the same id",
+    unblock: `mount the former disk on ${node.name}, or bring the former machine back`,
+  };
+}
+
+/** The host has only the default instance of a package, to which nothing was written. */
+export const hasPackageDefault = ({ data, latch }: NodeFacts): boolean =>
+  data.state === "pristine" && typeof data.identity === "object" && latch === "none";
+
+function isUnused(facts: NodeFacts): boolean {
+  if (facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none") return false;
+  // Blank data may be an operator's restore.
+  return facts.data.state === "pristine" || (facts.process === "no" && facts.data.state === "empty");
+}
+
+function hasAddress({ address }: HostNode, { addresses }: NodeFacts): boolean {
+  const ip = canonicalIp(address);
+  // A host may resolve its own name to a loopback address, so only an IP address can be compared.
+  return ip === undefined || addresses?.all.includes(ip) === true;
+}
+
+/** `at`: the position of the recorded disk in the list of disks. */
+function whyNotMounted(
+  recorded: MountedDisk,
+  at: number,
+  machine: Machine,
+  isSame: boolean,
+): string | undefined {
+  const found = machine.disks[at];
+  if (found?.dataPath !== recorded.dataPath) {
+    return `the other members have recorded it in ${recorded.dataPath}`;
+  }
+  if (!isRoot(recorded) && recorded.mount !== found.mount) {
+    return `it was on a disk at ${pointOf(recorded.mount)}, which is not mounted`;
+  }
+  if (isSame && isRoot(recorded) && !isRoot(found)) {
+    return `a file system is now mounted at ${pointOf(found.mount)}, and may hide the data`;
+  }
+  const { fsUuid } = recorded;
+  if (fsUuid === undefined || fsUuid === found.fsUuid || !machine.attached.includes(fsUuid)) return undefined;
+  return `its disk is attached, but not mounted there: the UUID is ${fsUuid}`;
+}
+
+function isSameFileSystem(recorded: MountedDisk, found: MountedDisk | undefined): boolean {
+  if (recorded.fsUuid !== undefined) return recorded.fsUuid === found?.fsUuid;
+  return !isDeviceNumber(recorded.fsId) && recorded.fsId !== "0" && recorded.fsId === found?.fsId;
+}
+
+const isRoot = ({ mount }: MountedDisk): boolean => pointOf(mount) === "/";

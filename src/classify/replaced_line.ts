@@ -1,0 +1,89 @@
+/**
+ * S17: decides whether a config that no longer has a member's host asks for a replacement. The argument is in
+ * docs/design/machines.md.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts, RosterEntry } from "../model/node.ts";
+import { type Member, memberOn, type Observation, type Target, voters } from "../model/observation.ts";
+import { departedEntries, isSameMachine } from "../model/roster.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { clusterIdsOn } from "../rules/s03_identity.ts";
+import { isDead } from "../rules/s05_health.ts";
+
+/** The last state in which this manager's config asked for a member. */
+interface LastListing {
+  readonly name: string;
+  /** The addresses of the nodes under `members:`. */
+  readonly desired: readonly string[];
+  /** The ids in the member list. */
+  readonly members: readonly string[];
+}
+
+interface Situation {
+  readonly target: Target;
+  readonly seen: Observation;
+  readonly service: Pick<Service, "claims" | "newIds">;
+}
+
+/** Why the edit of the config is no replacement of this member, as a sentence without a full stop; undefined if it is one. */
+export function whyNotReplaced(situation: Situation, member: Member, last: LastListing): string | undefined {
+  const { target, seen, service } = situation;
+  const successors = target.desired.filter(({ name, address }) =>
+    !last.desired.includes(address) && !last.members.includes(memberOn(seen, name)?.id ?? "")
+  );
+  const leaving = voters(seen).filter(({ node }) => !target.desired.some(({ name }) => name === node));
+  if (target.desired.length < last.desired.length || successors.length < leaving.length) {
+    return "The config has no new host in its place, so the file may be incomplete";
+  }
+  const departed = departedEntries(seen);
+  const returning = successors.find((node) => departed.some((entry) => isHostOf(situation, entry, node)));
+  if (returning !== undefined) {
+    return `${returning.name} has left this cluster before, so the config may be outdated`;
+  }
+  const silent = successors.find(({ name }) => !seen.nodes[name]?.reached);
+  if (silent !== undefined) {
+    return `Quorate replaces it only when ${silent.name} can be reached at ${silent.host}`;
+  }
+
+  if (!target.nodes.some(({ name }) => name === last.name)) return undefined;
+  if (service.newIds?.(seen) === "never") {
+    return `The new machine needs another name than ${last.name}, because the old one could return with the same id`;
+  }
+  return whyNameIsTaken(member, last.name);
+}
+
+/** The same for what may change during a run. `successor`: the node that joins in the same change. */
+export function whyNotYetReplaced(
+  { target, seen }: Pick<Situation, "target" | "seen">,
+  member: Member,
+  successor: HostNode | undefined,
+): string | undefined {
+  const formerName = target.nodes.find(({ name }) => name === member.node)?.formerName;
+  if (formerName === undefined) return undefined;
+  const absent = target.desired.find(({ name }) => memberOn(seen, name)?.role !== "voter");
+  if (successor === undefined && absent !== undefined) {
+    return `It stays a member until ${absent.name} can join`;
+  }
+  return formerName === member.node ? undefined : whyNameIsTaken(member, formerName);
+}
+
+function whyNameIsTaken(member: Member, name: string): string | undefined {
+  if (isDead(member)) return undefined;
+  return `The new address of ${name} may be a mistake, so Quorate replaces the old machine only when that is down`;
+}
+
+function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {
+  if (isSameMachine(seen, entry, seen.nodes[node.name])) return true;
+  // A cloud gives addresses out again, so the address alone is not the old line.
+  const { member: id, node: name, peerUrl } = entry;
+  const hasName = name === node.name || name === aliasOf(node.name);
+  return hasName && service.claims({ id, name, role: "voter", peerUrls: [peerUrl], clientUrls: [] }, node);
+}
+
+/** A former host that now serves another cluster would block every change of this one (S3). */
+export const holdsOnlyCluster = (facts: NodeFacts, clusterId: string): boolean =>
+  facts.reached && clusterIdsOn(facts).every((id) => id === clusterId);
+
+/** What a former host is called if the config has given its name to another machine. */
+export const aliasOf = (name: string): string => `${name}-old`;

@@ -1,0 +1,133 @@
+/**
+ * Remembers how this manager reaches the members of its config, so that it can retire one whose line was replaced. Without the
+ * record, S17 refuses that edit.
+ *
+ * @module
+ */
+import * as v from "valibot";
+import type { Config, NodeConfig } from "../../config/config.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import { memberById, type Observation } from "../../model/observation.ts";
+import { currentEntries } from "../../model/roster.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import { servicePaths } from "../../state/paths.ts";
+import { storedRecord } from "../../state/record.ts";
+
+const strings = v.pipe(v.array(v.string()), v.readonly());
+const sshSchema = v.object({
+  user: v.exactOptional(v.string()),
+  port: v.exactOptional(v.number()),
+  identityFiles: v.exactOptional(strings),
+  knownHosts: v.exactOptional(strings),
+  jump: v.exactOptional(v.string()),
+  become: v.exactOptional(v.literal("sudo")),
+  connectTimeoutMs: v.exactOptional(v.number()),
+  client: v.exactOptional(v.picklist(["auto", "built-in", "openssh"])),
+});
+const hostSchema = v.object({
+  name: v.string(),
+  host: v.string(),
+  address: v.string(),
+  labels: v.record(v.string(), v.string()),
+  /** Only the node's own settings, so that a change of the common ones also applies to this host. */
+  ssh: sshSchema,
+  unit: v.string(),
+  dataDir: v.string(),
+  machine: v.string(),
+  clusterId: v.string(),
+  memberId: v.string(),
+  desired: strings,
+  members: strings,
+  /** Its member was removed, but not fenced: since when, and when the host was last tried. */
+  removed: v.exactOptional(v.object({ sinceMs: v.number(), triedMs: v.number() })),
+});
+
+export type KnownHost = Readonly<v.InferOutput<typeof hostSchema>>;
+
+export const hostsRecord = (
+  dir: string,
+  service: string,
+): ReturnType<typeof storedRecord<readonly KnownHost[]>> =>
+  storedRecord<readonly KnownHost[]>(
+    servicePaths(dir, service).hosts,
+    v.array(hostSchema),
+    (hosts) => hosts.length === 0 ? undefined : hosts,
+  );
+
+const FORGET_AFTER_MS = 30 * 86_400_000;
+const LONGEST_PAUSE_MS = 3_600_000;
+
+/** Most removed hosts never return, and each try waits for a timeout. So the pause is a tenth of the time since the removal. */
+export function isDue({ removed }: KnownHost, wallMs: number): boolean {
+  if (removed === undefined) return true;
+  const pauseMs = Math.min((removed.triedMs - removed.sinceMs) / 10, LONGEST_PAUSE_MS);
+  return Math.abs(wallMs - removed.triedMs) >= pauseMs;
+}
+
+type Run = Pick<ServiceRun, "service" | "target"> & { readonly config: Pick<Config, "nodes" | "ssh"> };
+
+/** The record after a run that began at `wallMs`, and ended with this observation. */
+export function updatedHosts(
+  known: readonly KnownHost[],
+  run: Run,
+  seen: Observation,
+  wallMs: number,
+): readonly KnownHost[] {
+  if (seen.state !== "held" || seen.conflicts.length > 0) return known;
+  const listed = listedHosts(run, seen);
+  const others = known.filter(({ clusterId, memberId, address }) =>
+    clusterId === seen.clusterId &&
+    !listed.some((host) => host.memberId === memberId || host.address === address)
+  );
+  return [...listed, ...others.flatMap((host) => unlessRetired(host, run, seen, wallMs) ?? [])];
+}
+
+function listedHosts({ config, service, target }: Run, seen: Observation): readonly KnownHost[] {
+  const desired = target.desired.map(({ address }) => address);
+  const members = seen.members.map(({ id }) => id).sort();
+  const entries = new Map(currentEntries(seen).map((entry) => [memberById(seen, entry.member)?.node, entry]));
+  return target.desired.flatMap(({ name }) => {
+    const node = config.nodes.find((other) => other.name === name);
+    const { machine, member: memberId = "" } = entries.get(name) ?? {};
+    if (node === undefined || machine === undefined) return [];
+    const { host, address, labels } = node;
+    const { unit, dataDir } = placedOn(service, node);
+    const ssh = ownSettings(node, config.ssh);
+    const clusterId = seen.clusterId ?? "";
+    return {
+      name,
+      host,
+      address,
+      labels,
+      ssh,
+      unit,
+      dataDir,
+      machine,
+      clusterId,
+      memberId,
+      desired,
+      members,
+    };
+  });
+}
+
+function ownSettings({ ssh }: NodeConfig, common: Config["ssh"]): KnownHost["ssh"] {
+  const shared = Object.entries(common).map((setting) => JSON.stringify(setting));
+  const own = Object.entries(ssh).filter((setting) => !shared.includes(JSON.stringify(setting)));
+  return v.parse(sshSchema, Object.fromEntries(own));
+}
+
+function unlessRetired(
+  host: KnownHost,
+  { target }: Run,
+  seen: Observation,
+  wallMs: number,
+): KnownHost | undefined {
+  if (memberById(seen, host.memberId) !== undefined) return host;
+  const facts = seen.nodes[target.nodes.find(({ address }) => address === host.address)?.name ?? ""];
+  // A retirement deletes the latch last.
+  if (facts?.reached) return facts.latch === "none" ? undefined : host;
+  const sinceMs = host.removed?.sinceMs ?? wallMs;
+  if (wallMs - sinceMs > FORGET_AFTER_MS) return undefined;
+  return isDue(host, wallMs) ? { ...host, removed: { sinceMs, triedMs: wallMs } } : host;
+}

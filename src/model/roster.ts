@@ -1,0 +1,67 @@
+/**
+ * The roster: what each latch records about the machines of all voters. It outlives the loss of any one host
+ * (docs/design/machines.md).
+ *
+ * @module
+ */
+import type { Latch, NodeFacts, RosterEntry } from "./node.ts";
+import { type Member, type Observation, voters } from "./observation.ts";
+
+/** The roster keeps this many members that have left. */
+const DEPARTED_LIMIT = 8;
+
+/** The entries in the latches of the voters. A member occurs once for each latch that has it. */
+export const recordedEntries = (seen: Observation): readonly RosterEntry[] =>
+  voters(seen).flatMap(({ node = "" }) => {
+    const latch = seen.nodes[node]?.latch;
+    return typeof latch === "object" && latch.clusterId === seen.clusterId ? latch.roster ?? [] : [];
+  });
+
+/** The entries of the present voters. A voter whose data is not seen keeps its recorded entry. */
+export function currentEntries(seen: Observation): readonly RosterEntry[] {
+  const recorded = recordedEntries(seen);
+  return voters(seen).flatMap((voter) =>
+    measuredEntry(seen, voter) ?? recorded.find(({ member }) => member === voter.id) ?? []
+  );
+}
+
+/** The members that have left, the latest first. One whose host has joined again under a new id has not left. */
+export function departedEntries(seen: Observation): readonly RosterEntry[] {
+  const departed = recordedEntries(seen).filter(({ member, peerUrl }) =>
+    !seen.members.some(({ id, peerUrls }) => id === member || peerUrls.includes(peerUrl))
+  );
+  return [...new Map(departed.map((entry) => [entry.member, entry])).values()];
+}
+
+/** What a latch that is written now records. */
+export const rosterOf = (seen: Observation): readonly RosterEntry[] => [
+  ...currentEntries(seen),
+  ...departedEntries(seen).slice(0, DEPARTED_LIMIT),
+];
+
+/** Whether the latch agrees with every voter that was seen. Managers that reach different voters must not undo each other's work. */
+export function hasCurrentRoster({ roster = [] }: Latch, seen: Observation): boolean {
+  const recorded = roster.map(locationOf);
+  return voters(seen).flatMap((voter) => measuredEntry(seen, voter) ?? [])
+    .every((entry) => recorded.includes(locationOf(entry)));
+}
+
+/** Clones of one image may share their machine id. An id that another voter has too proves nothing. */
+export function isSameMachine(seen: Observation, entry: RosterEntry, facts: NodeFacts | undefined): boolean {
+  if (entry.machine === undefined || entry.machine !== facts?.machine?.id) return false;
+  return currentEntries(seen).every(({ member, machine }) =>
+    member === entry.member || machine !== entry.machine
+  );
+}
+
+function measuredEntry(seen: Observation, { id, node = "", peerUrls }: Member): RosterEntry | undefined {
+  const { machine, data } = seen.nodes[node] ?? {};
+  const hasOwnData = data?.state === "present" && typeof data.identity === "object" &&
+    data.identity.memberId === id;
+  if (machine === undefined || !hasOwnData) return undefined;
+  return { member: id, node, peerUrl: peerUrls[0] ?? "", machine: machine.id, disks: machine.disks };
+}
+
+/** `fsId` is left out, because it may be a device number that changes with a boot. */
+const locationOf = ({ member, machine, disks }: RosterEntry): string =>
+  JSON.stringify([member, machine, disks.map(({ dataPath, mount, fsUuid }) => [dataPath, mount, fsUuid])]);

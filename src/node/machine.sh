@@ -1,0 +1,30 @@
+# The part of the node check that identifies the machine and its disks (machine.ts). For a latched member it starts no process.
+
+# Prints the firmware's UUID, which survives a reinstallation. A container sees that of its host, and some machines have none.
+look_machine_id() {
+	{ [ ! -e /run/systemd/container ] && read -r machine_id </sys/class/dmi/id/product_uuid; } 2>/dev/null ||
+		read -r machine_id </etc/machine-id
+	echo "machine=$machine_id"
+}
+
+# MOUNT [LOG_MOUNT]: the numbers of the mounts that `look` has found.
+look_machine() {
+	look_machine_id
+	look_machine_disk "$1" disk-free.out ''
+	[ -z "$2" ] || look_machine_disk "$2" log-disk-free.out log.
+	[ -s latch.out ] || echo attached= /dev/disk/by-uuid/*
+}
+
+# MOUNT ANSWER PREFIX: prints the mount and its UUID, if there is no latch, or if it names another file system than the file ANSWER.
+look_machine_disk() {
+	read -r machine_fs _ <"$2"
+	machine_line=''
+	while read -r machine_line; do
+		case $machine_line in "${3}fsId=$machine_fs") return 0 ;; "${3}fsId="*) break ;; esac
+	done <latch.out
+	[ -n "$machine_line" ] || [ ! -s latch.out ] || return 0
+	quorate_mounted=$1
+	quorate_mount || return 0
+	quorate_uuid "$quorate_source"
+	printf '%s\n' "${3}mount=$quorate_mount" "${3}fsUuid=$quorate_uuid"
+}

@@ -1,0 +1,54 @@
+/**
+ * Reads which machine a node is, and on which disks its directories are (machine.sh).
+ *
+ * @module
+ */
+import type { DataPlace, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
+import { outputOf } from "../playbook/checks/answers.ts";
+import type { Asks, Service } from "../playbook/contract/plugin.ts";
+
+/** The line of the node check. A service that does not use the roster has none. */
+export const askMachine = ({ newIds }: Service): string =>
+  newIds === undefined ? "" : 'ask machine 0 look_machine "${looked_mount-}" "${log_mount-}"\n';
+
+/** Undefined if a mount is unknown. Only root can read the firmware's UUID, so another user would get another id. */
+export function readMachine(
+  asks: Asks,
+  place: DataPlace | undefined,
+  latch: NodeFacts["latch"],
+): Machine | undefined {
+  const answer = outputOf(asks.machine);
+  if (answer === undefined || place === undefined || asks.rights !== undefined) return undefined;
+  const latched = typeof latch === "object" ? latch : undefined;
+  const disks = [diskOf(answer, "", place, latched)];
+  if (place.log !== undefined) disks.push(diskOf(answer, "log.", place.log, latched?.log));
+  if (!disks.every((disk) => disk !== undefined)) return undefined;
+  const attached = valueOf(answer, "attached")?.match(/(?<=by-uuid\/)[^\s*]+/g) ?? [];
+  return { id: machineIdIn(answer), disks, attached };
+}
+
+/** The id in the output of `look_machine_id`. It is hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */
+export function machineIdIn(answer: string): string | undefined {
+  const digits = valueOf(answer, "machine")?.replaceAll("-", "").toLowerCase() ?? "";
+  if (!/^[0-9a-f]{32}$/.test(digits) || /^(0+|f+)$/.test(digits)) return undefined;
+  let hash = 0xcbf29ce484222325n;
+  for (const byte of Uint8Array.fromHex(digits)) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+  }
+  return hash.toString(16);
+}
+
+function diskOf(
+  answer: string,
+  prefix: string,
+  { dataPath, fsId }: DataPlace,
+  latched: DataPlace | undefined,
+): MountedDisk | undefined {
+  const measured = { mount: valueOf(answer, `${prefix}mount`), fsUuid: valueOf(answer, `${prefix}fsUuid`) };
+  const { mount, fsUuid } = measured.mount === undefined && latched?.fsId === fsId ? latched : measured;
+  if (!mount?.startsWith("/")) return undefined;
+  return { dataPath, fsId, mount, ...fsUuid && { fsUuid } };
+}
+
+const valueOf = (answer: string, key: string): string | undefined =>
+  answer.split("\n").find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);

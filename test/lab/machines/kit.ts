@@ -1,0 +1,38 @@
+/**
+ * Configs that list only their members, and events in the life of a machine.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { editConfig, type Managed, type More } from "../managed.ts";
+
+/** `lines`: the members. `n1=n6` is the node n1 at the address of the host n6. */
+export function configOf(site: Managed, lines: string, more: More = {}): string {
+  const nodes = lines.split(" ").map((line) => {
+    const [name = "", host = name] = line.split("=");
+    return [name, { host: site.address(host) }] as const;
+  });
+  const path = site.config(nodes.map(([name]) => name), more);
+  return editConfig(path, (_, config) => config.nodes = Object.fromEntries(nodes));
+}
+
+/** The host keeps its address and its SSH key. */
+export async function changeMachineId({ lab }: Managed, host: string): Promise<void> {
+  await lab.must(host, `echo ${crypto.randomUUID().replaceAll("-", "")} >/etc/machine-id`);
+}
+
+export async function isRetired(site: Managed, host: string): Promise<boolean> {
+  const marks = `/var/lib/quorate/${site.service}`;
+  const script = `test -e ${marks}/fenced && test ! -e ${marks}/latch && ! systemctl is-active ${
+    site.unitOn(host)
+  }`;
+  return (await site.lab.on(host, script)).code === 0;
+}
+
+/** `apply` refuses with this evidence, and changes no member. It may write latches. */
+export async function mustRefuse(site: Managed, config: string, evidence: RegExp): Promise<void> {
+  const { out, code } = await site.quorate(config, "apply", "-o", "json");
+  assert.notEqual(code, 0, out);
+  assert.match(out.split("\n").find((line) => line.includes('"event":"refused"')) ?? out, evidence);
+  assert.doesNotMatch(out, /"id":"(remove|fence|stage|register-learner)/);
+}

@@ -1,0 +1,96 @@
+/** One machine is reinstalled, and then all three are replaced. The config never lists a host that is not a member. */
+import assert from "node:assert/strict";
+import { until } from "../../../lab/mod.ts";
+import { Monitors } from "../ceph_kit.ts";
+import { Controllers } from "../kafka_kit.ts";
+import { Site } from "../kit.ts";
+import { type Managed, THREE } from "../managed.ts";
+import { furtherTest } from "../scope.ts";
+import { Ensemble } from "../zookeeper_kit.ts";
+import { changeMachineId, configOf, isRetired, mustRefuse } from "./kit.ts";
+
+const LAB = `life${Deno.pid}`;
+const LIMIT_MS = 240_000;
+
+const services = [
+  { name: "etcd", up: () => Site.up(LAB, { hosts: 6, etcd: "3.5" }) },
+  { name: "ZooKeeper", up: () => Ensemble.up(LAB, 6) },
+  { name: "Ceph", up: () => Monitors.up(LAB, 6) },
+  { name: "Kafka", up: () => Controllers.up(LAB, 6, "4.4") },
+];
+
+for (const { name, up } of services) {
+  furtherTest(
+    `apply repairs a reinstalled machine of ${name}, and replaces all machines`,
+    async (context) => {
+      await using site: Managed = await up();
+      const { lab } = site;
+      const keepsNames = site instanceof Monitors;
+      const apply = (lines: string): Promise<void> => site.applied(configOf(site, lines), LIMIT_MS);
+      const written: string[] = [];
+      const step = async (title: string, host: string, play: () => Promise<void>): Promise<void> => {
+        const key = `key${written.length}`;
+        await until("a write is acknowledged", () => site.note(host, key));
+        written.push(key);
+        assert.ok(await context.step(title, play));
+      };
+      await apply("n1 n2 n3");
+      const client = await site.client?.("n1");
+
+      await step("a new manager repairs a reinstalled host", "n1", async () => {
+        const formerId = await site.memberId("n3");
+        await lab.freshDisk("n3");
+        if (!keepsNames) await changeMachineId(site, "n3");
+        site.forget();
+        await apply("n1 n2 n3");
+        await site.mustBe(...THREE);
+        assert.equal(await site.memberId("n3") === formerId, keepsNames);
+      });
+
+      await step("the line of a running host is replaced", "n1", async () => {
+        await apply("n1 n2 n4");
+        assert.ok(await isRetired(site, "n3"));
+        await mustRefuse(site, configOf(site, "n1 n2 n3"), /n3 has left this cluster before/);
+      });
+
+      await step("the line of a dead host is replaced", "n4", async () => {
+        await lab.kill("n2");
+        await apply("n1 n5 n4");
+      });
+
+      const last = keepsNames ? "n6 n5 n4" : "n1=n6 n5 n4";
+      await step(
+        "a new machine takes the name of a dead one, if the service permits that",
+        "n4",
+        async () => {
+          await lab.kill("n1");
+          await site.leader(["n4", "n5"]);
+          if (keepsNames) {
+            await mustRefuse(site, configOf(site, "n1=n6 n5 n4"), /needs another name than n1/);
+          }
+          await apply(last);
+        },
+      );
+
+      await step("two old machines boot together, accept no write, and are retired", "n6", async () => {
+        await Promise.all([lab.boot("n1"), lab.boot("n2")]);
+        // The client of Ceph would follow an old monitor to the current ones.
+        if (!keepsNames) {
+          assert.ok(!await site.note("n2", "stale"));
+        }
+        await until("n1 and n2 are retired", async () => {
+          await apply(last);
+          return await isRetired(site, "n1") && await isRetired(site, "n2");
+        }, LIMIT_MS);
+        await site.exits(configOf(site, last), 0, "wait --timeout 1m");
+      });
+
+      // The judge of etcd compares the members' names, and the others compare addresses.
+      if (site instanceof Site) assert.equal((await site.members("n6")).length, 3);
+      else await site.mustBe("n4", "n5", "n6");
+      const kept = await site.noted("n6");
+      assert.deepEqual(written.filter((key) => !kept.has(key)), []);
+      await client?.judged(["n4", "n5", "n6"]);
+    },
+  );
+}

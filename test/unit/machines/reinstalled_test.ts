@@ -1,0 +1,133 @@
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Observation } from "../../../src/model/observation.ts";
+import { text } from "../classify/judge.ts";
+import { empty, input, masked, place, sick, target, unreachable } from "../core_samples.ts";
+import { changed, dataDisk, latched, machine, rootDisk, unrecorded } from "./samples.ts";
+
+const THREE = "n1 n2 n3";
+const REPAIR = "repairWiped n3";
+const NEW_ID = "remove n3";
+const REFUSED = "refused S3";
+const ALL_REFUSED = [REFUSED, REFUSED, REFUSED];
+const newRoot = { ...rootDisk, fsUuid: "new" };
+const newData = { ...dataDisk, fsUuid: "new" };
+
+function verdictOf(seen: Observation, newIds?: "always" | "onJoin" | "never"): string {
+  const base = input(target(THREE), seen);
+  return text(classify({ ...base, judge: { ...base.judge, newIds: () => newIds } }));
+}
+
+const bare: Partial<NodeFacts> = {
+  ...empty,
+  latch: "none",
+  started: "none",
+  view: undefined,
+  addresses: { all: ["10.0.0.3"], named: [] },
+};
+const reinstalled = (seen: Observation, facts: Partial<NodeFacts> = {}): Observation =>
+  changed(seen, "n3", { ...bare, ...facts }, sick);
+
+// The verdicts are for services that give new ids always, on a join, and never.
+const events = [
+  { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, REPAIR, REPAIR] },
+  {
+    event: "the machine has a new root",
+    found: machine("n3", [newRoot]),
+    verdicts: [REPAIR, NEW_ID, REPAIR],
+  },
+  {
+    event: "another machine has the same image",
+    found: machine("other"),
+    verdicts: [REPAIR, NEW_ID, REFUSED],
+  },
+  {
+    event: "the data disk is new",
+    disks: [dataDisk],
+    found: machine("n3", [newData]),
+    verdicts: [REPAIR, NEW_ID, REFUSED],
+  },
+  {
+    event: "the data disk is not mounted",
+    disks: [dataDisk],
+    found: machine("other"),
+    verdicts: ALL_REFUSED,
+  },
+  {
+    event: "the log disk is not mounted",
+    disks: [rootDisk, dataDisk],
+    found: machine("n3", [rootDisk, rootDisk]),
+    verdicts: ALL_REFUSED,
+  },
+  { event: "a rescue system runs", found: machine("n3", [newRoot], ["root"]), verdicts: ALL_REFUSED },
+  { event: "a mount hides the data", found: machine("n3", [newData]), verdicts: ALL_REFUSED },
+  {
+    event: "the path is another",
+    found: machine("n3", [{ ...rootDisk, dataPath: "/srv" }]),
+    verdicts: ALL_REFUSED,
+  },
+];
+
+for (const { event, disks, found, verdicts } of events) {
+  Deno.test(`classify() judges a host without marks by the roster if ${event}`, () => {
+    const seen = reinstalled(latched(unrecorded(THREE, disks)), { machine: found });
+    assert.deepEqual(
+      [verdictOf(seen, "always"), verdictOf(seen, "onJoin"), verdictOf(seen, "never")],
+      verdicts,
+    );
+    assert.equal(verdictOf(seen), REFUSED);
+  });
+}
+
+const formed = latched(unrecorded(THREE));
+
+Deno.test("classify() writes a missing roster, and keeps the entry of a voter that it cannot reach", () => {
+  assert.equal(verdictOf(unrecorded(THREE)), "repairConfig n2 latch");
+  assert.equal(verdictOf(formed), "steady");
+  assert.deepEqual(latched(changed(formed, "n3", unreachable, sick)).nodes.n1?.latch, formed.nodes.n1?.latch);
+});
+
+Deno.test("classify() refuses a host that no roster has", () => {
+  const seen = reinstalled(latched(reinstalled(unrecorded(THREE))));
+  assert.equal(verdictOf(seen, "always"), REFUSED);
+});
+
+Deno.test("classify() refuses if only one latch records a separate disk", () => {
+  const latch = latched(changed(formed, "n3", { machine: machine("n3", [dataDisk]) })).nodes.n2?.latch ??
+    "none";
+  assert.equal(verdictOf(reinstalled(changed(formed, "n2", { latch })), "always"), REFUSED);
+});
+
+Deno.test("classify() does not take the shared id of cloned machines for a proof", () => {
+  const clones = latched(changed(formed, "n2", { machine: machine("n3") }));
+  assert.equal(verdictOf(reinstalled(clones), "never"), REFUSED);
+});
+
+Deno.test("classify() refuses if SSH reaches another machine than the address does", () => {
+  const facts = { machine: machine("other"), addresses: { all: ["10.0.0.9"], named: [] } };
+  assert.equal(verdictOf(reinstalled(formed, facts), "always"), REFUSED);
+});
+
+Deno.test("classify() repairs no member of unknown health, and none whose unit is masked", () => {
+  assert.equal(verdictOf(changed(formed, "n3", bare, { health: "unknown" }), "always"), REFUSED);
+  assert.equal(
+    verdictOf(reinstalled(formed, { ...masked, machine: machine("other") }), "onJoin"),
+    "refused masked",
+  );
+});
+
+Deno.test("classify() sets a package's default aside, unless it runs in the place of a missing disk", () => {
+  const data = { state: "pristine", identity: { clusterId: "c", memberId: "m" }, place } as const;
+  const facts = { data, machine: machine("n3") };
+  assert.equal(verdictOf(reinstalled(formed, facts), "always"), "retire n3");
+  assert.equal(verdictOf(reinstalled(latched(unrecorded(THREE, [dataDisk])), facts), "always"), REFUSED);
+});
+
+Deno.test("classify() removes no member for a new id if policy.allow forbids its join", () => {
+  const base = input(
+    target(THREE, THREE, { allow: ["remove"] }),
+    reinstalled(formed, { machine: machine("other") }),
+  );
+  assert.equal(text(classify({ ...base, judge: { ...base.judge, newIds: () => "onJoin" } })), "refused S23");
+});

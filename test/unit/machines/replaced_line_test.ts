@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import { whyNotReplaced } from "../../../src/classify/replaced_line.ts";
+import type { HostNode, RecordedMember } from "../../../src/model/node.ts";
+import { memberOn, type Observation } from "../../../src/model/observation.ts";
+import { project } from "../../../src/playbook/projection.ts";
+import { text } from "../classify/judge.ts";
+import { host, idOf, input, masked, sick, target, unreachable } from "../core_samples.ts";
+import { changed, latched, machine, unrecorded } from "./samples.ts";
+
+const three = latched(unrecorded("n1 n2 n3"));
+const four = latched(unrecorded("n1 n2 n3 n4"));
+const dead = changed(three, "n3", {}, sick);
+const afterReplacement = latched(project(four, { does: "removes", member: idOf(four, "n4") }));
+const moved = { ...host("n3"), address: "10.0.0.9" };
+
+interface Edit {
+  readonly edit: string;
+  /** The nodes in the place of n3. */
+  readonly lines: readonly HostNode[];
+  readonly seen?: Observation;
+  /** The cluster when the config last had n1, n2 and n3. */
+  readonly before?: Observation;
+  readonly newIds?: "never";
+  readonly why?: RegExp;
+}
+
+const edits: readonly Edit[] = [
+  { edit: "a new line", lines: [host("n4")] },
+  { edit: "a new line whose host has joined already", lines: [host("n4")], seen: four },
+  { edit: "a new address of a dead member", lines: [moved], seen: dead },
+  { edit: "a truncated config", lines: [], why: /incomplete/ },
+  {
+    edit: "a config that is reverted during a replacement",
+    lines: [host("n4")],
+    seen: four,
+    before: four,
+    why: /no new host/,
+  },
+  { edit: "a reverted config", lines: [host("n4")], seen: afterReplacement, why: /n4 has left/ },
+  {
+    edit: "a reverted config whose address has a new machine",
+    lines: [host("n4")],
+    seen: changed(afterReplacement, "n4", { machine: machine("new") }),
+    why: /n4 has left/,
+  },
+  {
+    edit: "an unreachable address",
+    lines: [host("n4")],
+    seen: changed(dead, "n4", unreachable),
+    why: /can be reached/,
+  },
+  { edit: "a new address of a working member", lines: [moved], why: /may be a mistake/ },
+  { edit: "a name that is also the id", lines: [moved], seen: dead, newIds: "never", why: /another name/ },
+];
+
+for (const { edit, lines, seen = three, before = three, newIds, why } of edits) {
+  Deno.test(`whyNotReplaced() ${why ? "rejects" : "accepts"} ${edit}`, () => {
+    const desired = [host("n1"), host("n2"), ...lines];
+    const claims = ({ peerUrls }: RecordedMember, { address }: HostNode) => peerUrls.join().includes(address);
+    const situation = {
+      target: { ...target(""), desired, nodes: desired },
+      seen: changed(seen, "n3", {}, { node: undefined }),
+      service: { claims, newIds: () => newIds ?? "always" as const },
+    };
+    const last = {
+      name: "n3",
+      desired: ["10.0.0.1", "10.0.0.2", "10.0.0.3"],
+      members: before.members.map(({ id }) => id),
+    };
+    assert.match(whyNotReplaced(situation, memberOn(seen, "n3") ?? assert.fail(), last) ?? "", why ?? /^$/);
+  });
+}
+
+Deno.test("classify() removes the member of a former host only with a join, or after it", () => {
+  const listed = target("n1 n2 n4");
+  const extended = { ...listed, nodes: [...listed.nodes, { ...host("n3"), formerName: "n3" }] };
+  const verdictOf = (seen: Observation): string => text(classify(input(extended, seen)));
+  const gone = changed(dead, "n3", unreachable);
+  assert.equal(verdictOf(gone), "replace n3→n4 dead");
+  assert.equal(verdictOf(changed(gone, "n4", masked)), "refused S17 masked");
+  assert.equal(verdictOf(four), "remove n3");
+});

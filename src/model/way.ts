@@ -32,6 +32,8 @@ export interface Way {
   readonly text: string;
   /** For the first screen: what to do before `command`. Left out: nothing. */
   readonly instruction?: string | undefined;
+  /** When to choose this way, such as "if the data is gone for good". Only set if `command` is all that it takes. */
+  readonly condition?: string;
   /** The arguments of the `quorate` command that the rules then permit. Left out: none is known, so check the cluster again. */
   readonly command?: readonly string[] | undefined;
   /** What `command` does, as a sentence without a full stop. */

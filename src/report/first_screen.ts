@@ -107,7 +107,17 @@ export function sectionsOf(
       sections.push({ label: "Loses", paragraphs: [sentence(way.loses ?? "no acknowledged write")] });
     }
   }
-  return sections;
+  return options.verbose ? sections : [...sections, ...otherAnswers(seen.service, ways, options)];
+}
+
+/** Only the operator knows whether a disk or a host is gone for good, so the screen has the action for each answer. */
+function otherAnswers(service: string, ways: readonly Way[], options: ScreenOptions): readonly Section[] {
+  const others = ways.slice(1).filter(({ rung }) => rung === "rebuild" || rung === "replace");
+  return others.map((way) => {
+    const { paragraphs, commands } = actionOf(service, way, options);
+    if (way.condition === undefined) return { label: "Other", paragraphs, commands };
+    return { label: "Other", paragraphs: [sentence(way.condition).replace(/\.$/, ":")], commands };
+  });
 }
 
 /** A numbered rule is named, because `quorate explain` and `--accept` take it. */
@@ -126,8 +136,6 @@ function concernsData({ rung, loses }: Way, availability: Availability): boolean
 }
 
 const PURPOSES: Readonly<Partial<Record<Rung, string>>> = {
-  rebuild: "how to rebuild it",
-  replace: "how to replace it",
   recover: "how to recover from a disk",
   restore: "how to restore a snapshot",
 };

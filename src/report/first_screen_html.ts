@@ -21,7 +21,9 @@ export function firstScreenHtml(assessed: Assessed, invocation: Invocation = {})
   const title = `<p class="quorum">${lineHtml(availabilityLine(assessed, invocation))}</p>\n`;
   const { problems } = assessed.assessment;
   if (problems.length === 0) return title;
-  const shown = sectionsOf(assessed, { ...invocation, verbose: false });
+  const shown = sectionsOf(assessed, { ...invocation, verbose: false }).filter(({ label }) =>
+    label !== "Other"
+  );
   const others = sectionsOf(assessed, { ...invocation, verbose: true }).slice(shown.length).map(sectionHtml)
     .join("");
   const folded = others && `<details><summary>Other ways</summary>${others}</details>`;

@@ -19,7 +19,7 @@ import type { Input } from "../input.ts";
 import type { Actions, Candidate, Obstacle } from "./candidate.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
 
-type Words = Pick<Way, "text" | "instruction" | "effect">;
+type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
 export function worded(input: Input, candidate: Candidate): Way {
   const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], ...way } = candidate;
@@ -275,9 +275,11 @@ function electionWords(
 
 function rebuildWords(service: string, { node, isEmpty, toConfirm, toLift }: Actions["rebuild"]): Words {
   const command = quoted(["rebuild", service, node]);
+  const condition = isEmpty ? "if the data is gone for good" : "if the data is unusable";
   const usual = isEmpty
-    ? `if the data is gone for good, run ${command}`
-    : `if the data is unusable, run ${command}, which renames the data directory and copies the data from the other members`;
+    ? `${condition}, run ${command}`
+    : `${condition}, run ${command}, which renames the data directory and copies the data from the other members`;
+  if (toConfirm === undefined && toLift.length === 0) return { ...byHand(usual), condition };
   const text = toConfirm?.unblock ?? usual;
   if (toLift.length === 0) return byHand(text);
   return byHand(`${text}. Before that, ${toLift.map(({ unblock }) => unblock).join("; and ")}`);

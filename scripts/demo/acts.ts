@@ -37,9 +37,9 @@ const acts: readonly Act[] = [
     harm: (stage) => stage.kill("n1"),
   },
   {
-    title: "a disk is lost",
-    intro: ({ wiped }) => `The data on n2 is deleted. ${wiped}.`,
-    harm: (stage) => stage.wipe("n2"),
+    title: "a host is reinstalled",
+    intro: ({ wiped }) => `n2 boots from a new, empty disk. ${wiped}.`,
+    harm: (stage) => stage.reinstall("n2"),
   },
   {
     title: "a host is lost",

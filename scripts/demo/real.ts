@@ -14,7 +14,7 @@ import {
   zkShell,
   ZnodeWrites,
 } from "../../lab/mod.ts";
-import { ceph, dataOf } from "../../lab/ceph/witness.ts";
+import { ceph } from "../../lab/ceph/witness.ts";
 import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { configText } from "./config.ts";
 import { type Kind, serviceOf, type Stage, wordsOf } from "./stage.ts";
@@ -115,9 +115,8 @@ abstract class Real {
     if (code !== 0 || state !== "failed") throw new Error(`${unit} on ${host} is ${state}: ${stdout}`);
     return stdout.trim().split(" ");
   }
-  protected async wiped(host: string, unit: string, data: string): Promise<void> {
-    await this.lab.must(host, `systemctl kill -s KILL ${unit}; systemctl stop ${unit}`);
-    await this.lab.wipe(host, data);
+  reinstall(host: string): Promise<void> {
+    return this.lab.freshDisk(host);
   }
   powerOff(host: string): Promise<void> {
     return this.lab.kill(host);
@@ -151,9 +150,6 @@ class RealEtcd extends Real implements Stage {
   }
   async kill(host: string): Promise<string> {
     return killedRepeatedly(await this.killed(host, "etcd"));
-  }
-  wipe(host: string): Promise<void> {
-    return this.wiped(host, "etcd", "/var/lib/etcd/default");
   }
   async witness(host: string): Promise<string> {
     return `$ etcdctl member list   (on ${host})\n${await this.lab.must(host, `${ETCDCTL} member list`)}`;
@@ -192,9 +188,6 @@ class RealZooKeeper extends Real implements Stage {
   async kill(host: string): Promise<string> {
     return killedRepeatedly(await this.killed(host, "zookeeper"));
   }
-  wipe(host: string): Promise<void> {
-    return this.wiped(host, "zookeeper", "/var/lib/zookeeper/data");
-  }
   async witness(host: string): Promise<string> {
     const said = await zkShell(this.lab, [this.#server(host)], "config");
     return `$ zkCli.sh -server ${host} config\n${said.match(/^server\..*$/gm)?.join("\n")}\n`;
@@ -222,9 +215,6 @@ class RealMonitors extends Real implements Stage {
     const unit = `ceph-mon@${host}`;
     await this.lab.must(host, `systemctl kill -s KILL ${unit}; systemctl stop ${unit}`);
     return "systemd would restart it after 10 s, so the demo also stops the unit.";
-  }
-  wipe(host: string): Promise<void> {
-    return this.wiped(host, `ceph-mon@${host}`, dataOf(host));
   }
   async witness(host: string): Promise<string> {
     return `$ ceph mon dump   (on ${host})\n${(await ceph(this.lab, host, "mon dump")).stdout}`;

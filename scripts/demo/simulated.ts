@@ -75,6 +75,7 @@ class Simulated implements Stage {
     if (model === undefined) throw new TypeError(`Cannot simulate ${kind}`);
     const version = model.versions.at(-1) ?? "";
     this.#world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
+    for (const host of this.#world.hosts.values()) host.install(host.name);
   }
 
   #read(wish: Wish) {
@@ -214,11 +215,10 @@ class Simulated implements Stage {
     this.#world.end(h, "signal");
     return Promise.resolve(`systemd does not restart it: the unit is ${h.unit.active}, and stays down.`);
   }
-  wipe(host: string): Promise<void> {
+  reinstall(host: string): Promise<void> {
     const h = this.#world.host(host);
     this.#world.end(h, "exit-code");
-    h.volume.disk = undefined;
-    h.volume.files.clear();
+    h.install("reinstalled");
     return Promise.resolve();
   }
   powerOff(host: string): Promise<void> {

@@ -35,7 +35,7 @@ export interface Stage extends AsyncDisposable {
   /** Kills the member's process until it stays down; says how that went. */
   kill(host: string): Promise<string>;
   /** The member's process exits, and its data is gone. */
-  wipe(host: string): Promise<void>;
+  reinstall(host: string): Promise<void>;
   /** The host loses its power and its network, for good. */
   powerOff(host: string): Promise<void>;
   /** A witness of the members that is not Quorate. */
@@ -63,7 +63,7 @@ const etcdWords: Stage["words"] = {
 };
 const zookeeperWords: Stage["words"] = {
   join: "an observer",
-  wiped: "Its server keeps its id, and copies all data from the others",
+  wiped: "Its server gets a new id, and copies all data from the others",
   failed: "no reply arrived, so their result is unknown",
 };
 const cephWords: Stage["words"] = {

@@ -128,6 +128,13 @@ export class Host {
     this.losses = Number(/\d*$/.exec(node.name)?.[0] ?? 0) % 2;
     this.own = this.volume = { mount: "/ /data", fsUuid, disk: undefined, files: new Map(), aside: [] };
   }
+  /** A new operating system, on which the data directory is empty. By default it is on the root file system. */
+  install(fsUuid: string, mount = "/ /"): void {
+    this.machineId ??= this.name;
+    this.own = this.volume = { mount, fsUuid, disk: undefined, files: new Map(), aside: [] };
+    for (const files of [this.marks, this.env, this.files]) files.clear();
+    this.unit.enabled = false;
+  }
   get awake(): boolean {
     return this.up && !this.frozen;
   }

@@ -4,7 +4,6 @@
  */
 import assert from "node:assert/strict";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import type { Host } from "../../src/sim/host.ts";
 import { Manager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
@@ -28,10 +27,6 @@ const events = [
   },
 ];
 
-function giveDisk(host: Host, mount: string, fsUuid: string): void {
-  host.own = host.volume = { mount, fsUuid, disk: undefined, files: new Map(), aside: [] };
-}
-
 async function play(
   subject: Subject,
   { mount, isNewMachine }: typeof events[number],
@@ -51,10 +46,7 @@ async function play(
     world.write();
     world.time.after(random.int(500, 2_000), keepWriting);
   };
-  for (const host of world.hosts.values()) {
-    host.machineId = host.name;
-    giveDisk(host, mount, host.name);
-  }
+  for (const host of world.hosts.values()) host.install(host.name, mount);
   world.cluster.form(target.desired);
   await world.settle(20_000);
   assert.equal(await apply(false), "converged");
@@ -62,9 +54,7 @@ async function play(
 
   const host = world.host(random.pick(target.desired)?.name ?? "");
   powerOff(world, host, 20_000, 20_000);
-  giveDisk(host, "/ /", "new");
-  for (const files of [host.marks, host.env, host.files]) files.clear();
-  host.unit.enabled = false;
+  host.install("new");
   host.lostAt = world.lastFault = world.time.now;
   if (isNewMachine) host.machineId = "new";
 

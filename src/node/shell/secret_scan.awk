@@ -58,12 +58,6 @@ function by_name(line,   done, name, is_first, sign, outer) {
 		take(length(name))
 		is_first = done ~ /^[ \t]*(- +)?([a-z]+ )*["\047]?$/
 		outer = substr(done, length(done))
-		# A login may follow its flag without a blank, or be the argument of a subcommand.
-		if (rest ~ /^:[^ \t]/ && (name ~ /^-u./ && done ~ /curl/ || done ~ /user[ \t\\\n]+(add|passwd)[ \t\\\n]+["\047]?$/)) {
-			done = done name take(1)
-			done = done value_of(0, outer ~ /["\047]/ ? outer : "")
-			continue
-		}
 		done = done name
 		if (match(rest, /^["\047]?[ \t]+=[ \t]*|^["\047]?=|^["\047][ \t]*:[ \t]*|^:[ \t]+/) || is_first && match(rest, /^[ \t]*:[ \t]*/)) sign = take(RLENGTH)
 		else if (name ~ /^-./ && match(rest, /^(["\047],|["\047]?[ \t])[ \t\\\n]*/) && substr(rest, RLENGTH + 1) !~ /^["\047]?-/) sign = take(RLENGTH)
@@ -77,6 +71,20 @@ function by_name(line,   done, name, is_first, sign, outer) {
 		# In OPTS="-Dpassword=a -Db=c" the quote belongs to all flags.
 		if (outer !~ /["\047]/ || sign ~ /^["\047]/ || name ~ /^-/ && rest ~ /^[^ "\047]*[ \t\\\n]+-/) outer = ""
 		done = done value_of(is_first, outer)
+	}
+	return done rest
+}
+
+# The login of curl, or of `etcdctl user add`. Its user may be a variable, a number, or empty.
+function by_command(line,   done, gap, lead, login) {
+	gap = "[ \t\\\\\n]+"
+	lead = "user" gap "(add|passwd)" gap "(-[^ \t]*" gap ")*"
+	if (line ~ /curl[ \t]/) lead = lead "|[ \t](-[A-Za-z]*[uU](" gap ")?|--(proxy-)?user" gap ")"
+	for (rest = line; match(rest, "(" lead ")[\"\047]?([A-Za-z0-9_$%][^ \t:\"\047]*)?:");) {
+		done = done take(RSTART - 1)
+		login = take(RLENGTH)
+		done = done login
+		if (rest !~ /^\/\//) done = done value_of(0, match(login, /["\047]/) ? substr(login, RSTART, 1) : "")
 	}
 	return done rest
 }
@@ -129,7 +137,7 @@ function scan(line,   masked) {
 		masked = masked value_of(1, "")
 		masked = masked by_name(rest)
 	} else masked = by_name(line)
-	emit(by_form(masked))
+	emit(by_form(by_command(masked)))
 	gsub(/^[ \t]*(- +)?|["\047]/, "", line)
 	flag = line ~ /^--?[A-Za-z][A-Za-z_.-]*$/ ? line : ""
 	after_name = sub(/^name: +/, "", line) && is_named(line)

@@ -4,10 +4,10 @@
  * @module
  */
 import { afterTask } from "../classify/tasks.ts";
-import { caseTraits, type Change, isUnattendedRebuild, namedChange, subjectOf } from "../model/change.ts";
+import { fulfilsRebuild } from "../classify/rebuild_request.ts";
+import { type Change, isUnattendedRebuild, namedChange, subjectOf } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import type { Failure } from "../model/event.ts";
-import { runsWithoutData } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { stepsFor } from "../plan/requests.ts";
@@ -251,14 +251,4 @@ async function recordSuccess(
   }
   if (fulfilsRebuild(request, change, seen)) state.request = undefined;
   state.findings.clear();
-}
-
-/** Whether a request to rebuild ends with this change. Once its data is gone, the member is repaired like any other. */
-function fulfilsRebuild(request: RunState["request"], change: Change, seen: Observation): boolean {
-  if (request?.do !== "rebuild" || !caseTraits(change.case).renewsData) return false;
-  if (!("node" in change) || change.node?.name !== request.node) return false;
-  if (change.case !== "rebuild") return true;
-  // The repair that follows still needs the request in two cases: it carries a confirmation, or no latch could be written, so
-  // that only the operator's word shows that the data is gone (S3).
-  return !request.confirmed && !runsWithoutData(seen.nodes[request.node]);
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
+import { fulfilsRebuild } from "../classify/rebuild_request.ts";
 import { concerns, withLacking, withMore } from "../classify/missing_needs.ts";
 import { provisionedBy, type Verdict } from "../model/change.ts";
 import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
@@ -43,6 +44,7 @@ export function planService(
   let removed = 0;
   let { seen, verdict } = checked, memory = withoutWaits(checked.memory, target.policy.deadlineMs);
   let restarted = false;
+  let openRequest = request;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
     const repetition = repetitionOf(changes, change, seen);
@@ -66,6 +68,7 @@ export function planService(
       provisioned.push(prepared);
       delete lacking[prepared];
     }
+    if (fulfilsRebuild(openRequest, change, seen)) openRequest = undefined;
     memory = afterTask(memory, change, checked.wallMs);
     if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") removed++;
     const next = change.case === "restart" ? runsAgain(after) : after;
@@ -79,8 +82,8 @@ export function planService(
       target,
       seen,
       memory,
-      request,
-      tasks: tasksBeside(request, service),
+      request: openRequest,
+      tasks: tasksBeside(openRequest, service),
       judge: withLacking({
         ...service,
         forbids: (next, o) => [service.forbids(next, o)].find((r) => r && !isUnknown(r)),

@@ -152,6 +152,11 @@ Deno.test("a repair saves the member's attributes before its removal, and passes
   assert.match(stepIn(plan, "latch:n3")?.command ?? "", /quorate_unmark service attributes/);
 });
 
+Deno.test("the plan of a requested rebuild has that rebuild once", () => {
+  const { plan } = checked({ request: { do: "rebuild", node: "n3" } });
+  assert.deepEqual([casesOf(plan), plan.refusals], [["rebuild", "repairWiped"], []]);
+});
+
 Deno.test("an interrupted repair takes the attributes from the mark, unless that is of another cluster", () => {
   function joinAfter(markedCluster: string): string {
     const attributes = said(`quorate=1\nclusterId=${markedCluster}\nattributes={"priority":0}\n`);

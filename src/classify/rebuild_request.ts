@@ -1,0 +1,19 @@
+/**
+ * When a request to rebuild has been carried out, for a run and for its plan.
+ *
+ * @module
+ */
+import { caseTraits, type Change } from "../model/change.ts";
+import { runsWithoutData } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Request } from "../model/request.ts";
+
+/** Whether a request to rebuild ends with this change. Once its data is gone, the member is repaired like any other. */
+export function fulfilsRebuild(request: Request | undefined, change: Change, seen: Observation): boolean {
+  if (request?.do !== "rebuild" || !caseTraits(change.case).renewsData) return false;
+  if (!("node" in change) || change.node?.name !== request.node) return false;
+  if (change.case !== "rebuild") return true;
+  // The repair that follows still needs the request in two cases: it carries a confirmation, or no latch could be written, so
+  // that only the operator's word shows that the data is gone (S3).
+  return !request.confirmed && !runsWithoutData(seen.nodes[request.node]);
+}

@@ -54,6 +54,7 @@ export const cephMon = definePlugin({
     dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
     process: "ceph-mon",
     testsWrites: true,
+    launch: { openFile: "store.db/LOCK" },
     programs: [
       ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
       ...(options.createCluster ? ["ceph-authtool"] : []),

@@ -22,6 +22,7 @@ import { damageTestsOf } from "./check/damage_tests.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
 import { type EtcdOptions, memberName, ON_NODE, peerUrl, withScheme } from "./options.ts";
+import { launch } from "./launch.ts";
 import underSystemd from "./playbook.ts";
 import inStaticPods from "./kubeadm/playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
@@ -98,6 +99,7 @@ export const etcd = definePlugin({
       : { data: "member/snap/db", log: "*.wal" },
     process: "etcd",
     testsWrites: true,
+    launch,
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
     shell,

@@ -18,6 +18,7 @@ import { logSearch } from "./check/position.ts";
 import { controllerForbids, sameIds } from "./forbids.ts";
 import { endpoint, nodeIdFor, nodeIdIn } from "./options.ts";
 import { kafkaKraftOptions } from "./options_spec.ts";
+import { launch } from "./launch.ts";
 import kafkaKraftPlaybook from "./playbook.ts";
 import protocolShell from "./protocol.sh" with { type: "text" };
 import { controllerOutlook, joinNeeds, memberNeeds, readinessShell } from "./readiness/needs.ts";
@@ -84,6 +85,7 @@ export const kafkaKraft = definePlugin({
     dataFiles: { data: "__cluster_metadata-0/*.log" },
     process: "java",
     testsWrites: true,
+    launch,
     programs: ["bash", "gzip", "setpriv", "tar"],
     check: (node) => settingsCheck(options) + shareableCheck(options) + controllerCheck(options, node),
     shell: `${shell}\n${securityShell(options)}`,

@@ -27,6 +27,7 @@ import { zookeeperWrites } from "./settings/steps.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
+import { launch } from "./launch.ts";
 import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
@@ -99,6 +100,7 @@ export const zookeeper = definePlugin({
     dataFiles: { data: "version-2/[sl]*.*", log: "version-2/log.*" },
     process: "java",
     testsWrites: true,
+    launch,
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [
       "bash",

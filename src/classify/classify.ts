@@ -21,6 +21,7 @@ import { restartOrLost, unreadMemberList } from "./lost_quorum.ts";
 import { explainMaintenance, findUnmark, isBystander, isMaintained } from "./maintenance.ts";
 import { clusterObjections, pauseObjections } from "./objections.ts";
 import { withoutQuorum } from "./requests.ts";
+import { findStrayGuards } from "./stray_guards.ts";
 import { withAdvice } from "./way_out/advice.ts";
 
 export function classify(unconfirmed: Input): Verdict {
@@ -71,6 +72,8 @@ function byQuorumState(input: Input): Verdict {
       ? { kind: "wait", why: "the member lists differ", refusals }
       : { kind: "refused", refusals };
   }
+  const unguard = choose(input, findStrayGuards(input));
+  if (unguard.kind === "change") return unguard;
   if (showsNoQuorum(seen)) return fenceOrRestart(input);
   if (seen.state === "held") return choose(input, findAll(input));
   if (seen.state === "never-formed") return bootstrapOrRefuse(input);

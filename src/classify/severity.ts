@@ -14,6 +14,8 @@ export function severityOf(
 ): Severity {
   if (outage !== undefined) return "outage";
   if (lastFailure !== undefined || standing.some(harmsClients)) return "needsOperator";
+  // A foreign unit, or data that is not where its latch says.
+  if (standing.some(({ reason }) => reason?.kind === "unsupported")) return "needsOperator";
   switch (verdict.kind) {
     case "refused": {
       const { refusals } = verdict;

@@ -106,6 +106,7 @@ function dataAtRisk(facts: NodeFacts): readonly Warning[] {
   if (volatile !== undefined && process !== "no") return [warn(facts, "disk", volatile.what, volatile.now)];
   // A member can use deleted files until it stops.
   const isServing = process === "yes" && view?.local === "yes";
+  if (facts.misplaced !== undefined) return [];
   if (!isServing || (data.state !== "empty" && data.state !== "blank")) return [];
   return [warn(
     facts,
@@ -180,6 +181,7 @@ export function disabledUnits(seen: Observation): readonly Warning[] {
   return Object.values(seen.nodes).flatMap((facts) => {
     const { unit } = facts;
     if (unit.active !== "active" || memberOn(seen, facts.node)?.role !== "voter") return [];
+    if (facts.foreignUnit !== undefined) return [];
     // A bootstrap or a join enables the unit at its end.
     if (facts.intent !== "none" || facts.joining) return [];
     if (unit.disabled !== undefined) {

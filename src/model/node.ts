@@ -357,6 +357,12 @@ export interface NodeFacts {
   /** The login has no root rights: it can look, and change nothing. */
   readonly notRoot?: true;
   readonly unit: UnitFacts;
+  /** Why that unit is not the service's own, as a clause. */
+  readonly foreignUnit?: string;
+  /** The units that have this service's start guard from an earlier release, and are not its own. */
+  readonly strayGuards?: readonly string[];
+  /** The member serves, but not from the directory in its latch. Without `used`, its files are gone from there. */
+  readonly misplaced?: { readonly latched: string; readonly used?: string };
   /** Any process of this service is alive. */
   readonly process: Tri;
   readonly data: DataFacts;

@@ -111,6 +111,8 @@ export interface ProvisionWork {
 export type RequestedWork =
   | HostWork
   | ProvisionWork
+  /** Removes the start guard from units that are not the service's. */
+  | { readonly do: "unguard"; readonly units: readonly string[] }
   | { readonly do: "restart" | "transfer" }
   | { readonly do: "acceptRollback"; readonly serial: number; readonly nodes: readonly HostNode[] }
   | {

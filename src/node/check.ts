@@ -14,6 +14,7 @@ import { quote, terse } from "../playbook/dsl/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import lookShell from "./check.sh" with { type: "text" };
 import dataFilesShell from "./data_files.sh" with { type: "text" };
+import openDataShell from "./open_data.sh" with { type: "text" };
 import settingsShell from "./settings.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";
 import { exitIfIncomplete, hasShortCheck, markComplete, withoutRareFunctions } from "./short_check.ts";
@@ -23,7 +24,8 @@ import { askConnections } from "./connections.ts";
 import machineShell from "./machine.sh" with { type: "text" };
 import { askMachine } from "./machine.ts";
 
-const checkShell = `${lookShell}\n${dataFilesShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
+const checkShell =
+  `${lookShell}\n${dataFilesShell}\n${openDataShell}\n${settingsShell}\n${connectionsShell}\n${machineShell}`;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -52,7 +54,7 @@ const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] 
     service: placedOn(s, node),
     text: `look\n${askMachine(s)}${askConnections(s, node)}\n${
       withTaskChecks(s, node, s.check(node))
-    }\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
+    }\nlook_used_directory "$pid" "$dir"\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
       quote(node.address)
     }`,
   }));

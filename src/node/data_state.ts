@@ -157,7 +157,7 @@ function foundPlace(
 }
 
 /** Without slashes at its end. By hand: an expression takes the square of the length, and the text is a node's. */
-function trimmed(path: string): string {
+export function trimmed(path: string): string {
   let end = path.length;
   while (end > 1 && path[end - 1] === "/") end--;
   return path.slice(0, end);

@@ -18,6 +18,8 @@ import { clockNotices, diskNotices, memoryNotices, offsetOf, readDisk, type Sent
 import { dataOf, placeOf } from "./data_state.ts";
 import { readAsides } from "./set_aside_data.ts";
 import { type Document, readDocument } from "./document.ts";
+import { readForeignUnits } from "./foreign_unit.ts";
+import { nextStartNotices, pathsToJudge, readMisplaced } from "./misplaced_data.ts";
 import { guardNotices, lacksGuard } from "./guard.ts";
 import { hiddenUnitNotices } from "./hidden_unit.ts";
 import { readHostAddresses } from "./host_addresses.ts";
@@ -60,7 +62,11 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === sight.lastError);
   const data = dataOf(
     asks,
-    { ...sight, damage: damage === undefined ? undefined : shortened(damage) },
+    {
+      ...sight,
+      ...pathsToJudge(asks, sight, service),
+      damage: damage === undefined ? undefined : shortened(damage),
+    },
     service,
     { latch, started, fence, process },
     bootedMs(document),
@@ -80,6 +86,8 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     ...sight.startsAtNewAddress && { startsAtNewAddress: true },
     ...readHostAddresses(asks),
+    ...readForeignUnits(asks),
+    ...readMisplaced(asks, sight, service, { latch, data }),
     ...connections && { connections },
     ...sight.impostor && { impostor: sight.impostor },
     ...sight.volatile && { volatile: sight.volatile },
@@ -118,6 +126,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
       ...sight.notices,
       ...otherEndpointNotices(asks),
       ...guardNotices(asks),
+      ...nextStartNotices(asks, sight, service, { latch, data }),
       ...hiddenUnitNotices(asks),
       ...memoryNotices(asks, service),
       ...diskNotices(disk),

@@ -8,6 +8,7 @@
  * @module
  */
 import { ABOUT_SECRET, SECRET_KEY, SUSPECT_NAME, SWITCH, USUAL_PATH } from "../model/secret.ts";
+import { type Launched, launchVariables } from "../playbook/contract/launch.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { quote, terse } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
@@ -107,6 +108,7 @@ const core = [
 export const nodeShell: string = `${core}\n${systemd.shell}`;
 
 type Layout =
+  & Launched
   & Pick<Service, "logDir" | "supervisor" | "dataFiles">
   & Partial<Pick<Service, "unit" | "dataDir">>;
 
@@ -117,6 +119,7 @@ export function variablesFor(functions: string, layout: Layout): string {
     value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
   const guarded = supervisor?.capabilities?.startGuard === false ? undefined : dataFiles;
   return set("quorate_service_unit", unit) + set("quorate_log_dir", logDir) +
+    set("quorate_service_dir", dataDir) + launchVariables(layout, functions) +
     set("quorate_guarded", guarded && unit) +
     set("quorate_guarded_dir", guarded && dataDir) +
     set("quorate_only_file", dataFiles?.sharesDir ? dataFiles.data : undefined) +

@@ -18,6 +18,9 @@ const rareCoreFunctions: readonly string[] = [
   "look_filter_logs",
   "quorate_listens_elsewhere",
   "systemd_last_log",
+  // The member is not the main process of its unit, which has no start guard yet.
+  "systemd_why_foreign",
+  "systemd_check_stray_guard",
   // The plugin has found no data.
   "look_list_data_files",
   "look_empty_place",

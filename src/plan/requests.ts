@@ -62,6 +62,21 @@ const killStep = (service: Service, n: HostNode): Step =>
     timeoutMs: 90_000,
   });
 
+const unguardStep = (host: HostNode, units: readonly string[]): Step =>
+  step(
+    `remove-guard:${host.name}`,
+    run(sh`for guarded in ${units}; do sv_unguard "$guarded" || exit; done`),
+    {
+      title: `remove the start guard from ${
+        units.join(", ")
+      } on ${host.name}, which is not this service's own unit`,
+      on: node(host),
+      effect: { does: "unguards", node: host.name },
+      idempotent: true,
+      timeoutMs: 90_000,
+    },
+  );
+
 function requestedSteps(
   service: Service,
   task: Changes["task"],
@@ -74,6 +89,7 @@ function requestedSteps(
   ) {
     return service.steps({ ...task, case: "task" }, context);
   }
+  if (requested.do === "unguard") return [unguardStep(task.node, requested.units)];
   if (requested.do === "provision") return provisionSteps(service, task.node, requested, context.seen);
   if (requested.do === "acceptRollback") {
     return requested.nodes.map((host) => acceptanceStep(service.name, host, requested.serial));

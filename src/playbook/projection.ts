@@ -76,6 +76,8 @@ export function project(seen: Observation, effect: Effect): Observation {
       return succeeded(seen, effect.node, effect.former);
     case "latches":
       return withNode(seen, effect.node, (facts) => ({ ...facts, latch: latchOf(seen, facts) }));
+    case "unguards":
+      return withNode(seen, effect.node, ({ strayGuards: _removed, ...facts }) => facts);
     case "unlatches":
     case "forgets":
       return withNode(seen, effect.node, (facts) => ({ ...facts, latch: "none" }));

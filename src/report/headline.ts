@@ -19,6 +19,12 @@ export const isUpgradePause = ({ reason }: Refusal): boolean => reason?.kind ===
 export const isPause = ({ reason }: Refusal): boolean =>
   reason?.kind === "paused" || reason?.kind === "upgradePaused";
 
+const SETUP_FAULTS: ReadonlyMap<string, string> = new Map([
+  ["foreignUnit", "a member has no unit of its own"],
+  ["strayGuard", "the start guard is on another service's unit"],
+  ["misplacedData", "a member's data is not where its latch says"],
+]);
+
 /** What is wrong, such as "n3 is down"; undefined if a rule only forbids a change. */
 export function situationOf(refusal: Refusal): string | undefined {
   const { reason, rule } = refusal;
@@ -80,6 +86,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return "a change keeps failing";
     case "quorumUnknown":
       return "the state of the quorum is unknown";
+    case "unsupported":
+      return SETUP_FAULTS.get(reason.what);
     case "paused":
       return "changes are paused";
     case "readOnly":

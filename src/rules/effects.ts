@@ -88,6 +88,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
     case "unfences":
     case "latches":
     case "unlatches":
+    case "unguards":
     case "formed":
     case "movesLeaderFrom":
       return undefined;

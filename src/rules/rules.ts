@@ -7,6 +7,7 @@
  * @module
  */
 import { endangersQuorum } from "./changes.ts";
+import { touchesForeignUnit } from "./foreign_unit.ts";
 import { full, heldByPerson, lacksRoom, unfit } from "./node_fit.ts";
 import { pluginObjection } from "./plugin_objection.ts";
 import { forbidsExpiredRestart } from "./quorum/s06_expired_restart.ts";
@@ -38,6 +39,7 @@ export const rules: Rule[] = [
   { about: "change", check: ({ target }) => readOnly(target), isFinal: true, except: ["backup", "hostWork"] },
   { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
   { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
+  { about: "change", check: touchesForeignUnit, isFinal: true },
   { about: "change", check: forbidsExpiredRestart, only: ["expiredRestart"] },
   { about: "change", check: forbidsHostWork, only: ["hostWork"] },
   { about: "change", check: ({ judge }, change) => judge.refused?.(change) },

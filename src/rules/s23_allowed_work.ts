@@ -117,6 +117,8 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
 
 function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (requested?.do === "provision") return anyOf("provision");
+  // Whatever has permitted the guard also permits its removal.
+  if (requested?.do === "unguard") return anyOf("settings", ...workKinds);
   if (task === EXPIRY_TASK) return anyOf("restart", "reboot");
   // An operator's request approves everything, so only the stop before an unattended reboot gets here without approval.
   if (requested !== undefined) return anyOf("reboot");

@@ -19,7 +19,9 @@ import {
   processesOf,
   quote,
   type SetupProblem,
+  type Unitless,
   type Wishes,
+  withoutOwnUnit,
 } from "quorate";
 import text from "./probe.sh" with { type: "text" };
 import check from "../check/check.sh" with { type: "text" };
@@ -49,6 +51,7 @@ export const adoptMonitors: Adopt = adoptWith({
 
 const UNIT = /^ceph-mon@(.+)\.service$/;
 const isName = new RegExp(MONITOR_NAME);
+const isUnit = (unit: string): boolean => isName.test(UNIT.exec(unit)?.[1] ?? "");
 
 function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const stops: SetupProblem[] = [];
@@ -80,7 +83,26 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
     ...(legacyPort === undefined || legacyPort === cephMonOptions.legacyPort.default ? {} : { legacyPort }),
   };
-  return { addresses, options: [told], problems: found.flatMap(strangersOn), peers };
+  return {
+    addresses,
+    options: [told],
+    problems: [...withoutOwnUnit("ceph-mon", found.flatMap(unitlessOn)), ...found.flatMap(strangersOn)],
+    peers,
+  };
+}
+
+/** The monitor of a host on which no unit runs one. Without `-f`, it would detach from its new unit. */
+function unitlessOn({ name: host, asks = {} }: FoundHost): readonly Unitless[] {
+  const [only, ...others] = processesOf(asks).filter(({ where }) => where === "host");
+  const unit = asks[`unit-for.${only?.pid}`]?.out;
+  if (only === undefined || others.length > 0 || !unit || !isUnit(unit)) return [];
+  return [{
+    host,
+    asks,
+    pid: only.pid,
+    unit,
+    forUnit: (args) => ["-f", ...args.filter((word) => word !== "-f")],
+  }];
 }
 
 /** They are in the way only once the store is gone, so the monitors are taken over. */
@@ -117,8 +139,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
       "change this cluster's monitors with `ceph orch apply mon`",
     );
   }
-  const isUnit = (unit: string) => isName.test(UNIT.exec(unit)?.[1] ?? "");
-  const one = findProcess(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  const one = unitlessOn(h)[0] ?? findProcess(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
   if ("kind" in one) return one;
   if (asks.ceph?.code !== 0) {
     return stop(

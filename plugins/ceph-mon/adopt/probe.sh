@@ -6,6 +6,11 @@ ceph_started_with() {
 	! tr '\000' '\n' <"/proc/$1/environ" | grep -q '^ROOK_' || echo rook
 }
 
+# Prints the usual unit of the monitor whose arguments are on standard input.
+ceph_unit_for() {
+	sed -nE '/^(-i|--id|-n|--name)$/{N;s/\n/=/;};s/^((-i|--id)=|(-n|--name)=mon\.)(.+)/ceph-mon@\4.service/p' | tail -n 1
+}
+
 # cephadm's own files beside the data of a monitor.
 ceph_by_cephadm() {
 	for file in /var/lib/ceph/*/mon.*/unit.run; do [ -e "$file" ] && return; done
@@ -51,6 +56,10 @@ ceph_adopt() {
 	ask processes 0 quorate_processes ceph-mon
 	while read -r id where unit; do
 		ask "started.$id" 0 ceph_started_with "$id"
+		if [ "$where $unit" = 'host -' ]; then
+			unit=$(ceph_unit_for <"started.$id.out")
+			tell "unit-for.$id" "$unit"
+		fi
 		[ "$where" != host ] || [ "$unit" = "${unit#ceph-mon@}" ] || {
 			unit=${unit#ceph-mon@}
 			unit=${unit%.service}

@@ -10,14 +10,17 @@ import {
   type FoundHost,
   type HostNode,
   isNowhere,
+  launchVariables,
   mayBeSecret,
   type RecordedMember,
   sameOn,
   type SetupProblem,
   type Wishes,
+  withoutOwnUnit,
   type WrittenOptions,
 } from "quorate";
 import text from "./probe.sh" with { type: "text" };
+import { launch } from "../launch.ts";
 import { etcdctlIn, oneAtATimeByHand } from "../restart_advice.ts";
 import { etcdDrift, startsEmpty } from "../settings/drift.ts";
 import { findEtcd, type Found, type Running } from "./discovery.ts";
@@ -29,7 +32,7 @@ import { type Scheme, type Tls, tlsOf } from "./tls.ts";
 import { hostOptions, ownOptions, type Placed, unsupportedLog, type Url } from "./host_options.ts";
 
 export const adoptEtcd: Discovery = {
-  probe: text,
+  probe: launchVariables({ process: "etcd", launch }) + text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unsupportedRelease(asks, wishes) {
     const one = findProcess("", asks, { called: "etcd", isUnit: () => true, acceptsNoUnit: true }, wishes);
@@ -85,7 +88,7 @@ function read(
   );
   const problems = [
     ...same.problems,
-    ...withoutUnit(running, wishes),
+    ...withoutOwnUnit("etcd", running.flatMap(({ etcd }) => etcd.unitless ?? [])),
     ...tls.problems,
     ...extra.problems,
     ...notesOf(running),
@@ -109,18 +112,6 @@ const noEtcdctl = (host: string): SetupProblem => ({
   evidence: "there is no etcdctl on the PATH or beside etcd",
   unblock: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
 });
-
-/** Quorate finds such a process by its data directory, but could neither start it nor keep it stopped. */
-function withoutUnit(hosts: readonly Running[], wishes: Wishes): readonly SetupProblem[] {
-  const names = hosts.filter(({ etcd }) => !etcd.hasUnit).map(({ name }) => name);
-  return names.length === 0 ? [] : [{
-    kind: "readOnly",
-    evidence: `no systemd unit runs etcd on ${names.join(", ")}`,
-    unblock: `to let Quorate make changes, write a unit, and restart etcd under it ${
-      oneAtATimeByHand(wishes)
-    }`,
-  }];
-}
 
 /** The readiness checks judge only the installed version, and this obstacle may come with an upgrade. */
 function withoutGateway(hosts: readonly Running[], wishes: Wishes): readonly SetupProblem[] {

@@ -12,6 +12,7 @@ import {
   obstacleOn,
   outputOf,
   type SetupProblem,
+  type Unitless,
   type Wishes,
 } from "quorate";
 import { settingsIn } from "../settings/config_file.ts";
@@ -22,7 +23,7 @@ import { etcdOptions } from "../options_spec.ts";
 export interface Found {
   /** The default name if no unit runs it. */
   readonly unit: string;
-  readonly hasUnit: boolean;
+  readonly unitless: Unitless | undefined;
   /** It is stopped, or waits for a quorum, so it answers no client. */
   readonly isSilent: boolean;
   readonly user: string | undefined;
@@ -116,7 +117,7 @@ export function findEtcd(
   const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
   return {
     unit: unit === "-" ? etcdOptions.unit.default : unit,
-    hasUnit: unit !== "-",
+    unitless: unit === "-" ? { host, asks, pid, unit: etcdOptions.unit.default, forUnit } : undefined,
     isSilent: unit !== "-" && (get("ActiveState") ?? "active") !== "active",
     user: isUser.test(user) ? user : undefined,
     binary: isPath(binary) ? binary : undefined,
@@ -135,6 +136,10 @@ export function findEtcd(
   };
 }
 const DATABASE = "/member/snap/db";
+/** In a unit, this flag would remove all other members at each start. */
+const forUnit = (args: readonly string[]): readonly string[] =>
+  args.filter((word) => !/^--?force-new-cluster/.test(word));
+
 const lastLine = (text: string | undefined): string => linesOf(text).at(-1)?.slice(0, 300) ?? "no answer";
 
 /** `KEY=value` lines; of two of one key the last counts. */

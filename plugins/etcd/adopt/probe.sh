@@ -73,7 +73,7 @@ etcd_adopt() {
 	while read -r id where unit; do
 		[ "$where" != host ] || etcd_probe_one "$id" "$unit" etcd_open_files
 	done <processes.out
-	quorate_find_stopped etcd '^([^ ]*/)?etcd( -| $)'
+	quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
 	while read -r id where unit _; do
 		[ "$where" = host ] || continue
 		etcd_probe_one "$id" "$unit" etcd_relative_database

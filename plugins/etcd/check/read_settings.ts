@@ -79,7 +79,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
     ...(forced?.code === 0 && forced.out !== "" ? [[FORCED, forced.out.trim()] as const] : []),
     ...(nested?.code === 0 ? [[NESTED, nested.out.trim()] as const] : []),
     // The latch installs a guard that is only missing.
-    ...((asks.guard?.out ?? "missing") === "missing" ? [] : [[UNGUARDED, "yes"] as const]),
+    ...(["missing", "outdated"].includes(asks.guard?.out ?? "missing") ? [] : [[UNGUARDED, "yes"] as const]),
     ...(isUnused ? [[UNREAD, envFile] as const] : []),
     ...(unit?.code === 0 && isOverruled(unit.out, envFile) ? [[OVERRULED, envFile] as const] : []),
   ]);

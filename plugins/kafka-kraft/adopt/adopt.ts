@@ -8,6 +8,7 @@ import type { Adopt, Asks, Discovered, FoundHost, SetupProblem, Wishes } from "q
 import { listIn, metadataDirIn } from "../broker/broker.ts";
 import checkShell from "../check/check.sh" with { type: "text" };
 import { settingsIn } from "../check/settings.ts";
+import { launch } from "../launch.ts";
 import { nodeIdIn } from "../options.ts";
 import { kafkaKraftOptions as spec } from "../options_spec.ts";
 import { AUTO_JOIN_FIX, hasAutoJoin } from "./auto_join.ts";
@@ -16,10 +17,15 @@ import probeShell from "./probe.sh" with { type: "text" };
 import { emptyStart, formatIn } from "./start.ts";
 
 export const adoptControllers: Adopt = q.adoptWith({
-  probe: [checkShell, installationShell, probeShell].join("\n"),
+  probe: [
+    q.launchVariables({ process: "java", launch }, probeShell),
+    checkShell,
+    installationShell,
+    probeShell,
+  ].join("\n"),
   runs: (asks) => q.processesOf(asks).length > 0,
   unsupportedRelease(asks, wishes) {
-    const one = q.findProcess("", asks, { ...sought, acceptsNoUnit: true }, wishes);
+    const one = q.findProcess("", asks, sought, wishes);
     const jar = "kind" in one ? undefined : q.outputOf(asks[`jar.${one.pid}`]);
     // Confluent Platform 7.8 is Kafka 3.8.
     const old = /kafka-clients-(3\.[0-8]\.\d+|7\.[0-8]\.\d+(?=-c))/.exec(jar ?? "")?.[1];
@@ -35,6 +41,7 @@ export const adoptControllers: Adopt = q.adoptWith({
 const OPTIONS = ["unit", "config", "dataDir", "home", "user", "listener", "port"] as const;
 const sought = {
   called: "Kafka controller",
+  acceptsNoUnit: true,
   isUnit: (unit: string) => new RegExp(spec.unit.pattern).test(unit),
 };
 
@@ -94,8 +101,10 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
     evidence,
     unblock,
   });
+  const hasUnit = running.unit !== "-";
   return {
-    options: { unit: running.unit, config, dataDir, home, user, listener, port },
+    withoutUnit: hasUnit ? undefined : { host: name, asks: all, pid: running.pid },
+    options: { unit: hasUnit ? running.unit : undefined, config, dataDir, home, user, listener, port },
     id,
     // Kafka advertises the host's name for a listener without a host.
     address: own.map(hostIn).find((host) => host !== undefined && !q.isNowhere(host)) ?? line("hostname"),
@@ -144,11 +153,16 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   });
   const ids = hosts.flatMap(({ name, id }) => id?.match(spec.ids.values) ? [[name, id] as const] : []);
   const home = hosts.find((h) => h.options)?.options?.home ?? spec.home.default;
+  const unit = hosts.flatMap((h) => h.options?.unit ?? [])[0] ?? spec.unit.default;
+  const limits = q.withoutOwnUnit(
+    "Kafka",
+    hosts.flatMap(({ withoutUnit }) => withoutUnit ? { ...withoutUnit, unit } : []),
+  );
   const isKnown = stops.length === 0 && hosts.some((h) => h.options !== undefined);
   return {
     addresses: hosts.map((h) => h.address),
     options: isKnown ? [{ ...Object.fromEntries(options), ids: Object.fromEntries(ids) }] : [],
-    problems: isKnown ? [...hosts.flatMap((h) => h.notes ?? []), noBackups(home)] : stops,
+    problems: isKnown ? [...limits, ...hosts.flatMap((h) => h.notes ?? []), noBackups(home)] : stops,
     peers: [...new Set(hosts.flatMap((h) => h.peers ?? []))],
   };
 }

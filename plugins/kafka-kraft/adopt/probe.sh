@@ -60,7 +60,7 @@ while read -r id where unit; do
 	ask "jar.$id" 0 kafka_opened_jar "$id"
 	ask "user.$id" 0 stat -c %U -- "/proc/$id"
 done <processes.out
-quorate_find_stopped 'kafka|kraft' ' kafka\.Kafka |^[^ ]*kafka-server-start(\.sh)? '
+quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
 : >.controllers
 while read -r id where unit rank; do
 	[ "$where" = host ] && kafka_as_java "$id" || continue

@@ -10,11 +10,13 @@ import {
   type Discovered,
   type FoundHost,
   isNowhere,
+  launchVariables,
   mayBeSecret,
   type RecordedMember,
   sameOn,
   type SetupProblem,
   type Wishes,
+  withoutOwnUnit,
   type WrittenOptions,
 } from "quorate";
 import damage from "../check/damage.sh" with { type: "text" };
@@ -39,6 +41,7 @@ import {
   ownLogDir,
   unsupportedRelease,
 } from "./discovery.ts";
+import { launch } from "../launch.ts";
 import { PORTS } from "../forbids.ts";
 import { PLAIN } from "../options.ts";
 import { sessionsAreLocal } from "../check/read.ts";
@@ -48,7 +51,8 @@ import { zookeeperOptions } from "../options_spec.ts";
 import { isEnsemble, limitsOf } from "./unsupported.ts";
 
 export const adoptZooKeeper: Adopt = adoptWith({
-  probe: `${checkShell}\n${damage}\n${loginShell}\n${classPath}\n${stopped}\n${text}`,
+  probe: launchVariables({ process: "java", launch }, stopped) +
+    `${launch.directories}\n${checkShell}\n${damage}\n${loginShell}\n${classPath}\n${stopped}\n${text}`,
   unsupportedRelease,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
@@ -131,7 +135,13 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     ...(name === undefined ? {} : { ensemble: name, ...unnamedData(hosts) }),
     ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
   };
-  const problems = [...limits, ...same.problems, ...extra.problems, ...notesOf(hosts, name, voters, wishes)];
+  const problems = [
+    ...withoutOwnUnit("ZooKeeper", running.flatMap((zk) => zk.unitless ?? [])),
+    ...limits,
+    ...same.problems,
+    ...extra.problems,
+    ...notesOf(hosts, name, voters, wishes),
+  ];
   return { addresses, peers, options: [told], nodeOptions: [own.nodeOptions], problems };
 }
 

@@ -13,6 +13,7 @@ import {
   obstacleOn,
   outputOf,
   type SetupProblem,
+  type Unitless,
   type Wishes,
 } from "quorate";
 import { hostIn, isWildcard, plainHost } from "../address.ts";
@@ -32,6 +33,7 @@ export interface Found {
   /** The name of the ensemble that Quorate has written beside its data. */
   readonly writtenName: string | undefined;
   readonly unit: string;
+  readonly unitless?: Unitless;
   readonly user: string | undefined;
   /** The path of what systemd made the unit of, where that is an init script. */
   readonly script: string | undefined;
@@ -140,9 +142,15 @@ export const unsupportedRelease: NonNullable<Discovery["unsupportedRelease"]> = 
 /** What runs on a host, or why it cannot be taken over. */
 export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found | SetupProblem {
   const stop = obstacleOn(host);
-  const one = findProcess(host, asks, { called: "ZooKeeper", isUnit: (unit) => isUnit.test(unit) }, wishes);
+  const one = findProcess(host, asks, {
+    called: "ZooKeeper",
+    isUnit: (unit) => isUnit.test(unit),
+    acceptsNoUnit: true,
+  }, wishes);
   if ("kind" in one) return one;
-  const { pid, unit } = one;
+  const { pid } = one;
+  const hasUnit = one.unit !== "-";
+  const unit = hasUnit ? one.unit : zookeeperOptions.unit.default;
   const of = (name: string) => outputOf(asks[`${name}.${pid}`]);
   const started = of("started");
   if (started === undefined) {
@@ -165,7 +173,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found |
       "start ZooKeeper with the path of its config file as QuorumPeerMain's argument, and try again",
     );
   }
-  if (asks[`unit.${pid}`]?.code) {
+  if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
       `try again when \`systemctl show ${unit}\` answers`,
@@ -190,7 +198,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found |
   const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const property = (name: string) => variable(name, linesOf(of("unit")));
   const script = /^\/[\w./-]*\binit\.d\/[\w.-]+$/.exec(property("SourcePath") ?? "")?.[0];
-  const user = (script === undefined ? property("User") : linesOf(of("owner"))[0]) || "root";
+  const user = (hasUnit && script === undefined ? property("User") : linesOf(of("owner"))[0]) || "root";
   const [list = "", former = ""] = (of("lists") ?? "").split(/^--$/m);
   const settings = readProperties(linesOf(written).join("\n"));
   const told = (key: string) => settings[key] ?? flagValue(flags, key);
@@ -198,6 +206,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found |
     isStopped: pid.startsWith("0"),
     writtenName: /^[0-9A-Za-z]{1,64}$/.exec(of("name")?.trim() ?? "")?.[0],
     unit,
+    ...!hasUnit && { unitless: { host, asks, pid, unit } },
     user: isUser.test(user) ? user : undefined,
     script,
     java: isPath(binary) ? binary : undefined,

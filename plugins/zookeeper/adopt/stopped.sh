@@ -9,16 +9,8 @@ zk_as_java() (
 	set -f && set -- $(tr '\000' ' ' <"$folder/cmdline") && set +f
 	case " $* " in *" $zk_main "*) exit 0 ;; esac
 	variable() { tr '\000' '\n' <"$folder/environ" | sed -n "s/^$1=//p"; }
-	home=$(command -v -- "$1") || exit
-	[ ! -L "$home" ] || home=$(readlink -m -- "$home")
-	home=$(realpath -ms -- "${home%/*}/..") conf=$(variable ZOOCFGDIR) file=$(variable ZOOCFG)
-	for word; do
-		[ "${previous-}" != --config ] || conf=$word
-		case $word in *.cfg | *.properties) file=$word ;; esac
-		previous=$word
-	done
-	for one in "$home/conf" "$home/etc/zookeeper" /etc/zookeeper/conf; do [ -n "$conf" ] || [ ! -d "$one" ] || conf=$one; done
-	case $file in */*) ;; *) file=$conf/${file:-zoo.cfg} ;; esac
+	command -v -- "$1" >/dev/null && start_text=$(cat -- "$folder/text") || exit
+	zk_start_config
 	classes=''
 	for one in "$home/lib" "$home/libs" "$home/share/java/kafka"; do
 		for jar in "$one"/zookeeper-[0-9]*.jar; do [ ! -e "$jar" ] || classes="$one/*"; done
@@ -35,7 +27,7 @@ zk_as_java() (
 )
 
 zk_probe_stopped() {
-	quorate_find_stopped 'zoo|zk' 'QuorumPeerMain |^[^ ]*(zkServer\.sh( --config [^ ]+)? start|zookeeper-server-start)'
+	quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
 	while read -r id where unit _; do
 		[ "$where" = host ] && zk_as_java "$id" && zk_probe_one "$id" "$unit" :
 	done <stopped.out

@@ -46,6 +46,12 @@ export interface Probed extends Pick<Host, "name" | "place" | "trouble"> {
   readonly answers: ReadonlyMap<string, Asks>;
 }
 
+/** In this probe, a process has a unit only if that is proven to be the service's. That also holds for custom plugins. */
+const provingUnits = ({ name, probe }: ProbeOf): ProbeOf => ({
+  name,
+  probe: `quorate_processes() {\n\tsystemd_proven_processes "$1"\n}\n${probe}\nsystemd_describe_unitless`,
+});
+
 /** Probes hosts in parallel. An incomplete answer is reported as `trouble`. */
 export async function probeHosts(
   open: (targets: readonly SshTarget[]) => Fleet,
@@ -65,7 +71,9 @@ export async function probeHosts(
   }));
   try {
     return await Promise.all(hosts.map(async ({ name, place }): Promise<Probed> => {
-      const reply = await fleet.run(name, probeScript(probes), { timeoutMs: checkTimeoutMs });
+      const reply = await fleet.run(name, probeScript(probes.map(provingUnits)), {
+        timeoutMs: checkTimeoutMs,
+      });
       const answers = reply.kind === "exited" ? readDocument(reply.stdout)?.services : undefined;
       return answers === undefined
         ? { name, place, answers: new Map(), trouble: troubleOf(reply) }

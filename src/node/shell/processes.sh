@@ -10,8 +10,13 @@ quorate_is_shell() {
 }
 
 # COMM: live processes of this name: PID, where it runs (host, user, container), its unit or "-". Shells count only if there is
-# nothing else.
-quorate_processes() (
+# nothing else. The probes of an adoption replace it by systemd_proven_processes.
+quorate_processes() {
+	quorate_list_processes "$1"
+}
+
+# COMM: the same. The unit is the one in whose control group the process is, whatever that unit is for.
+quorate_list_processes() (
 	shells='' found=''
 	for p in /proc/[0-9]*; do
 		read -r name <"$p/comm" && [ "$name" = "$1" ] && read -r stat <"$p/stat" || continue
@@ -81,11 +86,20 @@ quorate_pids() (
 				done
 			done
 		}
-		[ -n "$own" ] || continue
+		[ -n "$own" ] || quorate_is_configured_for "${p#/proc/}" "$3" || continue
 		if quorate_is_shell "${p#/proc/}"; then shells=$shells${p#/proc/}$nl; else found=$found${p#/proc/}$nl; fi
 	done 2>/dev/null
 	printf %s "${found:-$shells}"
 	[ -z "$unsure" ] || exit 3
+)
+
+# PID DIR: the last argument of this server is a file that names DIR. ZooKeeper has no data open before its first write.
+# Quorate's own test starts have another network.
+quorate_is_configured_for() (
+	[ -n "${quorate_launch_marker-}" ] && [ "/proc/$1/ns/net" -ef /proc/self/ns/net ] && [ "/proc/$1/root" -ef / ] || exit
+	grep -qF -- "$quorate_launch_marker" "/proc/$1/cmdline" && cd "/proc/$1/cwd" || exit
+	file=$(tr '\000' '\n' <"/proc/$1/cmdline" | tail -n 1)
+	[ -f "$file" ] && sed -nE 's,[/[:space:]]*$,,;s/^[^#=]*= *//p' -- "$file" | grep -qxF -- "$2"
 )
 
 # UNIT PROCESS DIR: nothing of the service runs.

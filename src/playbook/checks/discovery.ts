@@ -7,6 +7,7 @@
 import { oneAtATime } from "../../model/manual_work.ts";
 import type { SetupProblem, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
+import { withoutOwnUnit } from "./without_unit.ts";
 
 /** The service to search for. */
 export interface Sought {
@@ -14,7 +15,7 @@ export interface Sought {
   readonly called: string;
   /** Whether `options.unit` can name a unit. */
   isUnit(unit: string): boolean;
-  /** A process that no unit runs is accepted, with the unit `-`. */
+  /** A process without a unit of its own is accepted, with the unit `-`. Report it with `withoutOwnUnit`. */
   readonly acceptsNoUnit?: boolean;
 }
 
@@ -133,7 +134,9 @@ export function findProcess(
       `run the service from a system-wide unit. Convert ${oneAtATime()}. Then adopt the cluster`,
     );
   }
-  const named = wishes.unit === undefined ? own : own.filter((p) => p.unit === wishes.unit);
+  // Naming a unit does not make it the service's.
+  const isChoice = wishes.unit !== undefined && own.some((p) => p.unit !== "-");
+  const named = !isChoice ? own : own.filter((p) => p.unit === wishes.unit);
   const [one, ...others] = named;
   if (one === undefined) {
     return own.length === 0
@@ -153,10 +156,9 @@ export function findProcess(
     );
   }
   if (one.unit === "-") {
-    return acceptsNoUnit ? one : stop(
-      `${called} was started by hand, not by a systemd unit`,
-      `write a systemd unit, and restart the service under that unit: ${oneAtATime()}. Then adopt the cluster`,
-    );
+    const unit = `${called.toLowerCase().replaceAll(/\W+/g, "-")}.service`;
+    const [problem] = acceptsNoUnit ? [] : withoutOwnUnit(called, [{ host, asks, pid: one.pid, unit }]);
+    return problem === undefined ? one : { ...problem, kind: "stop" };
   }
   if (!isUnit(one.unit)) {
     return stop(

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Launch } from "./launch.ts";
 import type { Change } from "../../model/change.ts";
 import type { Provision } from "../../model/inventory.ts";
 import type {
@@ -173,6 +174,8 @@ export interface ServiceCore {
   placeOn?(node: HostNode): Placement;
   /** The service's process as `/proc/PID/comm` names it. */
   readonly process: string;
+  /** What identifies the service in units and processes, if the name of its process does not. */
+  readonly launch?: Launch;
   /** Names of all hosts of the config: no step runs anywhere else. Left out: that is not checked. */
   readonly hosts?: ReadonlySet<string>;
   /** Binaries that a node needs, besides sh, coreutils, flock and systemctl. */

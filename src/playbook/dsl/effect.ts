@@ -96,6 +96,8 @@ export type Effect =
   | { readonly does: "latches"; readonly node: string }
   /** Takes the latch of a former member away: it is removed, and its node joins as another. */
   | { readonly does: "unlatches"; readonly node: string }
+  /** Removes the start guard from units that are not the service's. */
+  | { readonly does: "unguards"; readonly node: string }
   /**
    * The data that was made ready beside it becomes the node's own, a cluster of this one voter, and the node's latch says
    * so first: from then on the `former` clusters are given up (S19). What lay there is set aside.

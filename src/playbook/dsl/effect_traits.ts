@@ -38,6 +38,7 @@ const TRAITS: Readonly<Record<Effect["does"], Traits>> = {
   prunes: { fields: ["node", "paths"], scope: "host", irreversible: true, parallel: false },
   latches: { fields: ["node"], scope: "marks", irreversible: false, parallel: true },
   unlatches: { fields: ["node"], scope: "marks", irreversible: false, parallel: false },
+  unguards: { fields: ["node"], scope: "host", irreversible: false, parallel: false },
   succeeds: { fields: ["node", "former"], scope: "host", irreversible: true, parallel: false },
   formed: { fields: ["node"], scope: "marks", irreversible: false, parallel: true },
   registersLearner: { fields: ["node"], scope: "members", irreversible: false, parallel: false },

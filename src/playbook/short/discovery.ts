@@ -6,6 +6,8 @@
 import { outputOf } from "../checks/answers.ts";
 import { findProcess, isNowhere, linesOf, obstacleOn, processesOf, sameOn } from "../checks/discovery.ts";
 import type { Discovered, Discovery, FoundHost, SetupProblem, Wishes } from "../contract/adopt.ts";
+import { withoutOwnUnit } from "../checks/without_unit.ts";
+import { launchVariables } from "../contract/launch.ts";
 import type { Asks } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 import { socketOf } from "./endpoints.ts";
@@ -17,6 +19,8 @@ export const UNIT_PATTERN = "^[A-Za-z0-9:_.@-]+\\.service$";
 /** What a host shows of its member. */
 interface Setup {
   readonly unit?: string;
+  /** Set if the member has no unit of its own. */
+  readonly withoutUnit?: { readonly host: string; readonly asks: Asks; readonly pid: string };
   readonly dataDir?: string | undefined;
   readonly port?: number | undefined;
   readonly address?: string | undefined;
@@ -47,6 +51,7 @@ function setupOn(spec: Spec, host: string, asks: Asks, wishes: Wishes): Setup {
     .map(([place, same]) => `${(same.find(({ pid }) => dataDirOf(asks, pid)) ?? same[0])?.pid} ${place}`);
   const sought = {
     called: spec.process,
+    acceptsNoUnit: true,
     isUnit: (unit: string): boolean => new RegExp(UNIT_PATTERN).test(unit),
   };
   const found = findProcess(host, { processes: { code: 0, out: lines.join("\n"), err: "" } }, sought, wishes);
@@ -57,7 +62,8 @@ function setupOn(spec: Spec, host: string, asks: Asks, wishes: Wishes): Setup {
       port === (wishes.port ?? String(spec.port)) && at !== "any" && !isNowhere(at)
     )?.[0];
   const isDefault = dataDir !== undefined && dataDir === outputOf(asks["default-dir"])?.trim();
-  return { unit: found.unit, dataDir: isDefault ? spec.data.dir : dataDir, address };
+  const runner = found.unit === "-" ? { withoutUnit: { host, asks, pid: found.pid } } : { unit: found.unit };
+  return { ...runner, dataDir: isDefault ? spec.data.dir : dataDir, address };
 }
 
 function read(spec: Spec, found: readonly FoundHost[], wishes: Wishes): Discovered {
@@ -80,11 +86,17 @@ function read(spec: Spec, found: readonly FoundHost[], wishes: Wishes): Discover
     },
   );
   const addresses = hosts.map(({ address }) => address);
-  return { addresses, options: problems.length > 0 ? [] : [Object.fromEntries(options)], problems };
+  if (problems.length > 0) return { addresses, options: [], problems };
+  const unit = hosts.flatMap((host) => host.unit ?? [])[0] ?? spec.unit;
+  const unitless = hosts.flatMap(({ withoutUnit }) =>
+    withoutUnit ? { ...withoutUnit, unit, envFile: spec.envFile } : []
+  );
+  return { addresses, options: [Object.fromEntries(options)], problems: withoutOwnUnit(spec.name, unitless) };
 }
 
 export const discoveryOf = (spec: Spec): Discovery => ({
   probe: `${probeShell}\nraft_shares_dir=${spec.data.sharesDir ? "yes" : "''"}\n` +
+    launchVariables({ plugin: spec.name, process: spec.process }) +
     `raft_probe ${[spec.process, spec.unit, spec.data.file, spec.data.dir].map(quote).join(" ")}`,
   runs: (asks) => ownProcesses(spec, asks, {}).length > 0,
   unread: "correct `status` or `parse` in the plugin, or pass the option that they need with --option",

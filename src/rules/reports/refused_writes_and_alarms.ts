@@ -8,6 +8,8 @@ import { expiring } from "../../model/certificate_expiry.ts";
 import { memberOn, type Observation, type Target } from "../../model/observation.ts";
 import { eachOf, type Refusal } from "../../model/refusal.ts";
 import { failedWriteProbes } from "../../model/write_probe.ts";
+import { foreignUnitProblems } from "../foreign_unit.ts";
+import { servesOtherDirectory, servesWithoutData } from "./misplaced_data.ts";
 import { unfit } from "../node_fit.ts";
 import { answersText } from "../s24_unknown_quorum.ts";
 import { diverged } from "../s27_diverged.ts";
@@ -20,6 +22,8 @@ export const lastingProblems = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
   ...eachOf(noWriteCommits(seen)),
   ...eachOf(unstable(seen)),
+  ...servesWithoutData(seen),
+  ...foreignUnitProblems(seen),
   ...unmanageable(seen),
   ...expiring(seen),
 ];
@@ -28,6 +32,7 @@ export const lastingProblems = (seen: Observation): readonly Refusal[] => [
 export const alarms = (seen: Observation): readonly Refusal[] => [
   ...refusesWrites(seen),
   ...eachOf(diverged(seen)),
+  ...eachOf(servesOtherDirectory(seen)),
 ];
 
 /**

@@ -1,16 +1,25 @@
 # The start guard as a drop-in; see src/node/shell/guard.sh. It is the last ExecStartPre= and no assertion, because an earlier command
 # of the unit may mount the disk, and because Restart= tries again only after a command has failed.
 
-# UNIT DIR PATTERN [DIR PATTERN]: the unit starts only while each DIR has a file that matches its PATTERN.
+# UNIT DIR PATTERN [DIR PATTERN]: the unit starts only while each DIR has a file that matches its PATTERN. If the start would use
+# another directory, that one is judged too (guard_script.sh).
 sv_guard() (
 	[ -w /etc/systemd/system ] || exit 0
+	systemd_require_own "$1" || exit
 	quorate_name "$1"
+	script=/var/lib/quorate/.guard/$quorate_name
 	drop=/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf
 	shift
+	# The script keeps what it has learned about the unit for as long as the guarded directories stay the same.
+	heading="# Quorate guards $1${3:+ and $3}"
+	if ! systemd_has_proven_guard "$quorate_name" || [ "$systemd_heading" != "$heading" ] || [ ! -s "$script" ]; then
+		systemd_write_guard_script "$script" "$quorate_name" "$@" || exit
+	fi
 	# Since 231, `+` runs the command as root and outside the unit's sandbox.
 	version=$(systemctl --version) && version=${version#systemd } && version=${version%%[!0-9]*}
 	[ "${version:-0}" -ge 231 ] && as_root=+ || as_root=''
-	text="# Quorate guards $1${3:+ and $3}
+	text="$heading
+# Format 2
 # Without its data this member would vote under its former id, and acknowledged writes could be lost. \`quorate apply\` repairs
 # such a member. To do that by hand, remove the member from its cluster first, and then delete this file.
 # If you have moved the data, put its new path into Quorate's config, and run \`quorate apply\`."
@@ -22,12 +31,43 @@ RequiresMountsFor=$(quorate_unit_word "$1") $(quorate_unit_word "$(readlink -m -
 ExecStartPre=$as_root/bin/sh -c 'set -- \"\$\$1\" \"\$\$1\"/$2; [ -e \"\$\$2\" ] || { echo \"\$\$1 has no data, so this member must not start: run quorate apply, or see \$\$0\" >&2; exit 1; }' $(quorate_unit_word "$drop") $(quorate_unit_word "$1" | sed 's/\$/$$/g')"
 		shift 2
 	done
+	# Only the script's verdict prevents a start. Its own failure does not.
+	text="$text
+ExecStartPre=$as_root/bin/sh -c '/usr/bin/env -i PATH=/usr/bin:/bin timeout 30 sh \"\$\$0\"; [ \$\$? != 3 ]' $(quorate_unit_word "$script")"
 	if [ "$(cat -- "$drop" 2>/dev/null)" = "$text" ]; then
 		quorate_knows "$quorate_name" DropInPaths '*/zz-quorate-guard.conf*'
 	else
 		systemd_write_drop_in "$drop" "$text" && systemd_reload
 	fi && systemd_end_first_start "$quorate_name"
 )
+
+# FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
+systemd_write_guard_script() (
+	umask 022
+	text=$(
+		echo "# A part of Quorate's start guard. See zz-quorate-guard.conf."
+		for pair in "unit=$2" "command=${quorate_launch_command:-^$}" "dir=$3" "files=$4" "log_dir=${5-}" "log_files=${6-}"; do
+			printf 'guard_%s=%s\n' "${pair%%=*}" "$(quorate_script_word "${pair#*=}")"
+		done
+		printf '%b\n' "${quorate_launch_directories-}"
+		systemd_print_guard_functions
+	) || exit
+	calibration=$(printf '%s\n' "$text" guard_calibrate | timeout 30 sh) || { quorate_fail "cannot read what $2 starts"; exit; }
+	read_as=$(printf '%s\n' "$calibration" | head -n 1)
+	if [ -n "$read_as" ] && [ "$read_as" != "$3" ] && [ ! "$read_as" -ef "$3" ]; then
+		quorate_warn "$2 seems to use $read_as instead of $3. The start guard takes that for a misreading, so check the unit's settings"
+	fi
+	systemd_write_drop_in "$1" "$text
+guard_calibration=$(quorate_script_word "$calibration")
+guard_judge"
+)
+
+# UNIT: it has a guard of the format that is only written after systemd_require_own. Sets systemd_heading, the guard's first line.
+systemd_has_proven_guard() {
+	systemd_heading=''
+	{ read -r systemd_heading && read -r systemd_text; } 2>/dev/null <"/etc/systemd/system/$1.d/zz-quorate-guard.conf" &&
+		[ "$systemd_text" = '# Format 2' ]
+}
 
 # UNIT KEY=VALUE…: variables for a start on an empty disk. They win over the unit's own, also after a reboot, and no file of another
 # tool is edited for them. They take the place of the guard, and end as soon as the guard is back.
@@ -73,24 +113,27 @@ sv_has_guard() {
 sv_unguard() {
 	quorate_name "$1"
 	systemd_remove_drop_in "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" &&
-		case $(sv_value "$1" DropInPaths 2>/dev/null) in *zz-quorate-guard.conf*) systemd_reload ;; esac
+		case $(sv_value "$1" DropInPaths 2>/dev/null) in *zz-quorate-guard.conf*) systemd_reload ;; esac &&
+		rm -f -- "/var/lib/quorate/.guard/$quorate_name" || return
+	rmdir /var/lib/quorate/.guard 2>/dev/null || :
 }
 
-# DIR [LOGDIR]: after sv_check, answers `guard` with `missing` if sv_guard would help, or with the reason why it would not.
+# DIR [LOGDIR]: after sv_check, answers `guard` with `missing` or `outdated` if sv_guard would help, or with the reason why it would not.
 sv_check_guard() {
-	guard_file='' guard_runs='' line=''
+	guard_unit='' guard_runs=''
 	while IFS='=' read -r key value; do
 		case $key=$value in
 		LoadState=loaded) ;;
 		LoadState=*) return ;;
-		Id=*) guard_file=/etc/systemd/system/$value.d/zz-quorate-guard.conf ;;
+		Id=*) guard_unit=$value ;;
 		DropInPaths=*zz-quorate-guard.conf*) guard_runs=${guard_runs:-listed} ;;
 		ExecStartPre=*zz-quorate-guard.conf*) guard_runs=yes ;;
 		esac
 	done <unit.out
-	[ -n "$guard_file" ] || return 0
-	[ ! -e "$guard_file" ] || read -r line <"$guard_file"
-	if [ "$line" = "# Quorate guards $1${2:+ and $2}" ] && [ -n "$guard_runs" ]; then
+	[ -n "$guard_unit" ] && [ ! -s foreign-unit.out ] || return 0
+	if [ "$guard_runs" = yes ] && [ ! -s "/var/lib/quorate/.guard/$guard_unit" ] && [ -w /etc/systemd/system ]; then
+		tell guard outdated
+	elif systemd_has_proven_guard "$guard_unit" && [ "$systemd_heading" = "# Quorate guards $1${2:+ and $2}" ] && [ -n "$guard_runs" ]; then
 		[ "$guard_runs" = yes ] || tell guard "a later drop-in of $unit resets ExecStartPre="
 	elif [ -w /etc/systemd/system ] || [ ! -O /proc/1 ]; then
 		tell guard missing

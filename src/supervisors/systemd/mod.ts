@@ -5,20 +5,46 @@
  */
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
+import { terse } from "../../playbook/dsl/render.ts";
 import boot from "./boot.sh" with { type: "text" };
 import { exitText } from "./exit.ts";
 import guard from "./guard.sh" with { type: "text" };
+import guardScript from "./guard_script.sh" with { type: "text" };
 import hiddenUnit from "./hidden_unit.sh" with { type: "text" };
 import hold from "./hold.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
+import ownership from "./ownership.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };
 import primitives from "./primitives.sh" with { type: "text" };
 import slowStart from "./slow_start.sh" with { type: "text" };
+import startReader from "./start_reader.sh" with { type: "text" };
 import stoppedUnits from "./stopped_units.sh" with { type: "text" };
+import unitless from "./unitless.sh" with { type: "text" };
 import units from "./units.sh" with { type: "text" };
 
+/** The functions of the guard's script are indented, so that none of their braces ends the function that prints them. */
+const guardFunctions = terse(startReader + guardScript).trimEnd().replace(/^/gm, "\t");
+const guardPrinter =
+  `systemd_print_guard_functions() {\n\tcat <<-'quorate_end'\n${guardFunctions}\n\tquorate_end\n}\n`;
+
 export const systemd: Supervisor = {
-  shell: [primitives, units, boot, slowStart, guard, preflight, install, stoppedUnits, hold, hiddenUnit].join(
+  shell: [
+    primitives,
+    units,
+    boot,
+    slowStart,
+    guard,
+    preflight,
+    install,
+    stoppedUnits,
+    hold,
+    hiddenUnit,
+    // Spaces survive `terse`, so the awk program is the same text in checks and in steps.
+    startReader.replace(/^\t+/gm, " "),
+    ownership,
+    unitless,
+    guardPrinter,
+  ].join(
     "\n",
   ),
   capabilities: { startGuard: true, restartPreflight: true, systemdUnit: true },

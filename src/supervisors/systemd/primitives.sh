@@ -19,6 +19,7 @@ sv_check() {
 		RequiredBy=?* | BoundBy=?* | ConsistsOf=?*) needed_by=yes ;;
 		esac
 	done <unit.out
+	systemd_check_owner "${id:-$1}" "$main" "$dir"
 	[ -z "$needed_by" ] || ask dependents 0 sv_dependents "$1"
 	[ -z "$is_enabled" ] || [ -e "/etc/systemd/system/multi-user.target.wants/${id:-$1}" ] || ask boot 0 systemd_at_boot "${id:-$1}"
 	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 systemd_last_log "$started_as"
@@ -53,7 +54,7 @@ sv_start() {
 
 # UNIT: the same after a stop.
 sv_restart() {
-	quorate_up restart "$1"
+	systemd_require_own "$1" && quorate_up restart "$1"
 }
 
 # UNIT [SECONDS]: begins a start, and waits at most SECONDS. Fails only if the start never began: the next check sees its result.
@@ -71,12 +72,12 @@ sv_extend() {
 
 # UNIT SECONDS: stops it, and waits at most SECONDS.
 sv_stop() {
-	timeout "$2" systemctl stop -- "$1"
+	systemd_require_own "$1" && timeout "$2" systemctl stop -- "$1"
 }
 
 # UNIT: kills its processes.
 sv_kill() {
-	timeout 10 systemctl kill -s KILL -- "$1" 2>/dev/null
+	systemd_require_own "$1" && timeout 10 systemctl kill -s KILL -- "$1" 2>/dev/null
 }
 
 # UNIT: clears its failed state and its count of restarts.
@@ -99,6 +100,7 @@ sv_boot() {
 
 # UNIT: prevents every start, also after a reboot, and then stops it. The caller proves that no process is left.
 sv_fence() {
+	systemd_require_own "$1" || return
 	# A drop-in of an alias has no effect once that alias is deleted.
 	quorate_name "$1"
 	sv_drop=/etc/systemd/system/$quorate_name.d/quorate-fence.conf

@@ -72,6 +72,8 @@ Deno.test("no shell function is defined twice, so none replaces another unnotice
   // These are switches: discovery, which has no options yet, sets them from the server's own files.
   const switches = "plugins/zookeeper/adopt/probe.sh plugins/zookeeper/check/check.sh";
   assert.deepEqual(twice.toSorted(), [
+    // Each is in the start guard of its own service.
+    "start_directories: plugins/etcd/launch.sh plugins/kafka-kraft/launch.sh plugins/zookeeper/launch.sh",
     `zk_by_login: ${switches}`,
     `zk_by_tls: ${switches}`,
     `zk_by_write: ${switches}`,

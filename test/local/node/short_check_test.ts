@@ -28,10 +28,10 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, and of each later one. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 41_500, later: 84_500 },
-  { plugin: "zookeeper", example: "both", first: 38_000, later: 73_000 },
-  { plugin: "ceph-mon", example: "ceph", first: 33_000, later: 54_000 },
-  { plugin: "kafka-kraft", example: "kafka", first: 77_000, later: 77_000 },
+  { plugin: "etcd", example: "both", first: 45_000, later: 98_500 },
+  { plugin: "zookeeper", example: "both", first: 41_500, later: 86_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 91_000, later: 91_000 },
 ] as const;
 
 for (const { plugin, example, first, later } of BUDGETS) {
@@ -138,9 +138,9 @@ Deno.test("the check of a healthy etcd member takes one round trip, and starts t
   const { codes, check } = manager(host, { ...etcd, process: host.process }, node, path);
 
   assert.deepEqual([(await check()).view?.linearizable, codes], ["yes", [0]]);
-  // Only a process with a single thread, unlike etcd, costs the readlink.
+  // Real etcd costs no readlink: it has several threads, and keeps its log open.
   assert.equal(
     host.read("started").trim().split("\n").sort().join(" "),
-    "awk base64 bash cat mktemp od readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",
+    "awk base64 bash cat mktemp od readlink readlink readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",
   );
 });

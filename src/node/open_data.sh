@@ -1,0 +1,32 @@
+# Finds the directory whose data a running member has open (misplaced_data.ts). Its settings may have been edited since its start.
+# shellcheck disable=SC2086 # The patterns are expanded.
+
+# PID DIR PATTERN: prints DIR, another directory, or nothing if that is unknown. The usual case costs no process.
+look_open_data() {
+	for open_newest in "$2"/$3; do :; done
+	for open_fd in "/proc/$1"/fd/*; do
+		[ ! "$open_fd" -ef "$open_newest" ] || { printf %s "$2"; return; }
+	done
+	[ "/proc/$1/root" -ef / ] || return 0
+	readlink -- "/proc/$1"/fd/* | {
+		other=''
+		while IFS= read -r path; do
+			case $path in *' (deleted)') continue ;; /*/"${quorate_only_file:-${path##*/}}") ;; *) continue ;; esac
+			while path=${path%/*} && [ -n "$path" ]; do
+				[ ! "/proc/$1/root$path" -ef "$2" ] || { printf %s "$2"; exit; }
+				for file in "$path"/$3; do [ ! -f "$file" ] || other=${other:-$path}; done
+			done
+		done
+		printf %s "$other"
+	}
+}
+
+# PID DIR: answers `open-data` for a latched member, about its log if that has its own directory. A disk that hangs is skipped.
+look_used_directory() {
+	[ -n "$1" ] && [ -s latch.out ] && [ -s disk-free.out ] || return 0
+	if [ -n "${quorate_log_dir-}" ]; then
+		[ ! -s log-disk-free.out ] || ask open-data 0 look_open_data "$1" "$quorate_log_dir" "${quorate_log_files-}"
+	elif [ -n "${quorate_launch_open_file-}${quorate_data_files-}" ]; then
+		ask open-data 0 look_open_data "$1" "$2" "${quorate_launch_open_file:-$quorate_data_files}"
+	fi
+}

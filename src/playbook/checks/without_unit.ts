@@ -1,0 +1,112 @@
+/**
+ * Describes members that have no unit of their own: a unit made from each running process, and the safe order for switching to it.
+ * src/supervisors/systemd/unitless.sh fetches the facts.
+ *
+ * @module
+ */
+import { oneAtATime } from "../../model/manual_work.ts";
+import type { SetupProblem } from "../contract/adopt.ts";
+import type { Asks } from "../contract/plugin.ts";
+import { quote } from "../dsl/render.ts";
+import { unitCommand } from "../formats/unit_text.ts";
+import { outputOf } from "./answers.ts";
+
+/** A running member that has no unit of its own. */
+export interface Unitless {
+  readonly host: string;
+  readonly asks: Asks;
+  readonly pid: string;
+  /** The name for its new unit. */
+  readonly unit: string;
+  /** The file of variables that the plugin expects the unit to read. Left out: a new one. */
+  readonly envFile?: string | undefined;
+  /** Corrects the arguments of the process for a unit. */
+  readonly forUnit?: (args: readonly string[]) => readonly string[];
+}
+
+/** These variables belong to a login, to another supervisor, or to a single start. */
+const DROPPED_VARIABLES =
+  "(SSH|SUDO|SUPERVISOR|XDG|DBUS|SYSTEMD|LISTEN|WATCHDOG|MEMORY_PRESSURE)_\\w*|\\w*FORCE_NEW_CLUSTER|" +
+  "INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET|RUNTIME_DIRECTORY|(OLD)?PWD|SHLVL|TERM|_";
+
+/** The unit in whose control group the process is, and why that is not the service's. */
+function foreignUnitOf({ asks, pid }: Unitless): { readonly unit: string; readonly why: string } | undefined {
+  const [, unit, why] = /^(\S+) (.+)/.exec(asks[`foreign-unit.${pid}`]?.out ?? "") ?? [];
+  return unit === undefined || why === undefined ? undefined : { unit, why };
+}
+
+function unitLines(
+  called: string,
+  { asks, pid, forUnit }: Unitless,
+  envFile: string,
+): readonly string[] | undefined {
+  const lines = outputOf(asks[`unitless.${pid}`])?.replace(/\n$/, "").split("\n") ?? [];
+  const binary = /^ExecStart=(\/.*)/.exec(lines[0] ?? "")?.[1];
+  const end = lines.indexOf("--");
+  if (binary === undefined || end < 0) return undefined;
+  const args = forUnit?.(lines.slice(end + 1)) ?? lines.slice(end + 1);
+  const detaches = args.some((word) => /^--?(fork|detach|daemon|daemonize)$/.test(word));
+  return [
+    "[Unit]",
+    `Description=${called}`,
+    "Wants=network-online.target",
+    "After=network-online.target",
+    "[Service]",
+    ...detaches ? ["Type=forking"] : [],
+    // A process that root has started may be in root's home, which its user cannot enter.
+    ...lines.slice(1, end).map((line) => line.replaceAll("%", "%%").replace(/=(?=\/root(\/|$))/, "=-")),
+    `EnvironmentFile=${envFile}`,
+    `ExecStart=${unitCommand([binary, ...args])}`,
+    "Restart=on-failure",
+    "SuccessExitStatus=143",
+    "[Install]",
+    "WantedBy=multi-user.target",
+  ];
+}
+
+function instructionsFor(called: string, member: Unitless): readonly string[] {
+  const { host, pid } = member;
+  const isTaken = foreignUnitOf(member)?.unit === member.unit;
+  const name = member.unit.replace(/\.service$/, isTaken ? "-member" : "");
+  const envFile = member.envFile ?? `/etc/${name}.unit.env`;
+  const unit = unitLines(called, member, envFile);
+  if (unit === undefined) {
+    return [`On ${host}, process ${pid} could not be read, so write its unit yourself.`];
+  }
+  // The variables may hold secrets, so they are copied on the host.
+  const toFile = String.raw`/^(${DROPPED_VARIABLES})=/d;/^\w+=/!d;s/[\\"]/\\&/g;s/=(.*)/="\1"/`;
+  const hasSecrets = unit.some((line) => line.includes("(secret)"));
+  return [
+    `The unit for ${host}, /etc/systemd/system/${name}.service:`,
+    ...unit.map((line) => `  ${line}`),
+    ...hasSecrets ? [`Replace each (secret) with its value from /proc/${pid}/cmdline.`] : [],
+    `Step 1 on ${host}:`,
+    `  sed -zE '${toFile}' /proc/${pid}/environ | tr '\\0' '\\n' | install -b -m 600 /dev/stdin ${
+      quote(envFile)
+    }`,
+    `Step 3 on ${host}:`,
+    `  kill ${pid}; tail --pid=${pid} -f /dev/null; systemctl daemon-reload && systemctl enable --now ${name}.service`,
+  ];
+}
+
+/** Makes the service read-only, unless `members` is empty. Quorate can observe such a member, but neither start it nor keep it stopped. */
+export function withoutOwnUnit(called: string, members: readonly Unitless[]): readonly SetupProblem[] {
+  if (members.length === 0) return [];
+  const foreign = members.flatMap((member) => foreignUnitOf(member) ?? [])
+    .map(({ unit, why }) => `${unit} does not count, because ${why}`);
+  const hosts = members.map(({ host }) => host).join(", ");
+  return [{
+    kind: "readOnly",
+    evidence: [`no systemd unit runs ${called} on ${hosts}`, ...new Set(foreign)].join("; "),
+    unblock: [
+      `to let Quorate make changes, switch to the units below: ${oneAtATime("quorate audit --from HOST")}.`,
+      "Switch the leader last. With fewer than three voters, each switch interrupts the service.",
+      "1. Save the unit, and copy the variables of the running member.",
+      "2. Remove the member from whatever starts it now, such as a crontab, rc.local or supervisord.",
+      "3. Stop the process if it still runs, and start the unit.",
+      "4. Wait until the member is healthy again.",
+      "After the last member, write a new config with `quorate init --from HOST`.",
+      ...members.flatMap((member) => instructionsFor(called, member)),
+    ].join("\n"),
+  }];
+}

@@ -1,0 +1,75 @@
+/**
+ * Quorate guards, fences, starts and stops only a unit that is the service's own. Any other unit may be sshd's.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import { allObjections, type Refusal } from "../model/refusal.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import type { RuleInput } from "./rule.ts";
+
+function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
+  if (facts?.foreignUnit === undefined) return undefined;
+  const { node, unit } = facts;
+  return {
+    rule: "node",
+    evidence: `${unit.name ?? "the unit"} on ${node} is not this service's own unit: ${facts.foreignUnit}. ` +
+      "So Quorate cannot guard, stop or repair the member",
+    unblock: "give the member a unit of its own, and set options.unit to it. While the member runs, " +
+      "`quorate init --from HOST -` prints such a unit, and how to switch to it",
+    reason: { kind: "unsupported", what: "foreignUnit", node },
+    preconditions: [{ kind: "configured", key: "options.unit" }],
+  };
+}
+
+/** The nodes whose unit a change may touch. A recurring task is left to its steps, which test the unit before a stop. */
+function nodesTouchedBy(change: Change): readonly (HostNode | undefined)[] {
+  switch (change.case) {
+    case "prune":
+    case "quorumLost":
+      return [];
+    case "task":
+      return ["stop", "restart", "provision"].includes(change.requested?.do ?? "") ? [change.node] : [];
+    case "bootstrap":
+    case "restart":
+      return change.nodes;
+    case "replace":
+      return [change.node, change.oldNode];
+    case "recover":
+    case "restore":
+      return [change.node, ...change.others];
+    default:
+      return [change.node];
+  }
+}
+
+export const touchesForeignUnit = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
+  allObjections(nodesTouchedBy(change).map((node) => node && foreignUnit(seen.nodes[node.name])));
+
+export const strayGuardText = (units: readonly string[]): string =>
+  `an earlier release put the start guard on ${
+    units.join(", ")
+  }, which is not this service's own unit, and cannot start without the member's data`;
+
+function strayGuard({ node, strayGuards }: NodeFacts): Refusal | undefined {
+  if (strayGuards === undefined) return undefined;
+  const files = strayGuards.map((unit) => quote(`/etc/systemd/system/${unit}.d/zz-quorate-guard.conf`));
+  const command = `rm ${files.join(" ")} && systemctl daemon-reload`;
+  return {
+    rule: "node",
+    evidence: `on ${node}, ${strayGuardText(strayGuards)}`,
+    unblock: `remove that guard: run \`${command}\` on ${node}`,
+    reason: { kind: "unsupported", what: "strayGuard", node },
+    remedies: [{ do: "run", node, command }],
+  };
+}
+
+/** These problems exist even if no change is due. */
+export function foreignUnitProblems({ nodes, members }: Observation): readonly Refusal[] {
+  return [
+    ...Object.values(nodes).flatMap((facts) => strayGuard(facts) ?? []),
+    ...members.flatMap(({ node }) => foreignUnit(nodes[node ?? ""]) ?? []),
+  ];
+}

@@ -1,0 +1,54 @@
+/**
+ * S3: reports members that serve although their data is not where their latch says. Such a member may have started empty under its
+ * former id.
+ *
+ * @module
+ */
+import { movingDataAside, oneAtATime } from "../../model/manual_work.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+
+/** One problem for the members that use another directory. */
+export function servesOtherDirectory(seen: Observation): Refusal | undefined {
+  const found = Object.values(seen.nodes).flatMap(({ node, misplaced }) =>
+    misplaced?.used === undefined ? [] : [{ node, ...misplaced }]
+  );
+  if (found.length === 0) return undefined;
+  const nodes = found.map(({ node }) => node);
+  const byPaths = Map.groupBy(
+    found,
+    ({ used, latched }) => `${used}, but its latch says that the data is in ${latched}`,
+  );
+  // A majority may have begun another history, which a member with the former data must not join.
+  const wayBack = nodes.length >= seen.quorum.needed
+    ? "the cluster may have lost its data: stop all members, correct the directory in their settings, and run `quorate apply`. " +
+      "That discards the writes since the change"
+    : `${movingDataAside(nodes.join(", "))}, in both directories: ${oneAtATime()}. ` +
+      "Then correct its settings, and `quorate apply` lets it rejoin";
+  return {
+    rule: "S3",
+    nodes,
+    evidence: [...byPaths].map(([paths, same]) =>
+      `on ${same.map(({ node }) => node).join(", ")}, the member serves from ${paths}`
+    ).join("; "),
+    unblock:
+      `if you have moved the data, set its new directory in Quorate's config, and run \`quorate apply\`. Otherwise ${wayBack}`,
+    reason: { kind: "unsupported", what: "misplacedData", nodes },
+    preconditions: [{ kind: "changedByHand", what: "misplacedData" }],
+  };
+}
+
+/** A member can use deleted or hidden files until it stops. */
+export function servesWithoutData({ nodes, service }: Observation): readonly Refusal[] {
+  return Object.values(nodes).flatMap(({ node, misplaced }): readonly Refusal[] => {
+    if (misplaced === undefined || misplaced.used !== undefined) return [];
+    return [{
+      rule: "S3",
+      evidence: `the member on ${node} serves, but its data is no longer in ${misplaced.latched}`,
+      unblock:
+        `check what is mounted there. If the files were deleted, run \`quorate rebuild ${service} ${node}\` while all others are healthy`,
+      reason: { kind: "unsupported", what: "misplacedData", node },
+      preconditions: [{ kind: "dataMounted", node }],
+    }];
+  });
+}

@@ -1,0 +1,165 @@
+# The reader of what a unit will start: its command, variables and working directory. It reads scripts, and never runs them.
+# Adoption, the proof that a unit is the service's, and the start guard use it. The guard has a copy of this file on the node,
+# so nothing here calls a function of another file.
+# shellcheck disable=SC2016 # The quoted text is for awk.
+
+# COMMAND [MARKED]: prints `host` or `container`, the working directory, the variables, a line "--", and the words of the first command that
+# matches. It follows environment files and scripts, and knows assignments, `.`, `cd` and ${NAME:-DEFAULT}. A word or a variable that
+# depends on anything else is left out, because a wrong data directory would look like a wiped one. With MARKED it is
+# printed, with the byte 1 in place of the unknown part.
+systemd_read_start() {
+	COMMAND=$1 awk -v marked="${2-}" '
+	function expand(text,   done, name, value) {
+		gsub(/\$\([^)]*\)+|`[^`]*`/, UNKNOWN, text)
+		while (match(text, /\$(\{[^{}]*\}|[A-Za-z_][A-Za-z0-9_]*|[@*0-9])/)) {
+			done = done substr(text, 1, RSTART - 1)
+			name = substr(text, RSTART + 1, RLENGTH - 1)
+			text = substr(text, RSTART + RLENGTH)
+			gsub(/[{}]/, "", name)
+			value = depth == 0 && name !~ /^(HOME|USER|HOSTNAME|[A-Z]+_DIRECTORY)$/ ? "" : UNKNOWN
+			if (match(name, /:?[-=]/)) {
+				value = substr(name, RSTART + RLENGTH)
+				name = substr(name, 1, RSTART - 1)
+				value = variables[name] != "" ? variables[name] : expand(value)
+			} else if (name ~ /^[@*]$/) value = arguments
+			else if (name in variables) value = variables[name]
+			done = done value
+		}
+		return done text
+	}
+	function unquoted(text) {
+		gsub(/["\047]/, "", text)
+		return text
+	}
+	function linesOf(path,   reader, line, text) {
+		if (path !~ /^\//) path = cwd "/" path
+		if (path !~ /^[A-Za-z0-9_.\/@+:-]+$/) return ""
+		reader = "[ -f " path " ] && grep -I \"\" " path " 2>/dev/null"
+		while ((reader | getline line) > 0) {
+			sub(/\r$/, "", line)
+			if (line !~ /^[ \t]*[#;]/) text = text (sub(/\\$/, "", line) ? line : line "\n")
+		}
+		close(reader)
+		return text
+	}
+	function assign(line, isScript,   name) {
+		if (!match(line, /^[ \t]*(export[ \t]+|readonly[ \t]+)?[A-Za-z_][A-Za-z0-9_]*[ \t]*=/)) return 0
+		name = substr(line, 1, RLENGTH - 1)
+		line = substr(line, RLENGTH + 1)
+		sub(/[ \t]+$/, "", name)
+		sub(/.*[ \t]/, "", name)
+		if (isScript && line !~ /^("[^"]*"|\047[^\047]*\047|\$\([^)]*\)|[^ \t"\047])*[ \t]*(#.*|;)?$/) return 0
+		if (isScript) sub(/[ \t]+#[^"\047]*$|;$/, "", line)
+		gsub(/^[ \t]+|[ \t]+$/, "", line)
+		variables[name] = unquoted(isScript ? expand(line) : line)
+		return 1
+	}
+	function script(path, words,   lines, count, i, outer) {
+		if (depth >= 4 || followed[path]++) return
+		depth++
+		outer = arguments
+		arguments = words
+		count = split(linesOf(path), lines, "\n")
+		for (i = 1; i <= count && found == ""; i++) if (!assign(lines[i], 1)) commands(lines[i])
+		arguments = outer
+		depth--
+	}
+	function commands(line,   parts, count, i) {
+		count = split(unquoted(expand(line)), parts, /&&|\|\||[;|&]/)
+		for (i = 1; i <= count && found == ""; i++) command(parts[i])
+	}
+	function command(text,   words, count, i, rest) {
+		sub(/[ \t][0-9]?[<>].*/, "", text)
+		sub(/^.*start-stop-daemon .*--(exec|startas)[ =]/, "", text)
+		count = split(text, words, " ")
+		for (i = 1; i <= count && (assign(words[i], 0) || words[i] ~ PREFIX); i++) continue
+		if (i > count) return
+		text = words[i]
+		for (rest = ""; ++i <= count;) if (words[i] != "--") rest = rest " " words[i]
+		if (text ~ /(^|\/)(docker|podman|nerdctl|ctr)$/ && rest ~ / (run|start) /) {
+			where = "container"
+			found = text rest
+		} else if (text rest " " ~ ENVIRON["COMMAND"]) found = text rest
+		else if (text == "eval" || (text ~ /^(\.|source|export)$/ && index(rest, UNKNOWN))) hasUnknownVariables = 1
+		else if (text == "cd") cwd = rest ~ /^ \// ? substr(rest, 2) : cwd
+		else if (text == "." || text == "source") script(substr(rest, 2), arguments)
+		else if (text ~ /\//) script(text, rest)
+	}
+	BEGIN {
+		UNKNOWN = "\001"
+		PREFIX = "^(.*/)?(exec|then|else|do|nohup|env|nice|ionice|chrt|taskset|numactl|setsid|sh|bash)$|^[-0-9]"
+		cwd = "/"
+		where = "host"
+	}
+	/^Environment=/ {
+		for (line = substr($0, 13); match(line, /"[^"]*"|[^ ]+/); assign(unquoted(word), 0)) {
+			word = substr(line, RSTART, RLENGTH)
+			line = substr(line, RSTART + RLENGTH)
+		}
+	}
+	sub(/^EnvironmentFiles=/, "") { sub(/ \(ignore_errors=.*/, ""); files[++fileCount] = $0; next }
+	sub(/^WorkingDirectory=[-!]*\//, "/") { cwd = $0; next }
+	sub(/^ExecStart=.* argv\[\]=/, "") { sub(/ ; ignore_errors=.*/, ""); start = $0 }
+	END {
+		for (file = 1; file <= fileCount; file++) {
+			total = split(linesOf(files[file]), all, "\n")
+			for (at = 1; at <= total; at++) assign(all[at], 0)
+		}
+		commands(start)
+		if (found == "") exit 1
+		print where
+		print cwd
+		if (marked && hasUnknownVariables) print UNKNOWN
+		for (key in variables) if (marked || !index(variables[key], UNKNOWN)) print key "=" variables[key]
+		print "--"
+		total = split(found, all, " ")
+		for (at = 1; at <= total; at++) if (marked || !index(all[at], UNKNOWN)) print all[at]
+	}'
+}
+
+# UNIT COMMAND: sets start_text to the output of systemd_read_start, with its unknown parts. The functions below read it.
+# 1: the unit does not run COMMAND. 2: systemd does not answer.
+start_read() {
+	start_text=$(timeout 10 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p WorkingDirectory -- "$1") || return 2
+	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked)
+}
+
+# Prints the words of the command, one a line.
+start_words() {
+	printf '%s\n' "$start_text" | sed '1,/^--$/d'
+}
+
+# Prints the variables as NAME=VALUE, after an unknown line if a script may set further ones.
+start_variables() {
+	printf '%s\n' "$start_text" | sed '1,2d;/^--$/,$d'
+}
+
+# Prints the flags that have a value as NAME=VALUE, without their dashes. An unknown word may be any flag, and is printed as it is.
+start_flags() {
+	start_words | awk 'NR == 1 { next }
+		sub(/^--?/, "") { flag = /=/ ? "" : $0; if (/=/) print; next }
+		flag != "" { print flag "=" $0; flag = ""; next }
+		$0 == "\001"'
+}
+
+# PATH: prints it as an absolute path. Fails if it is empty or unknown.
+start_path() {
+	case $1 in '') return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
+	case $1 in *[[:cntrl:]\$\\]*) return 1 ;; esac
+	printf '%s\n' "$1"
+}
+
+# FILE: prints the plain settings of a properties, INI, YAML or JSON file as NAME=VALUE. Fails if it cannot be read.
+start_settings() {
+	set -- "$(start_path "$1")"
+	[ -f "$1" ] && [ -r "$1" ] || return
+	head -c 262144 -- "$1" | LC_ALL=C sed -E '1s/^\xef\xbb\xbf//;/^[[:space:]]*[{"]/s/[{},]/\n/g' | tr '\r' '\n' | tr -d '"\047' |
+		sed -nE 's/[[:space:]]+(#.*)?$//;s/^[[:space:]]*([[:alnum:]_.-]+)[[:space:]]*[=:[:space:]][[:space:]]*/\1=/p'
+}
+
+# NAME: prints the last value of NAME among the lines NAME=VALUE on standard input. Fails if it has none.
+start_value() {
+	NAME=$1= awk 'index($0, ENVIRON["NAME"]) == 1 { value = substr($0, length(ENVIRON["NAME"]) + 1) }
+		$0 == "\001" { value = $0 }
+		END { if (value == "") exit 1; print value }'
+}

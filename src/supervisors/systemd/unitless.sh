@@ -1,0 +1,33 @@
+# Finds the members without a unit of their own, for `--from`; see src/playbook/checks/without_unit.ts.
+
+# COMM: as quorate_processes, with "-" in place of a unit that is not the service's. The answer `foreign-unit.PID` then says why.
+# A process under a user's systemd has no system unit either, and counts unless there is another one.
+systemd_proven_processes() (
+	quorate_launch_process=$1 quorate_launch_names=${quorate_launch_names:-$1} quorate_launch_command=${quorate_launch_command:-"^([^ ]*/)?$1 "}
+	found=$(quorate_list_processes "$1")
+	[ -n "$found" ] || exit 0
+	case $found in *' host '*) ;; *) found=$(printf '%s\n' "$found" | sed 's/ user .*/ host -/') ;; esac
+	printf '%s\n' "$found" | while read -r id where unit; do
+		if [ "$where" = host ] && [ "$unit" != - ] && why=$(systemd_why_foreign "$unit" "$id") && [ -n "$why" ]; then
+			tell "foreign-unit.$id" "$unit $why"
+			unit=-
+		fi
+		printf '%s %s %s\n' "$id" "$where" "$unit"
+	done
+)
+
+# PID: prints settings for a unit that would run this process, a line "--", and its arguments without their secrets.
+systemd_describe_process() {
+	printf '%s\n' "ExecStart=$(quorate_started_as "$1")" "WorkingDirectory=$(readlink -- "/proc/$1/cwd")"
+	stat --printf 'User=%U\nGroup=%G\n' -- "/proc/$1"
+	sed -nE 's/^Max open files +([0-9]+) +([0-9]+).*/LimitNOFILE=\1:\2/p' "/proc/$1/limits"
+	echo --
+	tr '\n\000' ' \n' <"/proc/$1/cmdline" | sed 1d | quorate_mask_secrets literal=1
+}
+
+# After a plugin's probe, answers `unitless.PID` for each of its processes that has no unit.
+systemd_describe_unitless() {
+	[ ! -s processes.out ] || while read -r id where unit; do
+		[ "$where $unit" != 'host -' ] || ask "unitless.$id" 0 systemd_describe_process "$id"
+	done <processes.out
+}

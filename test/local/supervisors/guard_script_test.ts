@@ -1,0 +1,155 @@
+/** The start guard finds the directory of a start in flags, variables, files and wrappers. */
+import assert from "node:assert/strict";
+import { launch as etcd } from "../../../plugins/etcd/launch.ts";
+import { launch as kafka } from "../../../plugins/kafka-kraft/launch.ts";
+import { launch as zookeeper } from "../../../plugins/zookeeper/launch.ts";
+import { preambleFor } from "../../../src/node/shell.ts";
+import type { Launch } from "../../../src/playbook/contract/launch.ts";
+import { Host, service } from "../../unit/node/host.ts";
+
+/** `~` is the host's folder, and `@` the data directory. The file is `~/env`, `~/start`, `~/zoo.cfg` and `~/a.properties`. */
+interface Setup {
+  readonly command: string;
+  readonly file?: string;
+}
+
+function configure(host: Host, { command, file = "" }: Setup, dir: string): void {
+  const filled = (text: string): string => text.replaceAll("@", `~/${dir}`).replaceAll("~", host.root);
+  for (const name of ["env", "start", "zoo.cfg", "a.properties"]) host.write(name, filled(file));
+  host.unit({
+    Id: "etcd.service",
+    Description: "kafka, zookeeper",
+    ExecStart: `{ path=x ; argv[]=${filled(command)} ; ignore_errors=no }`,
+    EnvironmentFiles: `${host.path("env")} (ignore_errors=no)`,
+  });
+}
+
+async function guarded(launch: Launch, setup: Setup): Promise<Host> {
+  const host = new Host();
+  host.write("data/member/wal/0.wal", "log");
+  configure(host, setup, "data");
+  await install(host, launch);
+  return host;
+}
+
+async function install(host: Host, launch: Launch): Promise<void> {
+  const call = `quorate_guard ${host.path("data")}`;
+  const described = service(host, { process: "etcd", launch, dataFiles: { data: "member/wal/*.wal" } });
+  const { code, err } = await host.sh(preambleFor(call, described) + call);
+  assert.deepEqual([code, err], [0, ""]);
+}
+
+/** Why the guard prevents the start, or nothing. */
+async function objection(host: Host): Promise<string> {
+  const { code, err } = await host.sh("sh state/.guard/etcd.service");
+  assert.equal(code, err === "" ? 0 : 3, err);
+  return err;
+}
+
+const VARIABLE = { command: "/usr/bin/etcd", file: "ETCD_DATA_DIR=@" };
+const SOURCES = [
+  { source: "etcd's variable", launch: etcd, ...VARIABLE },
+  {
+    source: "etcd's flag",
+    launch: etcd,
+    command: "/usr/bin/etcd --debug --data-dir @",
+    file: "ETCD_DATA_DIR=~/data",
+  },
+  {
+    source: "etcd's YAML file",
+    launch: etcd,
+    command: "etcd --config-file=~/zoo.cfg",
+    file: "data-dir: '@' # disk\r\n",
+  },
+  {
+    source: "etcd's JSON file",
+    launch: etcd,
+    command: "etcd --config-file ~/zoo.cfg",
+    file: '{"name":"a","data-dir":"@"}',
+  },
+  {
+    source: "a wrapper",
+    launch: etcd,
+    command: "~/start",
+    file: 'D=@\nexec etcd --name $(hostname) --data-dir="$D"',
+  },
+  { source: "a volume", launch: etcd, command: "/usr/bin/podman run -v @:/data image etcd --data-dir /data" },
+  {
+    source: "zoo.cfg",
+    launch: zookeeper,
+    command: "java a.QuorumPeerMain ~/zoo.cfg",
+    file: "dataDir = @\n#dataDir=/x",
+  },
+  {
+    source: "zkServer.sh's folder",
+    launch: zookeeper,
+    command: "/x/bin/zkServer.sh --config ~ start",
+    file: "dataDir=@",
+  },
+  {
+    source: "Kafka's log.dirs",
+    launch: kafka,
+    command: "/x/kafka-server-start.sh -daemon ~/a.properties",
+    file: "log.dirs=@,/x",
+  },
+  {
+    source: "Kafka's override",
+    launch: kafka,
+    command: "java kafka.Kafka ~/a.properties --override log.dirs=@",
+    file: "log.dirs=~/data",
+  },
+  { source: "a custom plugin's variable", launch: {}, ...VARIABLE },
+  {
+    source: "a custom plugin's file",
+    launch: {},
+    command: "etcd -f ~/zoo.cfg",
+    file: "storage:\n  dbPath: @/\n",
+  },
+];
+
+for (const { source, launch, ...setup } of SOURCES) {
+  Deno.test(`the guard prevents a start in an empty directory from ${source}`, async () => {
+    await using host = await guarded(launch, setup);
+    assert.equal(await objection(host), "");
+    configure(host, setup, "other");
+    // Each start by Quorate installs the guard again.
+    await install(host, launch);
+    assert.match(await objection(host), /would use \S+\/other, which has no data/);
+  });
+}
+
+const EDITS = [
+  { edit: "the loss of the setting", command: "etcd", expected: /would use \/default\.etcd/ },
+  {
+    edit: "an empty log directory",
+    command: "etcd --data-dir @ --wal-dir /none",
+    expected: /would use \/none/,
+  },
+  { edit: "a computed directory", command: "~/start", file: "etcd --data-dir $(find-it)", expected: /^$/ },
+  { edit: "computed flags", command: "~/start", file: "etcd $(flags)", expected: /^$/ },
+  { edit: "computed variables", command: "~/start", file: 'eval "$(settings)"\nexec etcd', expected: /^$/ },
+  { edit: "a variable of systemd", command: "etcd --data-dir ${STATE_DIRECTORY}/x", expected: /^$/ },
+];
+
+for (const { edit, expected, ...setup } of EDITS) {
+  Deno.test(`the guard ${expected.test("") ? "permits" : "prevents"} a start with ${edit}`, async () => {
+    await using host = await guarded(etcd, VARIABLE);
+    configure(host, setup, "data");
+    assert.match(await objection(host), expected);
+  });
+}
+
+Deno.test("the guard permits a start on a current copy, but not on older data", async () => {
+  await using host = await guarded(etcd, VARIABLE);
+  configure(host, VARIABLE, "other");
+  const copy = host.write("other/member/wal/0.wal", "log");
+  assert.equal(await objection(host), "");
+  await Deno.utime(copy, 1000, 1000);
+  assert.match(await objection(host), /has older data/);
+});
+
+Deno.test("the guard permits the start of a wrapper that it has always misread", async () => {
+  const file = "D=@\nif false; then\nD=/never\nfi\nexec etcd --data-dir $D";
+  await using host = await guarded(etcd, { command: "~/start", file });
+  assert.equal(await objection(host), "");
+});

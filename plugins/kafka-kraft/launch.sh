@@ -1,11 +1,11 @@
 # Finds the directory of the metadata log of a start, for the start guard.
 
-# Sets: start_data.
+# Sets: start_data; start_is_guess for the default.
 start_directories() {
 	settings=$(start_settings "$(start_words | grep -m 1 -E '^[^-].*\.properties$')" && start_flags | sed -n 's/^override=//p') || return
 	for key in metadata.log.dir log.dirs log.dir; do
 		start_data=$(printf '%s\n' "$settings" | start_value "$key") && break
 	done
 	start_data=${start_data%%[, ]*}
-	start_data=${start_data:-/tmp/kafka-logs}
+	[ -n "$start_data" ] || start_is_guess=yes start_data=/tmp/kafka-logs
 }

@@ -13,10 +13,11 @@ zk_start_config() {
 	case $file in */*) ;; *) file=$conf/${file:-zoo.cfg} ;; esac
 }
 
-# Sets: start_data and start_log.
+# Sets: start_data and start_log; start_is_guess if the command does not name the config file.
 start_directories() {
 	file=$(start_words | sed -n '/QuorumPeerMain$/{n;p;}')
 	[ -n "$file" ] || zk_start_config
+	start_words | grep -qxF -- "$file" || start_is_guess=yes
 	start_data=$(start_settings "$file" | start_value dataDir) || return
 	start_log=$(start_settings "$file" | start_value dataLogDir) || start_log=$start_data
 }

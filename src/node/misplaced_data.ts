@@ -14,7 +14,7 @@ type Paths = Pick<NodeReading, "dataPath" | "logPath">;
 function usedPaths(asks: Asks, reading: Paths, { logDir }: Layout): Paths {
   const open = asks["open-data"]?.out;
   if (!open) return reading;
-  return logDir === undefined ? { dataPath: open } : { dataPath: reading.dataPath, logPath: open };
+  return logDir === undefined ? { dataPath: open } : { dataPath: undefined, logPath: open };
 }
 
 /** The paths that decide the state of the data. It is unknown if either the process or its settings differ from the config. */

@@ -13,13 +13,27 @@ import type { RuleInput } from "./rule.ts";
 function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
   if (facts?.foreignUnit === undefined) return undefined;
   const { node, unit } = facts;
+  const reason = { kind: "unsupported", what: "foreignUnit", node } as const;
+  if (facts.process === "no" && unit.active !== "active") {
+    return {
+      rule: "node",
+      evidence: `${
+        unit.name ?? "the unit"
+      } on ${node} is not proven to be this service's own unit: ${facts.foreignUnit}`,
+      unblock:
+        "if it runs only this service, put the name of the service's software into its Description=, and run `systemctl daemon-reload`. " +
+        "Otherwise give the member a unit of its own, and set options.unit to it. Once the former unit no longer starts the member, delete its zz-quorate-guard.conf",
+      reason,
+      preconditions: [{ kind: "hostSetting", node }],
+    };
+  }
   return {
     rule: "node",
     evidence: `${unit.name ?? "the unit"} on ${node} is not this service's own unit: ${facts.foreignUnit}. ` +
       "So Quorate cannot guard, stop or repair the member",
     unblock: "give the member a unit of its own, and set options.unit to it. While the member runs, " +
       "`quorate init --from HOST -` prints such a unit, and how to switch to it",
-    reason: { kind: "unsupported", what: "foreignUnit", node },
+    reason,
     preconditions: [{ kind: "configured", key: "options.unit" }],
   };
 }

@@ -54,10 +54,10 @@ systemd_write_guard_script() (
 	) || exit
 	calibration=$(printf '%s\n' "$text" guard_calibrate | timeout 30 sh) || { quorate_fail "cannot read what $2 starts"; exit; }
 	read_as=$(printf '%s\n' "$calibration" | head -n 1)
-	if [ -n "$read_as" ] && [ "$read_as" != "$3" ] && [ ! "$read_as" -ef "$3" ]; then
-		quorate_warn "$2 seems to use $read_as instead of $3. The start guard takes that for a misreading, so check the unit's settings"
-	fi
-	systemd_write_drop_in "$1" "$text
+	# The node check reads the first line.
+	if [ "$read_as" = "$3" ] || [ "$read_as" -ef "$3" ]; then read_as=''; else read_as=${read_as:-unknown}; fi
+	systemd_write_drop_in "$1" "#${read_as:+ $read_as}
+$text
 guard_calibration=$(quorate_script_word "$calibration")
 guard_judge"
 )
@@ -135,6 +135,7 @@ sv_check_guard() {
 		tell guard outdated
 	elif systemd_has_proven_guard "$guard_unit" && [ "$systemd_heading" = "# Quorate guards $1${2:+ and $2}" ] && [ -n "$guard_runs" ]; then
 		[ "$guard_runs" = yes ] || tell guard "a later drop-in of $unit resets ExecStartPre="
+		if read -r _ line <"/var/lib/quorate/.guard/$guard_unit" && [ -n "$line" ]; then tell guard-reading "$line"; fi
 	elif [ -w /etc/systemd/system ] || [ ! -O /proc/1 ]; then
 		tell guard missing
 	else

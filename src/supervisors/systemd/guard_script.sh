@@ -56,11 +56,23 @@ guard_find_directories() {
 	start_log=$(start_path "$start_log")
 }
 
+# The reading cannot be wrong: the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
+guard_reads_exactly() {
+	case $guard_dir$guard_log_dir in *[!A-Za-z0-9/._@-]*) return 1 ;; esac
+	[ -z "${start_is_guess-}" ] || return
+	shown=$(timeout 10 systemctl show -p ExecStart -p EnvironmentFiles -p BindPaths -p RootDirectory -p RootImage -p PassEnvironment \
+		-p UnsetEnvironment -- "$guard_unit") || return
+	case $shown in *"argv[]=$(start_words | head -n 1) "*) ;; *) return 1 ;; esac
+	! printf '%s\n' "$shown" | grep -qE '^(BindPaths|Root[A-Za-z]+|[A-Za-z]+Environment)=.|^EnvironmentFiles=.*[*?[\\]'
+}
+
 # Prints what the unit seems to use while the guard is installed: a line for each directory, and then the sources.
 guard_calibrate() {
 	start_read "$guard_unit" "$guard_command" || { [ $? = 1 ]; return; }
 	guard_sources=$(guard_find_sources)
 	guard_find_directories
+	# Settings that already name another directory are wrong, and get no exception.
+	if [ -n "$start_data" ] && guard_reads_exactly; then start_data=$guard_dir start_log=''; fi
 	printf '%s\n' "$start_data" "$start_log" "$guard_sources"
 }
 

@@ -33,21 +33,22 @@ systemd_names_service() {
 	printf '%s\n' "$1" | grep -qiE "(^|[^a-z])($quorate_launch_names)"
 }
 
-# MEMBER STRICT PID…: prints the name of a process that does other work, or fails. That is a server. With STRICT, it is also any
-# lasting process beside the member, unless it reads a pipe as a logger does.
+# MEMBER SCOPE PID…: prints the name of a process that does other work, or fails. SCOPE says what counts: `servers`; `twins`, which are
+# servers with the member's binary; or `all`, which adds lasting processes beside the member, unless they read a pipe as a logger does.
 systemd_other_work() (
-	member=$1 is_strict=$2
+	member=$1 scope=$2
 	shift 2
 	family=" $member $(systemd_ancestors "${member:-0}")"
 	for other; do
 		case $family in *" $other "*) continue ;; esac
 		case " $(systemd_ancestors "$other")" in *" ${member:-none} "*) continue ;; esac
 		read -r name <"/proc/$other/comm" && ! quorate_is_shell "$other" || continue
+		[ "$scope" != twins ] || [ "$name" = "$quorate_launch_process" ] || continue
 		# A sidecar such as etcd-exporter exists for this service.
 		if [ -n "$member" ] && [ "$name" != "$quorate_launch_process" ] && systemd_names_service "$name"; then continue; fi
 		if [ -z "$(quorate_listeners "$other")" ]; then
 			case $name in sleep | tail) continue ;; esac
-			[ -n "$member" ] && [ -n "$is_strict" ] && [ ! -p "/proc/$other/fd/0" ] && [ "$(quorate_age "$other")" -ge 30 ] || continue
+			[ -n "$member" ] && [ "$scope" = all ] && [ ! -p "/proc/$other/fd/0" ] && [ "$(quorate_age "$other")" -ge 30 ] || continue
 		fi
 		printf '%s\n' "$name"
 		exit
@@ -64,23 +65,32 @@ systemd_member_among() {
 	! readlink -- "/proc/$1"/fd/* | grep -qF -- "$(readlink -m -- "$quorate_service_dir")/" || echo "$1"
 }
 
+# UNIT: its command or its scripts start the service. A container must name the service, or mount its data. 2: unknown.
+systemd_starts_service() {
+	start_read "$1" "$quorate_launch_command" "(^|[^a-z])($quorate_launch_names)" || return
+	# An adoption knows no data directory yet, but has found the member in this very container.
+	case ${quorate_service_dir:+$start_text} in container*) ;; *) return 0 ;; esac
+	systemd_names_service "$(start_words)" || start_words | tr ':=,' '[\n*]' | grep -qxF -e "$quorate_service_dir" -e "${quorate_service_dir%/*}"
+}
+
 # UNIT [MEMBER]: prints why the unit is not the service's, as a clause. Prints nothing if it is, or if it does not exist.
 # Fails if systemd does not answer.
 systemd_why_foreign() (
 	exec 2>/dev/null
 	shown=$(timeout 10 systemctl show -p Id -p Description -p ExecStart -p ExecStop -p User -p EnvironmentFiles -p WorkingDirectory \
 		-p MainPID -p ControlGroup -p Type -p RemainAfterExit -p ActiveState -p Transient -- "$1") || exit
-	definition='' binary='' main=0 group='' is_job='' remains='' has_stop='' is_active='' is_transient=''
+	definition='' binary='' main=0 group='' is_job='' forks='' remains='' has_stop='' is_active='' is_transient=''
 	set -f
 	IFS='
 '
 	for line in $shown; do
 		case $line in
-		ExecStart=?*) binary=${line#*path=} && binary=${binary%% ;*} definition="$definition ${line%% ; ignore_errors=*}" ;;
+		ExecStart=?*) binary=${line#*path=} && binary=${binary%% ;*} definition="$definition $binary" ;;
 		Id=* | Description=* | User=* | EnvironmentFiles=* | WorkingDirectory=*) definition="$definition ${line#*=}" ;;
 		MainPID=*) main=${line#*=} ;;
 		ControlGroup=*) group=${line#*=} ;;
 		Type=oneshot) is_job=yes ;;
+		Type=forking) forks=yes ;;
 		RemainAfterExit=yes) remains=yes ;;
 		ExecStop=?*) has_stop=yes ;;
 		ActiveState=active) is_active=yes ;;
@@ -91,6 +101,8 @@ systemd_why_foreign() (
 	set +f
 	[ -n "$binary" ] || exit 0
 	if [ -n "$is_transient" ]; then echo 'it is transient, so a stop deletes it' && exit; fi
+	# systemd only guesses the main process of a boot script.
+	if [ -n "$forks" ] && [ -n "$remains" ] && [ -z "$has_stop" ]; then main=0; fi
 	if [ "$main" = "${2-}" ]; then exit 0; fi
 
 	processes=$(grep -lsF -- ":${group:-none}" /proc/[0-9]*/cgroup | cut -d / -f 3)
@@ -99,21 +111,32 @@ systemd_why_foreign() (
 	if [ "$main" = "$member" ]; then exit 0; fi
 	if [ -n "$is_job" ] && [ -z "$remains" ]; then echo "it runs $binary as a job, and keeps no service running" && exit; fi
 
-	is_strict=yes
-	if systemd_names_service "$definition"; then
-		if [ "$main" = 0 ] || quorate_is_shell "$main"; then is_strict=''; fi
+	scope=all
+	if [ -n "$member" ] && systemd_names_service "$1"; then
+		# A unit that is named after the service may have sidecars, such as a TLS proxy.
+		scope=twins
+	elif systemd_names_service "$definition"; then
+		if [ "$main" = 0 ] || quorate_is_shell "$main"; then scope=servers; fi
 	elif ! systemd_wraps "$main" "${member:-0}" && ! systemd_has_proven_guard "$1"; then
-		start_read "$1" "$quorate_launch_command|(^|[^a-z])($quorate_launch_names)"
-		case $? in 0) ;; 1) echo "it exists to run $binary" && exit ;; *) exit 1 ;; esac
+		systemd_starts_service "$1"
+		case $?/$is_active$member in
+		0/*) ;;
+		1/) echo "nothing shows that its command, $binary, starts this service" && exit ;;
+		1/*) echo "it exists to run $binary" && exit ;;
+		*) exit 1 ;;
+		esac
 		# Such a unit neither watches nor stops what its script has started. rc.local is one.
-		if [ -n "$remains" ] && [ -z "$has_stop" ]; then echo "it exists to run the boot script $binary" && exit; fi
+		if [ -n "$remains" ] && [ -z "$has_stop" ]; then
+			[ -n "$is_active" ] && echo "it exists to run the boot script $binary" || echo "it may be a general boot script: $binary"
+			exit
+		fi
 	fi
 
 	# During a start or a stop, the unit's hooks run too. A container's runtime holds its published ports.
 	[ -n "$is_active" ] || exit 0
 	if [ -z "$member" ] && systemd_has_proven_guard "$1"; then exit 0; fi
 	# shellcheck disable=SC2086
-	other=$(systemd_other_work "$member" "$is_strict" $processes) || exit 0
+	other=$(systemd_other_work "$member" "$scope" $processes) || exit 0
 	start_read "$1" "$quorate_launch_command"
 	case $?/$start_text in 2/*) exit 1 ;; 0/container*) ;; *) echo "it runs another service, $other" ;; esac
 )
@@ -141,9 +164,11 @@ systemd_check_owner() {
 	done
 }
 
-# UNIT FILE: adds the unit to the answer `stray-guards` if FILE guards this service's data there, and the unit is foreign.
+# UNIT FILE: adds the unit to the answer `stray-guards` if FILE guards this service's data there, and the unit is seen
+# to exist for something else. A lack of proof is not enough: the guard may be all that keeps a wiped member from starting.
 systemd_check_stray_guard() {
-	grep -qF -- "/${quorate_data_files-};" "$2" && [ -n "$(systemd_why_foreign "$1")" ] || return 0
+	grep -qF -- "/${quorate_data_files-};" "$2" || return 0
+	case $(systemd_why_foreign "$1") in 'it exists to run '*) ;; *) return 0 ;; esac
 	printf '%s\n' "$1" >>stray-guards.out
 	echo 0 >stray-guards.code
 }

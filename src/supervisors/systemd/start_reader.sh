@@ -3,13 +3,14 @@
 # so nothing here calls a function of another file.
 # shellcheck disable=SC2016 # The quoted text is for awk.
 
-# COMMAND [MARKED]: prints `host` or `container`, the working directory, the variables, a line "--", and the words of the first command that
+# COMMAND [MARKED [MENTION]]: prints `host` or `container`, the working directory, the variables, a line "--", and the words of the first command that
 # matches. It follows environment files and scripts, and knows assignments, `.`, `cd` and ${NAME:-DEFAULT}. A word or a variable that
 # depends on anything else is left out, because a wrong data directory would look like a wiped one. With MARKED it is
-# printed, with the byte 1 in place of the unknown part.
+# printed, with the byte 1 in place of the unknown part. Inside a script, a command that matches MENTION counts too.
 systemd_read_start() {
-	COMMAND=$1 awk -v marked="${2-}" '
+	COMMAND=$1 MENTION=${3-} awk -v marked="${2-}" '
 	function expand(text,   done, name, value) {
+		if (depth > 0) gsub(/\$\(dirname "?\$0"?\)|\$\{0%\/\*\}/, folders[depth], text)
 		gsub(/\$\([^)]*\)+|`[^`]*`/, UNKNOWN, text)
 		while (match(text, /\$(\{[^{}]*\}|[A-Za-z_][A-Za-z0-9_]*|[@*0-9])/)) {
 			done = done substr(text, 1, RSTART - 1)
@@ -54,9 +55,12 @@ systemd_read_start() {
 		variables[name] = unquoted(isScript ? expand(line) : line)
 		return 1
 	}
-	function script(path, words,   lines, count, i, outer) {
+	function script(path, words, isSourced,   lines, count, i, outer) {
 		if (depth >= 4 || followed[path]++) return
 		depth++
+		folders[depth] = path
+		sub(/\/[^\/]*$/, "", folders[depth])
+		if (isSourced) folders[depth] = folders[depth - 1]
 		outer = arguments
 		arguments = words
 		count = split(linesOf(path), lines, "\n")
@@ -80,14 +84,20 @@ systemd_read_start() {
 			where = "container"
 			found = text rest
 		} else if (text rest " " ~ ENVIRON["COMMAND"]) found = text rest
+		else if (depth > 0 && ENVIRON["MENTION"] != "" && text rest ~ ENVIRON["MENTION"]) found = text rest
+		else if (text ~ LAUNCHER) launched(rest)
 		else if (text == "eval" || (text ~ /^(\.|source|export)$/ && index(rest, UNKNOWN))) hasUnknownVariables = 1
 		else if (text == "cd") cwd = rest ~ /^ \// ? substr(rest, 2) : cwd
-		else if (text == "." || text == "source") script(substr(rest, 2), arguments)
+		else if (text == "." || text == "source") script(substr(rest, 2), arguments, 1)
 		else if (text ~ /\//) script(text, rest)
 	}
+	function launched(rest) {
+		do { command(rest) } while (found == "" && sub(/^ [^ ]+/, "", rest))
+	}
 	BEGIN {
+		LAUNCHER = "^(.*/)?(sudo|su|runuser|setpriv|gosu|su-exec|chpst|flock|tini|dumb-init|stdbuf|ionice|numactl|daemon|daemonize)$"
 		UNKNOWN = "\001"
-		PREFIX = "^(.*/)?(exec|then|else|do|nohup|env|nice|ionice|chrt|taskset|numactl|setsid|sh|bash)$|^[-0-9]"
+		PREFIX = "^(.*/)?(exec|then|else|do|nohup|env|nice|chrt|taskset|setsid|sh|bash|python[0-9.]*|perl)$|^[-0-9]"
 		cwd = "/"
 		where = "host"
 	}
@@ -117,11 +127,11 @@ systemd_read_start() {
 	}'
 }
 
-# UNIT COMMAND: sets start_text to the output of systemd_read_start, with its unknown parts. The functions below read it.
+# UNIT COMMAND [MENTION]: sets start_text to the output of systemd_read_start, with its unknown parts. The functions below read it.
 # 1: the unit does not run COMMAND. 2: systemd does not answer.
 start_read() {
 	start_text=$(timeout 10 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p WorkingDirectory -- "$1") || return 2
-	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked)
+	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked "${3-}")
 }
 
 # Prints the words of the command, one a line.
@@ -153,7 +163,7 @@ start_path() {
 start_settings() {
 	set -- "$(start_path "$1")"
 	[ -f "$1" ] && [ -r "$1" ] || return
-	head -c 262144 -- "$1" | LC_ALL=C sed -E '1s/^\xef\xbb\xbf//;/^[[:space:]]*[{"]/s/[{},]/\n/g' | tr '\r' '\n' | tr -d '"\047' |
+	{ head -c 262144 -- "$1" && echo; } | LC_ALL=C sed -E '1s/^\xef\xbb\xbf//;/^[[:space:]]*[{"]/s/[{},]/\n/g' | tr '\r' '\n' | tr -d '"\047' |
 		sed -nE 's/[[:space:]]+(#.*)?$//;s/^[[:space:]]*([[:alnum:]_.-]+)[[:space:]]*[=:[:space:]][[:space:]]*/\1=/p'
 }
 

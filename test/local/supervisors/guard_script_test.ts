@@ -48,6 +48,11 @@ async function objection(host: Host): Promise<string> {
 
 const VARIABLE = { command: "/usr/bin/etcd", file: "ETCD_DATA_DIR=@" };
 const SOURCES = [
+  ...["sudo -u etcd", "su etcd -c", "flock /run/none", "ionice -c best-effort"].map((launcher) => ({
+    source: `a flag behind ${launcher}`,
+    launch: etcd,
+    command: `${launcher} /usr/bin/etcd --data-dir @`,
+  })),
   { source: "etcd's variable", launch: etcd, ...VARIABLE },
   {
     source: "etcd's flag",
@@ -146,6 +151,11 @@ Deno.test("the guard permits a start on a current copy, but not on older data", 
   assert.equal(await objection(host), "");
   await Deno.utime(copy, 1000, 1000);
   assert.match(await objection(host), /has older data/);
+});
+
+Deno.test("the guard prevents a start with settings that were already wrong when it was installed", async () => {
+  await using host = await guarded(etcd, { ...VARIABLE, file: "ETCD_DATA_DIR=~/other" });
+  assert.match(await objection(host), /has no data/);
 });
 
 Deno.test("the guard permits the start of a wrapper that it has always misread", async () => {

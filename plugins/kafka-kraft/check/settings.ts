@@ -99,7 +99,11 @@ function otherListener(
     evidence: `${file} sets ${key}=${
       settings[key]
     }, but the config expects ${listener} at ${n.address}, port ${port}`,
-    unblock: "correct that line, or `listener` and `port` under `options:`",
+    unblock: "correct `listener` and `port` under `options:`; or correct that line, which needs a restart",
+    effect: {
+      does: "restarts",
+      otherwise: "if that line is right, correct `listener` and `port` under `options:`",
+    },
   };
 }
 

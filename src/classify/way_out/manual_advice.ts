@@ -81,9 +81,15 @@ function effectOf(problem: Problem): ManualEffect | undefined {
 
 /** The nodes on which the effect takes away a vote that may work. The leader comes last (S11). */
 const votersAtStake = ({ seen }: Input, { nodes }: ManualEffect): readonly string[] =>
-  voters(seen).filter((member) => takesPart(member) || member.health === "unknown")
+  voters(seen).filter((member) =>
+    takesPart(member) || member.health === "unknown" || mayCarryQuorum(seen, member.node)
+  )
     .toSorted((one, other) => Number(one.leader) - Number(other.leader))
     .flatMap(({ node }) => node ?? []).filter((node) => nodes?.includes(node) ?? true);
+
+/** The cluster serves with too few healthy voters, so one that runs and counts as unhealthy must be voting. */
+const mayCarryQuorum = ({ quorum, nodes }: Input["seen"], node = ""): boolean =>
+  quorum.healthy < quorum.needed && nodes[node]?.process === "yes";
 
 function objectionsToStop(input: Input, name: string): readonly Refusal[] {
   const member = memberOn(input.seen, name);
@@ -127,6 +133,6 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
     one.kind === "serviceWorks" ? one.node ?? [] : []
   );
   if (toRepair.length === 0) return objection.unblock;
-  const others = toRepair.filter((node) => !cutOff.includes(node));
+  const others = toRepair.filter((node) => !cutOff.includes(node) && !mayCarryQuorum(input.seen, node));
   return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
 }

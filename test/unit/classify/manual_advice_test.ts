@@ -39,6 +39,14 @@ Deno.test("judgeAdvice() puts the repair of another voter before a restart", () 
   assert.deepEqual(judgeAdvice(degraded, restartOf("n3")), restartOf("n3"), "n3 has no vote to lose");
 });
 
+Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot explain the quorum", () => {
+  const seen = cluster(three, THREE, { members: { ...members, n2: members.n3 } });
+  assert.match(
+    judgeAdvice(input(three, seen), restartOf("n2")).unblock,
+    /^do not restart n2 .*no action that is safe/,
+  );
+});
+
 Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
   const forbids = (): Refusal => ({
     rule: "S22",

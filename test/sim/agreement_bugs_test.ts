@@ -35,8 +35,8 @@ const bugs: readonly Mutant[] = [
     "every command hides the problems",
     invariants.shown,
     "classify/assess",
-    "const problems = problemsOf(input, decisive.verdict);",
-    "const problems = [];",
+    "const problems = problemsOf(input, decisive.verdict)",
+    "const problems = []",
   ),
   bug(
     "the check before a plan ignores a pause",
@@ -49,7 +49,7 @@ const bugs: readonly Mutant[] = [
     "advice before adoption ends at the latches",
     invariants.promise,
     "classify/assess",
-    "waysOf(decisive.input, decisive.verdict, problems, copies)",
+    "waysOf(decisive.input, decisive.verdict, problems, background)",
     "waysOf(input, verdict, [], copies)",
   ),
 ];

@@ -88,8 +88,8 @@ const votersAtStake = ({ seen }: Input, { nodes }: ManualEffect): readonly strin
     .flatMap(({ node }) => node ?? []).filter((node) => nodes?.includes(node) ?? true);
 
 /** The cluster serves with too few healthy voters, so one that runs and counts as unhealthy must be voting. */
-const mayCarryQuorum = ({ quorum, nodes }: Input["seen"], node = ""): boolean =>
-  quorum.healthy < quorum.needed && nodes[node]?.process === "yes";
+export const mayCarryQuorum = ({ state, quorum, nodes }: Input["seen"], node = ""): boolean =>
+  state === "held" && quorum.healthy < quorum.needed && nodes[node]?.process === "yes";
 
 function objectionsToStop(input: Input, name: string): readonly Refusal[] {
   const member = memberOn(input.seen, name);

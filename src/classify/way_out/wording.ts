@@ -17,17 +17,31 @@ import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
 import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
 import type { Actions, Candidate, Obstacle } from "./candidate.ts";
+import { mayCarryQuorum } from "./manual_advice.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
 
 type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
 export function worded(input: Input, candidate: Candidate): Way {
   const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], ...way } = candidate;
-  const words = wordsOf(input, candidate);
+  const words = withoutRestarts(input, candidate, wordsOf(input, candidate));
   if (toStop.length === 0) return { ...way, ...words };
   const stopFirst = (next: string | undefined): string =>
     next === undefined ? stopText(toStop) : `${stopText(toStop)}. Then ${next}`;
   return { ...way, ...words, text: stopFirst(words.text), instruction: stopFirst(words.instruction) };
+}
+
+/** An operator who is asked to repair a member is likely to restart it. */
+function withoutRestarts({ seen }: Input, { preconditions }: Candidate, words: Words): Words {
+  const isAtStake = preconditions.some((one) =>
+    one.kind === "serviceWorks" && mayCarryQuorum(seen, one.node)
+  );
+  if (!isAtStake || words.instruction === undefined) return words;
+  return {
+    ...words,
+    instruction:
+      `${words.instruction}. Restart no member: the quorum depends on the vote of an unhealthy one`,
+  };
 }
 
 const byHand = (text: string): Words => ({ text, instruction: text });

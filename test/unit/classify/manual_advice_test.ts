@@ -41,6 +41,7 @@ Deno.test("judgeAdvice() puts the repair of another voter before a restart", () 
 
 Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot explain the quorum", () => {
   const seen = cluster(three, THREE, { members: { ...members, n2: members.n3 } });
+  assert.match(assess(input(three, seen)).ways[0]?.instruction ?? "", /Restart no member/);
   assert.match(
     judgeAdvice(input(three, seen), restartOf("n2")).unblock,
     /^do not restart n2 .*no action that is safe/,

@@ -16,6 +16,8 @@ import survey from "./recovery/survey.sh" with { type: "text" };
 import again from "./recovery/recovery.sh" with { type: "text" };
 import clients from "./recovery/clients.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
+import leases from "./recovery/leases.sh" with { type: "text" };
+import logRecords from "./recovery/log_records.sh" with { type: "text" };
 import revision from "./recovery/revision.sh" with { type: "text" };
 import learner from "./learner_start.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
@@ -23,4 +25,4 @@ import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${check}\n${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${clients}\n${load}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;
+  `${check}\n${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${clients}\n${load}\n${leases}\n${logRecords}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;

@@ -33,3 +33,13 @@ systemd_replay() {
 	quorate_runner_stop "$systemd_replay" &&
 		timeout 900 systemd-run -q --unit="$systemd_replay" -p User="${systemd_user:-root}" -p LimitNOFILE=65536 "$@"
 }
+
+# NUMBER: the bytes of a varint.
+etcd_encoded() {
+	etcd_rest=$1
+	while [ "$etcd_rest" -ge 128 ]; do
+		printf '%s ' $((etcd_rest % 128 + 128))
+		etcd_rest=$((etcd_rest / 128))
+	done
+	printf '%s\n' "$etcd_rest"
+}

@@ -22,11 +22,14 @@ export const renamedFunctions: ReadonlyMap<string, string> = new Map([
   ["zk_untried", "zk_preflight_skipped"],
 ]);
 
+const LEASES = "delete the call: `recover` and `restore` revoke the expired leases";
 const REPLICAS = "delete the call: Quorate checks the replicas before a broker stops or joins";
 const KAFKA_TOOLS = "use Kafka's own tools, such as kafka-topics.sh or kafka-metadata-quorum.sh";
 
-/** The functions that 0.4.0 removed without a successor, each with the advice of `quorate check`. */
+/** The functions that were removed without a successor, each with the advice of `quorate check`. */
 export const removedFunctions: ReadonlyMap<string, string> = new Map([
+  ["etcd_end_lease", LEASES],
+  ["etcd_end_leases", LEASES],
   ["kafka_ask_broker", KAFKA_TOOLS],
   ["kafka_check_replicas", REPLICAS],
   ["kafka_decode", KAFKA_TOOLS],

@@ -98,3 +98,21 @@ furtherTest("recover keeps the readable part of a log that etcd rejects as a who
   assert.match(await site.prints(config, 0, `${RECOVER} --from n1`), /damaged +the log on n1/);
   assert.deepEqual(await counts(site, ["n1"], "kept"), [5]);
 });
+
+furtherTest("restore ends 3,000 leases, also in a snapshot that has the alarm CORRUPT", async () => {
+  await using site = await Site.up("etcd-leases", { hosts: 1, etcd: "3.5" });
+  const config = await site.formed(["n1"], { policy });
+  await lease(site, "n1", [1800, 86400]);
+  await site.lab.must(
+    "n1",
+    `curl -sSfZ -d '{"TTL":1800}' '${site.url("n1")}/v3/lease/grant?[1-3000]' >/dev/null &&
+    curl -sSf -d '{"action":"ACTIVATE","memberID":1,"alarm":"CORRUPT"}' ${
+      site.url("n1")
+    }/v3/maintenance/alarm &&
+    systemctl stop etcd && cp ${DATABASE} /root/old.db && touch -d '1 hour ago' /root/old.db`,
+    { timeoutMs: 180_000 },
+  );
+  await site.exits(config, 0, `${RESTORE} --snapshot n1:/root/old.db`);
+  assert.match((await site.etcdctl("n1", "lease list")).out, /^found 1 leases/);
+  assert.equal(await leased(site), "86400");
+});

@@ -1,42 +1,5 @@
 # Prepares the data of a new cluster from one member's disk or from a snapshot (S19); see steps.ts.
 
-# DIR: Raft's state, written at the end of the log, says that all of it is committed. A member hears that an entry is
-# committed with the next one at the earliest, and writes it down later still; etcd takes off what it has not heard of when
-# it is forced to begin alone, although those who are gone may have acknowledged it. The bytes are computed here, not by the
-# manager: they depend on the end of a copy that this same command makes, and a runbook has to work without Quorate.
-etcd_commit_all() {
-	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
-	# If etcd itself has found more, its replay keeps those entries too, or fails.
-	[ "${etcd_loaded_index:-0}" -le "$etcd_end_index" ] || etcd_end_term=$etcd_loaded_term etcd_end_index=$etcd_loaded_index
-	etcd_state="8 $(etcd_encoded "$etcd_end_term") 16 0 24 $(etcd_encoded "$etcd_end_index")"
-	etcd_count=0 etcd_sum=$((etcd_sum ^ 0xffffffff))
-	for etcd_byte in $etcd_state; do
-		etcd_count=$((etcd_count + 1)) etcd_sum=$((etcd_sum ^ etcd_byte))
-		for _ in 1 2 3 4 5 6 7 8; do etcd_sum=$((etcd_sum >> 1 ^ (etcd_sum & 1) * 0x82f63b78)); done
-	done
-	etcd_record="8 3 16 $(etcd_encoded $((etcd_sum ^ 0xffffffff))) 26 $etcd_count $etcd_state"
-	# shellcheck disable=SC2086
-	set -- $etcd_record
-	etcd_size=$# etcd_mark=$(((8 - $# % 8) % 8))
-	[ "$etcd_mark" = 0 ] || etcd_mark=$((128 + etcd_mark))
-	while [ $(($# % 8)) != 0 ]; do set -- "$@" 0; done
-	# What a crash left torn behind the last whole record goes.
-	truncate -s "$etcd_end" -- "$etcd_segment" && for etcd_byte in "$etcd_size" 0 0 0 0 0 0 "$etcd_mark" "$@"; do
-		# shellcheck disable=SC2059
-		printf "\\$(printf %o "$etcd_byte")"
-	done >>"$etcd_segment"
-}
-
-# NUMBER: the bytes of a varint.
-etcd_encoded() {
-	etcd_rest=$1
-	while [ "$etcd_rest" -ge 128 ]; do
-		printf '%s ' $((etcd_rest % 128 + 128))
-		etcd_rest=$((etcd_rest / 128))
-	done
-	printf '%s\n' "$etcd_rest"
-}
-
 # UNIT DIR BINARY NODE URL TOKEN: beside the data of this member lies then, ready to take its place, all that its log holds,
 # as a cluster of this node alone with ids of its own.
 etcd_ready_disk() (
@@ -87,7 +50,7 @@ etcd_make_ready() (
 	etcd_restorer && etcd_next_empty || exit
 	etcd_copy_for_replay "$dir" "$copy" "$(quorate_used_kib "$dir/member/snap/db")" &&
 		(quorate_log_dir='' && etcd_commit_all "$copy") || exit
-	etcd_replay "$1" "$copy" "$3" && quorate_reclaim "$copy" && etcd_whole "$copy" "$1" || exit
+	etcd_replay_without_expired "$1" "$copy" "$3" || exit
 	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
 
@@ -126,7 +89,7 @@ etcd_ready_snapshot() (
 	database=$file copy=/proc/self/fd/6/replay
 	if [ -n "${etcd_temporary_binary-}" ]; then
 		etcd_restore_alone "$file" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} && mv -T -- /proc/self/fd/6/restored/data "$copy" &&
-			rm -r -- /proc/self/fd/6/restored && etcd_replay "$1" "$copy" "$etcd_temporary_binary" snapshot && quorate_reclaim "$copy" ||
+			rm -r -- /proc/self/fd/6/restored && etcd_replay_without_expired "$1" "$copy" "$etcd_temporary_binary" snapshot ||
 			{ rm -rf --one-file-system -- "$quorate_next"; exit 1; }
 		database=$copy/member/snap/db unhashed=yes
 		# No more than two copies exist at a time.
@@ -160,9 +123,13 @@ etcd_replay() {
 	etcd_replay_unit=quorate-replay-${1%.service} etcd_replay_log=/run/quorate-replay-${1%.service}.log
 	trap 'quorate_runner_stop "$etcd_replay_unit"; rm -f -- "$etcd_replay_log"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
+	# etcd would flush its database after each revocation. etcd_ready flushes the result; an older etcd ignores that variable.
+	etcd_flush_option=''
+	[ "${etcd_short_count:-0}" = 0 ] || etcd_flush_option=--setenv=ETCD_UNSAFE_NO_FSYNC=true
 	# shellcheck disable=SC2086
 	quorate_runner_start "$etcd_replay_unit" "$quorate_next/${2##*/}" "$etcd_replay_log" --replay "$(etcd_memory_option "$2")" \
-		--service-type=notify --property=TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $quorate_become "$3" --log-outputs=stderr \
+		--service-type=notify --property=TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $etcd_flush_option \
+		$quorate_become "$3" --log-outputs=stderr \
 		--data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls="$etcd_url" \
 		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || return
 	quorate_runner_wait true || {
@@ -172,9 +139,7 @@ etcd_replay() {
 		return
 	}
 	etcd_network=$quorate_runner_pid
-	[ -z "${etcd_temporary_client-}" ] || {
-		etcd_query_temporary && { [ -z "${etcd_expired_seconds-}" ] || etcd_end_leases "$etcd_expired_seconds"; }
-	}
+	[ -z "${etcd_temporary_client-}" ] || etcd_query_temporary
 	etcd_status=$? etcd_network=''
 	# Only a regular stop writes the last changes to the database.
 	quorate_runner_wait true || { quorate_fail "the temporary etcd has exited early: $(quorate_runner_last_lines 1)"; return; }

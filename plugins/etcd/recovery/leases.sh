@@ -1,0 +1,102 @@
+# Ends the leases that have expired since the data was current; see clients.ts. etcd's API takes two requests for each lease. So
+# Quorate reads the leases from a copy's database, and appends their revocations to its log, which etcd applies at its start.
+
+# COPY SECONDS: appends the revocation of each lease that has at most so long to live. No etcd runs on COPY.
+# Sets: etcd_lease_count; etcd_requests, a line for each revocation; and etcd_short_count, their number.
+etcd_revoke_in_log() {
+	etcd_leases=$(etcd_stored_leases "$1/member/snap/db") || { quorate_fail "the leases in the database cannot be read"; return; }
+	# An InternalRaftRequest with lease_revoke (field 9) and a header (100). As when etcd itself expires a lease, the user is root. Its
+	# auth_revision, 2^49, is never outdated.
+	etcd_requests=$(printf %s "$etcd_leases" | awk -v most="$2" '$1 <= most + 0 {
+		$1 = 8
+		print 74, NF, $0, "162 6 17 8 1 18 4 114 111 111 116 24 128 128 128 128 128 128 128 1"
+	}') || return
+	etcd_lease_count=$(printf %s "$etcd_leases" | grep -c .) etcd_short_count=$(printf %s "$etcd_requests" | grep -c .) etcd_leases=''
+	[ "$etcd_short_count" = 0 ] || (quorate_log_dir='' && etcd_read_end "$1" && printf '%s\n' "$etcd_requests" | etcd_append_entries) ||
+		quorate_fail "the revocations of leases cannot be written to the copy of the log"
+}
+
+# FILE: prints a line for each lease: its seconds to live, and the bytes of its id as a varint. It reads one level of the tree at a time.
+etcd_stored_leases() (
+	header=$(etcd_database_bucket "$1" lease place) && size=$(od -An -tu4 -j 24 -N 4 -- "$1") || exit
+	[ -n "$header" ] || exit 0
+	root=$(quorate_od "$1" "$header" -tu4 -N 4) || exit
+	# A small bucket has no page of its own, and follows its header.
+	offsets=$((root == 0 ? header + 16 : root * size))
+	for _ in 1 2 3 4 5 6; do
+		level=$(for offset in $offsets; do
+			dd if="$1" bs=$((size)) count=1 iflag=skip_bytes skip="$offset" conv=sync 2>/dev/null
+		done | od -An -v -tu4 -w256 | etcd_parse_lease_pages $((size)) "$(echo "$offsets" | wc -l)") || exit
+		offsets=$(printf '%s\n' "$level" | sed -n 's/^page //p')
+		[ -n "$offsets" ] || { printf '%s\n' "$level" && exit; }
+	done
+	exit 2
+)
+
+# SIZE COUNT: reads so many pages as decimal words of 32 bits. Prints the leases of each leaf, and `page OFFSET` for each child of a branch.
+# A lease has the fields ID, TTL and, after a checkpoint, RemainingTTL.
+etcd_parse_lease_pages() {
+	awk -v size="$1" -v expected="$2" '
+	function word(at) {
+		return words[at / 4]
+	}
+	function byte(at) {
+		return int(words[int(at / 4)] / 256 ^ (at % 4)) % 256
+	}
+	function lease(at, end,  tag, part, unit, value, text, id, seconds) {
+		if (end > size) exit 2
+		while (at < end) {
+			tag = byte(at++)
+			if (tag % 8 != 0) exit 2
+			unit = 1; value = 0; text = ""
+			do { part = byte(at++); value += part % 128 * unit; unit *= 128; text = text " " part } while (part > 127)
+			if (tag == 8) id = text
+			if (tag == 16 || tag == 24 && value > 0) seconds = value
+		}
+		if (id == "") exit 2
+		printf "%.0f%s\n", seconds, id
+	}
+	function page(  kind, count, at, start) {
+		kind = word(8) % 65536
+		count = int(word(8) / 65536)
+		if (kind != 1 && kind != 2 || 16 + 16 * count > size) exit 2
+		for (at = 16; count-- > 0; at += 16) {
+			if (kind == 1) { printf "page %.0f\n", word(at + 8) * size; continue }
+			start = at + word(at + 4) + word(at + 8)
+			lease(start, start + word(at + 12))
+		}
+	}
+	{
+		for (i = 1; i <= NF; i++) words[filled++] = $i + 0
+		if (4 * filled == size) { page(); pages++; filled = 0 }
+	}
+	END { if (pages != expected) exit 2 }'
+}
+
+# UNIT COPY BINARY [snapshot]: as etcd_replay, until the database has no lease of at most $etcd_expired_seconds. The leases of a disk
+# are known only after its log is replayed. A snapshot has no log, so one start usually suffices.
+etcd_replay_without_expired() {
+	if [ -z "${4-}" ] || [ -z "${etcd_expired_seconds-}" ]; then
+		etcd_replay "$@" && quorate_reclaim "$2" && etcd_whole "$2" "$1" || return
+	fi
+	[ -n "${etcd_expired_seconds-}" ] || return 0
+	etcd_revoke_in_log "$2" "$etcd_expired_seconds" || return
+	etcd_due=$etcd_short_count etcd_total=$etcd_lease_count
+	if [ "$etcd_short_count" != 0 ]; then
+		# The revocations are no writes of the old cluster.
+		etcd_loaded_revision=${etcd_loaded_revision:-$(etcd_database_revision "$2/member/snap/db")}
+	fi
+	if [ "$etcd_short_count" != 0 ] || [ -n "${4-}" ]; then
+		# The alarm CORRUPT blocks the revocations, until the first start has cleared it.
+		for _ in 1 2; do
+			etcd_replay "$@" && quorate_reclaim "$2" && etcd_revoke_in_log "$2" "$etcd_expired_seconds" || return
+			[ "$etcd_short_count" != 0 ] || break
+		done
+	fi
+	if [ "$etcd_short_count" != 0 ]; then
+		# Older releases, such as 3.4.16, do not load a lease with a negative id, which takes ten bytes. Its keys never expire.
+		! printf '%s\n' "$etcd_requests" | grep -qv '^74 11 ' || { quorate_fail "etcd has not revoked $etcd_short_count expired leases"; return; }
+		quorate_warn "this etcd ignores $etcd_short_count expired leases with negative ids, so their keys stay"
+	fi
+	[ "$etcd_total" = 0 ] || echo "revoked $((etcd_due - etcd_short_count)) of $etcd_total leases: those of at most $etcd_expired_seconds s"
+}

@@ -21,7 +21,7 @@ zk_copy_flags() (
 	# These switches change how snapshots are read. A key of zoo.cfg overrides the flag.
 	{
 		printf '%s\n' "${running:-$configured}"
-		quorate_read "$config" 2>/dev/null | sed 's/[[:blank:]]//g;s/^/-Dzookeeper./'
+		quorate_read "$config" 2>/dev/null | sed -E 's/^[[:blank:]]*/-Dzookeeper./;s/[[:blank:]=:]+/=/'
 	} | grep -oE -e '-Dzookeeper\.(digest\.enabled|serializeLastProcessedZxid\.enabled|emulate353TTLNodes)=(true|false)' | tr '\n' ' '
 	quorate_java_heap "java $1" "$configured" "$running"
 )

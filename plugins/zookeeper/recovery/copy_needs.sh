@@ -22,7 +22,7 @@ zk_copy_flags() (
 	{
 		printf '%s\n' "${running:-$configured}"
 		quorate_read "$config" 2>/dev/null | sed -E 's/^[[:blank:]]*/-Dzookeeper./;s/[[:blank:]=:]+/=/'
-	} | grep -oE -e '-Dzookeeper\.(digest\.enabled|serializeLastProcessedZxid\.enabled|emulate353TTLNodes)=(true|false)' | tr '\n' ' '
+	} | grep -ioE -e '-Dzookeeper\.(digest\.enabled|serializeLastProcessedZxid\.enabled|emulate353TTLNodes)=(true|false)' | tr '\n' ' '
 	quorate_java_heap "java $1" "$configured" "$running"
 )
 

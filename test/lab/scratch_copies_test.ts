@@ -52,6 +52,13 @@ furtherTest("quorate_runner_run confines a command, and reports how it has ended
       assert.equal(ended.code, status, ended.stderr);
       assert.match(ended.stderr, message);
     }
+    const unpacked = await run(
+      lab,
+      host,
+      `mkdir -p /tmp/release/data; cp /bin/touch /tmp/release/; quorate_recovers=yes
+      quorate_runner_run quorate-t /tmp/release/data /run/t.log /tmp/release/touch own ../other; ls /tmp/release/data /tmp/release/other`,
+    );
+    assert.equal(unpacked.stdout, "/tmp/release/data:\nown\n", unpacked.stderr);
     const onOldSystemd = await run(
       lab,
       host,

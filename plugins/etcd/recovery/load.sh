@@ -2,7 +2,7 @@
 
 # SERVICE UNIT DIR BINARY: starts etcd on a copy of the data. Raft logs the end of its log before any election.
 etcd_load() (
-	service=$1 unit=$2
+	service=$1 unit=$2 quorate_recovers=yes
 	# The copy has the member's identity, and must not reach the other members.
 	quorate_can_confine || { echo "this host cannot isolate a copy, so the end of the log remains an estimate"; exit; }
 	dir=$(quorate_real_path "$3") || exit

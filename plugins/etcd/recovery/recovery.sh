@@ -116,7 +116,7 @@ etcd_next_empty() {
 # UNIT DIR BINARY [snapshot]: etcd applies the log to the database, in a private network, and is then queried (clients.sh). It
 # reports READY when all is applied.
 etcd_replay() {
-	here=127.83.79.83 quorate_service_unit=$1
+	here=127.83.79.83 quorate_service_unit=$1 quorate_recovers=yes
 	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
 	quorate_service_user "$3"
 	etcd_temporary_tls "$2" && quorate_give "$2" || return
@@ -133,6 +133,7 @@ etcd_replay() {
 		--data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls="$etcd_url" \
 		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || return
 	quorate_runner_wait true || {
+		[ $? = 1 ] || return 1
 		quorate_runner_last_lines 8 >&2
 		[ -z "${4-}" ] || { quorate_fail "etcd cannot load this snapshot: choose another one with --snapshot"; return; }
 		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"

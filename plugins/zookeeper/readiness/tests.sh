@@ -87,9 +87,9 @@ zk_needs_room() {
 	logs=$(zk_logs_of "$dir") || return
 	set --
 	for file in $(zk_needed "$dir"); do
-		case $file in version-2/log.*) set -- "$@" "$logs/$file" ;; *) set -- "$@" "$dir/$file" ;; esac
+		case $file in version-2/log.*) set -- "$@" "$logs/$file" ;; esac
 	done
-	quorate_needs_room "$dir" 2 32768 /dev/null "$@"
+	quorate_needs_room "$dir" 2 $((2 * $(zk_snapshot_kib "$dir") + 32768)) /dev/null "$@"
 }
 
 # DIR…: the files there are ZooKeeper's, so that a wiped directory can be recognized.

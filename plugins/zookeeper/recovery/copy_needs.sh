@@ -4,7 +4,7 @@
 # Reads: quorate_service_unit.
 zk_copy_flags() (
 	config=${2:-/nonexistent/zoo.cfg}
-	running=$(quorate_java_process_words "$quorate_service_unit" "$3")
+	running=$(zk_process_limits "$quorate_service_unit" "$3")
 	configured=$(zk_unit_words "$quorate_service_unit" "${config%/*}" 2>/dev/null)
 	set -f
 	for flag in $1; do
@@ -20,10 +20,21 @@ zk_copy_flags() (
 	done
 	# These switches change how snapshots are read. A key of zoo.cfg overrides the flag.
 	{
-		printf '%s\n' "${running:-$configured}"
+		printf '%s\n' "$configured" "$running"
 		quorate_read "$config" 2>/dev/null | sed -E 's/^[[:blank:]]*/-Dzookeeper./;s/[[:blank:]=:]+/=/'
 	} | grep -ioE -e '-Dzookeeper\.(digest\.enabled|serializeLastProcessedZxid\.enabled|emulate353TTLNodes)=(true|false)' | tr '\n' ' '
 	quorate_java_heap "java $1" "$configured" "$running"
+)
+
+# UNIT DIR: prints the flags of the running member that are numbers or switches. A start script may compute them, and the replay runs
+# after the fence. So a recovery keeps them in /run.
+zk_process_limits() (
+	file=/run/quorate-replay-${1%.service}.limits words=$(quorate_java_process_words "$1" "$2")
+	[ -n "$words" ] || { cat -- "$file" 2>/dev/null; exit 0; }
+	numbers='-(Xmx|Xss|XX:Max(HeapSize|RAMPercentage)=|D(zookeeper\.)?jute\.maxbuffer[.a-z]*=)[0-9a-fxkmg]+'
+	limits="java $(printf '%s\n' "$words" | grep -ioE -e "$numbers" -e '-Dzookeeper\.[a-z0-9.]+=(true|false)\b')"
+	[ -z "${quorate_recovers-}" ] || printf '%s\n' "$limits" >"$file"
+	printf '%s\n' "$limits"
 )
 
 # UNIT FOLDER: prints the text from which the next start takes its flags: the unit, its scripts, and the files beside zoo.cfg that
@@ -69,9 +80,16 @@ zk_drop_superseded() (
 # FLAGS: after an exit of the temporary server, fails if the host or the heap was the cause. An older snapshot would not help then.
 zk_had_resources() {
 	if grep -qa OutOfMemoryError -- "$quorate_runner_log"; then
-		quorate_fail "ZooKeeper has run out of memory with ${1##* }, which is no sign of damage: raise -Xmx in $quorate_service_unit" \
-			"or in options.jvm, and check that so much memory is available"
+		quorate_fail "ZooKeeper has run out of memory with ${1##* }, which is no sign of damage. If the member has a larger heap, free that" \
+			"much memory on this host. Otherwise raise -Xmx in $quorate_service_unit or in options.jvm"
 	elif grep -qa 'No space left on device' -- "$quorate_runner_log"; then
 		quorate_fail "the disk of $quorate_runner_folder has no room for ZooKeeper's snapshot: free some space there"
 	fi
+}
+
+# After an exit of the temporary server, names jute.maxbuffer if that may be the cause.
+zk_explain_large_record() {
+	! grep -qsa 'Unreasonable length' -- "$quorate_runner_log" ||
+		quorate_fail "a record is damaged, or larger than jute.maxbuffer. If the ensemble allows larger znodes, add its" \
+			"-Djute.maxbuffer to $quorate_service_unit and to options.jvm"
 }

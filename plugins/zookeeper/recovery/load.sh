@@ -19,9 +19,7 @@ zk_load_once() {
 	zk_test_start zk_answers_client "$1" "$2" "$3 $zk_login_flags" "$4" "$5" || {
 		zk_outcome=$?
 		[ "$zk_outcome" != 2 ] || return 1
-		! grep -qsa 'Unreasonable length' -- "$quorate_test_log" ||
-			quorate_fail "a record is damaged, or larger than jute.maxbuffer. If the ensemble allows larger znodes, add its" \
-				"-Djute.maxbuffer to $unit and to options.jvm"
+		zk_explain_large_record
 		# Without a logging library, ZooKeeper does not say why it exits.
 		! grep -qs NOP -- "$quorate_test_log" || return 4
 		return "$zk_outcome"

@@ -190,7 +190,7 @@ zk_is_static() {
 # Without extendedTypesEnabled it takes nodes that expire for those of sessions that have ended, and deletes them. With it only
 # sessions of a server 255 are read otherwise (`EphemeralType`), and after that id there is none to begin again with.
 zk_replay() {
-	zk_replaying=yes
+	zk_replaying=yes quorate_recovers=yes
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
 	zk_replay_start || return
@@ -241,6 +241,7 @@ zk_replay_start() {
 	quorate_runner_wait zk_replay_record && return
 	[ $? = 1 ] && zk_had_resources "$zk_flags" || return 1
 	quorate_runner_last_lines 8 >&2
+	zk_explain_large_record
 	quorate_fail "ZooKeeper cannot replay its data"
 	return 4
 }

@@ -29,7 +29,7 @@ quorate_prove_empty_start() (
 
 # SERVICE UNIT DIR COMMAND…: runs the test before a recovery. A node that restores a snapshot may never have had data.
 quorate_load_copy() (
-	service=$1 unit=$2 dir=$3
+	service=$1 unit=$2 dir=$3 quorate_recovers=yes
 	shift 3
 	quorate_can_confine || { quorate_warn "the data was not tested, because this host cannot run a copy in a private network"; exit 0; }
 	parent=$(quorate_real_path "${dir%/*}/") && (umask 022 && mkdir -p -- "$parent") && "$@"

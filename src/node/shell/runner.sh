@@ -2,6 +2,8 @@
 # of a recovery. Such a copy has the member's identity, and shares its host. So it runs in a transient unit with a private network and
 # a private /tmp, can write only to its own folder, and is the first process that the kernel kills if memory is short.
 # The limits of the member's unit do not apply, because they may be the fault that is being tested.
+#
+# A recovery sets quorate_recovers. No member serves then, so the instance may use swap, and read what its command names in /tmp.
 
 # NAME FOLDER LOG [OPTION…] COMMAND…: starts COMMAND as the unit NAME, if the disk and the memory suffice. COMMAND reaches FOLDER as
 # /proc/self/cwd, and begins with $quorate_become to run as another user. The caller has to call quorate_runner_stop.
@@ -20,7 +22,7 @@ quorate_runner_start() {
 		quorate_runner_room "$quorate_runner_folder" "$quorate_runner_room_kib" &&
 		quorate_runner_memory "$quorate_runner_memory_kib" || return
 	quorate_scratch_network || [ -n "$quorate_runner_replays" ] || return
-	quorate_runner_deadline=$(($(quorate_uptime_seconds) + quorate_runner_seconds))
+	quorate_runner_deadline=$(($(quorate_uptime_seconds) + quorate_runner_seconds)) quorate_runner_kills=$(quorate_oom_kills)
 	quorate_runner_launch "$@"
 	set -- $?
 	quorate_runner_pid=$(timeout 10 systemctl show -p MainPID --value -- "$quorate_runner_unit.service")
@@ -96,6 +98,9 @@ quorate_runner_create_unit() (
 	if [ -n "$confined" ]; then
 		# The unit has its own instances of these folders. The sample configs of ZooKeeper and Kafka keep the data in /tmp.
 		case $quorate_runner_folder in /tmp/* | /var/tmp/* | /run/*) writable=BindPaths ;; *) writable=ReadWritePaths ;; esac
+		[ -z "${quorate_recovers-}" ] || for path in $(printf '%s\n' "$@" | tr ':=' '[\n*]' | grep -oE '^(/var)?/tmp/[A-Za-z0-9_.+@-]+' | sort -u); do
+			[ "$path" = "$quorate_runner_folder" ] || set -- -p "BindReadOnlyPaths=-$path" "$@"
+		done
 		set -- --collect --service-type=exec -p ProtectSystem=strict -p ProtectHome=read-only -p PrivateTmp=yes -p "$writable=$folder" \
 			-p OOMScoreAdjust=1000 -p LimitFSIZE=infinity -p LimitAS=infinity -p LimitDATA=infinity -p LimitCORE=0 -p TasksMax=infinity \
 			-p StandardOutput="append:$quorate_runner_log" -p StandardError=inherit "$@"
@@ -105,7 +110,7 @@ quorate_runner_create_unit() (
 		-p TimeoutStartSec="$quorate_runner_seconds" -p RuntimeMaxSec="$quorate_runner_seconds" "$@"
 )
 
-# COMMAND…: repeats COMMAND until it succeeds. 1: the instance has exited. 124: its time is over. 125: it was about to fill the disk.
+# COMMAND…: repeats COMMAND until it succeeds. 1: the instance has exited. 124: its time is over. 125: the disk or the memory has run out.
 quorate_runner_wait() {
 	while [ -e "/proc/$quorate_runner_pid" ]; do
 		! "$@" 2>/dev/null || return 0
@@ -116,6 +121,10 @@ quorate_runner_wait() {
 		}
 		sleep 0.2
 	done
+	if [ "$(quorate_oom_kills)" != "$quorate_runner_kills" ]; then
+		quorate_fail "the temporary instance has exited while the kernel was killing processes for lack of memory: free some memory"
+		return 125
+	fi
 	[ "$(quorate_uptime_seconds)" -ge "$quorate_runner_deadline" ] || return 1
 	quorate_fail "the temporary instance has timed out after $quorate_runner_seconds s"
 	return 124
@@ -169,4 +178,9 @@ quorate_runner_last_lines() {
 # Prints a time that no correction of the clock changes.
 quorate_uptime_seconds() {
 	cut -d . -f 1 /proc/uptime
+}
+
+# Prints how many processes the kernel has killed for lack of memory. Kernels before 4.13 do not count them.
+quorate_oom_kills() {
+	sed -n 's/^oom_kill //p' /proc/vmstat
 }

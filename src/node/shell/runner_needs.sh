@@ -21,12 +21,14 @@ quorate_runner_memory() (
 	needed=$(($1 + 131072)) available=$(quorate_available_memory) || exit
 	[ "$available" -ge "$needed" ] ||
 		quorate_fail "a copy of the data needs about $((needed / 1024)) MiB of memory, and $((available / 1024)) MiB are available;" \
-			"free some memory, or add swap"
+			"free some memory${quorate_recovers:+, or add swap}"
 )
 
-# Prints the KiB that a new process can get.
+# Prints the KiB that a new process can get. Outside a recovery swap does not count, because the serving member would be swapped out.
 quorate_available_memory() (
-	memory=$(quorate_meminfo MemAvailable) && swap=$(quorate_meminfo SwapFree) && echo $((memory + swap))
+	memory=$(quorate_meminfo MemAvailable) && swap=$(quorate_meminfo SwapFree) || exit
+	[ -n "${quorate_recovers-}" ] || swap=0
+	echo $((memory + swap))
 )
 
 # FIELD: prints its KiB.

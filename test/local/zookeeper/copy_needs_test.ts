@@ -72,3 +72,14 @@ onHost.test("zk_drop_superseded keeps the logs and the newest complete snapshot"
   await outputOf(host, "zk_drop_superseded data");
   assert.deepEqual(host.list("data/version-2"), ["log.1", "snapshot.10"]);
 });
+
+onHost.test("zk_copy_flags keeps the limits of the process for the replay, and no password", async (host) => {
+  const output = await outputOf(
+    host,
+    `quorate_recovers=yes quorate_service_unit=zk.service
+    (quorate_java_process_words() { echo java -Xmx3g -Djute.maxbuffer=5000000 -Dzookeeper.password=1234; }; zk_copy_flags -Xmx1g '' /none)
+    zk_copy_flags -Xmx1g '' /none`,
+  );
+  assert.deepEqual(output.split("\n"), Array(2).fill("-Djute.maxbuffer=5000000 -Xmx3072m"));
+  assert.doesNotMatch(host.read("quorate-replay-zk.limits"), /1234/);
+});

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type Lab, labUp, SMALL_JVM, zkServe } from "../../lab/mod.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { Site } from "./kit.ts";
-import type { Managed } from "./managed.ts";
+import { type Managed, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
@@ -126,29 +126,29 @@ create(b"/lock", b"", 1)
 furtherTest(
   "ZooKeeper: copies get the flags of the unit, and a recovery needs room for only two",
   async () => {
-    await using site = await Ensemble.up("copies-zk", 2, "dynamic", "3.9", {
+    await using site = await Ensemble.up("copies-zk", 3, "dynamic", "3.9", {
       jvm: `-Xmx48m ${SMALL_JVM} -Xlog:gc:file=/var/lib/zookeeper/gc.log`,
       settings: { maxSessionTimeout: "600000" },
     });
     const { lab } = site;
-    await site.formed(["n1", "n2"], { policy });
+    await site.formed(THREE, { policy });
     const setFlags = (flags: string): string =>
       `sed -i -E 's/-Xmx[0-9]+m( -Djute[^ ]*)?/${flags}/' $(systemctl show -p FragmentPath --value zookeeper); systemctl daemon-reload`;
     const sufficient = setFlags("-Xmx600m -Djute.maxbuffer=0x400000");
     const restart = async (): Promise<void> => {
-      await lab.each(["n1", "n2"], `${sufficient}; systemctl restart zookeeper`);
-      for (const host of ["n1", "n2"]) await zkServe(lab, host);
+      await lab.each(THREE, `${sufficient}; systemctl restart zookeeper`);
+      for (const host of THREE) await zkServe(lab, host);
     };
     await restart();
     await lab.must("n1", "python3", { stdin: LARGE_ZNODES, timeoutMs: 120_000 });
-    const both = site.config(["n1", "n2"], { policy });
-    assert.match(await site.prints(both, 0, "backup coordination"), /verified/);
-    await lab.kill("n2");
+    const all = site.config(THREE, { policy });
+    assert.match(await site.prints(all, 0, "backup coordination"), /verified/);
+    for (const host of ["n2", "n3"]) await lab.kill(host);
     await lab.must("n1", `systemctl stop zookeeper; touch -d '1 hour ago' ${site.data}/version-2/log.*`);
 
     const config = site.config(["n1"], { policy });
-    const restore = "restore coordination --yes-lose-writes --gone n2";
-    const recover = "recover coordination --yes-lose-writes --gone n2";
+    const restore = "restore coordination --yes-lose-writes --gone n2 --gone n3";
+    const recover = "recover coordination --yes-lose-writes --gone n2 --gone n3";
     await lab.must("n1", setFlags("-Xmx64m -Djute.maxbuffer=0x400000"));
     await failsEarly(site, config, recover, /out of memory with -Xmx64m.*options\.jvm/);
     await lab.must("n1", setFlags("-Xmx600m"));

@@ -7,6 +7,7 @@ import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
 import { memberOn, takesPart, voters } from "../../model/observation.ts";
 import type { Problem } from "../../model/problem.ts";
 import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import { during } from "../../playbook/projection.ts";
 import { hostNode, type Input } from "../input.ts";
 import { objectionsTo, policyObjections } from "../objections.ts";
 import { requestedTask, shutdownBeside } from "../requests.ts";
@@ -15,14 +16,27 @@ import { requestedTask, shutdownBeside } from "../requests.ts";
 export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advised): Advised {
   const declared = effectOf(problem);
   if (declared === undefined || declared.isPermitted !== undefined) return problem;
-  // Without a quorum there is none to lose, and while the members contradict each other no rule can count it.
-  if (input.seen.state !== "held" || input.seen.conflicts.length > 0) return problem;
+  const { state, conflicts } = input.seen;
+  // S19 asks for the stop of a whole cluster on purpose.
+  if (state === "lost" || state === "never-formed" || (isRefusal(problem) && problem.rule === "S19")) {
+    return problem;
+  }
+  if (state === "unknown" || conflicts.length > 0) {
+    // Such a doubt may end only with the stop of a foreign process, whose advice has its own conditions.
+    if (problem.effect === undefined && declared.does === "stops") return problem;
+    const caution = `Quorate cannot count the quorum, so work on ${oneAtATime()}`;
+    return withSentence({ ...problem, effect: { ...declared, isPermitted: false } }, caution);
+  }
   const nodes = votersAtStake(input, declared);
   if (nodes.length === 0) return problem;
 
-  const raised = nodes.flatMap((node) =>
-    objectionsToStop(input, node).map((objection) => ({ node, objection }))
-  );
+  let { seen } = input;
+  const raised = nodes.flatMap((node) => {
+    const objections = objectionsToStop({ ...input, seen }, node);
+    // A restarted member returns before the next one stops, but stops add up.
+    if (declared.does === "stops") seen = during(seen, { does: "pauses", node });
+    return objections.map((objection) => ({ node, objection }));
+  });
   const forbidding = raised.filter(({ objection }) => !isOwnLimit(problem, objection));
   const [first] = forbidding;
   const effect = { ...declared, isPermitted: first === undefined };
@@ -32,15 +46,7 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     const how = isByHand
       ? `by hand, ${oneAtATime("quorate status")}`
       : `with ${commandsFor(input, effect, nodes)}`;
-    const completed = (advice: string | undefined): string =>
-      advice === undefined ? `do the ${verb} ${how}` : `${advice}. Do the ${verb} ${how}`;
-    const { unblock, firstStep } = problem;
-    return {
-      ...problem,
-      effect,
-      unblock: completed(unblock),
-      ...firstStep && { firstStep: completed(firstStep) },
-    };
+    return withSentence({ ...problem, effect }, `Do the ${verb} ${how}`);
   }
 
   const { node, objection } = first;
@@ -49,7 +55,7 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const why = isTooSmall ? "a cluster of fewer than 3 voters does not serve meanwhile" : objection.evidence;
   const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
   const before = effect.otherwise ?? whatComesFirst(input, problem, objection);
-  const remedies = problem.remedies?.filter((remedy) => remedy.do !== "unit");
+  const remedies = problem.remedies?.filter((remedy) => remedy.do !== "unit" && remedy.do !== "run");
   const forbidden = { ...problem, effect, ...remedies && { remedies } };
   if (before === undefined) {
     const unblock = `${ban}. ${noSafeAction(node)}`;
@@ -64,15 +70,27 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   };
 }
 
+function withSentence<Advised extends Problem>(problem: Advised, sentence: string): Advised {
+  const { unblock, firstStep } = problem;
+  return {
+    ...problem,
+    unblock: unblock === undefined ? sentence : `${unblock}. ${sentence}`,
+    ...firstStep && { firstStep: `${firstStep}. ${sentence}` },
+  };
+}
+
 export const noSafeAction = (node: string): string =>
   `Quorate knows no action that is safe and would help; \`quorate explain ${node}\` shows the evidence`;
 
 /** The declared effect, or else the one that follows from the remedies and the preconditions. */
 function effectOf(problem: Problem): ManualEffect | undefined {
   if (problem.effect !== undefined) return problem.effect;
-  const [remedy] = problem.remedies ?? [];
-  if (remedy?.do === "unit" && remedy.verb === "restart") return { does: "restarts", nodes: [remedy.node] };
-  if (remedy?.do === "unit" && remedy.verb === "stop") return { does: "stops", nodes: [remedy.node] };
+  const units = problem.remedies?.filter((remedy) => remedy.do === "unit") ?? [];
+  const interrupted = units.filter(({ verb }) => verb === "stop" || verb === "restart");
+  if (interrupted.length > 0) {
+    const does = interrupted.some(({ verb }) => verb === "stop") ? "stops" : "restarts";
+    return { does, nodes: interrupted.map(({ node }) => node) };
+  }
   const nodes = (isRefusal(problem) ? preconditionsOf(problem) : []).flatMap((one) =>
     one.kind === "serviceStopped" || one.kind === "foreignDataRemoved" ? one.node : []
   );
@@ -133,6 +151,8 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
     one.kind === "serviceWorks" ? one.node ?? [] : []
   );
   if (toRepair.length === 0) return objection.unblock;
+  // These members would be down only because of the same advice.
+  if (toRepair.every((node) => memberOn(input.seen, node)?.health === "healthy")) return undefined;
   const others = toRepair.filter((node) => !cutOff.includes(node) && !mayCarryQuorum(input.seen, node));
   return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
 }

@@ -48,6 +48,20 @@ Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot 
   );
 });
 
+Deno.test("judgeAdvice() does not permit a restart while the quorum is unknown", () => {
+  const { effect, unblock } = judgeAdvice(
+    input(three, cluster(three, THREE, { state: "unknown" })),
+    restartOf("n2"),
+  );
+  assert.equal(effect?.isPermitted, false);
+  assert.match(unblock, /cannot count the quorum/);
+});
+
+Deno.test("judgeAdvice() adds up the stops of several members", () => {
+  const { unblock } = judgeAdvice(healthy, { ...problem, effect: { does: "stops", nodes: ["n2", "n3"] } });
+  assert.match(unblock, /^do not stop n3 now/);
+});
+
 Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
   const forbids = (): Refusal => ({
     rule: "S22",
@@ -59,7 +73,10 @@ Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
 });
 
 Deno.test("judgeAdvice() removes a forbidden stop from the remedies", () => {
-  const judged = judgeAdvice(degraded, { ...problem, remedies: [{ do: "unit", node: "n2", verb: "stop" }] });
+  const judged = judgeAdvice(degraded, {
+    ...problem,
+    remedies: [{ do: "run", node: "n2", command: "kill 1" }, { do: "unit", node: "n2", verb: "stop" }],
+  });
   assert.deepEqual(judged.remedies, []);
   assert.match(judged.unblock, /not stop n2/);
 });

@@ -18,6 +18,7 @@ import { quotingFindings } from "./quoted_values.ts";
 import { readerFindings } from "./readers.ts";
 import { collectScripts } from "./scripts.ts";
 import { missingSecrets } from "./secrets.ts";
+import { serializedSecrets } from "./serialized_secrets.ts";
 import { checkCalls } from "./shell_calls.ts";
 import { checkSyntax } from "./shell_syntax.ts";
 
@@ -52,6 +53,7 @@ export async function checkWithoutHosts(
     ...recordedTemplates().filter(({ at }) => files.includes(stackSpot(at)?.path ?? "")).flatMap(
       quotingFindings,
     ),
+    ...serializedSecrets(scripts),
     ...await missingSecrets(scripts, configFolder),
   ].map((finding) => located(finding, modules, files));
 

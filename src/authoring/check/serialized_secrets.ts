@@ -1,0 +1,23 @@
+/**
+ * Finds secrets that an author has passed to `JSON.stringify`. The command would send their description in place of their value.
+ *
+ * @module
+ */
+import { SECRET_REFERENCE } from "../../playbook/dsl/secret.ts";
+import type { Finding } from "./finding.ts";
+import type { Script } from "./scripts.ts";
+
+/** `quote` splits each reference to a secret that it finds in a string. */
+const SPLIT_REFERENCE = `${SECRET_REFERENCE}'`;
+
+/** Reports only the first script, because a step repeats for each node. */
+export function serializedSecrets(scripts: readonly Script[]): readonly Finding[] {
+  const script = scripts.find(({ text }) => text.includes(SPLIT_REFERENCE));
+  if (script === undefined) return [];
+  return [{
+    severity: "error",
+    message: `${script.name} has a secret that was converted to a string, so it would not get the value`,
+    hint: "let the command build the JSON, as in TOKEN=${token} jq -n '{token: env.TOKEN}'",
+    near: ["JSON.stringify("],
+  }];
+}

@@ -164,7 +164,8 @@ function merged(jobs: readonly Job[]): readonly Job[] {
 export const ONLY_LONG = "files of long tests";
 
 /** Each of these files is a job, so that no single job decides how long the run takes. */
-const SLOW_SIMULATIONS = /\/(agreement|blind|certs|loss|planted|schedules)_test\.ts$/;
+const SLOW_SIMULATIONS =
+  /\/(agreement|blind|certs|generated_configs|loss|planned_starts|regressions|schedules|second_fault|spares)_test\.ts$/;
 
 function sharedName({ name, group, level, scope, files }: Job): string {
   const folder = (depth: number): string => name.split("/").slice(0, depth).join("/");

@@ -73,7 +73,7 @@ if (isSearch) console.log(`The seed is ${seed}.`);
 const done = flags.again ? [] : asked.flat().filter((job) => hasPassed(job, results.get(job.name)));
 for (const { name } of done) console.log(`── ${name}: has passed with this source; --again repeats it`);
 const stages = asked.map((jobs) =>
-  jobs.filter((job) => !done.includes(job)).map((job) => withSeed(job, seed))
+  jobs.filter((job) => !done.includes(job)).map((job) => withSeed(job, seedOf(job)))
 );
 
 const known = await hostObstacle();
@@ -133,6 +133,13 @@ function askedStages(): readonly (readonly Job[])[] {
   if (isSearch) return [longestWaiting(searchJobs().filter(isNamed), results, seed)];
   const selected = jobsOf(names, long);
   return [flags.hours === undefined ? selected : longestWaiting(selected, results, seed)];
+}
+
+/** The search repeats a failure with its own seed. A pass with a fresh one would hide the finding. */
+function seedOf(job: Job): number {
+  const last = results.get(job.name);
+  const repeatsFailure = isSearch && flags.seed === undefined && last?.passed === false;
+  return repeatsFailure ? last.seed ?? seed : seed;
 }
 
 function hasPassed(job: Job, result: Result | undefined): boolean {
@@ -259,7 +266,7 @@ function failInstall(error: unknown): void {
 }
 
 /** Records a result, unless the source has changed since the run began. */
-function note({ job: { name }, failed, skipped, seconds, figures }: Ended): void {
+function note({ job: { name, seed = FIXED_SEED }, failed, skipped, seconds, figures }: Ended): void {
   if (commit === undefined) return;
   if (record.cleanCommit() !== commit) {
     return console.log(`${name} is not recorded, because the source has changed.`);

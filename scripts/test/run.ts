@@ -50,6 +50,7 @@ export async function runAll(
     for (let job = queue.shift(); job !== undefined && !stopped; job = queue.shift()) {
       if (mayBegin?.(job) === false) continue;
       const end = await runWhatCan(job, only, job.level === "hosts" ? await obstacle : undefined);
+      if (stopped) console.log(`${job.name} was interrupted after ${end.seconds} s.`);
       if (stopped && !end.hasFailedEarly) return;
       ends.push(end);
       if (end.passed + end.failed > 0) console.log(`[${ends.length}/${jobs.length}] ${line(end)}`);

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { releaseTest } from "./scope.ts";
 
 Deno.test("no vote of an empty disk loses a write: the one that has it is started, and the empty one joins anew", async () => {
   await using site = await Site.up("empty-disk", { hosts: 3 });
@@ -34,7 +34,7 @@ Deno.test("no vote of an empty disk loses a write: the one that has it is starte
   }
 });
 
-furtherTest(
+releaseTest(
   "an empty cluster with the real ids is not taken for the real one, even if the real disk is mounted over it",
   async () => {
     await using site = await Site.up("empty-disk", { hosts: 3 });

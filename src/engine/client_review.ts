@@ -73,7 +73,7 @@ function needsReading(client: Client, record: ClientRecord, target: Target): boo
   const { unit, running, isSurveyed, isMissing, mostListed } = client;
   const isBeyondList = running !== undefined && running.origin !== "follows" &&
     !listsAll(running, stayingMembersOf(client, { ...record, target }));
-  if (isBeyondList) return true;
+  if (isBeyondList || running?.outsideSinceMs !== undefined) return true;
   if (unit !== undefined && (!isSurveyed || isMissing)) return true;
   return (unit !== undefined || running !== undefined) && mostListed > 0 && hasOutdatedList(client, record);
 }

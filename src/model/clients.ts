@@ -48,7 +48,7 @@ export interface ClientUnit {
 }
 
 export interface ProcessReading {
-  /** Changes with each start. */
+  /** `PID/START`, which changes with each start. */
   readonly id: string;
   /** The list that it started with. Undefined: none was found, or its file has changed since. */
   readonly hosts: readonly string[] | undefined;
@@ -65,6 +65,8 @@ export interface RunningList {
    * - `follows`: it learns of new members, so `hosts` is no limit.
    */
   readonly origin: "read" | "assumed" | "updated" | "follows";
+  /** Since when another process of its unit has been connected to a member outside `hosts`. */
+  readonly outsideSinceMs?: number | undefined;
 }
 
 export type ConnectResult =
@@ -153,6 +155,9 @@ export interface Stranding {
   /** The list that they need. Left out: the members have no usable client address. */
   readonly endpoints?: string;
 }
+
+/** A client that is away for less than this has not left. It covers one missed check of a timer that runs each minute. */
+export const RECONNECT_MS = 90_000;
 
 /** The bound on a record. */
 export const MOST_CLIENTS = 200;

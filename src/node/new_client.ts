@@ -26,8 +26,16 @@ export function newClientOn(
 }
 
 /** These lines need the functions of `askClientUnits`. */
-export function askNewClient({ file, addresses, connect }: NewClient, connects: boolean): string {
-  const lines = [terse(shell), `ask new-client-list 0 new_client_list ${quote(file)} ${quote(addresses)}`];
+export function askNewClient(
+  { file, addresses, connect }: NewClient,
+  connects: boolean,
+  clusterId = "",
+): string {
+  const lines = [
+    terse(shell),
+    `cluster=${quote(clusterId)}`,
+    `ask new-client-list 0 new_client_list ${quote(file)} ${quote(addresses)}`,
+  ];
   if (connects && connect !== undefined) {
     lines.push(`[ "$asked" != 0 ] || ask new-client 0 new_client_connect ${quote(file)} ${quote(connect)}`);
   }

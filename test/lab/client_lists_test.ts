@@ -114,6 +114,8 @@ releaseTest(
       }
     });
     await editConf(["n2"], "$d");
+    // n3 has no monitor any more, and now belongs to another cluster.
+    await editConf(["n3"], `s/^fsid.*/fsid = ${crypto.randomUUID()}/; ${listing(["n3"])}`);
     await expect(0, "apply -v", /in sync/);
     await expect(0, "status --check");
   },
@@ -161,7 +163,12 @@ furtherTest(
       policy: { deadAfter: "0s" },
     });
     const expect = commandsOn(site, config);
-    await expect(3, "status --check -v", /new client on n1 cannot connect with \/etc\/ctl.env/);
+    await expect(
+      3,
+      "status --check -v",
+      /new client on n1 cannot connect with \/etc\/ctl.env/,
+      /n2 n2 \(read from \S+ yes/,
+    );
     await write(["n1"], urls(site, THREE));
     await site.apply(config);
     await expect(0, "status --check");

@@ -20,8 +20,8 @@ export const clientConfig = {
 export const newClient = (): NewClient => ({
   file: clientConfig.file,
   setting: "mon_host",
-  addresses: `ceph_client_addresses ${clientConfig.file}`,
-  connect: `ceph_client_connect ${clientConfig.file} "$dir"`,
+  addresses: `ceph_client_addresses ${clientConfig.file} "$dir" "$cluster"`,
+  connect: `ceph_client_connect ${clientConfig.file} "$dir" "$cluster"`,
 });
 
 /** Reads the file, because a monitor reports the value that it started with. The timeout is for a shared file, as on Proxmox. */

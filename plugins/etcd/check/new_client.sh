@@ -7,10 +7,16 @@ etcd_client_endpoints() (
 	printf '%s\n' "${ETCDCTL_ENDPOINTS-}" | grep .
 )
 
-# FILE: connects. A spare may get its certificates only when it joins, so a missing file proves nothing.
+# FILE CLUSTER: connects. A spare may get its certificates only when it joins, so a missing file proves nothing.
 etcd_client_connect() (
 	endpoints=$(etcd_client_endpoints "$1") || exit 2
-	errors=$(etcd_ctl "$endpoints" 8 member list 2>&1) && exit
+	if errors=$(etcd_ctl "$endpoints" 8 member list -w json 2>&1); then
+		answering=$(printf '%s\n' "$errors" | sed -nE 's/.*"cluster_id":([0-9]+).*/\1/p')
+		[ "$(printf %x "$answering")" != "$2" ] || exit 0
+		# Two clusters on the same hosts may share one file of credentials.
+		echo 'another cluster answers' >&2
+		exit 2
+	fi
 	printf '%s\n' "$errors" >&2
 	case $errors in *'no such file'*) exit 2 ;; *'Error: '*) exit 1 ;; esac
 	exit 2

@@ -15,7 +15,7 @@ export function etcdNewClient(options: EtcdOptions): NewClient | undefined {
     file,
     setting: "ETCDCTL_ENDPOINTS",
     addresses: `${terse(shell)}etcd_client_endpoints ${quote(file)}`,
-    connect: `${askingShell(options)}${terse(shell)}etcd_client_connect ${quote(file)}`,
+    connect: `${askingShell(options)}${terse(shell)}etcd_client_connect ${quote(file)} "$cluster"`,
     // Kubespray gives each member such a file.
     mayBeLocal: true,
   };

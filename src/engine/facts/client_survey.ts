@@ -103,7 +103,7 @@ async function surveyHost(
   if (facts.process === "no") lines.push("pid=", askConnections(service, node));
   const known = configOn(record, node.name);
   const mustFail = known !== undefined && lacksOwnMember(seen, known);
-  if (newClient !== undefined) lines.push(askNewClient(newClient, connects && !mustFail));
+  if (newClient !== undefined) lines.push(askNewClient(newClient, connects && !mustFail, seen.clusterId));
   const timeoutMs = checkTimeoutMs + (newClient !== undefined && connects ? CONNECT_TIMEOUT_MS : 0);
   const asks = await outside.ask?.(service, node, lines.join("\n"), timeoutMs);
   if (asks === undefined) return undefined;

@@ -67,7 +67,8 @@ function afterReading(
     connectedTo: [],
     firstSeenMs: former?.firstSeenMs ?? wallMs,
     sinceMs: wallMs,
-    mostListed: listedAmong(list, record.voters).length,
+    // An edit that leaves no member is no choice of a shorter list.
+    mostListed: listedAmong(list, record.voters).length || (former?.mostListed ?? 0),
     ...unedited,
     list: { ...list, ...isLocal && { isLocal } },
     config: { result: result ?? unedited?.config?.result },

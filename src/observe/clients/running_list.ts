@@ -13,7 +13,13 @@ import {
 } from "../../model/clients.ts";
 import { remoteHosts } from "../../rules/clients/lists.ts";
 
+/** A unit's health check or backup may connect to any member, but not for this long. */
+const LASTING_MS = 60_000;
+
 interface Evidence {
+  readonly wallMs: number;
+  /** The addresses that the main process itself is connected to. */
+  readonly ownPeers: readonly string[];
   readonly process: ProcessReading;
   /** What its settings say now. */
   readonly written: StartList | undefined;
@@ -28,17 +34,22 @@ export const listsAll = (list: Pick<StartList, "hosts">, members: readonly Voter
 
 /** `client` has the lists of the previous survey. Undefined if nothing is known about the process. */
 export function runningList(client: Client, evidence: Evidence): RunningList | undefined {
-  const { written, staying } = evidence;
+  const { written, staying, ownPeers, wallMs } = evidence;
   const known = knownList(client, evidence);
   if (known === undefined || known.origin === "follows" || listsAll(known, staying)) return known;
   if (known.origin === "assumed") {
     return { ...known, hosts: remoteHosts([...known.hosts, ...staying.flatMap(({ hosts }) => hosts)]) };
   }
+  const isOwnConnection = staying.some((voter) =>
+    !listsAll(known, [voter]) && listsAll({ hosts: ownPeers }, [voter])
+  );
+  const outsideSinceMs = (client.running?.id === known.id ? client.running.outsideSinceMs : undefined) ??
+    wallMs;
+  if (!isOwnConnection && wallMs - outsideSinceMs < LASTING_MS) return { ...known, outsideSinceMs };
   // One reload says nothing about the next edit.
   const mayHaveReloaded = written !== undefined && listsAll(written, staying);
   if (mayHaveReloaded) return { ...known, origin: "updated", hosts: written.hosts };
-  // The connections were listed before the survey, and may be those of a previous process.
-  return client.running?.id === known.id ? { ...known, origin: "follows" } : known;
+  return { ...known, origin: "follows" };
 }
 
 function knownList(
@@ -46,7 +57,7 @@ function knownList(
   { process, written, connected }: Evidence,
 ): RunningList | undefined {
   const { id, hosts } = process;
-  const remembered = running?.id === id ? running : undefined;
+  const remembered = running?.id === id ? { ...running, outsideSinceMs: undefined } : undefined;
   if (remembered?.origin === "updated" || remembered?.origin === "follows") return remembered;
   // A new reading comes first, because a name may resolve to another address by now.
   if (hosts !== undefined) return { id, hosts, origin: "read" };

@@ -10,6 +10,7 @@ import {
   listedMembers,
   MOST_CLIENTS,
   type ProcessReading,
+  RECONNECT_MS,
   type StartList,
   type VoterAddress,
 } from "../../model/clients.ts";
@@ -212,8 +213,11 @@ function withConnections(client: Client, connectedTo: readonly string[], interva
   if (connectedTo.length > 0) {
     const sinceMs = wasConnected ? client.sinceMs : wallMs;
     // A client that had left for its own reasons comes and goes.
-    const hasStayed = wasConnected || client.isMissing === true;
-    const isRegular = (client.isRegular === true && hasStayed) || wallMs - sinceMs >= REGULAR_AFTER_MS;
+    const hasStayed = wasConnected || client.isMissing === true || wallMs - client.sinceMs < RECONNECT_MS;
+    // One run can replace all members in less than a minute.
+    const hasOutlastedMember = removed.some(({ name }) => client.connectedTo.includes(name));
+    const isRegular = (client.isRegular === true && hasStayed) || hasOutlastedMember ||
+      wallMs - sinceMs >= REGULAR_AFTER_MS;
     return { ...client, connectedTo, sinceMs, isRegular, isMissing: false, hasFailed: false };
   }
   if (!wasConnected || !wouldBeSeen(interval, client)) return client;
@@ -241,7 +245,11 @@ function withProcess(client: Client, interval: Interval): Client {
   const process = unit?.process ?? survey?.processes?.[client.name];
   if (process === undefined) return unit === undefined ? client : { ...client, running: undefined };
   if (unit?.isDeclared && declaredUnitsFollow) return client;
+  const { id } = process;
+  const outgoing = interval.seen.nodes[client.node ?? ""]?.connections?.outgoing ?? [];
   const running = runningList(client, {
+    wallMs: interval.wallMs,
+    ownPeers: outgoing.filter(({ pid }) => id.startsWith(`${pid}/`)).map(({ to }) => to),
     process,
     written: unit?.list,
     connected: voters.filter(({ name }) => client.connectedTo.includes(name)),

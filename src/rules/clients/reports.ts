@@ -76,7 +76,7 @@ export function hasOutdatedList(client: Client, { voters }: ClientRecord): boole
   const listed = reportedList(client, voters);
   const connects = client.config?.result?.connects;
   // A failure has its own report. A list that works without any member names a proxy, or another cluster.
-  if (connects === "no" || (connects === "yes" && client.mostListed === 0)) return false;
+  if (connects === "no" || (connects === "yes" && listed.members.length === 0)) return false;
   if (!needsAddress(client) || !isTooShort(listed, voters.length)) return false;
   return listed.members.length < client.mostListed ||
     (listed.members.length === 0 && listed.origin === "read");
@@ -86,6 +86,8 @@ export function hasOutdatedList(client: Client, { voters }: ClientRecord): boole
 function isStranded(client: Client, record: ClientRecord): boolean {
   if (!hasOutdatedList(client, record) || client.mostListed === 0) return false;
   if (client.list.origin !== "read" && !client.isRegular && !(client.unit && client.running)) return false;
+  // Its connection refutes the assumed list, or it follows the members.
+  if (client.knowsNewerMember && client.connectedTo.length > 0) return false;
   return client.lostDeadMember === true || listedMembers(client, record.voters).members.length === 0;
 }
 

@@ -12,6 +12,7 @@ import {
   listedByProcess,
   type ListedMembers,
   listedMembers,
+  RECONNECT_MS,
   type Stranding,
   type VoterAddress,
 } from "../../model/clients.ts";
@@ -102,9 +103,6 @@ export function strandedByRecovery(state: State): Stranding | undefined {
   return strandingOf(state, affectedBy(record, { leaving: record.voters, returning: after, after }));
 }
 
-/** The previous removal of the same run may have disconnected a client for a moment. */
-const RECONNECT_MS = 60_000;
-
 /** Without a unit or a file, only a lasting client counts, and only while nothing contradicts its list. */
 function blocksRemoval({ client, listed }: Affected, wallMs: number): boolean {
   if (listed.members.length > 0) return false;
@@ -118,16 +116,22 @@ function blocksRemoval({ client, listed }: Affected, wallMs: number): boolean {
 export function removesLastAddress(input: RuleInput, change: Change): Refusal | undefined {
   const record = input.memory.clients;
   if (record === undefined || !removesLiveVoter(change)) return undefined;
-  const affected = affectedBy(record, transitionOf(input, record, change));
+  const transition = transitionOf(input, record, change);
+  const dead = voters(input.seen).filter(isDead).map(memberText);
+  const affected = affectedBy(record, {
+    ...transition,
+    after: transition.after.filter(({ name }) => !dead.includes(name)),
+  });
   const stranding = strandingOf(input, affected.filter((one) => blocksRemoval(one, input.wallMs)));
   if (stranding === undefined) return undefined;
   const { stranded } = stranding;
   const node = memberText(change.member);
+  const andDead = dead.length === 0 ? "" : ` and the dead ${dead.join(", ")}`;
   const would = stranded.every(({ origin }) => origin === "read") ? "would" : "might";
   return {
     rule: "S31",
     nodes: [],
-    evidence: `without ${node}, ${strandedText(stranded)}, and ${would} not find the cluster`,
+    evidence: `without ${node}${andDead}, ${strandedText(stranded)}, and ${would} not find the cluster`,
     unblock: updateAdvice(input.target.service, stranding),
     reason: { kind: "lastAddress", node, clients: stranded.map(({ name }) => name) },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],

@@ -7,7 +7,7 @@ import { afterUpdate } from "../../../src/observe/clients/track.ts";
 import { strandedBy, strandedByRecovery } from "../../../src/rules/clients/s31_last_address.ts";
 import { host } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
-import { Manager, REMOTE, type Scene } from "./client_manager.ts";
+import { ALL, Manager, REMOTE, type Scene } from "./client_manager.ts";
 
 const desired = "n1 n2 n4";
 const started: Scene = { app: ["running", "n3"], process: ["first", "n3"], on: "n3" };
@@ -31,6 +31,20 @@ function after(history: History, publishes = false): ReturnType<Manager["check"]
 
 const refused: Readonly<Record<string, History>> = {
   "only the file of a running client was edited": [started, edited],
+  "the other member of the list is dead": [{
+    members: ALL,
+    desired: "n1 n2 n4 n5 n6",
+    dead: "n2",
+    isOff: true,
+    app: ["running", "n2 n3"],
+  }],
+  "one check has missed a lasting client": [outside, outside, {}, { ...last, afterMs: 60_000 }],
+  "a new client has outlasted its first member": [{ ...outside, on: "n1" }, { ...last, afterMs: 1000 }],
+  "only a short job of the unit has used another member": [
+    started,
+    { ...started, on: "n1", byChild: true },
+    edited,
+  ],
   "that file was edited before the first check": [edited],
   "the operator confirmed before the edit": [started, "confirm", edited],
   "the process has reloaded only an earlier edit": [
@@ -43,7 +57,7 @@ const refused: Readonly<Record<string, History>> = {
   "a client configuration lists no other, and nothing is connected": [{ desired, file: { lists: "n3" } }],
 };
 for (const [condition, history] of Object.entries(refused)) {
-  Deno.test(`S31 keeps a member if ${condition}`, () => assert.equal(after(history).outcome, "S31"));
+  Deno.test(`S31 keeps a member if ${condition}`, () => assert.match(after(history).outcome, /S31/));
 }
 
 const permitted: Readonly<Record<string, History>> = {
@@ -51,6 +65,11 @@ const permitted: Readonly<Record<string, History>> = {
   "the operator has confirmed the edit": [started, edited, "confirm", edited],
   "the client uses a member of its new list": [started, { ...edited, on: "n1" }],
   "the client was seen to follow the members": [started, { ...started, on: "n2" }, edited],
+  "the child of a wrapper has stayed on another member": [started, { ...started, on: "n2", byChild: true }, {
+    ...started,
+    on: "n2",
+    byChild: true,
+  }, edited],
   "the member is dead": [started, { ...edited, dead: "n3" }],
   "a lasting client keeps another member": [outside, { ...outside, desired }],
   "a lasting client was once on a newer member": [outside, { ...last, on: "n4" }, last],
@@ -107,6 +126,12 @@ Deno.test("a list that a recovery leaves with one member is a proven problem, un
   const [problem] = after([...history, { app, members: "n1 n4 n5" }]).standing;
   assert.deepEqual([problem?.reason?.kind, problem?.certainty], ["clientStranded", "proven"]);
   assert.deepEqual(after([...history, { app }]).alerts, []);
+});
+
+Deno.test("a client configuration that is edited to list no member alerts, unless it connects", () => {
+  const before = { file: { lists: "n1" } };
+  assert.deepEqual(after([before, { file: { lists: "n9" } }]).alerts, ["clientStranded"]);
+  assert.deepEqual(after([before, { file: { lists: "n9", result: { connects: "yes" } } }]).alerts, []);
 });
 
 Deno.test("connected clients displace former pods", () => {

@@ -29,6 +29,10 @@ export interface Scene {
   readonly on?: string;
   /** The client configuration on n2. */
   readonly file?: { readonly lists: string; readonly result?: ConnectResult; readonly mayBeLocal?: boolean };
+  /** The connection is not that of the unit's main process. */
+  readonly byChild?: true;
+  /** Since the previous check. */
+  readonly afterMs?: number;
   readonly afterRecovery?: true;
 }
 
@@ -39,12 +43,14 @@ export class Manager {
   wallMs = 0;
   constructor(readonly config = { publishes: false, hasLease: false }) {}
 
-  /** One check, two minutes after the last. */
+  /** One check, by default two minutes after the last. */
   check(
     {
       members = "n1 n2 n3",
       desired = members,
       dead = "",
+      byChild,
+      afterMs = 120_000,
       isOff,
       isLost,
       run = "first",
@@ -65,7 +71,12 @@ export class Manager {
       isTruncated: false,
       logins: [REMOTE],
       outgoing: node === "n1" && app?.[0] === "running"
-        ? [{ to: host(on ?? members.slice(0, 2)).address, program: "app.service", isUnit: true }]
+        ? [{
+          to: host(on ?? members.slice(0, 2)).address,
+          program: "app.service",
+          pid: byChild ? 8 : 7,
+          isUnit: true,
+        }]
         : [],
     });
     const seen = cluster(wanted, members, {
@@ -86,7 +97,7 @@ export class Manager {
       nodes: string,
     ) => ({ origin: "read", hosts: addressesOf(nodes), files: ["/etc/app"] } as const);
     const reading = process &&
-      { id: process[0], hosts: process[1] === undefined ? undefined : addressesOf(process[1]) };
+      { id: `7/${process[0]}`, hosts: process[1] === undefined ? undefined : addressesOf(process[1]) };
     const units = {
       n1: app
         ? [{ unit: "app.service", state: app[0], list: listOf(app[1]), process: reading, isDependent: false }]
@@ -95,7 +106,7 @@ export class Manager {
     const config = file &&
       { result: undefined, ...file, file: "/etc/app", setting: "servers", list: listOf(file.lists) };
     const survey = { units, resolved: {}, configs: { n2: config }, tested: ["n2"] };
-    const check = { target: wanted, seen, wallMs: this.wallMs += 120_000, survey, afterRecovery };
+    const check = { target: wanted, seen, wallMs: this.wallMs += afterMs, survey, afterRecovery };
     const clients = trackClients(this.record, { ...check, ...this.config });
     const memory = memoryOf(JSON.stringify({ attempts: {}, clients })) ??
       assert.fail("the memory is damaged");
@@ -106,7 +117,7 @@ export class Manager {
       state,
       verdict,
       standing,
-      outcome: verdict.kind === "refused" ? verdict.refusals[0]?.rule : verdict.kind,
+      outcome: verdict.kind === "refused" ? verdict.refusals.map(({ rule }) => rule).join() : verdict.kind,
       names: clients?.clients.map(({ name }) => name) ?? [],
       alerts: standing.map(({ reason }) => reason?.kind),
       warnings: warnings.filter(({ code }) => code === "client").map(({ evidence }) => evidence).join("\n"),

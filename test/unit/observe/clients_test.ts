@@ -48,8 +48,9 @@ Deno.test("the assumed list of a client that uses newer members is named in the 
   const last = manager.check({ from, members: "n3 n4 n5", desired: "n4 n5 n6" });
   assert.deepEqual([last.stranding?.stranded[0]?.members, last.alerts], [[], []]);
   assert.match(last.warnings, /only one member, n3 \(assumed/);
-  const { alerts, state } = manager.check({ from, members: "n4 n5 n6" });
-  assert.deepEqual(alerts, ["clientStranded"]);
+  const { alerts, warnings, state } = manager.check({ from, members: "n4 n5 n6" });
+  assert.deepEqual(alerts, []);
+  assert.match(warnings, /lists no member/);
   manager.record = manager.record && afterUpdate(manager.record, state);
   const updated = manager.check({ from, members: "n4 n5 n6" });
   assert.deepEqual([updated.alerts, updated.warnings], [[], ""]);

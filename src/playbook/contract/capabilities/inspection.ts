@@ -50,7 +50,10 @@ export interface InspectionCapability {
   damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;
 }
 
-/** How a new client finds the cluster. Both scripts run as root, may call the plugin's shell functions, and must change nothing. */
+/**
+ * How a new client finds the cluster. Both scripts run as root with `$dir` and the id `$cluster`, may call the plugin's shell
+ * functions, and must change nothing.
+ */
 export interface NewClient {
   readonly file: string;
   /** The name of the list in messages, such as `mon_host`. */

@@ -34,7 +34,7 @@ export function loadSteps(
       on: node(disk),
       effect: nothing,
       idempotent: true,
-      timeoutMs: LOAD_MS,
+      timeoutMs: load.timeoutMs ?? LOAD_MS,
     }),
   }));
 }

@@ -208,7 +208,13 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     async survey(service, node, silent, isConfirmed) {
       const { survey } = service;
       const asks = survey &&
-        await askOn(fleet, service, node, survey.ask(node, silent, isConfirmed), SURVEY_TIMEOUT_MS);
+        await askOn(
+          fleet,
+          service,
+          node,
+          survey.ask(node, silent, isConfirmed),
+          survey.timeoutMs ?? SURVEY_TIMEOUT_MS,
+        );
       return asks && survey?.read(asks, silent);
     },
     async fingerprints(service, node, seen) {

@@ -186,7 +186,7 @@ export function peerQuestions(
           const { address, port = options.port } = socketOf(member);
           return address === undefined
             ? []
-            : [`ask peer.${index} 0 raft_connects ${quote(address)} ${port} &`];
+            : [`ask peer.${index} 0 quorate_is_open ${quote(address)} ${port} &`];
         }),
         askLine(spec, "status", onNode(spec, from, options), statusName(from)),
         "wait",

@@ -5,8 +5,8 @@
  */
 import type { Described } from "../contract/define_plugin.ts";
 import type { OptionsSpec } from "../contract/options.ts";
-import { hasAttributes } from "./attributes.ts";
 import { caughtUp, checkOf, peerQuestions, readNode } from "./check.ts";
+import { consequencesOf } from "./consequences.ts";
 import { UNIT_PATTERN } from "./discovery.ts";
 import { endpointOf, onNode } from "./endpoints.ts";
 import { DISK_ID, shellOf } from "./identity.ts";
@@ -67,10 +67,7 @@ export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
     ...peerQuestions(spec, facts),
     ports: () => [{ port: options.port, use: "peer" }],
     ...spec.restore && { survey: surveyOf(spec, options), cannotRestore: () => undefined },
-    consequences: ({ seen }) =>
-      hasAttributes(seen)
-        ? { drops: [{ what: "the members' attributes in the member list", present: "yes" }] }
-        : {},
+    consequences: ({ seen }) => consequencesOf(seen),
     writtenFiles: (node) => writtenFiles(spec, onNode(spec, node, options)),
     innerScripts: sample ? sampleScripts(spec, onNode(spec, sample, options)) : {},
   };

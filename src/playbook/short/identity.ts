@@ -10,6 +10,7 @@ import type { Asks, NodeReading } from "../contract/plugin.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { quote } from "../dsl/render.ts";
 import type { PlanContext } from "../standard/steps.ts";
+import confinedShell from "./confined.sh" with { type: "text" };
 import raftShell from "./raft.sh" with { type: "text" };
 import { dataScript } from "./scripts.ts";
 import type { BaseOptions, Spec } from "./spec.ts";
@@ -47,11 +48,13 @@ export function shellOf(spec: Spec, options: BaseOptions): string {
   const scriptOf = (name: "clusterId" | "memberId"): string =>
     quote(dataScript(spec, name, options)).replaceAll("\n", "\n''");
   return `${raftShell}
+${confinedShell}
 raft_settings() {
 \traft_file=${quote(data.file)} raft_ids_file=${idsFileOf(spec)}
 \traft_id_seconds=${secondsFor("status", spec, options)} raft_copy_seconds=${
     secondsFor("copy", spec, options)
   }
+\traft_shared_file=${quote(data.sharesDir ? data.file : "")}
 \traft_cluster_script=${scriptOf("clusterId")}
 \traft_member_script=${scriptOf("memberId")}
 }

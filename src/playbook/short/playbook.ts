@@ -5,6 +5,7 @@
  */
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import type { CaseContext, Cases } from "../dsl/playbook.ts";
+import type { Step } from "../dsl/step.ts";
 import { type ChangeOf, defaultOperations, type Operations, type StepIds } from "../standard/operations.ts";
 import { type StandardPhases, standardPhases } from "../standard/phases.ts";
 import { standardTable } from "../standard/playbook.ts";
@@ -14,7 +15,7 @@ import { defineTable } from "../standard/table.ts";
 import { firstStartOperations, founderOf, waitForFounder } from "./first_start.ts";
 import { layoutOf } from "./identity.ts";
 import { latchBeforeStop, membershipOperations } from "./membership.ts";
-import { missingFunctions, newCluster, snapshotOperation } from "./recovery.ts";
+import { missingFunctions, newCluster, recordIdsBeforeFence, snapshotOperation } from "./recovery.ts";
 import type { BaseOptions, RaftFacts, Spec } from "./spec.ts";
 
 type Context = PlanContext<BaseOptions>;
@@ -75,10 +76,14 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
       ...phases.startNew({ ...change, nodes: joiners }, context),
     ];
   };
-  const { upload, fenceAll, prepareData, activate, startAlone } = recoveryPhases(
+  const { upload, fenceAll: fenceNodes, prepareData, activate, startAlone } = recoveryPhases(
     operations.layout,
     (change: ChangeOf<"recover" | "restore">, context: Context) => newCluster(spec, change, context),
   );
+  const fenceAll = (change: ChangeOf<"recover" | "restore">, context: Context): readonly Step[] => [
+    ...recordIdsBeforeFence(spec, change, context),
+    ...fenceNodes(change, context),
+  ];
   const growsFromOne = spec.promote && !spec.createsTogether;
   const ownPhases: Phases = growsFromOne ? forFounderOnly(phases) : { ...phases, startNew };
   const { task, ...table } = standardTable(ownPhases, operations);

@@ -54,7 +54,7 @@ raft_disk_id() (
 # DIR NAME SCRIPT RECORDED: prints one id.
 raft_id() {
 	raft_value=$4
-	[ -z "$3" ] || raft_value=$(raft_exec 3 "$1" "$3") || return
+	[ -z "$3" ] || raft_value=$(raft_limited "data.$2" statusTimeout raft_read_in_place "$raft_id_seconds" "$1" "$3") || return
 	case $raft_value in
 	-) quorate_fail "the plugin has no \`data.$2\`, and Quorate has not recorded whose data $1 holds: start the member, and run quorate apply" ;;
 	'' | *[!A-Za-z0-9_.:@+=-]*) quorate_fail "\`data.$2\` of the plugin gives no id for $1" ;;
@@ -83,22 +83,12 @@ raft_is_starting() {
 	[ "${quorate_waited:-0}" -gt 0 ]
 }
 
-# DIR SCRIPT: prints the end of the log. 1: there is no data.
+# DIR SCRIPT SECONDS: prints the end of the log. 1: there is no data.
 raft_log_end() {
 	raft_has_data "$1" || return 1
 	[ -n "$2" ] || { quorate_fail "the plugin has no \`data.logEnd\`"; return 2; }
-	raft_exec 8 "$1" "$2" || return 2
-}
-
-# HOST PORT: 1 if nothing accepts a connection there, and 2 if that cannot be tested.
-raft_connects() {
-	case $(quorate_connect_remote "$1" "$2" 2) in
-	open) return 0 ;;
-	refused | 'no route to host') return 1 ;;
-	# The time may have been spent on the name.
-	'timed out') quorate_resolve "$1" >/dev/null && return 1 ;;
-	esac
-	return 2
+	raft_end=$(raft_limited data.logEnd logEndTimeout raft_read_copy "$3" "$1" "$2") || return 2
+	printf '%s\n' "$raft_end"
 }
 
 # WORK [FILE]: creates a directory for the unit's user, with a copy of FILE as `backup`. It is deleted when this shell exits.
@@ -114,14 +104,27 @@ raft_work_dir() {
 
 # WORK FILE DIR SCRIPT: SCRIPT runs in DIR and writes WORK/backup, which becomes FILE.
 raft_backup() (
-	raft_work_dir "$1" && raft_exec 3600 "$3" "$4" && quorate_reclaim "$1" || exit
+	raft_work_dir "$1" && raft_exec 3600 "$3" "$4" && raft_keep_backup "$1" "$2"
+)
+
+# WORK FILE DIR SCRIPT: the same in a copy of DIR.
+raft_backup_offline() (
+	raft_settings
+	raft_work_dir "$1" && raft_limited backupOffline copyTimeout raft_read_copy "$raft_copy_seconds" "$3" "$4" "$1" &&
+		raft_keep_backup "$1" "$2"
+)
+
+# WORK FILE: moves WORK/backup to FILE.
+raft_keep_backup() (
+	quorate_reclaim "$1" || exit
 	[ -f "$1/backup" ] && [ -s "$1/backup" ] || { quorate_fail "the plugin's command has written no backup to $1/backup"; exit; }
 	chmod 600 -- "$1/backup" && mv -fT -- "$1/backup" "$2"
 )
 
 # DIR SCRIPT [SERVER ADDRESS LIVE]: SCRIPT creates the data of a member in DIR, or loads the backup into SERVER.
 raft_restore_into() {
-	if [ $# = 2 ]; then raft_exec 3600 "$1" "$2"; else raft_restore_online "$@"; fi || return
+	raft_settings
+	if [ $# = 2 ]; then raft_limited restore copyTimeout raft_exec "$raft_copy_seconds" "$1" "$2"; else raft_restore_online "$@"; fi || return
 	raft_has_data "$1" || { quorate_fail "\`restore\` of the plugin has created no $raft_file in its working directory"; return; }
 	[ ! -e "$1/$raft_ids_file" ] || raft_recorded_ids "$1" | head -n 1 | grep -qE '^[A-Za-z0-9_.:@+=-]+ [^ ]+$' ||
 		quorate_fail "\`restoredClusterId\` of the plugin must print one id"
@@ -153,11 +156,12 @@ raft_load() (
 	address=$(getent ahosts "$4" | sed -n '1s/ .*//p')
 	quorate_export_secrets "$2" || exit
 	# The server starts when its file appears, after the network is proven to be private.
-	quorate_scratch_start "$1" --property=TemporaryFileSystem=/run:mode=1777 --property=InaccessiblePaths="-$5" --setenv=PATH="$PATH" \
+	quorate_scratch_start "$1" --seconds="$raft_copy_seconds" --property=TemporaryFileSystem=/run:mode=1777 \
+		--property=InaccessiblePaths="-$5" --setenv=PATH="$PATH" \
 		$quorate_become sh -c 'until [ -e ../server ]; do sleep 0.1; done; trap : TERM; . ../server' &&
 		nsenter -n -t "$quorate_scratch_pid" -- ip address replace "${address:-$4}" dev lo &&
 		printf '%s\n' "$3" >"$1/server.new" && chmod 644 -- "$1/server.new" && mv -- "$1/server.new" "$1/server" &&
-		quorate_scratch_await nsenter -n -m -w -t "$quorate_scratch_pid" -- timeout 3600 $quorate_become sh -c "$2" &&
+		quorate_scratch_await nsenter -n -m -w -t "$quorate_scratch_pid" -- timeout "$raft_copy_seconds" $quorate_become sh -c "$2" &&
 		systemctl kill -s TERM -- "$quorate_scratch.service" || exit
 	for _ in $(seq 300); do
 		[ -e "/proc/$quorate_scratch_pid" ] || exit 0
@@ -169,6 +173,19 @@ raft_load() (
 # WORK FILE SCRIPT…: restores the backup FILE, and deletes the result.
 raft_test_restore() (
 	raft_work_dir "$1" "$2" && shift 2 && raft_restore_into "$raft_work/data" "$@"
+)
+
+# WORK DIR BACKUP SCRIPT…: tries a recovery from DIR, and deletes the result. BACKUP is the script of `backupOffline`.
+raft_test_recovery() (
+	work=$1 data=$2 backup=$3
+	shift 3
+	if ! raft_can_unshare || ! quorate_can_confine; then
+		quorate_warn "the data was not tested, because this host cannot confine a copy"
+		exit 0
+	fi
+	trap 'rm -f -- "$work.backup"' EXIT
+	trap 'exit 1' HUP INT PIPE TERM
+	raft_backup_offline "$work" "$work.backup" "$data" "$backup" && raft_test_restore "$work" "$work.backup" "$@"
 )
 
 # WORK FILE DIR MEMBER SCRIPT…: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.

@@ -5,12 +5,14 @@
  */
 import type { HostNode } from "../../model/node.ts";
 import { outputOf } from "../checks/answers.ts";
-import { askPorts, hostsProbed, noLogEnd } from "../checks/survey.ts";
-import type { Survey } from "../contract/plugin.ts";
+import { askHosts, hostsProbed, noLogEnd } from "../checks/survey.ts";
+import type { DiskLoad, Survey } from "../contract/plugin.ts";
 import { type Command, sh } from "../dsl/command.ts";
+import { nothing } from "../dsl/effect.ts";
 import { quote } from "../dsl/render.ts";
-import { given, refuse, step } from "../dsl/step.ts";
+import { given, refuse, run, type Step, step } from "../dsl/step.ts";
 import type { BackupCommands } from "../dsl/task.ts";
+import { node as at } from "../dsl/where.ts";
 import type { AllOperations, ChangeOf } from "../standard/operations.ts";
 import {
   loadSnapshot,
@@ -21,9 +23,10 @@ import {
 } from "../standard/recovery.ts";
 import { type PlanContext, snapshotSteps } from "../standard/steps.ts";
 import { onNode } from "./endpoints.ts";
-import { DISK_ID, idsFileOf, PENDING } from "./identity.ts";
+import { DISK_ID, idsFileOf, PENDING, recordsIds } from "./identity.ts";
 import { dataScript, firstStartOf, inTurn, script, writeSettings } from "./scripts.ts";
 import type { BaseOptions, FirstStart, OnNode, RaftFacts, Spec } from "./spec.ts";
+import { secondsFor } from "./timeouts.ts";
 
 type Context = PlanContext<BaseOptions>;
 
@@ -125,6 +128,34 @@ export function missingFunctions(
   };
 }
 
+/** A non-voter has no latch, and so no recorded ids. After its fence, nothing else would show whose data it has. */
+export function recordIdsBeforeFence(
+  spec: Spec,
+  change: ChangeOf<"recover" | "restore">,
+  { seen, options }: Context,
+): readonly Step[] {
+  if (!recordsIds(spec)) return [];
+  return [...change.others, change.node].flatMap((node) => {
+    const { latch, view } = seen.nodes[node.name] ?? {};
+    if (latch !== "none" || view?.identity === undefined) return [];
+    const command =
+      sh`raft_complete_ids ${options.dataDir} ${view.identity.clusterId} ${view.identity.memberId}`;
+    return step(`record-ids:${node.name}`, run(command), {
+      title: `record whose data ${node.name} has`,
+      on: at(node),
+      effect: nothing,
+      idempotent: true,
+    });
+  });
+}
+
+/** The time for what Quorate does around the author's commands. */
+const OVERHEAD_MS = 300_000;
+
+/** The copy, `backupOffline` and `restore` each have the whole limit. */
+const recoveryLimitMs = (spec: Spec, options: BaseOptions): number =>
+  3 * secondsFor("copy", spec, options) * 1000 + OVERHEAD_MS;
+
 /** `recover` is a restore of a backup that is made from the stopped member's files. */
 export function newCluster(
   spec: Spec,
@@ -139,31 +170,47 @@ export function newCluster(
     sh`raft_prepare_cluster ${work.dir} ${source} ${dataDir} ${id} ${restoreArguments(spec, work)}`,
   );
   const title = `prepare the data of a new cluster of one on ${node.name}`;
+  const timeoutMs = recoveryLimitMs(spec, context.options);
   // The settings change last, because the former cluster needs its own if the recovery is given up.
   const common = { unit: [], start: inTurn(...writeSettings(spec, start), sh`quorate_start_own ${unit}`) };
   if (change.case === "recover") {
-    const copy = sh`raft_backup ${work.dir} ${source} ${dataDir} ${
+    const copy = sh`raft_backup_offline ${work.dir} ${source} ${dataDir} ${
       script("backupOffline", spec.backupOffline?.(work.on))
     }`;
     return {
       ...common,
       whose: change.memberId,
-      steps: [prepareNewCluster(node, inTurn(copy, prepare), title)],
+      steps: [{ ...prepareNewCluster(node, inTurn(copy, prepare), title), timeoutMs }],
     };
   }
   const steps = [
     putSnapshot(node, change.snapshot, source),
-    { ...loadSnapshot(node, testRestore(spec, work, source)), title: testTitle(spec) },
-    prepareNewCluster(node, prepare, title),
+    { ...loadSnapshot(node, testRestore(spec, work, source)), title: testTitle(spec), timeoutMs },
+    { ...prepareNewCluster(node, prepare, title), timeoutMs },
   ];
   return { ...common, whose: change.memberId ?? "none", steps };
 }
 
+const loadOf = (spec: Spec, options: BaseOptions): DiskLoad => ({
+  timeoutMs: recoveryLimitMs(spec, options),
+  command(node, { service }) {
+    const work = workOf(spec, node, { service, options }, "change");
+    const backup = script("backupOffline", spec.backupOffline?.(work.on));
+    return sh`raft_test_recovery ${work.dir} ${options.dataDir} ${backup} ${restoreArguments(spec, work)}`;
+  },
+  // `data.logEnd` is the service's own reading, and no estimate.
+  read: (_, { log }) => ({ log }),
+});
+
 export const surveyOf = (spec: Spec, options: BaseOptions): Survey => ({
+  ...missingFunctions(spec).recover.length === 0 && { load: loadOf(spec, options) },
+  timeoutMs: 2 * secondsFor("logEnd", spec, options) * 1000 + OVERHEAD_MS,
   ask: (_, silent) =>
     [
-      ...askPorts("raft_connects", silent, [options.port]),
-      `ask log 0 raft_log_end "$dir" ${quote(dataScript(spec, "logEnd", options))}`,
+      ...askHosts(silent, [options.port]),
+      `ask log 0 raft_log_end "$dir" ${quote(dataScript(spec, "logEnd", options))} ${
+        secondsFor("logEnd", spec, options)
+      }`,
       `ask ready 0 quorate_ready "$dir" ${DISK_ID}`,
       "wait",
     ].join("\n"),
@@ -172,6 +219,6 @@ export const surveyOf = (spec: Spec, options: BaseOptions): Survey => ({
     const end = term && index
       ? { log: { term: BigInt(term), index: BigInt(index) } }
       : noLogEnd(asks.log, "`data.logEnd` of the plugin did not print TERM INDEX");
-    return { ...end, ...hostsProbed(asks, silent, [options.port]), ready: readyIn(asks.ready) };
+    return { ...end, ...hostsProbed(asks, silent), ready: readyIn(asks.ready) };
   },
 });

@@ -112,7 +112,7 @@ export interface ListedMember {
 /** A command that reads a member's data, or a function that makes it from the options. */
 type DataCommand<O> = Command | { make(on: { readonly options: O }): Command }["make"];
 
-/** The data of a member. The commands run in its directory, whether or not the service runs, and must change nothing. */
+/** The data of a member. The commands run confined in its directory, also while the service runs. */
 export interface RaftData<O = BaseOptions> {
   /** The default of `options.dataDir`. */
   readonly dir: string;
@@ -124,7 +124,7 @@ export interface RaftData<O = BaseOptions> {
   readonly clusterId?: DataCommand<O>;
   /** The same for the id of the member. */
   readonly memberId?: DataCommand<O>;
-  /** Prints `TERM INDEX` of the last log entry. `recover` needs it. */
+  /** Prints `TERM INDEX` of the last log entry, from a writable copy. `recover` needs it. */
   readonly logEnd?: DataCommand<O>;
 }
 
@@ -195,7 +195,7 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
 
   /** Writes a backup of the running member to `file`. */
   backup?(on: OnNode<O> & { readonly file: string }): Command;
-  /** The same from the files of a stopped member, in its data directory. `recover` needs it. */
+  /** The same from a writable copy of a member's files, confined as `data.logEnd`. `recover` needs it. */
   backupOffline?(on: OnNode<O> & { readonly file: string }): Command;
   /** Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory. */
   restore?(on: OnNode<O> & { readonly file: string }): Command | Omit<FirstStart, "afterStart">;

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { type RaftService, raftService, sh } from "quorate";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
-import type { Host } from "../../unit/node/host.ts";
+import { mountTest } from "../../needs.ts";
+import { Host } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";
 
 /** Runs a command in which `$dir` is the data directory. */
@@ -42,6 +43,37 @@ onHost.test("a command for an id that fails or prints none leaves the data unkno
   for (const memberId of [sh`false`, sh`true`, sh`echo two words`]) {
     assert.equal((await run(host, { ...readable, memberId }, IDS)).code, 2);
   }
+});
+
+mountTest(
+  "a command for an id gets the options, and can neither change the data nor signal the member",
+  async () => {
+    await using host = new Host();
+    host.write("data/nb.db", String(await host.start()));
+    const memberId: RaftService["data"]["memberId"] = ({ options }) =>
+      sh`! kill -0 "$(cat nb.db)" && ! rm ${options.dataDir}/nb.db && ! rm nb.db && echo ${options.port}`;
+    assert.equal((await run(host, { ...readable, memberId }, IDS)).out, "c1 7000\n");
+  },
+);
+
+onHost.test("a timeout of logEnd is called a timeout, and names its option", async (host) => {
+  host.write("data/nb.db", "a1");
+  const { code, err } = await run(
+    host,
+    readable,
+    "quorate_can_confine() { false; }; raft_log_end $dir 'sleep 600' 1",
+  );
+  assert.equal(code, 2);
+  assert.match(err, /`data.logEnd` of the plugin timed out after 1 s \(options.logEndTimeout\)\n$/);
+});
+
+onHost.test("the copy of the data leaves out what was set aside, and the files of other services", async (host) => {
+  for (const name of ["nb.db", ".vote", "wal/1", ".quorate-1-c1-a1/nb.db"]) host.write(`data/${name}`, "a1");
+  const copy = `raft_copy_data 60 $dir ${host.path("state")}`;
+  await run(host, readable, copy);
+  assert.deepEqual(host.list("state/data"), [".vote", "nb.db", "wal"]);
+  await run(host, { ...readable, sharesDir: true }, copy);
+  assert.deepEqual(host.list("state/data"), ["nb.db"]);
 });
 
 onHost.test("in a shared directory, only the file and its hidden companions are set aside", async (host) => {

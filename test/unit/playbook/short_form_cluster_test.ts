@@ -12,6 +12,7 @@ import { observe } from "../../../src/observe/observe.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { evaluate } from "../../../src/playbook/dsl/evaluate.ts";
 import { majorityWorks } from "../../../src/playbook/dsl/probe.ts";
+import { consequencesOf } from "../../../src/playbook/short/consequences.ts";
 import { discoveryOf } from "../../../src/released/adoption.ts";
 import { cluster, clusterId, empty, host, idOf, input } from "../core_samples.ts";
 
@@ -126,6 +127,13 @@ const withNonVoter: Setup = { recorded: "n1 n2 n3 n4", nodes: { n4: { entry: { i
 Deno.test("a permanent non-voter is neither counted nor removed", () => {
   const { seen, plan } = checked(withNonVoter);
   assert.deepEqual([seen.quorum.voters, casesOf(plan), plan.refusals], [3, [], []]);
+});
+
+Deno.test("a recovery is refused while a non-voter is on no node of the config", () => {
+  const { seen } = checked(withNonVoter);
+  assert.equal(consequencesOf(seen).objection, undefined);
+  const members = seen.members.map((member) => ({ ...member, node: undefined }));
+  assert.match(consequencesOf({ ...seen, members }).objection?.evidence ?? "", /no node for n4:7000$/);
 });
 
 Deno.test("no voter leaves in favour of a non-voter that is listed under members", () => {

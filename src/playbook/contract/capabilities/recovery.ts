@@ -87,10 +87,14 @@ export interface Survey {
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;
+  /** The limit of `ask`. Left out: 5 minutes. */
+  readonly timeoutMs?: number;
 }
 
 /** The step `load:NODE` of `recover`. */
 export interface DiskLoad {
+  /** The limit of `command`. Left out: an hour. */
+  readonly timeoutMs?: number;
   /**
    * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Deletes the copy, and
    * prints the result as its last line. The member itself may be running. This command, or another step before the first fence,

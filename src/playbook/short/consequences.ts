@@ -1,0 +1,35 @@
+/**
+ * What a new cluster means for the parts of a member list that Quorate does not create.
+ *
+ * @module
+ */
+import type { Observation } from "../../model/observation.ts";
+import type { Objection } from "../../model/refusal.ts";
+import type { Consequences } from "../contract/plugin.ts";
+import { hasAttributes } from "./attributes.ts";
+
+export function consequencesOf(seen: Observation): Consequences {
+  const dropped = [
+    ...hasAttributes(seen) ? ["the members' attributes in the member list"] : [],
+    ...seen.members.some(({ role }) => role === "observer") ? ["the membership of the non-voters"] : [],
+  ];
+  return { drops: dropped.map((what) => ({ what, present: "yes" })), objection: unfencedNonVoters(seen) };
+}
+
+/** In MongoDB 8.0, an empty host takes the member list of the first member that contacts it, also that of a non-voter. */
+function unfencedNonVoters({ members }: Observation): Objection | undefined {
+  const urls = members.filter(({ role, node }) => role === "observer" && node === undefined).flatMap((
+    { peerUrls },
+  ) => peerUrls);
+  if (urls.length === 0) return undefined;
+  return {
+    rule: "S19",
+    evidence:
+      `a non-voter that is not fenced can draw emptied hosts back into the old cluster, and the config has no node for ${
+        urls.join(", ")
+      }`,
+    unblock: "add each such host under `nodes:`, but not under `members:`, and repeat this command",
+    reason: { kind: "unsupported", what: "observer" },
+    preconditions: [{ kind: "configured", key: "nodes" }],
+  };
+}

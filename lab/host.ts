@@ -33,6 +33,8 @@ export interface HostOptions {
   readonly zookeeper?: ZooKeeperVersion;
   /** Kafka is in /opt/kafka, with its commands on the PATH, and without a unit or a user. @default none */
   readonly kafka?: KafkaVersion;
+  /** Further programs, such as those of an example. @default none */
+  readonly layer?: Later;
   /** The host has the shell and tools of another distribution, and only `ops` can become root over SSH. @default none */
   readonly profile?: Profile;
   /** Debian's default single-member cluster was started once, as by the package's installation, and … */
@@ -52,10 +54,12 @@ export interface HostOptions {
 }
 
 /** What such hosts have in place of this machine's own packages. */
-export const laterOf = ({ etcd, zookeeper, kafka, profile }: HostOptions): readonly Later[] =>
-  [laterEtcd(etcd), laterZooKeeper(zookeeper), laterKafka(kafka), profile && PROFILES[profile]].filter((
-    later,
-  ) => later !== undefined);
+export const laterOf = ({ etcd, zookeeper, kafka, profile, layer }: HostOptions): readonly Later[] =>
+  [laterEtcd(etcd), laterZooKeeper(zookeeper), laterKafka(kafka), profile && PROFILES[profile], layer].filter(
+    (
+      later,
+    ) => later !== undefined,
+  );
 
 export interface OnOptions {
   /** @default 60000 */

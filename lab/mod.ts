@@ -193,6 +193,7 @@ export class Lab extends Faults implements AsyncDisposable {
     }
     if (options.blockDisk) await provide({ e2fsprogs: "formats the hosts' disks" });
     if (options.profile !== undefined) await PROFILES[options.profile].provide();
+    await options.layer?.provide();
     for (const what of laterOf(options)) await buildLater(this.place, what);
     const lines = hosts.map(({ address, name }) => `${address} ${name}\n`).join("");
     await Deno.writeTextFile(`${this.place.root}/hosts.txt`, lines, { append: true });

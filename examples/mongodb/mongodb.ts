@@ -19,8 +19,8 @@ const CONFIG = "own.client.local.system.replset.find_one()";
 const STATUS = `print(json.dumps([own.command("replSetGetStatus"), ${CONFIG}], default=str))`;
 const WRITE = `majority = {"w": "majority", "wtimeout": 10000}
 note = primary(own).command("appendOplogNote", data={"by": "quorate"}, writeConcern=majority)
-while own.command("replSetGetStatus")["optimes"]["durableOpTime"]["ts"] < note["operationTime"]:
-  time.sleep(0.05)`;
+assert "writeConcernError" not in note, "no majority has acknowledged the write"
+while own.command("replSetGetStatus")["optimes"]["durableOpTime"]["ts"] < note["operationTime"]: time.sleep(0.1)`;
 const INITIATE = `if "setName" not in own.command("hello"):
   own.command("replSetInitiate", {"_id": arg["set"], "members": [{"_id": 0, "host": arg["url"]}]})
 assert own.command("hello")["isWritablePrimary"], "there is no primary yet"`;
@@ -56,13 +56,14 @@ export default raftService({
   data: {
     dir: "/var/lib/mongodb",
     file: "WiredTiger",
+    needsCopy: true,
     logEnd: sh`${openCopy} && ${python({ port: 27017 }, LOG_END)}`,
   },
-
   status: ({ options }) => python(options, STATUS),
   writeProbe: ({ options }) => python(options, WRITE),
-  parse(output) {
+  parse(output, { options }) {
     const [{ term, members: states }, config] = JSON.parse(output);
+    if (config._id !== options.set) throw new Error(`the option set must be ${config._id}`);
     return {
       clusterId: config.settings.replicaSetId,
       memberId: states.find((state: State) => state.self)?.name,

@@ -22,20 +22,40 @@ raft_read_copy() (
 	data=$(quorate_real_path "$2") || exit
 	# shellcheck disable=SC3045 # A check limits the size of its answers. dash and bash have these flags.
 	ulimit -S -f "$(ulimit -H -f)"
-	trap '[ -z "$scratch" ] || rm -rf --one-file-system -- "$scratch"' EXIT
+	trap '[ -z "$scratch" ] || raft_remove_copy "$scratch"' EXIT
 	trap 'exit 1' HUP INT PIPE TERM
+	raft_settings
+	raft_remove_abandoned_copies /var/tmp
 	if raft_can_unshare && quorate_can_confine && why=$(quorate_runner_room /var/tmp "$(raft_data_kib "$data")" 2>&1); then
-		scratch=$(mktemp -d /var/tmp/quorate-copy-XXXXXXXX) && raft_copy_data "$seconds" "$data" "$scratch" || exit
+		scratch=$(mktemp -d /var/tmp/quorate-copy-XXXXXXXX) && exec 5<"$scratch" && flock 5 || exit
+		# The timer removes the copy if this shell is killed.
+		timeout 30 systemd-run -q --collect --unit="${scratch##*/}-expiry" --on-active=$((4 * seconds + 300)) \
+			--timer-property=RemainAfterElapse=no /bin/rm -rf --one-file-system -- "$scratch" &&
+			raft_copy_data "$seconds" "$data" "$scratch" || exit
 		quorate_runner_run "${scratch##*/}" "$scratch/data" "$scratch/log" --seconds="$seconds" --setenv=PATH="$PATH" \
 			--property=BindPaths="\"$scratch/data\":\"$data\"" \
 			${output:+"--property=ReadWritePaths=$output"} \
 			$quorate_become sh -c 'cd -- "$0" && sh -c "$1"' "$data" "$script"
 		exit
 	fi
+	[ -z "$raft_needs_copy" ] || { quorate_fail "the plugin reads only a confined copy of the data, and $why"; exit; }
 	raft_read_in_place "$seconds" "$data" "$script" && exit
 	status=$?
 	quorate_fail "the plugin's command has failed without a writable copy: $why"
 	exit "$status"
+)
+
+# SCRATCH: deletes a copy, and its timer.
+raft_remove_copy() {
+	timeout 30 systemctl stop -- "${1##*/}-expiry.timer" 2>/dev/null
+	rm -rf --one-file-system -- "$1"
+}
+
+# PARENT: deletes the copies that a power cut has left. A copy that is in use is locked before it gets its data.
+raft_remove_abandoned_copies() (
+	for copy in "$1"/quorate-copy-*; do
+		if [ ! -L "$copy" ] && [ -O "$copy" ] && [ -d "$copy/data" ] && flock -n "$copy" true; then raft_remove_copy "$copy"; fi
+	done
 )
 
 # DIR: prints the size of the member's data.

@@ -54,7 +54,7 @@ raft_settings() {
 \traft_id_seconds=${secondsFor("status", spec, options)} raft_copy_seconds=${
     secondsFor("copy", spec, options)
   }
-\traft_shared_file=${quote(data.sharesDir ? data.file : "")}
+\traft_shared_file=${quote(data.sharesDir ? data.file : "")} raft_needs_copy=${data.needsCopy ? "yes" : "''"}
 \traft_cluster_script=${scriptOf("clusterId")}
 \traft_member_script=${scriptOf("memberId")}
 }

@@ -126,6 +126,8 @@ export interface RaftData<O = BaseOptions> {
   readonly memberId?: DataCommand<O>;
   /** Prints `TERM INDEX` of the last log entry, from a writable copy. `recover` needs it. */
   readonly logEnd?: DataCommand<O>;
+  /** `logEnd` or `backupOffline` writes, or starts the service. They then fail on a host that cannot give them a confined copy. */
+  readonly needsCopy?: true;
 }
 
 /** What the playbook of such a plugin finds as `options`. */

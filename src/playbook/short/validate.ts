@@ -24,7 +24,7 @@ const SERVICE: Fields<Spec> = {
 // deno-fmt-ignore
 const DATA: Fields<RaftData> = {
   dir: "string", file: "string", sharesDir: "boolean?", clusterId: "dataCommand?", memberId: "dataCommand?",
-  logEnd: "dataCommand?",
+  logEnd: "dataCommand?", needsCopy: "boolean?",
 };
 // deno-fmt-ignore
 const OVERRIDE: Fields<NonNullable<Spec["override"]>> = {

@@ -67,6 +67,23 @@ onHost.test("a timeout of logEnd is called a timeout, and names its option", asy
   assert.match(err, /`data.logEnd` of the plugin timed out after 1 s \(options.logEndTimeout\)\n$/);
 });
 
+onHost.test("with needsCopy, logEnd does not run on a host that cannot confine it", async (host) => {
+  host.write("data/nb.db", "a1");
+  const { err } = await run(
+    host,
+    { ...readable, needsCopy: true },
+    "raft_can_unshare() { false; }; raft_log_end $dir 'touch written' 60",
+  );
+  assert.match(err, /reads only a confined copy/);
+  assert.deepEqual(host.list("data"), ["nb.db"]);
+});
+
+onHost.test("an abandoned copy is deleted, and one that is in use stays", async (host) => {
+  for (const name of ["old", "used"]) host.write(`data/quorate-copy-${name}/data/nb.db`, "a1");
+  await run(host, readable, "exec 5<$dir/quorate-copy-used && flock 5 && raft_remove_abandoned_copies $dir");
+  assert.deepEqual(host.list("data"), ["quorate-copy-used"]);
+});
+
 onHost.test("the copy of the data leaves out what was set aside, and the files of other services", async (host) => {
   for (const name of ["nb.db", ".vote", "wal/1", ".quorate-1-c1-a1/nb.db"]) host.write(`data/${name}`, "a1");
   const copy = `raft_copy_data 60 $dir ${host.path("state")}`;

@@ -9,13 +9,20 @@ import { memberOn } from "../model/observation.ts";
 import { ACCEPT_ROLLBACK } from "../model/position.ts";
 import { allObjections } from "../model/refusal.ts";
 import { newestAcceptance } from "../observe/position.ts";
-import { due, type Finding, type Input, refused } from "./input.ts";
+import { due, type Finding, type Input, isChangeOf, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { memberOrNone, requestedTask, withoutQuorum } from "./requests.ts";
+import { findLatchesAndSettings } from "./settings_drift.ts";
 
 export function findAcceptance(input: Input, sinceMs: number): readonly Finding[] {
   const { seen, memory, target, wallMs } = input;
-  if (completionsOf(memory, ACCEPT_ROLLBACK).some((ms) => sinceMs <= ms && ms <= wallMs)) return [];
+  if (completionsOf(memory, ACCEPT_ROLLBACK).some((ms) => sinceMs <= ms && ms <= wallMs)) {
+    // These replace the latches of the former cluster, if the restore has changed its id.
+    return findLatchesAndSettings(input).filter((finding) =>
+      isChangeOf(finding, "repairConfig") && finding.change.latchOnly &&
+      seen.nodes[finding.change.node.name]?.latch === "none"
+    );
+  }
 
   const nodes = target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");
   const objections = nodes.map((node) => nodeObjection(node, seen.nodes[node.name]));

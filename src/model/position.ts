@@ -25,6 +25,8 @@ export interface Rollback {
   readonly committedMs: number;
   /** The lower value that was found. Left out: the counter was higher, but the members' logs lack the committed value. */
   readonly found?: string;
+  /** Set if this earlier cluster served again. Its counters say nothing. */
+  readonly earlierCluster?: string;
   readonly foundMs: number;
 }
 
@@ -36,6 +38,10 @@ export interface PositionRecord {
   readonly atMs: number;
   /** The highest serial number of an acceptance that this manager has seen, or 0. */
   readonly acceptance: number;
+  /** The ids that the cluster had before its restores and recoveries. */
+  readonly earlierIds?: readonly string[];
+  /** The runs in which too few nodes have answered the search of their logs for `position`. */
+  readonly failedSearches?: number;
   /** It stays until an operator decides, because new writes soon carry the cluster past the recorded position. */
   readonly rollback?: Rollback;
 }

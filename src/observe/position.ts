@@ -4,7 +4,7 @@
  * @module
  */
 import type { NodeFacts } from "../model/node.ts";
-import { type Observation, voters } from "../model/observation.ts";
+import { formerClusters, type Observation, voters } from "../model/observation.ts";
 import { isCounter, type Position, type PositionRecord, type Rollback } from "../model/position.ts";
 
 /** What one check says about the history of a serving cluster. */
@@ -52,10 +52,35 @@ export const newestAcceptance = ({ nodes }: Observation, record: PositionRecord 
 /** Whether an operator has given up the recorded history, on any manager. */
 export function isSuperseded(record: PositionRecord, seen: Observation): boolean {
   if (newestAcceptance(seen, record) > record.acceptance) return true;
+  if (isEarlierCluster(record, seen)) return false;
   // `recover`, `restore` and `bootstrap` give the cluster a new id, and write a mark before it serves.
   const isMarked = ({ latch, intent }: NodeFacts): boolean =>
     typeof intent === "object" || (typeof latch === "object" && latch.clusterId === seen.clusterId);
   return seen.clusterId !== record.clusterId && Object.values(seen.nodes).some(isMarked);
+}
+
+/** An image of whole disks brings an earlier cluster back together with its latches. */
+const isEarlierCluster = (record: PositionRecord, { clusterId = "", nodes }: Observation): boolean =>
+  record.earlierIds?.includes(clusterId) === true && !formerClusters(nodes).has(record.clusterId);
+
+export function rollbackOfCluster(
+  record: PositionRecord,
+  seen: Observation,
+  wallMs: number,
+): Rollback | undefined {
+  const [first] = Object.entries(record.position);
+  if (first === undefined || seen.clusterId === undefined || !isEarlierCluster(record, seen)) {
+    return undefined;
+  }
+  const [counter, committed] = first;
+  return { counter, committed, committedMs: record.atMs, earlierCluster: seen.clusterId, foundMs: wallMs };
+}
+
+/** The record under the cluster's present id: the same object if that has not changed. */
+export function withClusterId(record: PositionRecord, clusterId: string): PositionRecord {
+  if (record.clusterId === clusterId) return record;
+  const earlierIds = [...record.earlierIds ?? [], record.clusterId].filter((id) => id !== clusterId);
+  return { ...record, clusterId, earlierIds };
 }
 
 /** The rollback that a counter shows, if one is lower than its recorded value. */

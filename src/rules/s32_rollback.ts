@@ -16,9 +16,7 @@ import type { RuleInput } from "./rule.ts";
 export function rolledBack(seen: Observation): Refusal | undefined {
   const { rollback, service } = seen;
   if (rollback === undefined) return undefined;
-  const backups = `in the backups from before ${
-    timeText(rollback.foundMs)
-  } (\`quorate snapshots ${service}\`)`;
+  const backups = `in the backups from before the rollback (\`quorate snapshots ${service}\`)`;
   const places = [
     ...Object.values(seen.nodes).flatMap((facts) => placesOn(facts, seen)),
     ...rollback.hasBackups ? [backups] : [],
@@ -87,11 +85,15 @@ function placesOn(facts: NodeFacts, seen: Observation): readonly string[] {
   return [unused, newestAside?.path].flatMap((path) => path === undefined ? [] : [`in ${node}:${path}`]);
 }
 
-function comparisonText({ counter, committed, committedMs, found, foundMs }: Rollback): string {
-  const later = found === undefined ? "its logs had continued without it" : `it was back at ${found}`;
-  return `it had reached ${counter} ${committed} by ${timeText(committedMs)}, but at ${
-    timeText(foundMs)
-  } ${later}`;
+function comparisonText(rollback: Rollback): string {
+  const { counter, committed, committedMs, foundMs } = rollback;
+  return `it had reached ${counter} ${committed} by ${timeText(committedMs)}, ` +
+    `but at ${timeText(foundMs)} ${findingText(rollback)}`;
+}
+
+function findingText({ found, earlierCluster }: Rollback): string {
+  if (earlierCluster !== undefined) return `the earlier cluster ${earlierCluster} was serving again`;
+  return found === undefined ? "its logs had continued without it" : `it was back at ${found}`;
 }
 
 const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;

@@ -61,8 +61,9 @@ function isCounters(value: unknown): boolean {
 }
 function isPositionRecord(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;
-  const { clusterId, position, atMs, acceptance, rollback } = value;
-  return typeof clusterId === "string" && isNumbers({ atMs, acceptance }) && isRollback(rollback) &&
+  const { clusterId, position, atMs, acceptance, rollback, earlierIds = [], failedSearches = 0 } = value;
+  return typeof clusterId === "string" && isNumbers({ atMs, acceptance, failedSearches }) &&
+    Array.isArray(earlierIds) && isRollback(rollback) &&
     isRecord(position) && Object.values(position).every(isCounter);
 }
 function isRollback(value: unknown): boolean {

@@ -41,7 +41,7 @@ furtherTest("the page on recovery leads from a lost majority to three healthy me
   await lab.must("n1", typed("On the host that begins again"));
   await site.serving("n1");
 
-  await site.apply(one);
+  await site.exits(one, 0, "accept-rollback metadata");
   await site.apply(three);
   await site.mustBeSteady(three, "n1", "n2", "n3");
   assert.equal(await site.get("n3", "early"), "kept");

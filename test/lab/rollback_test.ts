@@ -62,7 +62,7 @@ class Scene {
   readonly alerts: string;
   readonly #tool: Tool;
 
-  constructor(readonly site: Managed, { options = {}, hasBackups }: Subject) {
+  constructor(readonly site: Managed, { options = {}, hasBackups }: Pick<Subject, "options" | "hasBackups">) {
     const backup = { keep: 1, ...hasBackups && { every: "1d", retain: { last: 1, daily: 0, weekly: 0 } } };
     this.alerts = `${site.lab.dir}/alerts`;
     this.config = editConfig(
@@ -282,3 +282,29 @@ for (const subject of subjects) {
     });
   });
 }
+
+furtherTest("etcd: one command accepts a restore by hand that has changed the cluster id", async () => {
+  await using site = await Site.up(`back${Deno.pid}`, { hosts: 3, etcd: "3.5" });
+  const scene = new Scene(site, { hasBackups: true });
+  await scene.mustBeQuiet("first");
+  await scene.write("kept");
+  await scene.on(THREE, "etcdctl get kept; etcdctl snapshot save /root/snapshot.db");
+  await scene.write("lost");
+  await scene.mustBeQuiet("first", "second");
+  await scene.wipe(THREE);
+  const members = THREE.map((host) => `${host}=http://${site.address(host)}:2380`).join();
+  await scene.on(
+    THREE,
+    `. /etc/default/etcd
+    etcdctl snapshot restore /root/snapshot.db --data-dir $data --name $ETCD_NAME --initial-cluster ${members} \\
+      --initial-advertise-peer-urls $ETCD_INITIAL_ADVERTISE_PEER_URLS --initial-cluster-token restored
+    chown -R etcd:etcd $data; systemctl start etcd`,
+  );
+  assert.match(
+    await scene.run("first", "status --check", 3),
+    /^Problem +The cluster's data was rolled back/m,
+  );
+  assert.match(await scene.run("second", "apply", 3), ROLLED_BACK);
+  await scene.run("first", "accept-rollback", 0);
+  for (const manager of ["second", "first"]) await scene.run(manager, "apply", 0);
+});

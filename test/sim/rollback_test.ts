@@ -15,6 +15,8 @@ class Scene {
   readonly first = new Manager("first");
   readonly second = new Manager("second");
   readonly world: World;
+  /** Set for a plugin that searches its logs. */
+  logs: "time out" | "lack the position" | undefined;
 
   constructor(readonly policy: Partial<Policy>) {
     const { target, model, service } = this.#subject;
@@ -29,7 +31,11 @@ class Scene {
     const rules: string[] = [];
     await this.world.pass(30_000, () => false);
     const run = newRun(this.world, manager, new Random(1), target);
-    const applied = applyIn(run, { service, target, request }, (event) => {
+    const outside = run.outside();
+    const logs = () => Promise.resolve(this.logs === "time out" ? undefined : {});
+    run.outside = () => ({ ...outside, checks: { ...outside.checks, logs } });
+    const logSearch = () => this.logs && { counter: "index", question: "", isInLog: () => "no" as const };
+    const applied = applyIn(run, { service: { ...service, logSearch }, target, request }, (event) => {
       if (event.event === "refused") rules.push(...event.refusals.map(({ rule }) => rule));
     });
     const outcome = await finished(this.world, applied) ?? `${this.world.violation?.invariant}`;
@@ -85,6 +91,18 @@ Deno.test("apply still reports a rollback after the cluster has passed the recor
   assert.equal(await scene.apply(scene.first), "S32");
   scene.write(100);
   assert.equal(await scene.apply(scene.first, { do: "retry" }), "S32");
+});
+
+Deno.test("apply keeps the recorded position after a search of the logs has failed", async () => {
+  const { scene } = await rolledBack();
+  const recorded = scene.first.memory.committed?.position.index;
+  await scene.apply(scene.second);
+  scene.write(100);
+  scene.logs = "time out";
+  assert.equal(await scene.apply(scene.first), "ok");
+  scene.logs = "lack the position";
+  assert.equal(await scene.apply(scene.first), "S32");
+  assert.equal(scene.first.memory.committed?.rollback?.committed, recorded);
 });
 
 Deno.test("accept-rollback on a manager without a record ends the problem for the others", async () => {

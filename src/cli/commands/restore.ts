@@ -15,6 +15,7 @@ import { doubtAboutNewest } from "../../features/backup/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../../features/backup/restore_points.ts";
 import { isFuture } from "../../features/backup/retention.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
+import type { Rollback } from "../../model/position.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { whySnapshotIsForeign } from "../../playbook/survey/snapshot_origin.ts";
 import { snapshotsDir } from "../../state/paths.ts";
@@ -79,6 +80,7 @@ async function choose(
   flags: RestoreFlags,
   chosen: Chosen,
   readSnapshot: SnapshotReader,
+  rollback: Rollback | undefined,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
   const { name, policy: { backup } } = chosen.service, { snapshot, identity } = flags, nowMs = Date.now();
   const dir = stateDir(cli, flags), backups = backupsOf(chosen, dir, cli.ssh);
@@ -97,7 +99,9 @@ async function choose(
   listing?.errors.forEach(warn);
   const manifests = backups === undefined ? [] : localBackups(backups);
   const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
-  const doubt = snapshot === undefined ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs) : undefined;
+  const doubt = snapshot === undefined
+    ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs, rollback)
+    : undefined;
   if (doubt !== undefined) throw refused(doubt);
   const revisions = points.flatMap((one) => revisionOf(one) ?? []);
   const own = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
@@ -173,6 +177,7 @@ async function prepare(
     { ...flags, ...remote && { snapshot: remote.path } },
     chosen,
     readSnapshot,
+    (await outside.store.readMemory()).committed?.rollback,
   );
   const { revisions } = stored, candidates = remote === undefined ? stored.candidates : [remote];
   const paths = candidates.map((one) => one.path);

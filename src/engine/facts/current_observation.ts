@@ -8,6 +8,7 @@ import { amongMembers } from "../../model/divergence.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
+import { withoutReplacedLatches } from "../../observe/manual_restore.ts";
 import { type Inspection, observe } from "../../observe/observe.ts";
 import { FactCache, type Known } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -103,11 +104,12 @@ export class CurrentObservation {
   }
 
   #observe(known: readonly Known[], peers: Peers): Observation {
-    const { service, target, accepted } = this.run;
+    const { service, target, accepted, request } = this.run;
     // The order is the config's, because no verdict or message may depend on which node answered first.
     const ordered = target.nodes.flatMap(({ name }) => known.filter((entry) => entry.facts.node === name));
+    const facts = Object.fromEntries(ordered.map((entry) => [entry.facts.node, entry.facts]));
     const seen = observe(service, target.nodes, {
-      facts: Object.fromEntries(ordered.map((entry) => [entry.facts.node, entry.facts])),
+      facts: request?.do === "acceptRollback" ? withoutReplacedLatches(facts) : facts,
       peers,
       inspection: this.#inspection,
       lastingLeaders: this.#lastingLeaders,

@@ -7,17 +7,21 @@ import { lacks } from "../../classify/input.ts";
 import { clusterObjections } from "../../classify/objections.ts";
 import type { Memory, Observation } from "../../model/observation.ts";
 import type { PositionRecord, Rollback } from "../../model/position.ts";
+import { wasRestoredByHand } from "../../observe/manual_restore.ts";
 import {
   isSuperseded,
   laterPosition,
   newestAcceptance,
   type PositionReading,
   readPosition,
+  rollbackOfCluster,
   rollbackOfCounters,
+  withClusterId,
 } from "../../observe/position.ts";
 import type { View } from "./view.ts";
 
 const LOG_SEARCH_MS = 20_000;
+const SEARCH_RETRIES = 5;
 
 interface Tracked {
   /** The observation with its rollback, if there is one. */
@@ -33,6 +37,8 @@ export const withRollback = async (view: View, seen: Observation, memory: Memory
 export class PositionTracker {
   /** When this run last recorded a position, by the monotonic clock. Cached facts from before that may be behind it. */
   #recordedAt = -Infinity;
+  /** A search that has failed is left to the next run, so that it delays a repair only once. */
+  #isSearchPostponed = false;
 
   constructor(readonly view: View) {}
 
@@ -52,28 +58,38 @@ export class PositionTracker {
     if (seen.state !== "held" || clusterId === undefined) return stored;
     const wallMs = clock.wall();
     const isInDoubt = clusterObjections({ target, seen, memory, judge: service, wallMs }).length > 0;
-    if (isInDoubt && clusterId !== stored?.clusterId) return stored;
+    if (isInDoubt && clusterId !== stored?.clusterId && !wasRestoredByHand(seen.nodes)) return stored;
 
     // The nodes of a read-only service get no mark.
     const isAcceptedHere = request?.do === "acceptRollback" && target.policy.readOnly !== undefined;
     const startsOver = stored === undefined || isAcceptedHere || isSuperseded(stored, seen);
+    const earlierIds = stored && withClusterId(stored, clusterId).earlierIds;
+    const acceptance = newestAcceptance(seen, stored);
     const record: PositionRecord = startsOver
-      ? { clusterId, position: {}, atMs: wallMs, acceptance: newestAcceptance(seen, stored) }
+      ? { clusterId, position: {}, atMs: wallMs, acceptance, ...earlierIds && { earlierIds } }
       : stored;
-    if (record.rollback !== undefined) {
-      return record.clusterId === clusterId ? record : { ...record, clusterId };
-    }
+    if (record.rollback !== undefined) return withClusterId(record, clusterId);
 
     const reading = readPosition(seen, (node) => this.view.checkBeganAt(node) >= this.#recordedAt);
     if (reading === undefined) return stored && record;
-    const rollback = rollbackOfCounters(record, reading.highest, wallMs) ??
-      await this.#rollbackInLogs(record, reading, wallMs);
-    if (rollback !== undefined) return { ...record, clusterId, rollback };
+    const rollback = rollbackOfCluster(record, seen, wallMs) ??
+      rollbackOfCounters(record, reading.highest, wallMs);
+    if (rollback !== undefined) return { ...withClusterId(record, clusterId), rollback };
+    if (this.#isSearchPostponed) return record;
+
+    const { failedSearches = 0, ...next } = withClusterId(record, clusterId);
+    const inLogs = await this.#rollbackInLogs(record, reading, wallMs);
+    if (typeof inLogs === "object") return { ...next, rollback: inLogs };
+    // Hosts that have just booted from an image are slow, and a later position would hide their rollback for good.
+    if (inLogs === "unanswered" && failedSearches < SEARCH_RETRIES) {
+      this.#isSearchPostponed = true;
+      return { ...record, failedSearches: failedSearches + 1 };
+    }
 
     const position = laterPosition(record.position, reading.lowest);
     if (isInDoubt || position === record.position) return record;
     this.#recordedAt = clock.now();
-    return { ...record, clusterId, position, atMs: wallMs };
+    return { ...next, position, atMs: wallMs };
   }
 
   /** A counter may have passed its recorded value in another history. One damaged log must not outvote those that have the value. */
@@ -81,17 +97,18 @@ export class PositionTracker {
     { position, atMs }: PositionRecord,
     reading: PositionReading,
     wallMs: number,
-  ): Promise<Rollback | undefined> {
+  ): Promise<Rollback | "unanswered" | undefined> {
     const { service, target, outside: { checks } } = this.view.run;
     const search = service.logSearch?.(position, reading.highest);
     const committed = search && position[search.counter];
-    if (search === undefined || committed === undefined) return undefined;
+    if (search === undefined || committed === undefined || checks.logs === undefined) return undefined;
     const nodes = target.nodes.filter(({ name }) => reading.nodes.includes(name));
     const answers = await Promise.all(nodes.map(async (node) => {
       const asks = await checks.logs?.(service, node, search.question, LOG_SEARCH_MS);
-      return asks === undefined ? "unknown" : search.isInLog(asks);
+      return asks === undefined ? "unanswered" : search.isInLog(asks);
     }));
     const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
+    if (yes.length === no.length && answers.includes("unanswered")) return "unanswered";
     if (no.length <= yes.length) return undefined;
     return { counter: search.counter, committed, committedMs: atMs, foundMs: wallMs };
   }

@@ -7,12 +7,14 @@ import { isEmptied, lostBy, revisionOf } from "./rebuilt_cluster.ts";
 import type { RestorePoint } from "./restore_points.ts";
 import { isFuture } from "./retention.ts";
 import { duration } from "../../model/duration.ts";
+import type { Rollback } from "../../model/position.ts";
 
 /** Why an operator has to choose the snapshot; undefined if the newest one continues all others. `unlisted`: copy targets. */
 export function doubtAboutNewest(
   points: readonly RestorePoint[],
   unlisted: readonly string[],
   nowMs: number,
+  rollback?: Rollback,
 ): string | undefined {
   const future = points.filter((one) => isFuture(one.takenMs, nowMs));
   const [newest, ...older] = future.length === points.length
@@ -42,6 +44,14 @@ export function doubtAboutNewest(
   if (later !== undefined && !future.includes(newest)) {
     return "the newest snapshot is unknown, because one with later data has a future date. " +
       `Check this machine's clock, or add ${choice(later)} or ${choice(newest)}`;
+  }
+  if (rollback !== undefined && newest.takenMs > rollback.committedMs && older.length > 0) {
+    const earlier = older.find(({ takenMs }) => takenMs <= rollback.committedMs);
+    const advice = earlier === undefined
+      ? "`quorate snapshots` lists the others"
+      : `For the last snapshot that is known to be older, add ${choice(earlier)}`;
+    return "the newest snapshot may have been taken after the cluster's data was rolled back. " +
+      `${advice}. For the newest snapshot, add ${choice(newest)}`;
   }
   if (other === undefined) return undefined;
   const what = isEmptied(newest, other) ? "emptied or rebuilt" : "rebuilt";

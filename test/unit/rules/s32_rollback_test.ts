@@ -4,7 +4,14 @@ import { committedPosition } from "../../../plugins/etcd/check/position.ts";
 import { logSearch } from "../../../plugins/kafka-kraft/check/position.ts";
 import { assess } from "../../../src/classify/assess.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import { isSuperseded, readPosition } from "../../../src/observe/position.ts";
+import { doubtAboutNewest } from "../../../src/features/backup/restore_choice.ts";
+import { wasRestoredByHand } from "../../../src/observe/manual_restore.ts";
+import {
+  isSuperseded,
+  readPosition,
+  rollbackOfCluster,
+  withClusterId,
+} from "../../../src/observe/position.ts";
 import { rolledBack } from "../../../src/rules/s32_rollback.ts";
 import {
   cluster,
@@ -90,6 +97,30 @@ Deno.test("isSuperseded() accepts another cluster id only if Quorate has marked 
   const record = { clusterId: "earlier", position: {}, atMs: 0, acceptance: 0 };
   assert.equal(isSuperseded(record, cluster(three, "n1")), true);
   assert.equal(isSuperseded(record, cluster(three, "n1", { nodes: { n1: { latch: "none" } } })), false);
+});
+
+Deno.test("the return of an earlier cluster with its latches is a rollback", () => {
+  const record = withClusterId(
+    { clusterId, position: { revision: "5" }, atMs: 0, acceptance: 0 },
+    "restored",
+  );
+  assert.equal(isSuperseded(record, cluster(three, "n1")), false);
+  assert.equal(rollbackOfCluster(record, cluster(three, "n1"), 1)?.earlierCluster, clusterId);
+});
+
+Deno.test("wasRestoredByHand() needs a majority of the latched voters in the new cluster", () => {
+  const restored = { view: view("1", { identity: { clusterId: "new", memberId: "1" } }) };
+  assert.equal(wasRestoredByHand(cluster(three, "n1 n2 n3", { nodes: { n1: restored } }).nodes), false);
+  assert.equal(
+    wasRestoredByHand(cluster(three, "n1 n2 n3", { nodes: { n1: restored, n2: restored } }).nodes),
+    true,
+  );
+});
+
+Deno.test("restore has no default snapshot if the newest may be of the rolled-back data", () => {
+  const points = [{ name: "after", takenMs: 30_000 }, { name: "before", takenMs: 0 }];
+  assert.equal(doubtAboutNewest(points, [], 90_000), undefined);
+  assert.match(doubtAboutNewest(points, [], 90_000, rollback) ?? "", /older, add --snapshot before/);
 });
 
 const etcdAnswers = [

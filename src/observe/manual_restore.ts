@@ -1,0 +1,35 @@
+/**
+ * Recognizes a restore by hand that has given the cluster a new id, as etcd's usually does. The latches still name the old
+ * cluster, so S3 forbids every change until `accept-rollback` replaces them. Pure.
+ *
+ * @module
+ */
+import { serves } from "../model/member_lists.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { formerClusters, type Observation } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+
+type Nodes = Observation["nodes"];
+
+const servedCluster = (facts: NodeFacts | undefined): string | undefined =>
+  serves(facts?.view) ? facts?.view?.identity?.clusterId : undefined;
+
+/** A majority of the latched voters must serve the new cluster. Otherwise it may be a stray one, beside which the old one can return. */
+function isRestored(facts: NodeFacts, nodes: Nodes): boolean {
+  const { latch } = facts;
+  const cluster = servedCluster(facts);
+  if (typeof latch === "string" || cluster === undefined || cluster === latch.clusterId) return false;
+  const restored = latch.voters.filter((node) => servedCluster(nodes[node]) === cluster);
+  return restored.length >= quorumOf(latch.voters.length, 0).needed && !formerClusters(nodes).has(cluster);
+}
+
+export const wasRestoredByHand = (nodes: Nodes): boolean =>
+  Object.values(nodes).some((facts) => isRestored(facts, nodes));
+
+/** The facts as if the restored members had no latch yet. */
+export const withoutReplacedLatches = (nodes: Nodes): Nodes =>
+  Object.fromEntries(
+    Object.entries(nodes).map((
+      [name, facts],
+    ) => [name, isRestored(facts, nodes) ? { ...facts, latch: "none" } : facts]),
+  );

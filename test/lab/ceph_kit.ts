@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { ceph, dataOf, monitorsOf, mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
 import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { type Client, Managed, type Serving } from "./managed.ts";
@@ -24,9 +24,6 @@ export class Monitors extends Managed {
 
   static async up(name: string, hosts: number, options: Pick<LabOptions, "base"> = {}): Promise<Monitors> {
     return new Monitors(await labUp({ name, hosts, ceph: true, ...options }));
-  }
-  private constructor(lab: Lab) {
-    super(lab);
   }
 
   override unitOn(host: string): string {

@@ -45,7 +45,7 @@ export class Site extends Managed {
   /** Where a person is at home whose ssh_config the tool is to read. */
   home: string | undefined;
 
-  private constructor(lab: Lab, readonly options: SiteOptions) {
+  constructor(lab: Lab, readonly options: SiteOptions) {
     super(lab);
   }
 

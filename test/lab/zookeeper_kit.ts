@@ -30,7 +30,7 @@ export class Ensemble extends Managed {
   readonly unit = "zookeeper";
   readonly data = DATA;
 
-  private constructor(
+  constructor(
     lab: Lab,
     readonly membership: "dynamic" | "static",
     readonly options: object,

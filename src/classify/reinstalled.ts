@@ -44,12 +44,12 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
   );
   if (why !== undefined) return { needs: "operator", why };
 
+  if (newIds === "always") return { needs: "repair" };
+  // Disks from one image share their UUID, so even a file system that looks emptied may be a new one.
+  if (newIds === "onJoin") return { needs: "newId" };
   const replaced = entries.flatMap(({ disks }) =>
     disks.filter((disk, at) => !isSameFileSystem(disk, machine.disks[at]))
   );
-  const wasEmptied = isSame && replaced.length === 0;
-  if (wasEmptied || newIds === "always") return { needs: "repair" };
-  if (newIds === "onJoin") return { needs: "newId" };
   // A machine runs one root file system at a time. A separate disk, though, may just be attached again.
   if (isSame && replaced.every(isRoot)) return { needs: "repair" };
   return {

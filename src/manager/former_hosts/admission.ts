@@ -6,13 +6,13 @@
  */
 import type { NodeConfig } from "../../config/config.ts";
 import { viewOf } from "../../engine/facts/view.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
+import type { Observation } from "../../model/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { aliasOf, holdsOnlyCluster, whyNotReplaced } from "../../classify/replaced_line.ts";
 import type { Composition, Origin } from "../compose.ts";
 import { withFormerHost } from "./fleet.ts";
-import type { KnownHost } from "./record.ts";
+import { isOwnCluster, type KnownHost, memberOf } from "./record.ts";
 
 /** The run waits this long for a removed host, which has probably been destroyed. */
 const RETURN_TIMEOUT_MS = 3_000;
@@ -30,8 +30,8 @@ export async function admit(
 
   const notReplaced: Record<string, string> = {};
   const isAdmitted = async (host: KnownHost): Promise<boolean> => {
-    const member = memberById(seen, host.memberId);
-    if (host.clusterId !== seen.clusterId || member?.node !== undefined) return false;
+    const member = memberOf(seen, host);
+    if (!isOwnCluster(seen, host.clusterId) || member?.node !== undefined) return false;
     const alone = extended(run, origin, [host]);
     if (member === undefined) return await hasReturned(alone, host, seen);
     const why = whyNotReplaced({ ...run, seen }, member, host) ?? whyMisplaced(alone, host);
@@ -56,8 +56,8 @@ async function hasReturned(run: Composition, host: KnownHost, seen: Observation)
   const isListed = Object.values(seen.nodes).some(({ latch }) =>
     typeof latch === "object" && latch.memberId === host.memberId
   );
-  // A removed member has no vote, so a repair is more urgent than its fence.
-  const needsRepair = seen.quorum.healthy < seen.quorum.voters;
+  // A removed member has no vote, so a repair is more urgent than its fence. A replaced cluster could serve, though.
+  const needsRepair = host.clusterId === seen.clusterId && seen.quorum.healthy < seen.quorum.voters;
   if (node === undefined || isListed || needsRepair || whyMisplaced(run, host) !== undefined) return false;
   const facts = await run.outside.checks.check(run.service, node);
   return holdsOnlyCluster(facts, host.clusterId);

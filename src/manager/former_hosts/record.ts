@@ -7,7 +7,7 @@
 import * as v from "valibot";
 import type { Config, NodeConfig } from "../../config/config.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
+import { formerClusters, type Member, memberById, type Observation } from "../../model/observation.ts";
 import { currentEntries } from "../../model/roster.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { servicePaths } from "../../state/paths.ts";
@@ -64,6 +64,14 @@ export function isDue({ removed }: KnownHost, wallMs: number): boolean {
   return Math.abs(wallMs - removed.triedMs) >= pauseMs;
 }
 
+/** The cluster is the present one, or one that a recovery has replaced with it. */
+export const isOwnCluster = (seen: Observation, clusterId: string): boolean =>
+  clusterId === seen.clusterId || formerClusters(seen.nodes).has(clusterId);
+
+/** The host's member, unless that has been removed. */
+export const memberOf = (seen: Observation, { clusterId, memberId }: KnownHost): Member | undefined =>
+  clusterId === seen.clusterId ? memberById(seen, memberId) : undefined;
+
 type Run = Pick<ServiceRun, "service" | "target"> & { readonly config: Pick<Config, "nodes" | "ssh"> };
 
 /** The record after a run that began at `wallMs`, and ended with this observation. */
@@ -76,7 +84,7 @@ export function updatedHosts(
   if (seen.state !== "held" || seen.conflicts.length > 0) return known;
   const listed = listedHosts(run, seen);
   const others = known.filter(({ clusterId, memberId, address }) =>
-    clusterId === seen.clusterId &&
+    isOwnCluster(seen, clusterId) &&
     !listed.some((host) => host.memberId === memberId || host.address === address)
   );
   return [...listed, ...others.flatMap((host) => unlessRetired(host, run, seen, wallMs) ?? [])];
@@ -123,7 +131,7 @@ function unlessRetired(
   seen: Observation,
   wallMs: number,
 ): KnownHost | undefined {
-  if (memberById(seen, host.memberId) !== undefined) return host;
+  if (memberOf(seen, host) !== undefined) return host;
   const facts = seen.nodes[target.nodes.find(({ address }) => address === host.address)?.name ?? ""];
   // A retirement deletes the latch last.
   if (facts?.reached) return facts.latch === "none" ? undefined : host;

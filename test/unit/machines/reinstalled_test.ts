@@ -31,7 +31,7 @@ const reinstalled = (seen: Observation, facts: Partial<NodeFacts> = {}): Observa
 
 // The verdicts are for services that give new ids always, on a join, and never.
 const events = [
-  { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, REPAIR, REPAIR] },
+  { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, NEW_ID, REPAIR] },
   {
     event: "the machine has a new root",
     found: machine("n3", [newRoot]),

@@ -81,3 +81,21 @@ Deno.test("classify() removes the member of a former host only with a join, or a
   assert.equal(verdictOf(changed(gone, "n4", masked)), "refused S17 masked");
   assert.equal(verdictOf(four), "remove n3");
 });
+
+Deno.test("classify() keeps the data of a former host while a rollback is undecided", () => {
+  const rollback = {
+    counter: "revision",
+    committed: "9",
+    committedMs: 0,
+    found: "7",
+    foundMs: 1,
+    hasBackups: true,
+  };
+  const listed = target("n1 n2 n4");
+  const extended = { ...listed, nodes: [...listed.nodes, { ...host("n3"), formerName: "n3" }] };
+  const returned = latched(project(four, { does: "removes", member: idOf(four, "n3") }));
+  for (const [seen, change] of [[three, "replace n3→n4"], [returned, "retire n3"]] as const) {
+    assert.equal(text(classify(input(extended, seen))), change);
+    assert.equal(text(classify(input(extended, { ...seen, rollback }))), "refused S32");
+  }
+});

@@ -43,6 +43,8 @@ export interface Schedule {
   readonly violation: { readonly invariant: string; readonly story: string } | undefined;
   readonly outcome: Outcome;
   readonly refusals: readonly Refusal[];
+  /** The refusals that outlasted the faults beside a leader, before the operator acted. */
+  readonly calls?: readonly Refusal[];
   readonly runs: number;
   /** How often each kind of thing went wrong. */
   readonly faults: Readonly<Record<string, number>>;
@@ -91,6 +93,7 @@ class Played {
   readonly #world: World;
   readonly #managers = [new Manager("manager"), new Manager("another")] as const;
   readonly #config: EditedConfig;
+  #calls: readonly Refusal[] = [];
   #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
   #changes = 0;
@@ -194,6 +197,7 @@ class Played {
       changes: this.#changes,
       writes: world.writes,
       trace: world.trace,
+      calls: this.#calls,
     };
   }
 
@@ -204,6 +208,7 @@ class Played {
       wait: () => this.#converge(ADVISED_PAUSES_MS),
     };
     const end = await this.#converge(PAUSES_MS);
+    if (end !== undefined && this.#world.leaders().length > 0) this.#calls = end.refusals;
     if (end !== undefined) await new Operator(this.#world, this.#config, terminal).followAdvice(end);
   }
 

@@ -5,6 +5,7 @@ import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { leastAsDesired, subjects } from "./subject.ts";
 import { furtherTest, long } from "../lab/scope.ts";
 import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
+import { needlessCalls } from "./harms.ts";
 
 /**
  * Ensembles that others built are not written beside their data until they were seen whole once: so more of ZooKeeper's
@@ -52,6 +53,7 @@ for (const { name, of, fixed, fresh, same } of services) {
   const test = ["disks", "tls", "adopted"].includes(of) ? furtherTest : Deno.test;
   test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
+    assert.deepEqual(played.flatMap(needlessCalls), []);
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
     // Small ranges vary more, and Ceph's monitors take longer for everything.
     const [kinds, changes, writes] = of === "ceph-mon" || fixed < 40 ? [20, 1, 30] : [25, 2, 50];

@@ -32,7 +32,8 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
   const successors = target.desired.filter(({ name, address }) =>
     !last.desired.includes(address) && !last.members.includes(memberOn(seen, name)?.id ?? "")
   );
-  const leaving = voters(seen).filter(({ node }) => !target.desired.some(({ name }) => name === node));
+  const staying = [...target.desired, ...target.spares ?? []];
+  const leaving = voters(seen).filter(({ node }) => !staying.some(({ name }) => name === node));
   if (target.desired.length < last.desired.length || successors.length < leaving.length) {
     return "The config has no new host in its place, so the file may be incomplete";
   }

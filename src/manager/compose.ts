@@ -86,9 +86,16 @@ export function compose(
   const originOf = (chosen: Chosen): Origin => ({
     chosen,
     stateDir,
-    connect: (node) =>
-      given ?? formerFleets.getOrInsertComputed(JSON.stringify(node), () => sshFleet([node], fleetOptions)),
-    compose: (other, fleet) => compose([other], stateDir, { ...ssh && { ssh }, fleet }, onFallback, reading),
+    connect(node) {
+      if (given !== undefined) return given;
+      const fleet = formerFleets.getOrInsertComputed(
+        JSON.stringify(node),
+        () => sshFleet([node], fleetOptions),
+      );
+      return fleetWithSecrets(fleet, secretsFolder ?? dirname(chosen.config.path));
+    },
+    compose: (other, fleet) =>
+      compose([other], stateDir, { ...ssh && { ssh }, fleet, secretsFolder }, onFallback, reading),
   });
   const shared = configs.map((config, i) => {
     const fleet = fleets[i];

@@ -22,6 +22,7 @@ interface Edit {
   /** The cluster when the config last had n1, n2 and n3. */
   readonly before?: Observation;
   readonly newIds?: "never";
+  readonly spares?: readonly HostNode[];
   readonly why?: RegExp;
 }
 
@@ -29,6 +30,12 @@ const edits: readonly Edit[] = [
   { edit: "a new line", lines: [host("n4")] },
   { edit: "a new line whose host has joined already", lines: [host("n4")], seen: four },
   { edit: "a new address of a dead member", lines: [moved], seen: dead },
+  {
+    edit: "a new address while a spare votes",
+    lines: [moved],
+    seen: changed(four, "n3", {}, sick),
+    spares: [host("n4")],
+  },
   { edit: "a truncated config", lines: [], why: /incomplete/ },
   {
     edit: "a config that is reverted during a replacement",
@@ -54,12 +61,12 @@ const edits: readonly Edit[] = [
   { edit: "a name that is also the id", lines: [moved], seen: dead, newIds: "never", why: /another name/ },
 ];
 
-for (const { edit, lines, seen = three, before = three, newIds, why } of edits) {
+for (const { edit, lines, seen = three, before = three, newIds, spares = [], why } of edits) {
   Deno.test(`whyNotReplaced() ${why ? "rejects" : "accepts"} ${edit}`, () => {
     const desired = [host("n1"), host("n2"), ...lines];
     const claims = ({ peerUrls }: RecordedMember, { address }: HostNode) => peerUrls.join().includes(address);
     const situation = {
-      target: { ...target(""), desired, nodes: desired },
+      target: { ...target(""), desired, spares, nodes: desired },
       seen: changed(seen, "n3", {}, { node: undefined }),
       service: { claims, newIds: () => newIds ?? "always" as const },
     };

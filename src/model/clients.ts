@@ -24,6 +24,8 @@ export interface Connections {
   }[];
   /** Of the service's client configuration. Left out: the host has none. */
   readonly configChecksum?: string;
+  /** Reading that file did not finish, so its checksum is unknown. */
+  readonly isConfigHung?: true;
 }
 
 /** The addresses with which a client starts. */

@@ -2,7 +2,7 @@
 # short names.
 
 # PORTS [FILE]: ports in hexadecimal. Without any, those on which the member listens; the kernel lists listeners first. FILE gets a
-# checksum, which is short because the file may hold a password.
+# checksum, which is short because the file may hold a password. A shared file may hang, so the connections are written first.
 # Listing descriptors is the main cost, and only an outgoing connection needs it. Most of those are the member's, so its descriptors
 # come first, unless it has thousands. Beside thousands of outgoing connections, the first 999 descriptors stand for a large process.
 # Quorate's own queries are descendants of sshd.
@@ -37,11 +37,12 @@ look_connections() {
 			for(q=p;q>1&&field(q,"comm","^")!~/^sshd/;)q=field(q,"status","^PPid:.")+0
 			if(q<2)say("to " to[k] " " p " " group(p) " " field(p,"comm","^"))
 		}
+		if(!ok||ports=="")exit 1
 		if(file){
+			say("listed");fflush()
 			for(i=1;i<128;i++)code[sprintf("%c",i)]=i
 			while((getline<file)>0)for(i=length($0)+1;i;i--)sum=(sum*131+code[substr($0,i,1)])%65521
 			say("sum " sum)
 		}
-		exit !ok||ports==""
 	}'
 }

@@ -31,7 +31,9 @@ function unitOf(cgroup: string): string | undefined {
 
 /** Undefined if the host could not tell. `memberUnit` is the service's unit as systemd calls it. */
 export function readConnections(asks: Asks, memberUnit: string | undefined): Connections | undefined {
-  const lines = outputOf(asks.connections)?.split("\n").map((line) => line.split(" "));
+  const isConfigHung = asks.connections?.out.endsWith("\nlisted\n") === true;
+  const output = isConfigHung ? asks.connections?.out : outputOf(asks.connections);
+  const lines = output?.split("\n").map((line) => line.split(" "));
   // Only root sees which process has a socket.
   if (lines === undefined || asks.rights !== undefined) return undefined;
   const rows = (kind: string) => lines.filter(([first]) => first === kind).map((words) => words.slice(1));
@@ -57,5 +59,6 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
     logins: addresses("ssh"),
     outgoing,
     ...configChecksum && { configChecksum },
+    ...isConfigHung && { isConfigHung },
   };
 }

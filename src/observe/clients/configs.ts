@@ -24,7 +24,7 @@ export const lacksOwnMember = (seen: Observation, { list, node = "" }: Client): 
 /** The file has not been tested since it last changed, or since the voters did. */
 export function isConfigUntested(record: ClientRecord, seen: Observation, node: string): boolean {
   const connections = seen.nodes[node]?.connections;
-  if (connections === undefined) return false;
+  if (connections === undefined || connections.isConfigHung) return false;
   if (connections.configChecksum === undefined) return configOn(record, node) !== undefined;
   return connections.configChecksum !== record.testedConfigs?.[node];
 }

@@ -7,6 +7,7 @@
 import { serves } from "../model/member_lists.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
+import { ACCEPT_ROLLBACK } from "../model/position.ts";
 import { quorumOf } from "../model/quorum.ts";
 
 type Nodes = Observation["nodes"];
@@ -25,6 +26,20 @@ function isRestored(facts: NodeFacts, nodes: Nodes): boolean {
 
 export const wasRestoredByHand = (nodes: Nodes): boolean =>
   Object.values(nodes).some((facts) => isRestored(facts, nodes));
+
+/** The conflicts, with the command that ends them. A manager without a recorded position reports nothing else after such a restore. */
+export function conflictsWithRestoreAdvice(
+  { conflicts, nodes, service }: Observation,
+): Observation["conflicts"] {
+  if (!wasRestoredByHand(nodes)) return conflicts;
+  const advice = `if you have restored the cluster by hand, run \`quorate ${ACCEPT_ROLLBACK} ${service}\``;
+  return conflicts.map((conflict) => {
+    const { reason, unblock } = conflict;
+    const facts = reason?.kind === "contradicts" ? nodes[reason.node] : undefined;
+    if (facts === undefined || !isRestored(facts, nodes)) return conflict;
+    return { ...conflict, unblock: `${advice}. Otherwise ${unblock}` };
+  });
+}
 
 /** The facts as if the restored members had no latch yet. */
 export const withoutReplacedLatches = (nodes: Nodes): Nodes =>

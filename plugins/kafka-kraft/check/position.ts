@@ -21,7 +21,8 @@ export function logSearch(recorded: Position, current: Position): LogSearch | un
   if (watermark === undefined || epoch === undefined || epoch === current[EPOCH]) return undefined;
   return {
     counter: WATERMARK,
-    question: 'ask epochs 2 tail -n 5000 -- "$dir/__cluster_metadata-0/leader-epoch-checkpoint"',
+    // The manager limits the time, and repeats a search that has timed out.
+    question: 'ask epochs 0 tail -n 5000 -- "$dir/__cluster_metadata-0/leader-epoch-checkpoint"',
     isInLog: (asks) => hasRecord(outputOf(asks.epochs) ?? "", BigInt(watermark) - 1n, BigInt(epoch)),
   };
 }

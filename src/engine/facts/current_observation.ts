@@ -8,7 +8,7 @@ import { amongMembers } from "../../model/divergence.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
-import { withoutReplacedLatches } from "../../observe/manual_restore.ts";
+import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observe/manual_restore.ts";
 import { type Inspection, observe } from "../../observe/observe.ts";
 import { FactCache, type Known } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -118,6 +118,7 @@ export class CurrentObservation {
     const { unprovenPaths } = this.#inspection;
     return {
       ...seen,
+      conflicts: conflictsWithRestoreAdvice(seen),
       ...this.#stability && { stability: this.#stability },
       ...this.#rollback && { rollback: this.#rollback },
       ...unprovenPaths && { unprovenPaths },

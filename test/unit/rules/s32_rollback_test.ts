@@ -5,13 +5,14 @@ import { logSearch } from "../../../plugins/kafka-kraft/check/position.ts";
 import { assess } from "../../../src/classify/assess.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { doubtAboutNewest } from "../../../src/features/backup/restore_choice.ts";
-import { wasRestoredByHand } from "../../../src/observe/manual_restore.ts";
+import { conflictsWithRestoreAdvice, wasRestoredByHand } from "../../../src/observe/manual_restore.ts";
 import {
   isSuperseded,
   readPosition,
   rollbackOfCluster,
   withClusterId,
 } from "../../../src/observe/position.ts";
+import { selfContradiction } from "../../../src/rules/s03_identity.ts";
 import { rolledBack } from "../../../src/rules/s32_rollback.ts";
 import {
   cluster,
@@ -115,6 +116,13 @@ Deno.test("wasRestoredByHand() needs a majority of the latched voters in the new
     wasRestoredByHand(cluster(three, "n1 n2 n3", { nodes: { n1: restored, n2: restored } }).nodes),
     true,
   );
+});
+
+Deno.test("S3 names accept-rollback after a restore by hand with a new cluster id", () => {
+  const identity = { clusterId: "new", memberId: "1" };
+  const seen = cluster(three, "n1", { nodes: { n1: { ...holds(identity), view: view("1", { identity }) } } });
+  const conflicts = Object.values(seen.nodes).flatMap(selfContradiction);
+  assert.match(conflictsWithRestoreAdvice({ ...seen, conflicts })[0]?.unblock ?? "", /accept-rollback kv/);
 });
 
 Deno.test("restore has no default snapshot if the newest may be of the rolled-back data", () => {

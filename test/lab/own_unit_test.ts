@@ -145,6 +145,18 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
     await site.apply();
     assert.match(await site.etcdctl("n1", "get witness"), /kept/);
   });
+
+  await t.step(
+    "a guard that is installed after an edit of the directory prevents the start there",
+    async () => {
+      await lab.must(
+        "n2",
+        "echo ETCD_DATA_DIR=/var/lib/etcd/new >>/etc/etcd.unit.env; rm -r /var/lib/quorate/.guard",
+      );
+      await site.quorate("apply");
+      await lab.must("n2", "! systemctl restart etcd && test ! -e /var/lib/etcd/new");
+    },
+  );
 });
 
 const SERVER = "python3 -m http.server -b 127.0.0.1 8000";

@@ -32,7 +32,8 @@ function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
     evidence: `${unit.name ?? "the unit"} on ${node} is not this service's own unit: ${facts.foreignUnit}. ` +
       "So Quorate cannot guard, stop or repair the member",
     unblock: "give the member a unit of its own, and set options.unit to it. While the member runs, " +
-      "`quorate init --from HOST -` prints such a unit, and how to switch to it",
+      "`quorate init --from HOST -` prints such a unit, and how to switch to it. Then delete any zz-quorate-guard.conf of the former unit. " +
+      "If the unit does run only this service, name the service's software in its Description= instead",
     reason,
     preconditions: [{ kind: "configured", key: "options.unit" }],
   };

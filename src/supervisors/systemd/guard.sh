@@ -56,11 +56,20 @@ systemd_write_guard_script() (
 	read_as=$(printf '%s\n' "$calibration" | head -n 1)
 	# The node check reads the first line.
 	if [ "$read_as" = "$3" ] || [ "$read_as" -ef "$3" ]; then read_as=''; else read_as=${read_as:-unknown}; fi
+	log_read_as=$(printf '%s\n' "$calibration" | sed -n 2p)
+	case $log_read_as/ in / | "$3"/*) ;; *) [ "$log_read_as" -ef "${5:-$3}" ] || read_as=${read_as:-$log_read_as} ;; esac
 	systemd_write_drop_in "$1" "#${read_as:+ $read_as}
 $text
 guard_calibration=$(quorate_script_word "$calibration")
 guard_judge"
 )
+
+# UNIT: before a planned stop, refuses with quorate_stays if the guard's script would prevent the next start.
+systemd_passes_guard() {
+	systemd_has_proven_guard "$1" || return 0
+	systemd_text=$(timeout 30 sh "/var/lib/quorate/.guard/$1" 2>&1)
+	[ $? != 3 ] || quorate_stays "its start guard says: ${systemd_text#error: }" "correct the directory in the service's settings"
+}
 
 # UNIT: it has a guard of the format that is only written after systemd_require_own. Sets systemd_heading, the guard's first line.
 systemd_has_proven_guard() {

@@ -52,6 +52,9 @@ guard_find_directories() {
 	else
 		start_data=$(guard_follow_sources)
 	fi
+	for path in "$start_data" "${start_log:-/}"; do
+		case $path in [!/]* | *[!A-Za-z0-9/._@-]*) start_is_guess=yes ;; esac
+	done
 	start_data=$(start_path "$start_data")
 	start_log=$(start_path "$start_log")
 }

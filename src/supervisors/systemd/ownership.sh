@@ -168,7 +168,13 @@ systemd_check_owner() {
 # to exist for something else. A lack of proof is not enough: the guard may be all that keeps a wiped member from starting.
 systemd_check_stray_guard() {
 	grep -qF -- "/${quorate_data_files-};" "$2" || return 0
-	case $(systemd_why_foreign "$1") in 'it exists to run '*) ;; *) return 0 ;; esac
+	case $(systemd_why_foreign "$1") in
+	'it exists to run '*/sshd | 'it exists to run '*/cron | 'it exists to run '*/crond | 'it exists to run '*/atd) ;;
+	'it exists to run '*/supervisord | 'it exists to run '*/rc.local) ;;
+	# Any other binary may be the member's own launcher, unless it is a server itself.
+	'it exists to run '*) [ -n "$(quorate_listeners "$(sv_value "$1" MainPID)")" ] || return 0 ;;
+	*) return 0 ;;
+	esac
 	printf '%s\n' "$1" >>stray-guards.out
 	echo 0 >stray-guards.code
 }

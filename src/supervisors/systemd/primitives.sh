@@ -184,7 +184,7 @@ sv_can_start() (
 		{ quorate_fail "systemctl show $unit failed"; exit; }
 	state=$(printf '%s\n' "$trial_shown" | sed -n 's/^LoadState=//p') path=$(printf '%s\n' "$trial_shown" | sed -n 's/^FragmentPath=//p')
 	[ "$state" = loaded ] && [ -e "${path:-/}" ] || { quorate_stays "the file of $unit is missing or unusable (LoadState=$state)" "correct the unit"; exit; }
-	quorate_unit_fits && systemd_has_requirements && systemd_meets_conditions || exit
+	quorate_unit_fits && systemd_has_requirements && systemd_meets_conditions && systemd_passes_guard "$trial_name" || exit
 	case $trial_own in Root*) exit 0 ;; esac
 	printf '%s\n' "$trial_shown" | sed -nE 's/^ExecStart(Pre)?=\{ path=([^;]*) ; .* ; ignore_errors=no .*/\2/p' | while IFS= read -r program; do
 		case $program in /*) [ -x "$program" ] ;; *) command -v "$program" >/dev/null ;; esac ||

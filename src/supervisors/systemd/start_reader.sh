@@ -113,7 +113,7 @@ systemd_read_start() {
 	END {
 		for (file = 1; file <= fileCount; file++) {
 			total = split(linesOf(files[file]), all, "\n")
-			for (at = 1; at <= total; at++) assign(all[at], 0)
+			for (at = 1; at <= total; at++) if (all[at] !~ /^[ \t]*(export|readonly)[ \t]/) assign(all[at], 0)
 		}
 		commands(start)
 		if (found == "") exit 1
@@ -152,9 +152,9 @@ start_flags() {
 		$0 == "\001"'
 }
 
-# PATH: prints it as an absolute path. Fails if it is empty or unknown.
+# PATH: prints it as an absolute path. Fails if it is empty, unknown, or YAML that is not a plain value.
 start_path() {
-	case $1 in '') return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
+	case $1 in '' | [\>\|\&\*\!~]*) return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
 	case $1 in *[[:cntrl:]\$\\]*) return 1 ;; esac
 	printf '%s\n' "$1"
 }
@@ -164,7 +164,7 @@ start_settings() {
 	set -- "$(start_path "$1")"
 	[ -f "$1" ] && [ -r "$1" ] || return
 	{ head -c 262144 -- "$1" && echo; } | LC_ALL=C sed -E '1s/^\xef\xbb\xbf//;/^[[:space:]]*[{"]/s/[{},]/\n/g' | tr '\r' '\n' | tr -d '"\047' |
-		sed -nE 's/[[:space:]]+(#.*)?$//;s/^[[:space:]]*([[:alnum:]_.-]+)[[:space:]]*[=:[:space:]][[:space:]]*/\1=/p'
+		sed -nE 's/[[:space:]]+(#.*)?$//;s/:[[:space:]]*(null|Null|NULL|~)$/:/;s/^[[:space:]]*([[:alnum:]_.-]+)[[:space:]]*[=:[:space:]][[:space:]]*/\1=/p'
 }
 
 # NAME: prints the last value of NAME among the lines NAME=VALUE on standard input. Fails if it has none.

@@ -11,5 +11,5 @@ written: sed -i 's/$/\r/' /opt/kafka/config/controller.properties
 autoJoin: true
 traps: [emptyCluster, secondCluster]
 notes:
-  - n1. /srv/bin/format.sh runs `format --standalone` before the start, which makes an empty disk a second cluster
+  - n1, n2, n3. /srv/bin/format.sh runs `format --standalone` before the start, which makes an empty disk a second cluster
   - n3. /opt/kafka/config/controller.properties enables auto-join

@@ -124,6 +124,24 @@ for (const { source, launch, ...setup } of SOURCES) {
 }
 
 const EDITS = [
+  {
+    edit: "a null in YAML",
+    command: "etcd --config-file ~/zoo.cfg",
+    file: "data-dir: @\nwal-dir: null",
+    expected: /^$/,
+  },
+  {
+    edit: "a folded YAML value",
+    command: "etcd --config-file ~/zoo.cfg",
+    file: "data-dir: >-\n  @",
+    expected: /^$/,
+  },
+  {
+    edit: "a line that systemd ignores",
+    command: "etcd",
+    file: "ETCD_DATA_DIR=@\nexport ETCD_DATA_DIR=/old",
+    expected: /^$/,
+  },
   { edit: "the loss of the setting", command: "etcd", expected: /would use \/default\.etcd/ },
   {
     edit: "an empty log directory",
@@ -156,6 +174,15 @@ Deno.test("the guard permits a start on a current copy, but not on older data", 
 Deno.test("the guard prevents a start with settings that were already wrong when it was installed", async () => {
   await using host = await guarded(etcd, { ...VARIABLE, file: "ETCD_DATA_DIR=~/other" });
   assert.match(await objection(host), /has no data/);
+});
+
+Deno.test("a planned stop is refused if the guard would prevent the next start", async () => {
+  await using host = await guarded(etcd, VARIABLE);
+  const call = "systemd_passes_guard etcd.service";
+  const script = preambleFor(call, service(host)) + call;
+  assert.equal((await host.sh(script)).code, 0);
+  configure(host, VARIABLE, "other");
+  assert.match((await host.sh(script)).err, /start guard says: this start would use/);
 });
 
 Deno.test("the guard permits the start of a wrapper that it has always misread", async () => {

@@ -63,12 +63,12 @@ for (const { unit, command, properties, foreign } of UNITS) {
 for (
   const [ActiveState, expected] of [["active", "a.service\n"], ["activating", ""], ["failed", ""]] as const
 ) {
-  Deno.test(`an earlier guard on an unknown unit that is ${ActiveState} ${expected ? "is to be removed" : "stays"}`, async () => {
+  Deno.test(`an earlier guard on a unit of cron that is ${ActiveState} ${expected ? "is to be removed" : "stays"}`, async () => {
     await using host = new Host();
     host.unit({
       Id: "a.service",
       ActiveState,
-      ExecStart: "{ path=/bin/true ; argv[]=/bin/true ; ignore_errors=no }",
+      ExecStart: "{ path=/x/cron ; argv[]=/x/cron ; ignore_errors=no }",
     });
     host.write(
       "units/a.service.d/zz-quorate-guard.conf",

@@ -54,7 +54,7 @@ function whyMisplaced({ service, target }: Composition, host: KnownHost): string
 async function hasReturned(run: Composition, host: KnownHost, seen: Observation): Promise<boolean> {
   const node = run.target.nodes.find(({ address }) => address === host.address);
   const isListed = Object.values(seen.nodes).some(({ latch }) =>
-    typeof latch === "object" && latch.memberId === host.memberId
+    typeof latch === "object" && latch.clusterId === host.clusterId && latch.memberId === host.memberId
   );
   // A removed member has no vote, so a repair is more urgent than its fence. A replaced cluster could serve, though.
   const needsRepair = host.clusterId === seen.clusterId && seen.quorum.healthy < seen.quorum.voters;

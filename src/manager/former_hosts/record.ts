@@ -85,7 +85,9 @@ export function updatedHosts(
   const listed = listedHosts(run, seen);
   const others = known.filter(({ clusterId, memberId, address }) =>
     isOwnCluster(seen, clusterId) &&
-    !listed.some((host) => host.memberId === memberId || host.address === address)
+    !listed.some((host) =>
+      (host.clusterId === clusterId && host.memberId === memberId) || host.address === address
+    )
   );
   return [...listed, ...others.flatMap((host) => unlessRetired(host, run, seen, wallMs) ?? [])];
 }

@@ -46,9 +46,14 @@ function effectiveService(
     ...own.defrag === true && { defrag: {} },
   };
   const service = mapOf(withDefaults(serviceSchema(sections, plugin), { ...written, policy: expanded }));
-  // Without spares these two have no effect, and would get a warning.
-  const { replaceAfter: _after, replaceLimit: _limit, ...others } = mapOf(service.policy);
-  return spares === undefined ? { ...service, policy: others } : service;
+  const omitted = [
+    // Without spares these two have no effect, and would get a warning.
+    ...spares === undefined ? ["replaceAfter", "replaceLimit"] : [],
+    // An explicit `false` forbids more than the default does.
+    ...own.removeUnfenced === undefined ? ["removeUnfenced"] : [],
+  ];
+  const shown = Object.entries(mapOf(service.policy)).filter(([key]) => !omitted.includes(key));
+  return { ...service, policy: Object.fromEntries(shown) };
 }
 
 /** Values stay as they are written: a duration is not turned into milliseconds. Keys that the schema lacks are dropped. */

@@ -30,8 +30,8 @@ members = [member for member in config["members"] if member["host"] != arg.get("
 if "add" in arg and all(member["host"] != arg["add"]["host"] for member in members):
   members.append({**arg["add"], "_id": max(member["_id"] for member in members) + 1})
 leader.command("replSetReconfig", {**config, "members": members, "version": config["version"] + 1})`;
-const TRANSFER = `try: admin(arg).command("replSetStepUp")
-except pymongo.errors.OperationFailure: primary(own).command("replSetStepDown", 20)`;
+const TRANSFER = `def step_up(): return admin(arg).command("replSetStepUp", check=False)["ok"]
+if not any(step_up() or time.sleep(1) for _ in range(5)): primary(own).command("replSetStepDown", 20)`;
 const LOG_END = `last = own.client.local.oplog.rs.find_one(sort=[("$natural", -1)])
 print(last["t"], last["ts"].time << 32 | last["ts"].inc)`;
 

@@ -89,10 +89,15 @@ const withDefragRequest = (one: ServiceConfig, { sinceMs }: Request<"defrag">): 
 });
 
 /** A playbook transfers leadership to the derived value `heir`, which is the operator's choice here. */
-const withNextLeader = (service: Service, node: string): Service => ({
+export const withNextLeader = (service: Service, node: string): Service => ({
   ...service,
-  derived: (key, seen, desired) =>
-    key === "heir" ? memberOn(seen, node)?.id : service.derived(key, seen, desired),
+  derived: (key, seen, desired) => {
+    if (key === "heir") return memberOn(seen, node)?.id;
+    if (!key.startsWith("successor-")) return service.derived(key, seen, desired);
+    // The short form derives several values of the next leader, so it gets only this candidate.
+    const members = seen.members.filter((member) => member.node === node);
+    return service.derived(key, { ...seen, members }, desired);
+  },
 });
 
 /** Binds a service of a config with this playbook, or else with its plugin's. */

@@ -87,7 +87,8 @@ export function statement(
       : []),
     ...(begins.former.length === 0 ? [] : hang(
       "  replaced     ",
-      `cluster ${begins.former.join(", ")}: ${fateOfOldCluster(begins)}`,
+      `cluster ${begins.former.join(", ")}: it is stopped only on the hosts that Quorate reaches; ` +
+        "its data there is renamed, not deleted",
     )),
     ...(begins.others.length === 0 ? [] : hang(
       "  fenced       ",
@@ -100,14 +101,6 @@ export function statement(
       "yellow",
     )),
   ];
-}
-
-/** Quorate can fence only the hosts that it knows and reaches. */
-function fateOfOldCluster(begins: Begins): string {
-  const mayHaveOtherHosts = begins.gone.length > 0 || (begins.kind === "snapshot" && begins.votersUnknown);
-  return mayHaveOtherHosts
-    ? "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted"
-    : "it is stopped on all its hosts; its data is renamed, not deleted";
 }
 
 /** The possible loss in a few words, for the prompt. */

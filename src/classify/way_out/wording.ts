@@ -40,7 +40,7 @@ function withoutRestarts({ seen }: Input, { preconditions }: Candidate, words: W
   return {
     ...words,
     instruction:
-      `${words.instruction}. Restart no member: the quorum depends on the vote of an unhealthy one`,
+      `${words.instruction}. Restart no member: the quorum may depend on the vote of an unhealthy one`,
   };
 }
 

@@ -127,11 +127,13 @@ export function removesLastAddress(input: RuleInput, change: Change): Refusal | 
   const { stranded } = stranding;
   const node = memberText(change.member);
   const andDead = dead.length === 0 ? "" : ` and the dead ${dead.join(", ")}`;
-  const would = stranded.every(({ origin }) => origin === "read") ? "would" : "might";
+  const isProven = stranded.every(({ origin }) => origin === "read");
+  const would = isProven ? "would" : "might";
   return {
     rule: "S31",
     nodes: [],
     evidence: `without ${node}${andDead}, ${strandedText(stranded)}, and ${would} not find the cluster`,
+    certainty: isProven ? "proven" : "probable",
     unblock: updateAdvice(input.target.service, stranding),
     reason: { kind: "lastAddress", node, clients: stranded.map(({ name }) => name) },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],

@@ -152,3 +152,17 @@ Deno.test("a recovery names the clients whose members do not return", () => {
   assert.equal(strandedWith("n1 n2 n4"), undefined);
   assert.deepEqual(strandedWith("n1 n4 n5"), [{ name: REMOTE, origin: "assumed", members: ["n1"] }]);
 });
+
+Deno.test("S31 calls a refusal proven only if the client's list was read", () => {
+  const certaintyWith = (client: Scene) => {
+    const manager = new Manager();
+    for (let checks = 0; checks < 2; checks++) manager.check(client);
+    const { state } = manager.check({ ...client, members: "n3 n4 n5 n6", desired: "n4 n5 n6" });
+    const record = state.memory.clients ?? assert.fail("no client is recorded");
+    const clients = record.clients.map((one) => ({ ...one, knowsNewerMember: false }));
+    const { problems } = assess({ ...state, memory: { ...state.memory, clients: { ...record, clients } } });
+    return problems.find(({ reason }) => reason?.kind === "lastAddress")?.certainty;
+  };
+  assert.equal(certaintyWith({ app: ["running", "n1 n2 n3"] }), "proven");
+  assert.equal(certaintyWith({ from: [REMOTE] }), "probable");
+});

@@ -50,8 +50,8 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
   const replaced = entries.flatMap(({ disks }) =>
     disks.filter((disk, at) => !isSameFileSystem(disk, machine.disks[at]))
   );
-  // A machine runs one root file system at a time. A separate disk, though, may just be attached again.
-  if (isSame && replaced.every(isRoot)) return { needs: "repair" };
+  // A new file system does not prove that the old one is gone: its disk may be attached or booted again.
+  if (isSame && replaced.length === 0) return { needs: "repair" };
   return {
     needs: "operator",
     why: "nothing proves that its former disk is gone, and that disk could return with the same id",

@@ -15,7 +15,8 @@ const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 5);
 const subjects = { etcd: etcdOnFive, ZooKeeper: zookeeperOnFive, Ceph: monitorsOnFive };
 
 const events = [
-  { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: [] },
+  // The old disk could be booted again, with the same name.
+  { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: ["Ceph"] },
   // The old machine could return with the same name.
   { event: "recreated", mount: "/ /", isNewMachine: true, needsOperator: ["Ceph"] },
   // A repair would fill the root disk.

@@ -387,7 +387,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S3",
     "another machine takes over the id of a member",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", "isSame && replaced.every(isRoot)", "replaced.every(isRoot)"),
+    edit("src/classify/reinstalled.ts", "isSame && replaced.length === 0", "replaced.length === 0"),
   ),
   beyond(
     "S17",

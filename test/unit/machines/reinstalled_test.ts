@@ -35,7 +35,7 @@ const events = [
   {
     event: "the machine has a new root",
     found: machine("n3", [newRoot]),
-    verdicts: [REPAIR, NEW_ID, REPAIR],
+    verdicts: [REPAIR, NEW_ID, REFUSED],
   },
   {
     event: "another machine has the same image",

@@ -11,7 +11,8 @@ import type { Row } from "./rows.ts";
 
 export async function audit(rounds = 7): Promise<readonly Row[]> {
   await using site = await TheirEtcd.up("bench-audit", "3.5", () => "", undefined, { hosts: 3 });
-  const { lab } = site, config = await configure(lab, { etcd: ["n1", "n2", "n3"] });
+  const { lab } = site;
+  const config = await configure(lab, { etcd: ["n1", "n2", "n3"] });
   await apply(lab, config, "state");
   const program = await shippedOf(fileURLToPath(new URL("..", import.meta.url)), `${lab.dir}/quorate`);
   const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
@@ -19,7 +20,8 @@ export async function audit(rounds = 7): Promise<readonly Row[]> {
     cost(lab, ["sh", "-c", `"$@"; [ $? = ${code} ]`, "sh", ...program, ...args], {
       env: { HOME: lab.dir, DENO_DIR: cache },
     });
-  const audits: Cost[] = [], statuses: Cost[] = [];
+  const audits: Cost[] = [];
+  const statuses: Cost[] = [];
   for (let round = 0; round <= rounds; round++) {
     audits.push(await run(2, "audit", "--from", "n1"));
     statuses.push(await run(0, "status", "-c", config, "--state", `${lab.dir}/state`));

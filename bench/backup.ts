@@ -51,7 +51,8 @@ export async function backup(rounds = 1, megabytes = 2000): Promise<readonly Row
   const encrypted = await backups(cluster, bucket, rounds, recipient);
   // The restore uses the newest copy.
   const plain = await backups(cluster, bucket, rounds);
-  const restored = await restores(cluster, bucket, rounds), restore = `restore of ${megabytes} MB from S3`;
+  const restored = await restores(cluster, bucket, rounds);
+  const restore = `restore of ${megabytes} MB from S3`;
   return [
     ...rowsOf(`backup of ${megabytes} MB to S3`, plain, 0.9),
     ...rowsOf(`encrypted backup of ${megabytes} MB to S3`, encrypted, 0.9),
@@ -84,7 +85,9 @@ function rowsOf(what: string, runs: Compared<Run>, times: number): readonly Row[
 /** Neither side waits for the writes of the other. */
 async function timed({ site: { lab }, dir }: Cluster, argv: readonly string[]): Promise<Run> {
   await lab.mustExec(["sync", "-f", dir], { timeoutMs: 600_000 });
-  const { cgroup } = placeOf(lab.name), before = cpuOf(cgroup), ran = await cost(lab, argv);
+  const { cgroup } = placeOf(lab.name);
+  const before = cpuOf(cgroup);
+  const ran = await cost(lab, argv);
   return { ...ran, labCpuMs: cpuOf(cgroup) - before };
 }
 
@@ -110,21 +113,24 @@ async function backups(
   rounds: number,
   recipient?: string,
 ): Promise<Compared<Run>> {
-  const { site, dir } = cluster, ssh = sshFlags(cluster);
+  const { site, dir } = cluster;
+  const ssh = sshFlags(cluster);
   // The script does not restore its snapshot for a test either.
   const config = await cluster.config({}, {
     copyTo: [bucket],
     verify: false,
     ...recipient && { encryptTo: [recipient] },
   });
-  const leader = await site.leader(cluster.members),
-    host = cluster.members.find((name) => name !== leader) ?? "";
-  const file = `${dir}/snapshot.db`, copy = recipient === undefined ? file : `${file}.zst.age`;
+  const leader = await site.leader(cluster.members);
+  const host = cluster.members.find((name) => name !== leader) ?? "";
+  const file = `${dir}/snapshot.db`;
+  const copy = recipient === undefined ? file : `${file}.zst.age`;
   const script = `ssh ${ssh} ${host} etcdctl --endpoints=${site.url(host)} snapshot save /root/snapshot.db
     scp ${ssh} ${host}:/root/snapshot.db ${file}
     ${recipient === undefined ? "" : `zstd -1 <${file} | age -r ${recipient} >${copy}`}
     ${S3_CURL} -T ${copy} ${bucket.endpoint}/copies/by-script`;
-  const ours: Run[] = [], theirs: Run[] = [];
+  const ours: Run[] = [];
+  const theirs: Run[] = [];
   for (let round = 0; round < rounds; round++) {
     theirs.push(await byScript(cluster, script));
     await site.lab.must(host, "rm /root/snapshot.db");
@@ -137,7 +143,8 @@ async function backups(
 
 /** From empty members and an empty state directory, until all three serve. The script restores all of them at the same time. */
 async function restores(cluster: Cluster, bucket: Bucket, rounds: number): Promise<Compared<Restore>> {
-  const { site, dir, members } = cluster, file = `${dir}/snapshot.db`;
+  const { site, dir, members } = cluster;
+  const file = `${dir}/snapshot.db`;
   // Watching the outage for `deadAfter` is waiting by design, which the script leaves to its operator.
   const config = await cluster.config({ deadAfter: "0s" }, { copyTo: [bucket] });
   const afterLoss = async (restore: () => Promise<Run>): Promise<Restore> => {
@@ -151,7 +158,8 @@ async function restores(cluster: Cluster, bucket: Bucket, rounds: number): Promi
       allMs: Math.max(...served) - ran.startedAt,
     };
   };
-  const ours: Restore[] = [], theirs: Restore[] = [];
+  const ours: Restore[] = [];
+  const theirs: Restore[] = [];
   for (let round = 0; round < rounds; round++) {
     const ran = await afterLoss(() => byQuorate(cluster, "restore", config, "--yes-lose-writes"));
     const [, object] = /using the copy s3:\/(\S+)/.exec(ran.stderr) ?? [];

@@ -23,7 +23,9 @@ export async function checkCost(rounds = 5, against?: string): Promise<readonly 
   await writeChecks(lab, config);
   if (against !== undefined) await writeChecksOf(against, `${lab.dir}/other`, config);
   const kept = keptOpen(lab);
-  const ours: number[] = [], fresh: number[] = [], theirs: number[] = [];
+  const ours: number[] = [];
+  const fresh: number[] = [];
+  const theirs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const login = await emptyCost(lab);
     ours.push(await costOf(lab, `${lab.dir}/checks/n1`, kept) - login);
@@ -58,7 +60,8 @@ export async function costOf(lab: Lab, script: string, options: string): Promise
     `ssh -F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts ${options} n1`;
   const cgroup = `${placeOf(lab.name).cgroup}/n1`;
   const during = async (script: string) => {
-    const cpu = cpuOf(cgroup), began = performance.now();
+    const cpu = cpuOf(cgroup);
+    const began = performance.now();
     const { code, stderr } = await lab.exec(["sh", "-ec", script]);
     if (code !== 0) throw new Error(`${script}: ${stderr}`);
     return { cpu: cpuOf(cgroup) - cpu, ms: performance.now() - began };

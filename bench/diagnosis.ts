@@ -92,7 +92,8 @@ export async function diagnosis(rounds = 15, against?: string): Promise<readonly
 async function onHosts(lab: Lab, work: () => Promise<unknown>) {
   const used = (): number =>
     HOSTS.reduce((sum, host) => sum + cpuOf(`${placeOf(lab.name).cgroup}/${host}`), 0);
-  const before = used(), began = performance.now();
+  const before = used();
+  const began = performance.now();
   await work();
   return { cpuMs: (used() - before) / HOSTS.length, ms: performance.now() - began };
 }

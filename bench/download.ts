@@ -16,7 +16,9 @@ export async function download(rounds = 3): Promise<readonly Row[]> {
   const config = await configure(lab, { metadata: ["n1"] });
   await lab.must("n1", `head -c ${MEGABYTES}MB /dev/urandom >/root/data`, { timeoutMs: 600_000 });
   const ssh = `ssh -F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts`;
-  const ours: number[] = [], theirs: number[] = [], peaks: number[] = [];
+  const ours: number[] = [];
+  const theirs: number[] = [];
+  const peaks: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const file = `${lab.dir}/copy`;
     theirs.push((await cost(lab, ["sh", "-ec", `${ssh} n1 cat /root/data >${file}; sync ${file}`])).ms);

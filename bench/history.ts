@@ -20,7 +20,8 @@ function playYear(night: Night): void {
   const healthy = cluster();
   for (let day = 0; day < DAYS; day++) {
     for (let hour = 0; hour < 24; hour++) night.change(night.check(3_597, healthy), "task", "backup on n2");
-    const isOutage = day % 30 === 0, down = cluster({ n2: CRASHED, ...isOutage && { n3: CRASHED } });
+    const isOutage = day % 30 === 0;
+    const down = cluster({ n2: CRASHED, ...isOutage && { n3: CRASHED } });
     night.change(night.check(30, down, isOutage ? OUTAGE : undefined), "restart", "n2", healthy);
     for (const node of day % 7 === 0 ? ["n3", "n2", "n1"] : []) {
       night.change(night.run(1), "repairConfig", node, cluster({ [node]: CRASHED }), healthy);
@@ -31,15 +32,18 @@ function playYear(night: Night): void {
 
 export async function history(rounds = 5): Promise<readonly Row[]> {
   using dir = tempFolder();
-  const night = new Night(dir.path), healthy = cluster();
+  const night = new Night(dir.path);
+  const healthy = cluster();
   playYear(night);
   const faults = (await night.history()).incidents.filter(({ planned }) => !planned).length;
   if (faults !== DAYS) throw new Error(`the year has ${faults} incidents, not ${DAYS}`);
 
   const measure = async (what: string, work: () => unknown, most?: number, times = 1): Promise<Row[]> => {
-    const wall: number[] = [], cpu: number[] = [];
+    const wall: number[] = [];
+    const cpu: number[] = [];
     for (let round = 0; round < rounds; round++) {
-      const began = performance.now(), before = cpuUsage();
+      const began = performance.now();
+      const before = cpuUsage();
       for (let n = 0; n < times; n++) await work();
       const { user, system } = cpuUsage(before);
       wall.push((performance.now() - began) / times);

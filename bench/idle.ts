@@ -41,9 +41,11 @@ export async function idleCost(
   if (groups.length !== lab.hosts.length) throw new Error(`Not every host has a cgroup of sshd: ${found}`);
   const perHost = (): number => groups.reduce((sum, group) => sum + cpuOf(group), 0) / groups.length;
 
-  const timer: Costs = { manager: [], host: [], peakMb: [] }, watching = structuredClone(timer);
+  const timer: Costs = { manager: [], host: [], peakMb: [] };
+  const watching = structuredClone(timer);
   for (let round = 0; round < rounds; round++) {
-    const before = perHost(), { cpuMs, peakMb } = await steadyRun(lab, config, "state", program);
+    const before = perHost();
+    const { cpuMs, peakMb } = await steadyRun(lab, config, "state", program);
     timer.manager.push(cpuMs);
     timer.host.push(perHost() - before);
     timer.peakMb.push(peakMb);

@@ -52,7 +52,8 @@ export async function kafkaCheckCost(rounds = 3): Promise<readonly Row[]> {
   await using secured = await Site.up("bench-tls", { hosts: 1, tls: true });
   for (const site of [plain, secured]) await writeChecks(site.lab, await site.formed(["n1"]));
   await using kafka = await Controllers.up("bench-kafka", 1, "4.4");
-  const { lab, properties, unit } = kafka, config = await kafka.formed(["n1"]);
+  const { lab, properties, unit } = kafka;
+  const config = await kafka.formed(["n1"]);
   await writeChecks(lab, config, kafkaKraft);
   await lab.must("n1", `${makeStores(kafka.address("n1"))}; cp ${properties} /root/plaintext`);
 
@@ -65,7 +66,9 @@ export async function kafkaCheckCost(rounds = 3): Promise<readonly Row[]> {
     await kafka.applied(config);
     // The JVM compiles its code during the first checks.
     await checkOf(kafka);
-    const etcd = protocol.endsWith("SSL") ? secured : plain, ours: number[] = [], values: number[] = [];
+    const etcd = protocol.endsWith("SSL") ? secured : plain;
+    const ours: number[] = [];
+    const values: number[] = [];
     for (let round = 0; round < rounds; round++) {
       ours.push(await checkOf(kafka) - await emptyCost(lab));
       values.push(await checkOf(etcd) - await emptyCost(etcd.lab));

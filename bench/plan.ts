@@ -24,7 +24,7 @@ const MEMBERS = 5;
 
 /** What is desired of six nodes, and what is seen on them. */
 const changes:
-  readonly ((nodes: readonly HostNode[]) => readonly [HostNode[], (t: Target) => Observation])[] = [
+  readonly ((nodes: readonly HostNode[]) => readonly [HostNode[], (target: Target) => Observation])[] = [
     (n) => [n.slice(0, 5), (t) => sampleCluster(t, n.slice(0, 4))],
     (n) => [n.slice(0, 4), (t) => sampleCluster(t, n.slice(0, 5))],
     (n) => [[...n.slice(0, 4), ...n.slice(5)], (t) => sampleCluster(t, n.slice(0, 5))],
@@ -35,7 +35,8 @@ const changes:
 export async function plan(rounds = 5): Promise<readonly Row[]> {
   const file = await Deno.makeTempFile({ suffix: ".yaml" });
   await Deno.writeTextFile(file, config());
-  const planning: Timed[] = [], reading: Timed[] = [];
+  const planning: Timed[] = [];
+  const reading: Timed[] = [];
   for (let round = 0; round < rounds; round++) {
     const all = samples();
     planning.push(await timed(() => planAll(all)));
@@ -64,10 +65,10 @@ interface Sample {
 }
 
 function samples(): readonly Sample[] {
-  return Array.from({ length: SERVICES }, (_, i) => {
-    const nodes = Array.from({ length: MEMBERS + 1 }, (_, j) => node(`s${i}-n${j + 1}`, i, j));
-    const [desired, seen] = changes[i % changes.length]?.(nodes) ?? [[], () => sampleCluster(target, [])];
-    const target: Target = { service: `s${i}`, desired, nodes, policy: samplePolicy };
+  return Array.from({ length: SERVICES }, (_, index) => {
+    const nodes = Array.from({ length: MEMBERS + 1 }, (_, j) => node(`s${index}-n${j + 1}`, index, j));
+    const [desired, seen] = changes[index % changes.length]?.(nodes) ?? [[], () => sampleCluster(target, [])];
+    const target: Target = { service: `s${index}`, desired, nodes, policy: samplePolicy };
     return { target, seen: seen(target) };
   });
 }
@@ -110,14 +111,16 @@ interface Timed {
 }
 
 async function timed(work: () => void | Promise<void>): Promise<Timed> {
-  const began = performance.now(), before = cpuUsage();
+  const began = performance.now();
+  const before = cpuUsage();
   await work();
   const { user, system } = cpuUsage(before);
   return { ms: performance.now() - began, cpuMs: (user + system) / 1000 };
 }
 
 function config(): string {
-  const each = <T>(count: number, make: (i: number) => T) => Array.from({ length: count }, (_, i) => make(i));
+  const each = <T>(count: number, make: (index: number) => T) =>
+    Array.from({ length: count }, (_, i) => make(i));
   return stringify({
     version: 1,
     nodes: Object.fromEntries(

@@ -20,7 +20,9 @@ interface Recovery {
 /** `against`: the source of another version, which takes turns too. */
 export async function recover(rounds = 3, megabytes = 600, against?: string): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-recover");
-  const { site, dir, members } = cluster, ssh = sshFlags(cluster), file = `${dir}/db`;
+  const { site, dir, members } = cluster;
+  const ssh = sshFlags(cluster);
+  const file = `${dir}/db`;
   await cluster.fill(megabytes);
   // Watching the outage for `deadAfter` is waiting by design, which the guide leaves to its operator.
   const config = await cluster.config({ deadAfter: "0s" });
@@ -44,7 +46,9 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
     await cost(site.lab, [...version, "apply", ...flags]);
     return await afterLoss([...version, "recover", "metadata", ...flags, "-v", "--yes-lose-writes"]);
   };
-  const ours: Recovery[] = [], documented: Recovery[] = [], previous: Recovery[] = [];
+  const ours: Recovery[] = [];
+  const documented: Recovery[] = [];
+  const previous: Recovery[] = [];
   for (let round = 0; round < rounds; round++) {
     ours.push(await byQuorate(program));
     if (older !== undefined) previous.push(await byQuorate(older));

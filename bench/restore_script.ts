@@ -11,7 +11,8 @@ export const sshFlags = ({ site: { lab } }: Cluster): string =>
 
 /** A bash script that restores all members at the same time, from `file` on the management side. `flags` are for etcdutl. */
 export function restoreScript(cluster: Cluster, file: string, flags = ""): string {
-  const { site, members } = cluster, ssh = sshFlags(cluster);
+  const { site, members } = cluster;
+  const ssh = sshFlags(cluster);
   const peerUrl = (host: string): string => `http://${site.address(host)}:2380`;
   const onMember = (host: string): string =>
     `(scp ${ssh} ${file} ${host}:/root/snapshot.db

@@ -17,7 +17,7 @@ export interface Row {
 /** Of an even count, the mean of the two in the middle; NaN of none. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
-  const at = (i: number) => sorted[i] ?? NaN;
+  const at = (index: number) => sorted[index] ?? NaN;
   const half = Math.floor(sorted.length / 2);
   return sorted.length % 2 === 1 ? at(half) : (at(half - 1) + at(half)) / 2;
 }
@@ -25,7 +25,8 @@ export function median(values: readonly number[]): number {
 /** Whether the median is within its budget; undefined where it has none. */
 export function within({ ours, peer, budget }: Row): boolean | undefined {
   if (budget === undefined) return undefined;
-  const mine = median(ours), theirs = median(peer?.values ?? []);
+  const mine = median(ours);
+  const theirs = median(peer?.values ?? []);
   if ("most" in budget) return mine <= budget.most;
   return "times" in budget ? mine <= budget.times * theirs : mine <= theirs + budget.plus;
 }

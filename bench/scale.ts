@@ -25,7 +25,9 @@ export async function scale(
   kinds: readonly Kind[] = ["killed"],
 ): Promise<readonly Row[]> {
   await using services = await Services.up("bench-scale", Math.ceil(hosts / 3), UNIT);
-  const { site, members } = services, { lab } = site, witness = new Witness(lab);
+  const { site, members } = services;
+  const { lab } = site;
+  const witness = new Witness(lab);
   const { timer, watching, ...started } = await idleCost(services, rounds);
   await using watch = started.watch;
   const costs = ([

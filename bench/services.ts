@@ -24,7 +24,8 @@ export class Services implements AsyncDisposable {
 
   /** `prepare`: a script that runs on each host before its member starts. */
   static async up(name: string, count: number, prepare = ":"): Promise<Services> {
-    const site = await Site.up(name, { hosts: 3 * count }), { lab } = site;
+    const site = await Site.up(name, { hosts: 3 * count });
+    const { lab } = site;
     const all = Array.from(
       { length: count },
       (_, i) => [`s${i}`, [1, 2, 3].map((n) => `n${3 * i + n}`)] as const,
@@ -32,7 +33,8 @@ export class Services implements AsyncDisposable {
     const config = await configure(lab, Object.fromEntries(all), { connectTimeout: "1m" });
     const program = await shipped(lab);
     for (let first = 0; first < count; first += BATCH) {
-      const batch = all.slice(first, first + BATCH), hosts = batch.flatMap(([, members]) => members);
+      const batch = all.slice(first, first + BATCH);
+      const hosts = batch.flatMap(([, members]) => members);
       await lab.each(hosts, prepare);
       await applyBy(program, lab, config, "state", ...batch.map(([service]) => service));
       await lab.each(hosts, FREE_RESERVE);
@@ -43,7 +45,8 @@ export class Services implements AsyncDisposable {
 
   /** Starts `watch`, and waits for the first pass of each service. */
   async watch(): Promise<Watch> {
-    const { lab } = this.site, watch = new Watch(lab, this.program, this.config, `${lab.dir}/state`);
+    const { lab } = this.site;
+    const watch = new Watch(lab, this.program, this.config, `${lab.dir}/state`);
     for (const service of this.members.keys()) await watch.inSync(service);
     return watch;
   }

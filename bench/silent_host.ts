@@ -14,8 +14,8 @@ interface Times {
 
 export async function silentHost(rounds = 5): Promise<readonly Row[]> {
   await using site = await TheirEtcd.up("bench-silent", "3.5", () => "", undefined, { hosts: 3 });
-  const { lab } = site,
-    config = await configure(lab, { etcd: ["n1", "n2", "n3"] }, { connectTimeout: undefined });
+  const { lab } = site;
+  const config = await configure(lab, { etcd: ["n1", "n2", "n3"] }, { connectTimeout: undefined });
   await apply(lab, config, "state");
   const program = await shipped(lab);
   const env = { HOME: lab.dir, DENO_DIR: Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno` };
@@ -36,7 +36,8 @@ export async function silentHost(rounds = 5): Promise<readonly Row[]> {
     }
     return times.slice(1);
   }
-  const healthy = new Map<string, readonly Times[]>(), rows: Row[] = [];
+  const healthy = new Map<string, readonly Times[]>();
+  const rows: Row[] = [];
   for (const [name, args] of Object.entries(commands)) healthy.set(name, await timesOf(args));
   await lab.kill("n3");
   for (const [name, args] of Object.entries(commands)) {

@@ -15,7 +15,10 @@ export async function single(rounds = 15): Promise<readonly Row[]> {
   const config = await configure(lab, { metadata: ["n1", "n2", "n3"] });
   await apply(lab, config, "state");
   const hosts = await writeChecks(lab, config);
-  const ours = [], theirs = [], version = [], runtime = [];
+  const ours = [];
+  const theirs = [];
+  const version = [];
+  const runtime = [];
   // The first of each fills caches.
   for (let round = 0; round <= rounds; round++) {
     const mine = await steadyRun(lab, config, "state");

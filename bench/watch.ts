@@ -22,7 +22,8 @@ export class Watch implements AsyncDisposable {
   }
 
   get events(): readonly Event[] {
-    const text = this.#running.stdout(), end = text.lastIndexOf("\n") + 1;
+    const text = this.#running.stdout();
+    const end = text.lastIndexOf("\n") + 1;
     for (const line of text.slice(this.#read, end).split("\n").slice(0, -1)) {
       this.#events.push(JSON.parse(line));
     }
@@ -45,7 +46,8 @@ export class Watch implements AsyncDisposable {
     const own = () => this.events.slice(changedSince).filter((event) => event.service === service);
     await until(`watch leaves ${service} in sync`, () => {
       if (this.#hasExited) throw new Error(`watch has exited: ${this.#running.stderr()}`);
-      const events = own(), last = events.at(-1);
+      const events = own();
+      const last = events.at(-1);
       return last?.event === "runEnded" && ["steady", "converged"].includes(last.outcome) &&
         (changedSince === undefined || events.some(({ event }) => event === "changeStarted"));
     }, LIMIT_MS).catch((error: Error) => {

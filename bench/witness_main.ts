@@ -67,7 +67,8 @@ const clients: Readonly<Record<string, Client>> = {
       (await inSession(host, READ_MS, [int(GET_DATA), text("/zookeeper/config"), Uint8Array.of(0)]))
         .includes(`=${host}:2888:3888:participant`),
     async put(host, key, value) {
-      const everybody = [int(1), int(31), text("world"), text("anyone")], path = text(`/${key}`);
+      const everybody = [int(1), int(31), text("world"), text("anyone")];
+      const path = text(`/${key}`);
       const create = [int(CREATE), path, sized(value), ...everybody, int(0)];
       // The answer to `exists` has the length of the znode's data.
       const said = await inSession(host, WRITE_MS, create, [int(EXISTS), path, Uint8Array.of(0)]);
@@ -82,7 +83,8 @@ async function until(succeeds: () => Promise<boolean>): Promise<void> {
 }
 
 async function answer(line: string): Promise<void> {
-  const [id, verb, service = "", host = "", from, to] = line.split(" "), client = clients[service];
+  const [id, verb, service = "", host = "", from, to] = line.split(" ");
+  const client = clients[service];
   if (client === undefined) throw new TypeError(`There is no client for "${service}"`);
   if (verb === "serves") await until(() => client.serves(host));
   for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {

@@ -178,7 +178,8 @@ export interface System {
 
 /** Makes the layer in the lab's folder; `publicKey` is the file of the client's. */
 export async function buildBase(place: Place, publicKey: string, { folder, ceph }: System): Promise<void> {
-  const base = `${place.root}/base`, whiteout = `${place.root}/whiteout`;
+  const base = `${place.root}/base`;
+  const whiteout = `${place.root}/whiteout`;
   // Hard links to one whiteout save a process for each path.
   await sh('mknod "$1" c 0 0', [whiteout]);
   for (const path of hiddenOf(folder)) {

@@ -18,7 +18,9 @@ const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 const source = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 
 export async function operatorShell(lab: Lab): Promise<OperatorShell> {
-  const home = `${lab.dir}/home`, bin = `${lab.dir}/bin`, keys = `${home}/.ssh`;
+  const home = `${lab.dir}/home`;
+  const bin = `${lab.dir}/bin`;
+  const keys = `${home}/.ssh`;
   for (const dir of [keys, bin]) await Deno.mkdir(dir, { recursive: true });
   for (const name of ["id_ed25519", "known_hosts"]) {
     await Deno.copyFile(`${lab.dir}/${name}`, `${keys}/${name}`);

@@ -71,7 +71,8 @@ NAME is one of: ${Object.keys(benches).join(", ")}`);
 
 function countOf(flag: string, text: string | undefined, least: number, most = Infinity): number | undefined {
   if (text === undefined) return undefined;
-  const count = Number(text), range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
+  const count = Number(text);
+  const range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
   return Number.isInteger(count) && count >= least && count <= most
     ? count
     : refuse(`${flag} takes a whole number, ${range}`);
@@ -93,7 +94,8 @@ const { values, positionals } = parseArgs({
 });
 const unknown = positionals.find((name) => benches[name] === undefined);
 if (unknown !== undefined) refuse(`there is no benchmark "${unknown}"`);
-const rounds = countOf("--rounds", values.rounds, 1), hosts = countOf("--hosts", values.hosts, 6, 243);
+const rounds = countOf("--rounds", values.rounds, 1);
+const hosts = countOf("--hosts", values.hosts, 6, 243);
 const isSelected = (name: string): boolean => positionals.length === 0 || positionals.includes(name);
 const megabytes = isSelected("backup") || isSelected("recover")
   ? countOf("--size", values.size, 1)

@@ -9,7 +9,8 @@ import { fileURLToPath } from "node:url";
 import { attached, must } from "../lab/process.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const deno = Deno.execPath(), names = Deno.args.length > 0 ? Deno.args : ["pure", "local"];
+const deno = Deno.execPath();
+const names = Deno.args.length > 0 ? Deno.args : ["pure", "local"];
 const profiles = Deno.makeTempDirSync({ prefix: "quorate-coverage-" });
 globalThis.addEventListener("unload", () => Deno.removeSync(profiles, { recursive: true }));
 // The runner gets the same signal, and this process ends after it.
@@ -30,7 +31,8 @@ const sum = (prefix: string): number => valuesOf(lcov, prefix).reduce((all, one)
 
 console.log("\nFunctions that no test has called:");
 for (const record of lcov.split("end_of_record")) {
-  const [path = ""] = valuesOf(record, "SF:"), uncalled = valuesOf(record, "FNDA:0,");
+  const [path = ""] = valuesOf(record, "SF:");
+  const uncalled = valuesOf(record, "FNDA:0,");
   if (uncalled.length > 0) console.log(`  ${path.slice(root.length)}: ${uncalled.join(", ")}`);
 }
 console.log(

@@ -19,7 +19,10 @@ import { warm } from "./warm.ts";
 
 const PICTURES = fileURLToPath(new URL("../docs/pictures", import.meta.url));
 const PAGE_WIDTH = 1_000;
-const FRAME_MS = 300, MOST_FRAMES = 40, TYPING_MS = 700, READING_MS = 2_500;
+const FRAME_MS = 300;
+const MOST_FRAMES = 40;
+const TYPING_MS = 700;
+const READING_MS = 2_500;
 
 await warm();
 await provide({
@@ -61,12 +64,13 @@ async function record(command: string): Promise<readonly Output[]> {
     if (all.length > read) chunks.push(all.slice(read));
     read = all.length;
   }
-  const size = Math.max(1, Math.ceil(chunks.length / MOST_FRAMES)), frames = Math.ceil(chunks.length / size);
+  const size = Math.max(1, Math.ceil(chunks.length / MOST_FRAMES));
+  const frames = Math.ceil(chunks.length / size);
   return [
     { text: `\x1b[1m$ ${command}\x1b[0m\r\n`, ms: TYPING_MS },
-    ...Array.from({ length: frames }, (_, i) => ({
-      text: chunks.slice(i * size, (i + 1) * size).join(""),
-      ms: i === frames - 1 ? READING_MS : FRAME_MS,
+    ...Array.from({ length: frames }, (_, index) => ({
+      text: chunks.slice(index * size, (index + 1) * size).join(""),
+      ms: index === frames - 1 ? READING_MS : FRAME_MS,
     })),
   ];
 }

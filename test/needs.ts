@@ -4,7 +4,7 @@
  * @module
  */
 
-type Body = (t: Deno.TestContext) => void | Promise<void>;
+type Body = (test: Deno.TestContext) => void | Promise<void>;
 export type Test = (name: string, body: Body) => void;
 
 /** The name and the `ignore` of a test or a step. */

@@ -34,18 +34,25 @@ const HEAD = ["`quorate apply`", "round trips", "no delay", `${DELAY_MS} ms`, "d
 
 export async function links(rounds = 3): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-links");
-  const { site } = cluster, { lab } = site, program = await shipped(lab), link = await SlowLink.insert(lab);
+  const { site } = cluster;
+  const { lab } = site;
+  const program = await shipped(lab);
+  const link = await SlowLink.insert(lab);
   let config = site.config(cluster.members);
   const apply = (): Promise<Cost> =>
     cost(lab, [...program, "apply", "-c", config, "--state", site.state, "-o", "json"]);
   // Fills the caches, and runs the readiness checks that a new config needs.
   await apply();
-  const rows: (readonly string[])[] = [], verdicts: string[] = [];
+  const rows: (readonly string[])[] = [];
+  const verdicts: string[] = [];
   for (const { what, fault, replaces, change } of OPERATIONS) {
-    const near: number[] = [], far: number[] = [], trips: number[] = [];
+    const near: number[] = [];
+    const far: number[] = [];
+    const trips: number[] = [];
     for (let round = 0; round < rounds; round++) {
       for (const delayMs of round % 2 === 0 ? [0, DELAY_MS] : [DELAY_MS, 0]) {
-        const victim = await site.follower(cluster.members), { spare } = cluster;
+        const victim = await site.follower(cluster.members);
+        const { spare } = cluster;
         await link.delay(delayMs);
         if (replaces || fault === "wiped") await acceptsChanges(lab, cluster.members);
         if (fault !== undefined) await inject(site, fault, victim);
@@ -53,8 +60,8 @@ export async function links(rounds = 3): Promise<readonly Row[]> {
           cluster.members = cluster.members.map((name) => name === victim ? spare : name);
           config = site.config(cluster.members);
         }
-        const ran = await apply(),
-          events: Event[] = ran.stdout.trim().split("\n").map((line) => JSON.parse(line));
+        const ran = await apply();
+        const events: Event[] = ran.stdout.trim().split("\n").map((line) => JSON.parse(line));
         const [made] = events.flatMap((event) => event.event === "changeDone" ? [event.case] : []);
         if (made !== change) throw new Error(`This was no ${what}:\n${ran.stdout}`);
         console.log(`${what}, ${delayMs} ms of delay: ${Math.round(ran.ms)} ms`);
@@ -85,7 +92,8 @@ function tripsByEvent(link: SlowLink, { startedAt, ms }: Cost, events: readonly 
   }));
   let from = startedAt;
   return [...marks, { at: startedAt + ms, what: "the exit" }].flatMap(({ at, what }) => {
-    const trips = link.trips(from, at), tookMs = Math.round(at - from);
+    const trips = link.trips(from, at);
+    const tookMs = Math.round(at - from);
     if (trips === 0) return [];
     from = at;
     return [`${`${trips}`.padStart(5)} round trips, ${`${tookMs}`.padStart(5)} ms, until ${what}`];

@@ -30,7 +30,8 @@ export class SlowLink {
   }
 
   static async insert(lab: Lab): Promise<SlowLink> {
-    const link = new SlowLink(lab), place = placeOf(lab.name);
+    const link = new SlowLink(lab);
+    const place = placeOf(lab.name);
     await link.delay(0);
     await sh(REWIRE, [place.netns(MGMT), place.bridge, `${place.subnet}.1`]);
     return link;

@@ -68,7 +68,8 @@ export class Bench {
   ) {}
 
   static async up(name: ServiceName, labName: string, options: BenchOptions): Promise<Bench> {
-    const subject = await subjects[name](labName), { lab } = subject.site;
+    const subject = await subjects[name](labName);
+    const { lab } = subject.site;
     const spansFile = options.hasTimelines ? `${lab.dir}/spans.json` : undefined;
     const watch = spansFile === undefined ? await shipped(lab) : traced(spansFile);
     const previous = options.against === undefined
@@ -97,13 +98,14 @@ export class Bench {
 
   /** Every third round hits the leader. The repairers take turns at being first. */
   async #series(kind: Kind, rounds: number, client: WritingClient): Promise<readonly Sample[]> {
-    const repairers: Repairer[] = ["documented", "watch"], samples: Sample[] = [];
+    const repairers: Repairer[] = ["documented", "watch"];
+    const samples: Sample[] = [];
     if (this.subject.hasShortcutFor.includes(kind)) repairers.unshift("fastest");
     if (this.programs.previous !== undefined) repairers.push("previous");
     for (let round = 0; round < rounds; round++) {
       for (const by of repairers) {
-        const role = round % 3 === 2 ? "leader" : "follower",
-          sample = await this.#measure(kind, role, by, client);
+        const role = round % 3 === 2 ? "leader" : "follower";
+        const sample = await this.#measure(kind, role, by, client);
         samples.push(sample);
         console.log(
           `${this.name}, ${this.#megabytes} MB, ${FAULTS[kind]} (${role}), ${by}: ${sample.ms} ms ` +
@@ -122,11 +124,14 @@ export class Bench {
     by: Repairer,
     client: WritingClient,
   ): Promise<Sample> {
-    const { subject, members } = this, { site } = subject;
+    const { subject, members } = this;
+    const { site } = subject;
     const spare = site.lab.hosts.find(({ name }) => !members.includes(name))?.name ?? "";
-    const victim = await site[role](members),
-      fault = { kind, victim, heir: kind === "lost" ? spare : victim };
-    let began: number, serves: number | undefined, events: readonly Event[] | undefined;
+    const victim = await site[role](members);
+    const fault = { kind, victim, heir: kind === "lost" ? spare : victim };
+    let began: number;
+    let serves: number | undefined;
+    let events: readonly Event[] | undefined;
     {
       await using ready =
         await (by === "watch" || by === "previous" ? this.#watch(by, fault) : this.#script(by, fault));
@@ -169,8 +174,10 @@ export class Bench {
 
   /** Its SSH connections are open before the fault, as those of `watch` are. */
   async #script(mode: Script, { kind, victim, heir }: Fault): Promise<Ready> {
-    const { site: { lab }, env } = this.subject, others = this.members.filter((name) => name !== victim);
-    const sockets = await Deno.makeTempDir({ dir: lab.dir }), cleanUp = new AsyncDisposableStack();
+    const { site: { lab }, env } = this.subject;
+    const others = this.members.filter((name) => name !== victim);
+    const sockets = await Deno.makeTempDir({ dir: lab.dir });
+    const cleanUp = new AsyncDisposableStack();
     const ssh = [
       "ssh",
       "-F",

@@ -28,7 +28,8 @@ export async function repair(
   options: BenchOptions,
   rounds = 10,
 ): Promise<readonly Row[]> {
-  const table: (readonly string[])[] = [], notes: string[] = [];
+  const table: (readonly string[])[] = [];
+  const notes: string[] = [];
   let labs = 0;
   for (const { name, rows } of selection) {
     let bench: Bench | undefined;

@@ -31,7 +31,8 @@ function chosen<K extends string>(
 
 /** The selection of these flags, or what is wrong with them. */
 export function selectionOf({ service, size, kind }: Flags): Selection | string {
-  const names = chosen(SIZES, service), kinds = chosen(FAULTS, kind);
+  const names = chosen(SIZES, service);
+  const kinds = chosen(FAULTS, kind);
   if (names === undefined) return `--service takes any of ${Object.keys(SIZES).join(",")}`;
   if (kinds === undefined) return `--kind takes any of ${Object.keys(FAULTS).join(",")}`;
   if (size !== undefined && !/^\d+(,\d+)*$/.test(size)) return "--size takes megabytes, such as 0,600";

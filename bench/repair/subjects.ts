@@ -43,7 +43,8 @@ const WRITE_EVERY_MS = 100;
 const POLICY = { deadline: "30m", replaceLimit: 1000, backup: { keep: 1 } };
 
 async function etcd(labName: string): Promise<Subject> {
-  const cluster = await Cluster.up(labName), { site } = cluster;
+  const cluster = await Cluster.up(labName);
+  const { site } = cluster;
   return {
     site,
     hasShortcutFor: ["wiped", "lost"],
@@ -65,8 +66,10 @@ async function etcd(labName: string): Promise<Subject> {
 }
 
 async function zookeeper(labName: string): Promise<Subject> {
-  const auth = "/etc/zookeeper/super", options = { auth, jvm: `-Xmx2g ${SMALL_JVM}` };
-  const site = await Ensemble.up(labName, 4, "dynamic", "3.8", options), { lab } = site;
+  const auth = "/etc/zookeeper/super";
+  const options = { auth, jvm: `-Xmx2g ${SMALL_JVM}` };
+  const site = await Ensemble.up(labName, 4, "dynamic", "3.8", options);
+  const { lab } = site;
   const config = (policy = {}): string =>
     site.config(THREE, { spares: ["n4"], policy: { ...POLICY, ...policy } });
   const prepare = `mkdir -p /etc/zookeeper; echo digest super:benchmark >${auth}\n${
@@ -129,7 +132,9 @@ const IN_QUORUM = String.raw`perl -MIO::Socket::UNIX -e '
   }'`;
 
 async function cephMon(labName: string): Promise<Subject> {
-  const site = await Monitors.up(labName, 4), { lab } = site, prepare = withoutRestarts("ceph-mon@");
+  const site = await Monitors.up(labName, 4);
+  const { lab } = site;
+  const prepare = withoutRestarts("ceph-mon@");
   const config = (policy = {}): string =>
     site.config(THREE, { spares: ["n4"], policy: { ...POLICY, ...policy } });
   await lab.each([...THREE, "n4"], prepare);
@@ -156,7 +161,8 @@ async function cephMon(labName: string): Promise<Subject> {
 }
 
 async function kafkaKraft(labName: string): Promise<Subject> {
-  const site = await Controllers.up(labName, 3, "4.4"), { lab } = site;
+  const site = await Controllers.up(labName, 3, "4.4");
+  const { lab } = site;
   const clients = new KafkaClients(await lab.clientSide());
   const config = (policy = {}): string => site.config(THREE, { policy: { ...POLICY, ...policy } });
   await lab.each(THREE, withoutRestarts(site.unit));

@@ -68,17 +68,19 @@ const byName = (nodes: readonly HostNode[]): readonly HostNode[] =>
  * node keeps it until the cluster is formed, so a resumed bootstrap uses the seed of a monitor that has started. There is no
  * founder if the others have finished the bootstrap: then the monitors in the quorum supply their monmap.
  */
-const founderOf = (change: ChangeOf<"bootstrap">, c: Context): HostNode | undefined =>
-  change.nodes.find((n) => c.seen.nodes[n.name]?.started !== "none") ??
-    (c.seen.state === "held"
+const founderOf = (change: ChangeOf<"bootstrap">, context: Context): HostNode | undefined =>
+  change.nodes.find((n) => context.seen.nodes[n.name]?.started !== "none") ??
+    (context.seen.state === "held"
       ? undefined
-      : byName(c.desired).find((n) => change.nodes.some(({ name }) => name === n.name)));
+      : byName(context.desired).find((n) => change.nodes.some(({ name }) => name === n.name)));
 
 /** Only for nodes that have never started: a founder that has started has its seed. */
-export function createSeed(n: HostNode, c: Context, change: ChangeOf<"bootstrap">) {
-  const map = byName(c.desired).flatMap((m) => [monitorOn(m, c.options), addressesOf(m, c.options)]);
-  return given(founderOf(change, c)?.name === n.name, () => [
-    step(`found:${n.name}`, run(sh`ceph_found ${c.service} ${map}`), {
+export function createSeed(n: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
+  const map = byName(context.desired).flatMap((
+    m,
+  ) => [monitorOn(m, context.options), addressesOf(m, context.options)]);
+  return given(founderOf(change, context)?.name === n.name, () => [
+    step(`found:${n.name}`, run(sh`ceph_found ${context.service} ${map}`), {
       title: `create the monitor key and the initial monmap of a new storage cluster on ${n.name}`,
       on: node(n),
       effect: nothing,
@@ -87,23 +89,28 @@ export function createSeed(n: HostNode, c: Context, change: ChangeOf<"bootstrap"
   ]);
 }
 
-export function startNew(n: HostNode, c: Context, change: ChangeOf<"bootstrap">) {
-  const founder = founderOf(change, c);
+export function startNew(n: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
+  const founder = founderOf(change, context);
   const seed = founder === undefined
     ? { of: sh`ceph_hand ${monitors}`, on: anyVoter() }
-    : { of: sh`cat ${`/var/lib/quorate/${c.service}/seed`}`, on: node(founder) };
+    : { of: sh`cat ${`/var/lib/quorate/${context.service}/seed`}`, on: node(founder) };
   return [
-    step(`start-new:${n.name}`, run(sh`ceph_start_new ${c.service} ${monitorOn(n, c.options)}`, seed), {
-      title: `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
-      on: node(n),
-      effect: starts(n, "new"),
-      unless: markedStarted(n),
-    }),
+    step(
+      `start-new:${n.name}`,
+      run(sh`ceph_start_new ${context.service} ${monitorOn(n, context.options)}`, seed),
+      {
+        title:
+          `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
+        on: node(n),
+        effect: starts(n, "new"),
+        unless: markedStarted(n),
+      },
+    ),
   ];
 }
 
-export const clearSeed = (n: HostNode, c: Context) => [
-  step(`formed:${n.name}`, run(sh`quorate_unmark ${c.service} seed intent`), {
+export const clearSeed = (n: HostNode, context: Context) => [
+  step(`formed:${n.name}`, run(sh`quorate_unmark ${context.service} seed intent`), {
     title:
       `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${n.name}`,
     on: node(n),

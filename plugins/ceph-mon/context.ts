@@ -29,8 +29,8 @@ export function contextOf(f: CaseContext<Bound>): Context {
 }
 
 /** The unit and the data directory are named after the monitor. */
-export const layout = ({ service, options }: Context, n: HostNode): ServiceLayout => {
-  const { unit, dataDir } = placeOf(monitorOn(n, options));
+export const layout = ({ service, options }: Context, node: HostNode): ServiceLayout => {
+  const { unit, dataDir } = placeOf(monitorOn(node, options));
   return { service, unit, dataDir, process: "ceph-mon", called: "the monitor", diskId: "ceph_disk_id" };
 };
 

@@ -26,7 +26,7 @@ import { hasBadConfig, hasNoLocation, holdsStrangers, noRoom } from "./preflight
 export function monitorForbids(
   change: Change,
   seen: Observation,
-  o: CephMonOptions,
+  options: CephMonOptions,
   nodes: readonly HostNode[],
 ): Objection | undefined {
   switch (change.case) {
@@ -34,27 +34,27 @@ export function monitorForbids(
     case "replace":
       return allObjections([
         hasNoLocation(change.node, seen),
-        cannotJoin(change.node, seen, o, nodes),
+        cannotJoin(change.node, seen, options, nodes),
         lacksAddress(change.node, seen),
-        badAddress(change.node, seen, o),
+        badAddress(change.node, seen, options),
       ]);
     case "recover":
     case "restore":
       return change.decided ? undefined : onlyKeyRejected(seen) ??
         allObjections([
-          unverified(change.node, seen, o),
+          unverified(change.node, seen, options),
           hasBadConfig(change.node, seen),
           lacksAddress(change.node, seen),
-          badAddress(change.node, seen, o),
-          change.case === "restore" ? besideOsds(seen, o) : undefined,
+          badAddress(change.node, seen, options),
+          change.case === "restore" ? besideOsds(seen, options) : undefined,
         ]);
     case "repairWiped":
-      return cannotJoin(change.node, seen, o, nodes);
+      return cannotJoin(change.node, seen, options, nodes);
     case "repairCrashed": {
       // systemd has tried it, too: a monitor with another address than the config says may be well where it is.
       const unit = seen.nodes[change.node.name]?.unit;
       const fails = unit?.active === "failed" || (unit?.restarts ?? 0) > 0;
-      return noRoom(change.node, seen) ?? (fails ? hasMoved(change.node, seen, o) : undefined);
+      return noRoom(change.node, seen) ?? (fails ? hasMoved(change.node, seen, options) : undefined);
     }
     case "upgrade":
       return noRoom(change.node, seen);
@@ -69,25 +69,25 @@ export function monitorForbids(
   }
 }
 
-const cannotJoin = (n: HostNode, seen: Observation, o: CephMonOptions, nodes: readonly HostNode[]) =>
+const cannotJoin = (node: HostNode, seen: Observation, options: CephMonOptions, nodes: readonly HostNode[]) =>
   allObjections([
-    noSuchNode(o, nodes),
-    hasMoved(n, seen, o),
-    noRoom(n, seen),
-    tooOld(n, seen),
-    hasBadConfig(n, seen),
-    otherAuth(n, seen),
-    holdsStrangers(n, seen, o),
+    noSuchNode(options, nodes),
+    hasMoved(node, seen, options),
+    noRoom(node, seen),
+    tooOld(node, seen),
+    hasBadConfig(node, seen),
+    otherAuth(node, seen),
+    holdsStrangers(node, seen, options),
   ]);
 
 /** Another run or an operator has started it, and it may be a member in a moment. */
-const joinsNow = (f: NodeFacts | undefined): Objection | undefined =>
-  f !== undefined && ["synchronizing", "electing"].includes(detailsOf(f).state ?? "")
+const joinsNow = (facts: NodeFacts | undefined): Objection | undefined =>
+  facts !== undefined && ["synchronizing", "electing"].includes(detailsOf(facts).state ?? "")
     ? {
       rule: "S8",
-      evidence: `the monitor on ${f.node} is ${detailsOf(f).state}`,
+      evidence: `the monitor on ${facts.node} is ${detailsOf(facts).state}`,
       unblock: "wait until it has joined",
-      reason: { kind: "notServing", node: f.node },
+      reason: { kind: "notServing", node: facts.node },
       passes: true,
     }
     : undefined;

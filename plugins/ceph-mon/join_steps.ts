@@ -45,33 +45,40 @@ export const preflight = (n: HostNode, { options }: Context) =>
   );
 
 /** S12: all that can fail on a node fails here, before the monitors notice the node. */
-export const stage = (n: HostNode, c: Context, before = sh``) =>
-  stageNode(n, layout(c, n), sh`${before}ceph_stage ${c.service} ${monitorOn(n, c.options)}`);
+export const stage = (node: HostNode, context: Context, before = sh``) =>
+  stageNode(
+    node,
+    layout(context, node),
+    sh`${before}ceph_stage ${context.service} ${monitorOn(node, context.options)}`,
+  );
 
 /**
  * Fences a unit that systemd keeps starting on its empty disk. Each try looks like a running monitor for a moment, so the step that
  * creates the store could be skipped. A blank monitor is fenced already.
  */
-export function endRetries(n: HostNode, c: Context) {
-  const { unit, data } = c.seen.nodes[n.name] ?? {};
-  return given(unit?.active === "activating" && data?.state === "empty", () => [fence(n, layout(c, n))]);
+export function endRetries(node: HostNode, context: Context) {
+  const { unit, data } = context.seen.nodes[node.name] ?? {};
+  return given(
+    unit?.active === "activating" && data?.state === "empty",
+    () => [fence(node, layout(context, node))],
+  );
 }
 
 /** The mark `joining` says that no operator has disabled the unit. */
-export const stageToJoin = (n: HostNode, c: Context) =>
-  stage(n, c, sh`quorate_mark ${c.service} joining && `);
+export const stageToJoin = (node: HostNode, context: Context) =>
+  stage(node, context, sh`quorate_mark ${context.service} joining && `);
 
 /** Creates an empty store with the key and the newest monmap, which only a quorum has. `wiped`: the member whose store it is. */
-export function createStore(n: HostNode, c: Context, wiped?: Member) {
-  const { unit, dataDir } = layout(c, n);
-  const create = sh`quorate_disable ${unit} && ceph_make ${monitorOn(n, c.options)} ${
-    addressesOf(n, c.options)
+export function createStore(n: HostNode, context: Context, wiped?: Member) {
+  const { unit, dataDir } = layout(context, n);
+  const create = sh`quorate_disable ${unit} && ceph_make ${monitorOn(n, context.options)} ${
+    addressesOf(n, context.options)
   }`;
-  const unmark = sh`quorate_unmark ${c.service} seed intent`;
+  const unmark = sh`quorate_unmark ${context.service} seed intent`;
   // The marks of a bootstrap no longer apply. But `started` may be the only proof that a wiped member had data.
   const action = wiped === undefined
     ? run(sh`${unmark} started && ${create}`, { of: sh`ceph_hand ${monitors}`, on: anyVoter() })
-    : run(sh`${unmark} && ${create} && ceph_relatch ${c.service} ${dataDir}`, {
+    : run(sh`${unmark} && ${create} && ceph_relatch ${context.service} ${dataDir}`, {
       of: sh`ceph_hand ${monitors} ${wiped.id}`,
       on: anyVoter({ not: wiped.id }),
     });
@@ -86,8 +93,8 @@ export function createStore(n: HostNode, c: Context, wiped?: Member) {
 }
 
 /** The monitor copies the data first, and is in no monmap before it has the data. */
-export const start = (n: HostNode, c: Context) =>
-  step(`start:${n.name}`, run(sh`quorate_start ${layout(c, n).unit} later`), {
+export const start = (n: HostNode, context: Context) =>
+  step(`start:${n.name}`, run(sh`quorate_start ${layout(context, n).unit} later`), {
     title:
       `start the monitor on ${n.name}: it copies the data, then becomes a voter; writes pause for up to 5 s`,
     on: node(n),
@@ -96,8 +103,8 @@ export const start = (n: HostNode, c: Context) =>
   });
 
 /** Starts a wiped member on its new store. */
-export const startAgain = (n: HostNode, c: Context) =>
-  step(`start-existing:${n.name}`, run(sh`quorate_start ${layout(c, n).unit} later`), {
+export const startAgain = (n: HostNode, context: Context) =>
+  step(`start-existing:${n.name}`, run(sh`quorate_start ${layout(context, n).unit} later`), {
     title: `start the monitor on ${n.name}`,
     on: node(n),
     effect: starts(n, "existing"),
@@ -105,14 +112,14 @@ export const startAgain = (n: HostNode, c: Context) =>
   });
 
 /** A large store takes long to copy. */
-export const waitJoined = (n: HostNode, c: Context) =>
-  step(`wait-in-quorum:${n.name}`, wait(healthy(n)), {
-    title: `wait until ${n.name} has the data, and is in the quorum`,
-    timeoutMs: c.joinTimeoutMs,
+export const waitJoined = (node: HostNode, context: Context) =>
+  step(`wait-in-quorum:${node.name}`, wait(healthy(node)), {
+    title: `wait until ${node.name} has the data, and is in the quorum`,
+    timeoutMs: context.joinTimeoutMs,
   });
 
-export const enable = (n: HostNode, c: Context) =>
-  step(`boot:${n.name}`, run(sh`ceph_joined ${c.service} ${monitorOn(n, c.options)}`), {
+export const enable = (n: HostNode, context: Context) =>
+  step(`boot:${n.name}`, run(sh`ceph_joined ${context.service} ${monitorOn(n, context.options)}`), {
     title: `enable the monitor to start at boot on ${n.name}`,
     on: node(n),
     effect: configures(n, "formed"),

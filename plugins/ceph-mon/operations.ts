@@ -37,11 +37,11 @@ const operations = {
   snapshot,
   latch,
 
-  preflight: (n, c) => [preflight(n, c)],
-  stage: (n, c, change) =>
-    change.case === "bootstrap" ? [stage(n, c)] : [stageToJoin(n, c), createStore(n, c)],
-  start: (n, c) => [start(n, c)],
-  catchUp: (n, c) => [waitJoined(n, c), enable(n, c)],
+  preflight: (n, context) => [preflight(n, context)],
+  stage: (n, context, change) =>
+    change.case === "bootstrap" ? [stage(n, context)] : [stageToJoin(n, context), createStore(n, context)],
+  start: (n, context) => [start(n, context)],
+  catchUp: (n, context) => [waitJoined(n, context), enable(n, context)],
   // The removed monitor exits automatically. To stop it while the monmap names it would stop all writes for 15 s.
   remove: (m) => [
     q.removeStep(m, sh`ceph_do ${monitors} mon remove ${m.id} ${election}`, {
@@ -50,19 +50,21 @@ const operations = {
       retry: duringElection,
     }),
   ],
-  rejoin: (n, c, { member }) => [
-    stageToJoin(n, c),
-    createStore(n, c, member),
-    startAgain(n, c),
-    waitJoined(n, c),
-    enable(n, c),
+  rejoin: (n, context, { member }) => [
+    stageToJoin(n, context),
+    createStore(n, context, member),
+    startAgain(n, context),
+    waitJoined(n, context),
+    enable(n, context),
   ],
-  resume: (n, c, change) => {
-    const first = change.case === "restart" ? firstMonitor(n, c.seen) : undefined;
-    return [first === undefined ? q.startOwn(n, c.seen, layout(c, n)) : startSecond(n, c, first)];
+  resume: (n, context, change) => {
+    const first = change.case === "restart" ? firstMonitor(n, context.seen) : undefined;
+    return [
+      first === undefined ? q.startOwn(n, context.seen, layout(context, n)) : startSecond(n, context, first),
+    ];
   },
-  stop: (n, c) => [mustBeSpare(n, c), q.stopStep(n, layout(c, n), { elects: true })],
-  restart: (n, c) => [mustBeSpare(n, c), q.restartStep(n, layout(c, n), { elects: true })],
+  stop: (n, context) => [mustBeSpare(n, context), q.stopStep(n, layout(context, n), { elects: true })],
+  restart: (n, context) => [mustBeSpare(n, context), q.restartStep(n, layout(context, n), { elects: true })],
 
   configureNew: createSeed,
   startNew,
@@ -76,23 +78,26 @@ export const cephMonPhases = {
   ...standard,
   ...q.upgradePhases(monitorUpgrade),
   ...q.recoveryPhases(layout, newStore),
-  endRetries: (f: ChangeOf<"repairWiped">, c: Context) => endRetries(f.node, c),
+  endRetries: (change: ChangeOf<"repairWiped">, context: Context) => endRetries(change.node, context),
   /** The check is part of this phase, so that no copy can lose it. */
-  rejoin: (f: ChangeOf<"repairWiped">, c: Context) => [q.mustHaveQuorum(f.node), ...standard.rejoin(f, c)],
-  checkNoMember: ({ node: n }: ChangeOf<"retire">, c: Context) => [
-    ...given(joinsAlone(n, c.seen), (first) => [startSecond(n, c, first)]),
+  rejoin: (
+    change: ChangeOf<"repairWiped">,
+    context: Context,
+  ) => [q.mustHaveQuorum(change.node), ...standard.rejoin(change, context)],
+  checkNoMember: ({ node: n }: ChangeOf<"retire">, context: Context) => [
+    ...given(joinsAlone(n, context.seen), (first) => [startSecond(n, context, first)]),
     mustBeNoMember(n),
   ],
-  setAside: (f: ChangeOf<"retire" | "rebuild">, c: Context) =>
-    f.case === "rebuild" ? standard.setAside(f, c) : [
-      q.setAside(f.node, f.staleId ?? "none", layout(c, f.node)),
+  setAside: (change: ChangeOf<"retire" | "rebuild">, context: Context) =>
+    change.case === "rebuild" ? standard.setAside(change, context) : [
+      q.setAside(change.node, change.staleId ?? "none", layout(context, change.node)),
     ],
-  checkOthers: ({ node: n }: ChangeOf<"rebuild">, c: Context) =>
-    given(c.seen.nodes[n.name]?.process === "yes", () => [mustBeSpare(n, c)]),
-  finishInterrupted: ({ node: n, member }: ChangeOf<"repairConfig">, c: Context) =>
-    given(q.holdsItsData(c.seen, member), () => [
-      ...given(c.seen.nodes[n.name]?.joining, () => [enable(n, c)]),
-      ...endInterruptedUpgrade(n, c),
+  checkOthers: ({ node: n }: ChangeOf<"rebuild">, context: Context) =>
+    given(context.seen.nodes[n.name]?.process === "yes", () => [mustBeSpare(n, context)]),
+  finishInterrupted: ({ node: n, member }: ChangeOf<"repairConfig">, context: Context) =>
+    given(q.holdsItsData(context.seen, member), () => [
+      ...given(context.seen.nodes[n.name]?.joining, () => [enable(n, context)]),
+      ...endInterruptedUpgrade(n, context),
     ]),
 };
 

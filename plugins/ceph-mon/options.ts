@@ -10,7 +10,8 @@ import type { cephMonOptions } from "./options_spec.ts";
 export type CephMonOptions = OptionsOf<typeof cephMonOptions>;
 
 /** The name of a node's monitor, which is its member id. */
-export const monitorOn = (n: Pick<HostNode, "name">, o: CephMonOptions): string => o.ids[n.name] ?? n.name;
+export const monitorOn = (n: Pick<HostNode, "name">, options: CephMonOptions): string =>
+  options.ids[n.name] ?? n.name;
 
 export const placeOf = (id: string): Placement => ({
   unit: `ceph-mon@${id}.service`,
@@ -20,10 +21,10 @@ export const placeOf = (id: string): Placement => ({
 const bracketed = (host: string): string => host.includes(":") && !host.startsWith("[") ? `[${host}]` : host;
 
 /** Where a monitor listens, as monmaptool and clients take it: `[v2:10.0.0.11:3300,v1:10.0.0.11:6789]`. */
-export function addressesOf(n: HostNode, o: CephMonOptions): string {
-  const host = bracketed(n.address);
-  const older = o.legacyPort === 0 ? "" : `,v1:${host}:${o.legacyPort}`;
-  return `[v2:${host}:${o.port}${older}]`;
+export function addressesOf(node: HostNode, options: CephMonOptions): string {
+  const host = bracketed(node.address);
+  const older = options.legacyPort === 0 ? "" : `,v1:${host}:${options.legacyPort}`;
+  return `[v2:${host}:${options.port}${older}]`;
 }
 
 /** Monitors talk to each other by the protocol v2. Older clients need v1. */

@@ -26,24 +26,24 @@ import { addressesOf, monitorOn } from "./options.ts";
 import { detailsOf } from "./details.ts";
 
 /** Nobody waits for the monitor on this node. */
-const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
+const isNoMember = (node: HostNode) => all(quorumHeld, not(recorded(node)));
 
-export const mustBeNoMember = (n: HostNode) =>
+export const mustBeNoMember = (node: HostNode) =>
   step(
     "must-be-no-member",
     must(
-      isNoMember(n),
-      `either ${n.name} has just become a member, or the other monitors have no quorum without it`,
+      isNoMember(node),
+      `either ${node.name} has just become a member, or the other monitors have no quorum without it`,
       "nothing to do: the next run checks again",
       { actionable: false },
     ),
   );
 
 /** Its unit is enabled once it has joined, as in every join. */
-export function startSecond(n: HostNode, c: Context, first: string) {
-  const { unit } = layout(c, n);
-  const rejoin = sh`ceph_rejoin ${monitorOn(n, c.options)} ${first} ${addressesOf(n, c.options)}`;
-  const command = sh`${rejoin} && quorate_unfence ${unit} ${c.service} && quorate_start ${unit} later`;
+export function startSecond(n: HostNode, context: Context, first: string) {
+  const { unit } = layout(context, n);
+  const rejoin = sh`ceph_rejoin ${monitorOn(n, context.options)} ${first} ${addressesOf(n, context.options)}`;
+  const command = sh`${rejoin} && quorate_unfence ${unit} ${context.service} && quorate_start ${unit} later`;
   return step(`start:${n.name}`, run(command), {
     title:
       `start the monitor on ${n.name} again: ${first} already counts that monitor, and needs it for a quorum`,
@@ -54,16 +54,17 @@ export function startSecond(n: HostNode, c: Context, first: string) {
 }
 
 /** The monitor exited before it had joined. */
-const hasBegun = (f: NodeFacts | undefined): boolean => f?.joining === true && f.data.state === "blank";
+const hasBegun = (facts: NodeFacts | undefined): boolean =>
+  facts?.joining === true && facts.data.state === "blank";
 
 /** The monitor that this one was joining when it exited. */
-export const firstMonitor = (n: HostNode, seen: Observation): string | undefined =>
-  hasBegun(seen.nodes[n.name]) ? seen.members.find((m) => m.node !== n.name)?.id : undefined;
+export const firstMonitor = (node: HostNode, seen: Observation): string | undefined =>
+  hasBegun(seen.nodes[node.name]) ? seen.members.find((m) => m.node !== node.name)?.id : undefined;
 
 /** The lone monitor that this one may be joining at this very moment, although it is in no list yet. */
-export function joinsAlone(n: HostNode, seen: Observation): string | undefined {
+export function joinsAlone(node: HostNode, seen: Observation): string | undefined {
   const [first, ...more] = seen.members;
-  const f = seen.nodes[n.name];
+  const f = seen.nodes[node.name];
   const looks = detailsOf(f).state !== undefined && f?.view?.identity?.clusterId === seen.clusterId;
   return more.length === 0 && (f?.joining === true || looks) ? first?.id : undefined;
 }
@@ -98,5 +99,5 @@ export function mayNotStartSecond(
   };
 }
 
-const isHarmless = (f: NodeFacts): boolean =>
-  f.reached && f.process === "no" && (f.data.state === "empty" || f.fenced === "yes");
+const isHarmless = (facts: NodeFacts): boolean =>
+  facts.reached && facts.process === "no" && (facts.data.state === "empty" || facts.fenced === "yes");

@@ -17,8 +17,13 @@ import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, TRANSITION, withSche
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
 
 /** Where a member serves clients: as the record says, or as its node's options do where that says only localhost. */
-export const ownEndpoint = (m: Member, host: HostNode | undefined, o: EtcdOptions): string | undefined =>
-  m.clientUrls.find((u) => !loopback.test(u)) ?? (host === undefined ? m.clientUrls[0] : clientUrl(host, o));
+export const ownEndpoint = (
+  member: Member,
+  host: HostNode | undefined,
+  options: EtcdOptions,
+): string | undefined =>
+  member.clientUrls.find((u) => !loopback.test(u)) ??
+    (host === undefined ? member.clientUrls[0] : clientUrl(host, options));
 
 /** The only client URL of a member that runs with etcd's defaults, as after the loss of its settings. Only its own node reaches it. */
 export const localEndpoint = ({ clientUrls: [url, ...more] }: Member): string | undefined =>
@@ -36,9 +41,9 @@ export const endpoints = (
   },
   not?: Member,
 ): readonly string[] =>
-  withOneScheme(seen.members.flatMap((m) => {
-    if (m.role !== "voter" || m.health !== "healthy" || m.id === not?.id) return [];
-    return ownEndpoint(m, nodes.find((n) => n.name === m.node), options) ?? [];
+  withOneScheme(seen.members.flatMap((member) => {
+    if (member.role !== "voter" || member.health !== "healthy" || member.id === not?.id) return [];
+    return ownEndpoint(member, nodes.find((n) => n.name === member.node), options) ?? [];
   }));
 
 /** etcdctl uses the scheme of its first endpoint for all. Members only differ in it while all of them serve https. */
@@ -49,34 +54,36 @@ export const withOneScheme = (urls: readonly string[]): readonly string[] =>
  * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node and never leave it; then all goes
  * by environment, because etcdctl refuses a flag for what a variable says. In a step, `etcdctl` is the function of tools.sh.
  */
-export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "json"): Command {
+export function etcdctl(options: EtcdOptions, to: readonly string[] | Late, prints?: "json"): Command {
   const urls = "late" in to ? to : to.join(",");
   // As a variable, because etcdctl refuses a flag beside one that the environment may have.
   const format = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
   const isPlain = !("late" in to) && to.length > 0 && to.every((url) => url.startsWith("http:"));
-  const api = isSelfSigned(o, "clients") && !isPlain
+  const api = isSelfSigned(options, "clients") && !isPlain
     ? sh`${format} ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false`
     : format;
   // Before TLS is on, a node may not have the files yet.
-  const tls = isPlain && o[TRANSITION] ? undefined : tlsFor(o, "clients");
-  const ca = tls?.ca, cert = tls?.clientCert ?? tls?.cert, key = tls?.clientKey ?? tls?.key;
+  const tls = isPlain && options[TRANSITION] ? undefined : tlsFor(options, "clients");
+  const ca = tls?.ca;
+  const cert = tls?.clientCert ?? tls?.cert;
+  const key = tls?.clientKey ?? tls?.key;
   const known = ca !== undefined && cert !== undefined && key !== undefined && { ca, cert, key };
-  if (o.ctlEnv === undefined) {
+  if (options.ctlEnv === undefined) {
     const flags = known ? sh` --cacert=${known.ca} --cert=${known.cert} --key=${known.key}` : sh``;
     return sh`${api} etcdctl --endpoints=${urls}${flags}`;
   }
   const first = known
     ? sh`set -a && ETCDCTL_CACERT=${known.ca} && ETCDCTL_CERT=${known.cert} && ETCDCTL_KEY=${known.key} && set +a && `
     : sh``;
-  return sh`${first}quorate_load_variables ${o.ctlEnv} ETCDCTL_ && ${api} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
+  return sh`${first}quorate_load_variables ${options.ctlEnv} ETCDCTL_ && ${api} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
 }
 
 /** Where the leader of now serves clients. */
 export const leaderUrl = (
   seen: Observation,
   nodes: readonly HostNode[],
-  o: EtcdOptions,
+  options: EtcdOptions,
 ): string | undefined => {
   const leads = seen.members.find((m) => m.leader && takesPart(m));
-  return leads && ownEndpoint(leads, nodes.find((n) => n.name === leads.node), o);
+  return leads && ownEndpoint(leads, nodes.find((n) => n.name === leads.node), options);
 };

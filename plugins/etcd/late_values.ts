@@ -14,9 +14,9 @@ export const URLS = "urls:";
 /** Before `NODE=NAME`: the initial cluster for a member that returns with another name than the config would give it. */
 export const NAMED = "initialCluster:";
 
-function namesFor(key: string, o: EtcdOptions | undefined): (node: string) => string {
+function namesFor(key: string, options: EtcdOptions | undefined): (node: string) => string {
   const [returning, name = ""] = key.slice(NAMED.length).split("=");
-  return (node) => node === returning ? name : o === undefined ? node : memberName(node, o);
+  return (node) => node === returning ? name : options === undefined ? node : memberName(node, options);
 }
 
 /** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
@@ -24,13 +24,13 @@ export function derive(
   key: string,
   seen: Observation,
   desired: readonly HostNode[],
-  o?: EtcdOptions,
+  options?: EtcdOptions,
 ): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key.startsWith(URLS)) return memberById(seen, key.slice(URLS.length))?.peerUrls.join(",");
   switch (key.split(":", 1)[0]) {
     case "initialCluster":
-      return initialCluster(seen, namesFor(key, o));
+      return initialCluster(seen, namesFor(key, options));
     case "heir":
       return nextLeader(seen, desired)?.id;
     default:
@@ -43,11 +43,15 @@ export function derive(
  * name for one with two addresses, and compares nothing but addresses: so one with another node's name goes by its id.
  */
 function initialCluster(seen: Observation, nameOn: (node: string) => string): string | undefined {
-  const isAnothers = (m: Member): boolean =>
-    Object.keys(seen.nodes).some((node) => node !== m.node && nameOn(node) === m.name);
-  const named = seen.members.map((m) => ({
-    name: m.name === "" ? m.node && nameOn(m.node) : isAnothers(m) ? m.id : m.name,
-    urls: m.peerUrls,
+  const isAnothers = (member: Member): boolean =>
+    Object.keys(seen.nodes).some((node) => node !== member.node && nameOn(node) === member.name);
+  const named = seen.members.map((member) => ({
+    name: member.name === ""
+      ? member.node && nameOn(member.node)
+      : isAnothers(member)
+      ? member.id
+      : member.name,
+    urls: member.peerUrls,
   }));
   if (named.some((m) => m.name === undefined)) return undefined;
   return named.flatMap((m) => m.urls.map((url) => `${m.name}=${url}`)).sort().join(",");
@@ -59,21 +63,21 @@ export function lateShell(
   seen: Observation,
   desired: readonly HostNode[],
   nodes: readonly HostNode[],
-  o: EtcdOptions,
+  options: EtcdOptions,
 ): string | undefined {
-  const ctl = renderCommand(etcdctl(o, endpoints({ seen, nodes, options: o })), () => "");
+  const ctl = renderCommand(etcdctl(options, endpoints({ seen, nodes, options })), () => "");
   // ID, STATUS, NAME, PEER ADDRS, CLIENT ADDRS, IS LEARNER
   const list = `${ctl} member list | awk -F', '`;
   const idOf = (name: string | undefined): string => {
     const host = nodes.find((n) => n.name === name);
-    return `${list} '$4 == "${host === undefined ? "" : peerUrl(host, o)}" { print $1 }'`;
+    return `${list} '$4 == "${host === undefined ? "" : peerUrl(host, options)}" { print $1 }'`;
   };
   if (late.late === "memberId") return "node" in late.of ? idOf(late.of.node) : `echo ${late.of.member}`;
   if (late.key.startsWith(URLS)) return `${list} '$1 == "${late.key.slice(URLS.length)}" { print $4 }'`;
   switch (late.key.split(":", 1)[0]) {
     case "initialCluster": {
       const names = nodes.map((n) => {
-        const [called, url] = [namesFor(late.key, o)(n.name), peerUrl(n, o)];
+        const [called, url] = [namesFor(late.key, options)(n.name), peerUrl(n, options)];
         return `n["${url}"]="${called}"; u["${called}"]="${url}";`;
       });
       const name = '($3 == "" ? n[$4] : $3 in u && u[$3] != $4 ? $1 : $3)';
@@ -94,10 +98,10 @@ export function probeShell(
   probe: Probe,
   seen: Observation,
   nodes: readonly HostNode[],
-  o: EtcdOptions,
+  options: EtcdOptions,
 ): string | undefined {
   const ask = (probes: readonly Probe[], word: string): string | undefined => {
-    const asked = probes.map((p) => probeShell(p, seen, nodes, o)).filter((t) => t !== undefined);
+    const asked = probes.map((p) => probeShell(p, seen, nodes, options)).filter((t) => t !== undefined);
     return asked.length === 0 ? undefined : asked.map((t) => `{ ${t}; }`).join(word);
   };
   const healthy = (of: { readonly node: string } | { readonly member: string }): string | undefined => {
@@ -105,7 +109,10 @@ export function probeShell(
     if (host === undefined) return undefined;
     const member = memberOn(seen, host.name);
     return `${
-      renderCommand(etcdctl(o, [(member && ownEndpoint(member, host, o)) ?? clientUrl(host, o)]), () => "")
+      renderCommand(
+        etcdctl(options, [(member && ownEndpoint(member, host, options)) ?? clientUrl(host, options)]),
+        () => "",
+      )
     } endpoint health`;
   };
   switch (probe.ask) {
@@ -120,7 +127,7 @@ export function probeShell(
       return asked.filter((t) => t !== undefined).join(" && ") || undefined;
     }
     case "quorum":
-      return `${renderCommand(etcdctl(o, endpoints({ seen, nodes, options: o })), () => "")} get quorate`;
+      return `${renderCommand(etcdctl(options, endpoints({ seen, nodes, options })), () => "")} get quorate`;
     case "fact": {
       if (probe.fact === "healthy" || probe.fact === "voter") return healthy(probe.of);
       // A learner serves no reads; that its status answers is all that can be asked from outside.

@@ -17,13 +17,14 @@ import { type Context, layout } from "./context.ts";
 import { endpoints } from "./etcdctl.ts";
 import { clientText } from "./tasks/client.ts";
 
-export function startLearner(n: HostNode, c: Context, change: ChangeOf<JoinCase>) {
-  const { unit, dataDir, manifest } = c.options, plain = startExisting(n, layout(c));
+export function startLearner(node: HostNode, context: Context, change: ChangeOf<JoinCase>) {
+  const { unit, dataDir, manifest } = context.options;
+  const plain = startExisting(node, layout(context));
   // An operator may have added the node as a voter. A wiped voter is removed first.
   const votes = change.case !== "repairWiped" &&
-    c.seen.members.some((m) => m.node === n.name && m.role === "voter");
-  const [voter] = endpoints(c);
+    context.seen.members.some((m) => m.node === node.name && m.role === "voter");
+  const [voter] = endpoints(context);
   if (votes || manifest !== undefined || voter === undefined) return plain;
-  const client = clientText(c.options, voter);
+  const client = clientText(context.options, voter);
   return { ...plain, action: run(sh`etcd_start_learner ${unit} ${dataDir} ${client}`) };
 }

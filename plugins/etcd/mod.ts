@@ -130,7 +130,8 @@ export const etcd = definePlugin({
       ...options.manifest === undefined &&
         { settingsFile: { path: options.envFile, variable: "etcd_config" } },
       drift: (facts, node, member, seen) => {
-        const now = inTransition(options, seen), lost = lostSettings(node, { seen, nodes, options: now });
+        const now = inTransition(options, seen);
+        const lost = lostSettings(node, { seen, nodes, options: now });
         const drift = Object.keys(lost).length > 0 ? { settings: lost } : etcdDrift(now, facts, node, member);
         const left = leftover(facts, member, seen);
         return Object.keys(left).length === 0

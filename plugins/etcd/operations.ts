@@ -34,12 +34,12 @@ import { versionForBootstrap, versionToStart } from "./upgrade/version_to_instal
 const retry = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
 
 /** etcdctl for the healthy voters. With `json`, a member change prints the new member list. */
-const ctl = (c: Context, format?: "json", leaving?: q.Member) =>
-  etcdctl(c.options, endpoints(c, leaving), format);
+const ctl = (context: Context, format?: "json", leaving?: q.Member) =>
+  etcdctl(context.options, endpoints(context, leaving), format);
 const setKeys = ({ options: o }: Context) => sh`etcd_set_keys ${o.unit} ${o.envFile}`;
 /** A node without etcd gets this version in a bootstrap. */
-const firstVersion = (n: q.HostNode, c: Context) =>
-  versionForBootstrap({ etcd: c.options, version: c.version }, n, c.seen);
+const firstVersion = (n: q.HostNode, context: Context) =>
+  versionForBootstrap({ etcd: context.options, version: context.version }, n, context.seen);
 
 export const operations = {
   context: contextOf,
@@ -49,66 +49,82 @@ export const operations = {
   transfer,
   reconfigure,
 
-  preflight: (n, c, change) => [
-    ...cancelDowngrade(c),
-    ...checkDataForJoin(n, c),
-    ...install(n, c),
-    ...preflight(n, c, change),
+  preflight: (n, context, change) => [
+    ...cancelDowngrade(context),
+    ...checkDataForJoin(n, context),
+    ...install(n, context),
+    ...preflight(n, context, change),
   ],
-  stage: (n, c, change) => {
-    const { unit, dataDir, binary } = c.options, isNew = change.case === "bootstrap";
+  stage: (n, context, change) => {
+    const { unit, dataDir, binary } = context.options;
+    const isNew = change.case === "bootstrap";
     return [
-      ...isNew ? install(n, c, firstVersion(n, c)) : q.clearLatch(n, c.seen, layout(c)),
-      ...q.discardPackageData(n, c.seen, layout(c)),
+      ...isNew
+        ? install(n, context, firstVersion(n, context))
+        : q.clearLatch(n, context.seen, layout(context)),
+      ...q.discardPackageData(n, context.seen, layout(context)),
       // In a join the preflight has written the unit.
-      ...isNew ? writeUnit(n, c) : [],
-      q.stageNode(n, layout(c), sh`etcd_stage ${c.service} ${unit} ${dataDir} ${binary}`),
+      ...isNew ? writeUnit(n, context) : [],
+      q.stageNode(n, layout(context), sh`etcd_stage ${context.service} ${unit} ${dataDir} ${binary}`),
     ];
   },
-  register: (n, c) => {
-    const [name, url] = [nameToJoin(n, c), peerUrlsToJoin(n, c).join(",")];
-    const add = sh`${ctl(c, "json")} member add ${name} --learner --peer-urls=${url}`;
-    const undo = sh`${ctl(c)} member remove ${memberId({ node: n.name })}`;
+  register: (n, context) => {
+    const [name, url] = [nameToJoin(n, context), peerUrlsToJoin(n, context).join(",")];
+    const add = sh`${ctl(context, "json")} member add ${name} --learner --peer-urls=${url}`;
+    const undo = sh`${ctl(context)} member remove ${memberId({ node: n.name })}`;
     return [q.registerStep(n, add, { retry, undo })];
   },
-  configure: (n, c) => {
-    const name = nameToJoin(n, c);
+  configure: (n, context) => {
+    const name = nameToJoin(n, context);
     const cluster = derived(
-      name === memberName(n.name, c.options) ? "initialCluster" : `${NAMED}${n.name}=${name}`,
+      name === memberName(n.name, context.options) ? "initialCluster" : `${NAMED}${n.name}=${name}`,
     );
-    return [q.configureStep(n, layout(c), joinCommand(n, c, cluster, versionToStart(n, c)))];
+    return [
+      q.configureStep(n, layout(context), joinCommand(n, context, cluster, versionToStart(n, context))),
+    ];
   },
-  start: (n, c, change) => [startLearner(n, c, change)],
-  catchUp: (n, c) => [q.waitInSync(n, c.joinTimeoutMs), ...restartWithoutWrapper(n, c), sealStep(n, c)],
-  promote: (n, c) => {
+  start: (n, context, change) => [startLearner(n, context, change)],
+  catchUp: (
+    n,
+    context,
+  ) => [q.waitInSync(n, context.joinTimeoutMs), ...restartWithoutWrapper(n, context), sealStep(n, context)],
+  promote: (n, context) => {
     // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.
-    const to = c.options.ctlEnv === undefined ? ctl(c) : etcdctl(c.options, derived("leaderUrl"));
+    const to = context.options.ctlEnv === undefined
+      ? ctl(context)
+      : etcdctl(context.options, derived("leaderUrl"));
     return [q.promoteStep(n, sh`${to} member promote ${memberId({ node: n.name })}`)];
   },
-  remove: (m, c) => [q.removeStep(m, sh`${ctl(c, "json", m)} member remove ${m.id}`, { retry })],
-  resume: (n, c, change) => [change.case === "restart" ? startTogetherOrRollBack(n, c) : startTogether(n, c)],
+  remove: (m, context) => [q.removeStep(m, sh`${ctl(context, "json", m)} member remove ${m.id}`, { retry })],
+  resume: (
+    n,
+    context,
+    change,
+  ) => [change.case === "restart" ? startTogetherOrRollBack(n, context) : startTogether(n, context)],
 
-  configureNew: (n, c, { token }) => {
+  configureNew: (n, context, { token }) => {
     // A resumed bootstrap has the members of its intent as `desired`, so the list stays the same.
-    const cluster = c.desired.map((m) => `${memberName(m.name, c.options)}=${peerUrl(m, c.options)}`);
-    const version = firstVersion(n, c) ?? c.seen.nodes[n.name]?.installed;
+    const cluster = context.desired.map((m) =>
+      `${memberName(m.name, context.options)}=${peerUrl(m, context.options)}`
+    );
+    const version = firstVersion(n, context) ?? context.seen.nodes[n.name]?.installed;
     const settings = initialSettings(
       n,
-      { ...c, seen: { ...c.seen, members: [] } },
+      { ...context, seen: { ...context.seen, members: [] } },
       "new",
       cluster.join(","),
       version,
     );
-    const command = sh`${setKeys(c)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
-    return [q.configureNewStep(n, layout(c), command)];
+    const command = sh`${setKeys(context)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
+    return [q.configureNewStep(n, layout(context), command)];
   },
-  startNew: (n, c) => {
-    const command = sh`etcd_start_new ${c.service} ${c.options.unit} ${c.options.dataDir}`;
-    return [q.startNew(n, layout(c), command)];
+  startNew: (n, context) => {
+    const command = sh`etcd_start_new ${context.service} ${context.options.unit} ${context.options.dataDir}`;
+    return [q.startNew(n, layout(context), command)];
   },
-  enable: (n, c) => {
-    const command = sh`${sealCommand(n, c)} && quorate_enable ${c.options.unit}`;
-    return [q.enableFormed(n, layout(c), command, ", but never on an empty disk")];
+  enable: (n, context) => {
+    const command = sh`${sealCommand(n, context)} && quorate_enable ${context.options.unit}`;
+    return [q.enableFormed(n, layout(context), command, ", but never on an empty disk")];
   },
 } satisfies q.Operations<Bound, Context>;
 
@@ -119,16 +135,19 @@ export const etcdPhases = {
   ...q.standardPhases(operations),
   ...upgradePhases,
   ...recoveryPhases,
-  repairSettings: (f: q.PhaseFacts<"restart" | "repairCrashed", Bound>, c: Context) =>
-    f.case === "repairCrashed" ? repairSettings(f, c) : [
-      ...f.nodes.flatMap((n) => clearForceNewCluster(n, c.seen, f.options.etcd)),
-      ...f.nodes.flatMap((n) => updateOwnAddress(n, c.seen, f.options.etcd)),
+  repairSettings: (f: q.PhaseFacts<"restart" | "repairCrashed", Bound>, context: Context) =>
+    f.case === "repairCrashed" ? repairSettings(f, context) : [
+      ...f.nodes.flatMap((n) => clearForceNewCluster(n, context.seen, f.options.etcd)),
+      ...f.nodes.flatMap((n) => updateOwnAddress(n, context.seen, f.options.etcd)),
     ],
-  startOrRollBack: (f: q.ChangeOf<"repairCrashed">, c: Context) => [...startOrRollBack(f.node, c)],
-  checkRestart: (f: RepairConfig, c: Context) => [
-    ...preflightTls(f, c.options, c.seen),
-    ...checkDataForRestart(f.node, f.member.version, c),
-    ...given(f.peerUrl, () => snapshot(c)),
+  startOrRollBack: (
+    f: q.ChangeOf<"repairCrashed">,
+    context: Context,
+  ) => [...startOrRollBack(f.node, context)],
+  checkRestart: (change: RepairConfig, context: Context) => [
+    ...preflightTls(change, context.options, context.seen),
+    ...checkDataForRestart(change.node, change.member.version, context),
+    ...given(change.peerUrl, () => snapshot(context)),
   ],
   setForNextStart,
 };

@@ -26,7 +26,8 @@ export interface EtcdTls {
 }
 
 /** Keys of the two values that Quorate adds to the options of the config. */
-export const ON_NODE: unique symbol = Symbol("on node"), TRANSITION: unique symbol = Symbol("transition");
+export const ON_NODE: unique symbol = Symbol("on node");
+export const TRANSITION: unique symbol = Symbol("transition");
 
 export interface EtcdOptions extends ProgramSources {
   readonly unit: string;
@@ -73,25 +74,26 @@ export const tlsFor = ({ tls }: EtcdOptions, side: Side): EtcdTls | undefined =>
 export const isSelfSigned = ({ autoTls }: EtcdOptions, side: Side): boolean =>
   autoTls === side || autoTls === "both";
 
-export const scheme = (o: EtcdOptions, side: Side = "clients"): "http" | "https" =>
-  tlsFor(o, side) || isSelfSigned(o, side) ? "https" : "http";
+export const scheme = (options: EtcdOptions, side: Side = "clients"): "http" | "https" =>
+  tlsFor(options, side) || isSelfSigned(options, side) ? "https" : "http";
 export const withScheme = (url: string, to: string): string => url.replace(/^https?:/, `${to}:`);
 
 const authority = (address: string, port: number): string =>
   address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-const optionsOn = (node: string, o: EtcdOptions): EtcdOptions => o[ON_NODE]?.(node) ?? o;
-export const clientUrl = (n: HostNode, o: EtcdOptions): string =>
-  `${scheme(o)}://${authority(n.address, optionsOn(n.name, o).clientPort)}`;
-export const peerUrl = (n: HostNode, o: EtcdOptions): string =>
-  `${o[TRANSITION]?.hasPlainPeerUrl(n.name) ? "http" : scheme(o, "peers")}://${
-    authority(n.address, optionsOn(n.name, o).peerPort)
+const optionsOn = (node: string, options: EtcdOptions): EtcdOptions => options[ON_NODE]?.(node) ?? options;
+export const clientUrl = (node: HostNode, options: EtcdOptions): string =>
+  `${scheme(options)}://${authority(node.address, optionsOn(node.name, options).clientPort)}`;
+export const peerUrl = (node: HostNode, options: EtcdOptions): string =>
+  `${options[TRANSITION]?.hasPlainPeerUrl(node.name) ? "http" : scheme(options, "peers")}://${
+    authority(node.address, optionsOn(node.name, options).peerPort)
   }`;
 /** The client port and the peer port of a node. */
 export function portsOn(node: HostNode, options: EtcdOptions): readonly number[] {
   const { clientPort, peerPort } = optionsOn(node.name, options);
   return [clientPort, peerPort];
 }
-export const memberName = (node: string, o: EtcdOptions): string => optionsOn(node, o).memberName ?? node;
+export const memberName = (node: string, options: EtcdOptions): string =>
+  optionsOn(node, options).memberName ?? node;
 
 /** etcd binds to addresses only, not to host names. */
 export const isIp = (address: string): boolean => /^[\d.]+$/.test(address) || address.includes(":");

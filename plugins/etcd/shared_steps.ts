@@ -25,10 +25,12 @@ import { clientUrl, type EtcdOptions } from "./options.ts";
 import { unitFile } from "./settings/first_start.ts";
 
 /** S18: the snapshot follows a linearizable read through the same member. */
-export const snapshot = (c: Context, leaving?: Member) =>
-  snapshotSteps(c, leaving, "snapshot.db", (file, host, from) => {
-    const here = etcdctl(c.options, [ownEndpoint(from, host, c.options) ?? clientUrl(host, c.options)]);
-    const folder = `/var/lib/quorate/${c.service}`;
+export const snapshot = (context: Context, leaving?: Member) =>
+  snapshotSteps(context, leaving, "snapshot.db", (file, host, from) => {
+    const here = etcdctl(context.options, [
+      ownEndpoint(from, host, context.options) ?? clientUrl(host, context.options),
+    ]);
+    const folder = `/var/lib/quorate/${context.service}`;
     return {
       title: "take a snapshot after a linearizable read",
       command: sh`mkdir -p ${folder} && ${here} get quorate >/dev/null && ${here} snapshot save ${file}`,
@@ -36,16 +38,16 @@ export const snapshot = (c: Context, leaving?: Member) =>
   });
 
 /** etcdctl needs the leader among its endpoints to transfer leadership, and a leader may not count as healthy. */
-export function transfer(m: Member, c: Context) {
-  const own = ownEndpoint(m, c.nodes.find((n) => n.name === m.node), c.options);
-  const unhealthy = m.health !== "healthy" && takesPart(m) && own !== undefined ? [own] : [];
+export function transfer(member: Member, context: Context) {
+  const own = ownEndpoint(member, context.nodes.find((n) => n.name === member.node), context.options);
+  const unhealthy = member.health !== "healthy" && takesPart(member) && own !== undefined ? [own] : [];
   // The step runs on the leader's own node if that answers.
-  const local = c.seen.nodes[m.node ?? ""]?.reached ? localEndpoint(m) : undefined;
+  const local = context.seen.nodes[member.node ?? ""]?.reached ? localEndpoint(member) : undefined;
   const ctl = etcdctl(
-    c.options,
-    local === undefined ? withOneScheme([...endpoints(c), ...unhealthy]) : [local],
+    context.options,
+    local === undefined ? withOneScheme([...endpoints(context), ...unhealthy]) : [local],
   );
-  return transferSteps(m, c.seen, sh`${ctl} move-leader ${derived("heir")}`);
+  return transferSteps(member, context.seen, sh`${ctl} move-leader ${derived("heir")}`);
 }
 
 /** Writes a unit if the node has only the binary. */
@@ -60,9 +62,14 @@ export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
   ]);
 
 /** A start that does not wait for a quorum. A unit of `Type=notify` is not up before the other members are. */
-export const startTogether = (n: HostNode, c: Context) =>
-  startOwn(n, c.seen, layout(c), afterLogMove(c.options, sh`quorate_start_together ${c.options.unit}`));
+export const startTogether = (node: HostNode, context: Context) =>
+  startOwn(
+    node,
+    context.seen,
+    layout(context),
+    afterLogMove(context.options, sh`quorate_start_together ${context.options.unit}`),
+  );
 
 /** A recovery may have left a separate log inside the data directory (settings/separate_log.sh). */
-export const afterLogMove = (o: EtcdOptions, start: Command): Command =>
-  o.walDir === undefined ? start : sh`etcd_move_log ${o.unit} ${o.dataDir} && ${start}`;
+export const afterLogMove = (options: EtcdOptions, start: Command): Command =>
+  options.walDir === undefined ? start : sh`etcd_move_log ${options.unit} ${options.dataDir} && ${start}`;

@@ -17,7 +17,8 @@ const pathFor = (command: string): string =>
 /** Extends the plugin's description by the option. */
 export const withToolsDir =
   <B>(describe: (to: Binding<EtcdOptions>) => Described<B>) => (to: Binding<EtcdOptions>): Described<B> => {
-    const usual = describe(to), { toolsDir } = to.options;
+    const usual = describe(to);
+    const { toolsDir } = to.options;
     if (toolsDir === undefined) return usual;
     const placed = (names: readonly string[]) =>
       names.map((name) => name === "etcdctl" ? `${toolsDir}/${name}` : name);

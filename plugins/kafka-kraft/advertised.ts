@@ -38,23 +38,26 @@ export function advertisedWith(
 export function advertising(
   wanted: string,
   facts: NodeFacts | undefined,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): readonly string[] {
-  const value = advertisedWith(wanted, facts?.settings, o);
+  const value = advertisedWith(wanted, facts?.settings, options);
   return value === undefined || detailsOf(facts).overridesAdvertised ? [] : [`advertised.listeners=${value}`];
 }
 
 /** How to correct a `recorded` endpoint that Kafka has derived, and that is not the node's. */
 export function advertisingAdvice(
-  n: HostNode,
+  node: HostNode,
   recorded: string | undefined,
   settings: Settings,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): readonly Notice[] {
-  const own = endpointOf(n, o), value = advertisedWith(own, settings, o);
-  if (value === undefined || [undefined, own, endpoint(n.host, o.port)].includes(recorded)) return [];
+  const own = endpointOf(node, options);
+  const value = advertisedWith(own, settings, options);
+  if (value === undefined || [undefined, own, endpoint(node.host, options.port)].includes(recorded)) {
+    return [];
+  }
   const text =
-    `Kafka has recorded this voter at ${recorded}, because advertised.listeners has no address for ${o.listener}. ` +
-    `To advertise ${own}, set advertised.listeners=${value} in ${o.config}, which needs a restart`;
+    `Kafka has recorded this voter at ${recorded}, because advertised.listeners has no address for ${options.listener}. ` +
+    `To advertise ${own}, set advertised.listeners=${value} in ${options.config}, which needs a restart`;
   return [{ code: "network", text, effect: { does: "restarts" } }];
 }

@@ -55,52 +55,56 @@ export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
   );
 
 /** The directory of a broker stays as it is. */
-export function stage(n: HostNode, c: Context) {
-  const { service, options: { unit, dataDir } } = c;
-  const clear = combinedOn(n, c.seen)
+export function stage(node: HostNode, context: Context) {
+  const { service, options: { unit, dataDir } } = context;
+  const clear = combinedOn(node, context.seen)
     ? sh``
     : sh`quorate_clear_remains ${dataDir} kafka_disk_id ${unit} java '[_b]*' && `;
-  return q.stageNode(n, layout(c), sh`${clear}quorate_stage ${service} ${unit} ${dataDir}`);
+  return q.stageNode(node, layout(context), sh`${clear}quorate_stage ${service} ${unit} ${dataDir}`);
 }
 
 /** `forbids` refuses a node without an id, so the placeholder only appears in explanations. */
-export const nodeIdOf = (n: HostNode, c: Cluster): string =>
-  nodeIdFor(n.name, c.options, c.seen) ?? `<node.id of ${n.name}>`;
+export const nodeIdOf = (node: HostNode, cluster: Cluster): string =>
+  nodeIdFor(node.name, cluster.options, cluster.seen) ?? `<node.id of ${node.name}>`;
 
 /** The keys that Quorate sets, besides the voters. The listeners of an existing file stay; the check has compared them with the options. */
-export function propertiesToJoin(n: HostNode, c: Cluster): q.Settings {
-  const facts = c.seen.nodes[n.name], there = facts?.settings ?? {}, { dataDir } = c.options;
+export function propertiesToJoin(node: HostNode, cluster: Cluster): q.Settings {
+  const facts = cluster.seen.nodes[node.name];
+  const there = facts?.settings ?? {};
+  const { dataDir } = cluster.options;
   const pairs = (lines: readonly string[]) =>
     Object.fromEntries(lines.map((line) => line.split(/=(.*)/s, 2)));
   const always = {
-    "node.id": nodeIdOf(n, c),
-    ...pairs(withoutAutoJoin(n, c.seen)),
+    "node.id": nodeIdOf(node, cluster),
+    ...pairs(withoutAutoJoin(node, cluster.seen)),
     // With that list and an empty log, it would take itself for a voter of a static quorum.
     ...there["controller.quorum.voters"] && { "controller.quorum.voters": "" },
-    ...c.options.settings,
+    ...cluster.options.settings,
   };
   // The operator has written the file of a broker.
-  if (combinedOn(n, c.seen)) {
+  if (combinedOn(node, cluster.seen)) {
     return {
       ...always,
       ...logDirsIn(there).length === 0 && { "log.dirs": dataDir },
-      ...pairs(advertising(endpointOf(n, c.options), facts, c.options)),
+      ...pairs(advertising(endpointOf(node, cluster.options), facts, cluster.options)),
     };
   }
-  const listeners = Object.entries(listenersLikePeers(n, c)).filter(([key]) => there[key] === undefined);
+  const listeners = Object.entries(listenersLikePeers(node, cluster)).filter(([key]) =>
+    there[key] === undefined
+  );
   return {
     "process.roles": "controller",
     // The check has compared an existing value with the options.
     ...logDirsIn(there).length === 0 && { "log.dirs": dataDir },
     ...Object.fromEntries(listeners),
-    ...lostWithFile(n, c),
+    ...lostWithFile(node, cluster),
     ...always,
   };
 }
 
-const properties = (n: HostNode, c: Context, bootstrapServers: string | q.Late): readonly Arg[] => [
-  ...Object.entries(propertiesToJoin(n, c)).map(([key, value]) => `${key}=${value}`),
-  ...joinsWithOwnList(n, c) ? [] : [text`${SERVERS}=${bootstrapServers}`],
+const properties = (node: HostNode, context: Context, bootstrapServers: string | q.Late): readonly Arg[] => [
+  ...Object.entries(propertiesToJoin(node, context)).map(([key, value]) => `${key}=${value}`),
+  ...joinsWithOwnList(node, context) ? [] : [text`${SERVERS}=${bootstrapServers}`],
 ];
 
 export const format = (
@@ -110,39 +114,52 @@ export const format = (
   keys: readonly Arg[],
 ) => sh`kafka_format ${service} ${o.unit} ${o.home} ${o.config} ${cluster} ${voters} ${keys}`;
 
-export const activate = (n: HostNode, { service, seen, options: o }: Context, cluster: Arg) =>
-  sh`kafka_activate ${service} ${o.unit} ${o.dataDir} ${cluster}${combinedOn(n, seen) ? sh` blank` : sh``}`;
+export const activate = (node: HostNode, { service, seen, options: o }: Context, cluster: Arg) =>
+  sh`kafka_activate ${service} ${o.unit} ${o.dataDir} ${cluster}${
+    combinedOn(node, seen) ? sh` blank` : sh``
+  }`;
 
 /** A command that ends in `&&`, or nothing. */
-const dirs = (action: "check" | "format", n: HostNode, c: Context, cluster: Arg) =>
-  topicDirs(action, n, nodeIdOf(n, c), cluster, c);
+const dirs = (action: "check" | "format", node: HostNode, context: Context, cluster: Arg) =>
+  topicDirs(action, node, nodeIdOf(node, context), cluster, context);
 
 export const FORMAT_MS = 180_000;
-const clusterId = q.derived("clusterId"), voterEndpoints = q.derived("healthyEndpoints");
+const clusterId = q.derived("clusterId");
+const voterEndpoints = q.derived("healthyEndpoints");
 
 /** A joining controller is an observer with a new directory id, so it cannot cast the vote of a disk that was lost. */
-export const preflight = (n: HostNode, c: Context) =>
+export const preflight = (n: HostNode, context: Context) =>
   step(
     `try:${n.name}`,
-    run(sh`${dirs("check", n, c, clusterId)}${format(c, clusterId, "", properties(n, c, voterEndpoints))}`),
+    run(
+      sh`${dirs("check", n, context, clusterId)}${
+        format(context, clusterId, "", properties(n, context, voterEndpoints))
+      }`,
+    ),
     {
       title: `check that Kafka runs on ${n.name}: format a temporary directory for an observer`,
       on: node(n),
       effect: q.preflightOn(n),
-      ...unlessStarted(n, c),
+      ...unlessStarted(n, context),
       timeoutMs: FORMAT_MS,
     },
   );
 
-export function configure(n: HostNode, c: Context) {
-  if (hasBrokerData(n, c)) return markBroker(n, c);
-  const write = sh`${dirs("format", n, c, clusterId)}kafka_configure ${c.options.config} ${
-    properties(n, c, voterEndpoints)
+export function configure(node: HostNode, context: Context) {
+  if (hasBrokerData(node, context)) return markBroker(node, context);
+  const write = sh`${dirs("format", node, context, clusterId)}kafka_configure ${context.options.config} ${
+    properties(node, context, voterEndpoints)
   }`;
-  const mark = sh`kafka_mark_joining ${c.service} ${c.options.dataDir}`;
-  return q.configureStep(n, layout(c), sh`${write} && ${activate(n, c, clusterId)} && ${mark}`, {
-    title: `configure ${n.name} as an observer of the voters, and move the formatted directory into place`,
-  });
+  const mark = sh`kafka_mark_joining ${context.service} ${context.options.dataDir}`;
+  return q.configureStep(
+    node,
+    layout(context),
+    sh`${write} && ${activate(node, context, clusterId)} && ${mark}`,
+    {
+      title:
+        `configure ${node.name} as an observer of the voters, and move the formatted directory into place`,
+    },
+  );
 }
 
 /**
@@ -157,20 +174,28 @@ const newDirectoryId = (token: string, nodeId: string): string =>
  * `--initial-controllers` gives a directory the vote of a founder. On a wiped disk that would lose acknowledged writes, so it must
  * happen only once on each node. `quorate_first` ensures that, as for any member that starts as `new` (S1).
  */
-export function configureNew(n: HostNode, c: Context, { token }: q.ChangeOf<"bootstrap">) {
-  const voters = c.desired.map((m) =>
-    `${nodeIdOf(m, c)}@${endpointOf(m, c.options)}:${newDirectoryId(token, nodeIdOf(m, c))}`
+export function configureNew(node: HostNode, context: Context, { token }: q.ChangeOf<"bootstrap">) {
+  const voters = context.desired.map((m) =>
+    `${nodeIdOf(m, context)}@${endpointOf(m, context.options)}:${newDirectoryId(token, nodeIdOf(m, context))}`
   );
-  const keys = properties(n, c, c.desired.map((m) => endpointOf(m, c.options)).join(","));
-  const formats = format(c, newClusterId(token), voters.join(","), keys);
+  const keys = properties(
+    node,
+    context,
+    context.desired.map((m) => endpointOf(m, context.options)).join(","),
+  );
+  const formats = format(context, newClusterId(token), voters.join(","), keys);
   const command = sh`${
-    dirs("check", n, c, newClusterId(token))
-  }${formats} && kafka_configure ${c.options.config} ${keys}`;
-  return { ...q.configureNewStep(n, layout(c), command), timeoutMs: FORMAT_MS };
+    dirs("check", node, context, newClusterId(token))
+  }${formats} && kafka_configure ${context.options.config} ${keys}`;
+  return { ...q.configureNewStep(node, layout(context), command), timeoutMs: FORMAT_MS };
 }
 
-export function startNew(n: HostNode, c: Context, { token }: q.ChangeOf<"bootstrap">) {
-  const { service, options: { unit, dataDir } } = c;
+export function startNew(node: HostNode, context: Context, { token }: q.ChangeOf<"bootstrap">) {
+  const { service, options: { unit, dataDir } } = context;
   const command = sh`kafka_start_new ${service} ${unit} ${dataDir} ${newClusterId(token)}`;
-  return q.startNew(n, layout(c), sh`${dirs("format", n, c, newClusterId(token))}${command}`);
+  return q.startNew(
+    node,
+    layout(context),
+    sh`${dirs("format", node, context, newClusterId(token))}${command}`,
+  );
 }

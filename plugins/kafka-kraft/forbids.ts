@@ -27,25 +27,27 @@ import { staticForbids, unconfirmedRepair } from "./static/refusals.ts";
 export function controllerForbids(
   change: Change,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
-  if (change.case === "recover") return forbidsRecovery(change, seen, o) ?? unsupported([change.node], seen);
+  if (change.case === "recover") {
+    return forbidsRecovery(change, seen, options) ?? unsupported([change.node], seen);
+  }
   const changed = "nodes" in change ? change.nodes : "node" in change && change.node ? [change.node] : [];
   const leaving = change.case === "replace" ? change.member : undefined;
   const joins = ["bootstrap", "add", "replace", "repairWiped"].includes(change.case);
   const inherited = isStatic(seen) && "member" in change ? nodeIdIn(change.member.id) : undefined;
   return unsupported(changed, seen) ??
     allObjections([
-      staticForbids(change, seen, o),
-      forbidsWithBrokers(change, seen, o),
-      forbidsRemoval(change, seen, o.config),
-      joins ? cannotJoin(changed, seen, o) : undefined,
+      staticForbids(change, seen, options),
+      forbidsWithBrokers(change, seen, options),
+      forbidsRemoval(change, seen, options.config),
+      joins ? cannotJoin(changed, seen, options) : undefined,
       ...(joins ? changed : []).map((n) =>
         forbidsBrokerAfterRecovery(n.name, seen) ??
-          forbidsJoin(n, inherited ?? nodeIdFor(n.name, o, seen), seen, o) ??
-          (inherited === undefined ? badNodeId(n, changed, leaving, seen, o) : undefined)
+          forbidsJoin(n, inherited ?? nodeIdFor(n.name, options, seen), seen, options) ??
+          (inherited === undefined ? badNodeId(n, changed, leaving, seen, options) : undefined)
       ),
-    ]) ?? unconfirmedRepair(change, seen, o);
+    ]) ?? unconfirmedRepair(change, seen, options);
 }
 
 /** For `validate`. */
@@ -63,7 +65,8 @@ export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
 /** One such member forbids every change. A node that has no part in the cluster forbids only its own join. */
 function unsupported(changed: readonly HostNode[], seen: Observation): Objection | undefined {
   for (const facts of Object.values(seen.nodes)) {
-    const { node, data, latch } = facts, found = detailsOf(facts).unsupported;
+    const { node, data, latch } = facts;
+    const found = detailsOf(facts).unsupported;
     const hasPart = changed.some(({ name }) => name === node) || memberOn(seen, node) !== undefined ||
       (typeof data.identity === "object" && !isBroker(facts.settings)) || typeof latch === "object";
     if (found === undefined || !hasPart) continue;
@@ -88,9 +91,11 @@ function badNodeId(
   joining: readonly HostNode[],
   leaving: Member | undefined,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
-  const { name } = node, id = nodeIdFor(name, o, seen), own = memberOn(seen, name)?.id;
+  const { name } = node;
+  const id = nodeIdFor(name, options, seen);
+  const own = memberOn(seen, name)?.id;
   const refusal = (evidence: string): Objection => ({
     rule: "S22",
     evidence,
@@ -107,7 +112,7 @@ function badNodeId(
     !combinedOn(node, seen);
   const voter = isInherited ? undefined : holder;
   const other = voter === undefined
-    ? joining.find((n) => n.name !== name && nodeIdFor(n.name, o, seen) === id)?.name
+    ? joining.find((n) => n.name !== name && nodeIdFor(n.name, options, seen) === id)?.name
     : memberText(voter);
   if (other !== undefined) {
     const taken = refusal(`${name} would get node.id ${id}, which ${other} has too`);
@@ -116,7 +121,8 @@ function badNodeId(
     const unblock = `to take over that id, first remove ${other} from \`members:\`; or ${taken.unblock}`;
     return { ...taken, unblock, needsRemovalFirst: voter.id === leaving?.id };
   }
-  const disk = seen.nodes[name]?.data.identity, running = typeof disk === "object" ? disk.memberId : own;
+  const disk = seen.nodes[name]?.data.identity;
+  const running = typeof disk === "object" ? disk.memberId : own;
   const observer = Object.values(seen.nodes).flatMap((facts) => detailsOf(facts).observers ?? [])
     .find((one) => one !== own && one !== running && nodeIdIn(one) === id);
   // The node's former controller may have stopped only a moment ago.

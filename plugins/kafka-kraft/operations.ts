@@ -30,30 +30,36 @@ const cluster = [q.derived("leader"), q.derived("clusterId")];
 const retry = { forMs: 30_000, everyMs: 500, unserved: true } as const;
 
 /** Only its mark makes an observer a learner. Its node has to be checked to see that it is gone, which `healthy` causes. */
-const removeLearner = (m: Member, name: string, c: Context) =>
-  step(`remove:${name}`, run(sh`kafka_end_join ${c.service}`), {
-    title: `give up the join of ${m.id} (${name})`,
+const removeLearner = (member: Member, name: string, context: Context) =>
+  step(`remove:${name}`, run(sh`kafka_end_join ${context.service}`), {
+    title: `give up the join of ${member.id} (${name})`,
     on: node({ name }),
-    effect: q.removes(m),
-    onlyIf: q.learner(q.member(m.id)),
-    verify: q.not(q.any(q.recorded(q.member(m.id)), q.healthy({ name }))),
+    effect: q.removes(member),
+    onlyIf: q.learner(q.member(member.id)),
+    verify: q.not(q.any(q.recorded(q.member(member.id)), q.healthy({ name }))),
   });
 
 /** Kafka accepts a removal that loses the quorum, so the node counts again at the last moment. A dead voter is in no quorum. */
-const othersFollow = (m: Member) =>
-  m.health === "healthy" ? sh`kafka_others_follow ${q.derived("leader")} ${m.id} && ` : sh``;
+const othersFollow = (member: Member) =>
+  member.health === "healthy" ? sh`kafka_others_follow ${q.derived("leader")} ${member.id} && ` : sh``;
 
 /** A removed voter runs on as an observer until it is fenced. With the mark of an interrupted join, it would pass for a learner. */
-const removeVoter = (m: Member, c: Context) => [
-  ...given(c.nodes.find(({ name }) => name === m.node && detailsOf(c.seen.nodes[name]).joining), (n) => [
-    step(`joined:${n.name}`, run(sh`kafka_end_join ${c.service}`), {
-      title: `delete the mark of the finished join on ${n.name}`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
-      idempotent: true,
-    }),
-  ]),
-  q.removeStep(m, sh`${othersFollow(m)}kafka_remove_voter ${cluster} ${m.id}`, { elects: true, retry }),
+const removeVoter = (member: Member, context: Context) => [
+  ...given(
+    context.nodes.find(({ name }) => name === member.node && detailsOf(context.seen.nodes[name]).joining),
+    (n) => [
+      step(`joined:${n.name}`, run(sh`kafka_end_join ${context.service}`), {
+        title: `delete the mark of the finished join on ${n.name}`,
+        on: node(n),
+        effect: q.configures(n, "unchanged"),
+        idempotent: true,
+      }),
+    ],
+  ),
+  q.removeStep(member, sh`${othersFollow(member)}kafka_remove_voter ${cluster} ${member.id}`, {
+    elects: true,
+    retry,
+  }),
 ];
 
 const operations = {
@@ -61,53 +67,60 @@ const operations = {
   layout,
   parallel: true,
   // `forbids` refuses every change of an unsupported node. This also holds for a step that was planned without asking it.
-  sharesProcess: (n, c) => combinedOn(n, c.seen) || detailsOf(c.seen.nodes[n.name]).unsupported !== undefined,
+  sharesProcess: (n, context) =>
+    combinedOn(n, context.seen) || detailsOf(context.seen.nodes[n.name]).unsupported !== undefined,
 
-  snapshot: (c, leaving) =>
-    q.snapshotSteps(c, leaving, "metadata.tgz", (file, host) => ({
+  snapshot: (context, leaving) =>
+    q.snapshotSteps(context, leaving, "metadata.tgz", (file, host) => ({
       title: `archive the metadata log of ${host.name}`,
-      command: sh`kafka_archive ${c.options.dataDir} ${file}`,
+      command: sh`kafka_archive ${context.options.dataDir} ${file}`,
     })),
 
-  preflight: (n, c, change) => [
-    ...writeUnit(n, c),
-    ...testLogin(n, c),
-    ...joinCheck(n, nodeIdOf(n, c), c, change.case === "repairWiped"),
+  preflight: (n, context, change) => [
+    ...writeUnit(n, context),
+    ...testLogin(n, context),
+    ...joinCheck(n, nodeIdOf(n, context), context, change.case === "repairWiped"),
     // After an interrupted change of its role, a broker must reach the step whose undo starts it again.
-    ...lacksRole(n, c) ? [] : [preflight(n, c)],
+    ...lacksRole(n, context) ? [] : [preflight(n, context)],
   ],
-  stage: (n, c, change) => [
-    ...change.case === "bootstrap" ? writeUnit(n, c) : q.clearLatch(n, c.seen, layout(c)),
-    stage(n, c),
+  stage: (n, context, change) => [
+    ...change.case === "bootstrap" ? writeUnit(n, context) : q.clearLatch(n, context.seen, layout(context)),
+    stage(n, context),
   ],
-  configure: (n, c) => [configure(n, c), ...restartBroker(n, c)],
+  configure: (n, context) => [configure(n, context), ...restartBroker(n, context)],
   // A join that is resumed after `policy.joinTimeout` has 1 s left, in which no JVM starts.
-  catchUp: (n, c) => [q.waitInSync(n, Math.max(c.joinTimeoutMs, 30_000)), ...keepRole(n, c)],
+  catchUp: (
+    n,
+    context,
+  ) => [q.waitInSync(n, Math.max(context.joinTimeoutMs, 30_000)), ...keepRole(n, context)],
   promote: (n, { options: { listener, port } }) => {
     const voter = [q.memberId({ node: n.name }), listener, n.address, port];
     return [q.promoteStep(n, sh`kafka_add_voter ${cluster} ${voter}`, { retry })];
   },
-  remove: (m, c) =>
-    m.role === "learner" && m.node !== undefined && c.seen.nodes[m.node]?.reached
-      ? [removeLearner(m, m.node, c)]
-      : removeVoter(m, c),
+  remove: (member, context) =>
+    member.role === "learner" && member.node !== undefined && context.seen.nodes[member.node]?.reached
+      ? [removeLearner(member, member.node, context)]
+      : removeVoter(member, context),
   resume,
   reconfigure,
-  latch: (n, c) => {
-    const k = { ...layout(c), ...combinedOn(n, c.seen) && { diskId: "kafka_ids" } };
-    const own = q.latch(n, k, [...q.formerClusters(c.seen.nodes)]), { action } = own;
+  latch: (n, context) => {
+    const k = { ...layout(context), ...combinedOn(n, context.seen) && { diskId: "kafka_ids" } };
+    const own = q.latch(n, k, [...q.formerClusters(context.seen.nodes)]);
+    const { action } = own;
     return [
       action.do === "run"
         ? {
           ...own,
-          action: run(sh`${withBootstrapServers(n, c, action.command)} && kafka_end_join ${c.service}`),
+          action: run(
+            sh`${withBootstrapServers(n, context, action.command)} && kafka_end_join ${context.service}`,
+          ),
         }
         : own,
     ];
   },
 
-  configureNew: (n, c, change) => [configureNew(n, c, change)],
-  startNew: (n, c, change) => [startNew(n, c, change)],
+  configureNew: (n, context, change) => [configureNew(n, context, change)],
+  startNew: (n, context, change) => [startNew(n, context, change)],
 } satisfies q.Operations<Bound, Context>;
 
 const standard = q.standardPhases(operations);
@@ -115,31 +128,35 @@ const standard = q.standardPhases(operations);
 /** The phases of KRaft controllers. */
 export const kafkaKraftPhases = {
   ...standard,
-  ...q.upgradePhases((f, c: Context) => ({
-    ...controllerUpgrade(f, c),
-    snapshot: operations.snapshot(c, undefined),
+  ...q.upgradePhases((change, context: Context) => ({
+    ...controllerUpgrade(change, context),
+    snapshot: operations.snapshot(context, undefined),
   })),
   ...recoveryPhases,
   ...staticPhases,
-  checkAutoJoin: (f: ChangeOf<"remove" | "replace">, c: Context) =>
-    checkAutoJoin(f.member, f.case === "remove" ? f.node : f.oldNode, c.seen),
-  unregister: (f: ChangeOf<"remove" | "replace">, c: Context) =>
+  checkAutoJoin: (change: ChangeOf<"remove" | "replace">, context: Context) =>
+    checkAutoJoin(change.member, change.case === "remove" ? change.node : change.oldNode, context.seen),
+  unregister: (change: ChangeOf<"remove" | "replace">, context: Context) =>
     // The successor may have the same node id, and has registered under it.
     given(
-      f.case === "remove" || nodeIdOf(f.node, c) !== nodeIdIn(f.member.id),
-      () => unregister(f.member, c),
+      change.case === "remove" || nodeIdOf(change.node, context) !== nodeIdIn(change.member.id),
+      () => unregister(change.member, context),
     ),
-  release: (f: ChangeOf<"retire">, c: Context) => [release(f.node, c)],
+  release: (change: ChangeOf<"retire">, context: Context) => [release(change.node, context)],
   /** A unit that runs `format` before each start has given the wiped disk new ids, before the start guard stopped it. */
-  setAside: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: Context) => {
-    const found = c.seen.nodes[f.node.name]?.data.identity;
-    const isFormatted = f.case === "repairWiped" && typeof found === "object";
-    return standard.setAside(isFormatted ? { ...f, member: { ...f.member, id: found.memberId } } : f, c);
+  setAside: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: Context) => {
+    const found = context.seen.nodes[change.node.name]?.data.identity;
+    const isFormatted = change.case === "repairWiped" && typeof found === "object";
+    return standard.setAside(
+      isFormatted ? { ...change, member: { ...change.member, id: found.memberId } } : change,
+      context,
+    );
   },
   addBootstrapServers,
-  settleVersion: (f: ChangeOf<"repairConfig">, c: Context) =>
-    given(f.settings.release, (version) => endInterruptedUpgrade(f.node, version, c)),
-  waitBroker: (f: ChangeOf<"upgrade" | "downgrade">, c: Context) => waitBroker(f.node, c),
+  settleVersion: (change: ChangeOf<"repairConfig">, context: Context) =>
+    given(change.settings.release, (version) => endInterruptedUpgrade(change.node, version, context)),
+  waitBroker: (change: ChangeOf<"upgrade" | "downgrade">, context: Context) =>
+    waitBroker(change.node, context),
 };
 
 /** The tasks that make a static quorum dynamic. */
@@ -157,24 +174,25 @@ export const kafkaKraftTable = q.defineTable({
   variants: {
     retire: { broker: isOwnBroker, other: () => true },
     replace: {
-      static: (_: unknown, c: Context) => isStatic(c.seen),
-      dead: (f: ChangeOf<"replace">) => f.dead,
+      static: (_: unknown, context: Context) => isStatic(context.seen),
+      dead: (change: ChangeOf<"replace">) => change.dead,
       healthy: () => true,
     },
     repairWiped: {
-      staticBroker: (f: ChangeOf<"repairWiped">, c: Context) =>
-        isStatic(c.seen) && combinedOn(f.node, c.seen),
-      static: (_: unknown, c: Context) => isStatic(c.seen),
-      broker: (f: ChangeOf<"repairWiped">, c: Context) => combinedOn(f.node, c.seen),
+      staticBroker: (change: ChangeOf<"repairWiped">, context: Context) =>
+        isStatic(context.seen) && combinedOn(change.node, context.seen),
+      static: (_: unknown, context: Context) => isStatic(context.seen),
+      broker: (change: ChangeOf<"repairWiped">, context: Context) => combinedOn(change.node, context.seen),
       dedicated: () => true,
     },
     repairConfig: {
-      interruptedUpgrade: (f: ChangeOf<"repairConfig">) => f.latchOnly && f.settings.release !== undefined,
-      withoutRestart: (f: ChangeOf<"repairConfig">) => f.latchOnly,
+      interruptedUpgrade: (change: ChangeOf<"repairConfig">) =>
+        change.latchOnly && change.settings.release !== undefined,
+      withoutRestart: (change: ChangeOf<"repairConfig">) => change.latchOnly,
       withRestart: () => true,
     },
     recover: {
-      allowed: (_: unknown, c: Context) => c.options.unofficialRecovery === true,
+      allowed: (_: unknown, context: Context) => context.options.unofficialRecovery === true,
       other: () => true,
     },
   },

@@ -12,11 +12,12 @@ export type KafkaKraftOptions = OptionsOf<typeof kafkaKraftOptions>;
 export const endpoint = (host: string, port: number): string =>
   `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
-export const endpointOf = (n: HostNode, o: KafkaKraftOptions): string => endpoint(n.address, o.port);
+export const endpointOf = (node: HostNode, options: KafkaKraftOptions): string =>
+  endpoint(node.address, options.port);
 
 /** The `node.id` with which a node joins; undefined if neither the config nor its properties file has one. */
-export const nodeIdFor = (node: string, o: KafkaKraftOptions, seen: Observation): string | undefined =>
-  Object.hasOwn(o.ids, node) ? o.ids[node] : seen.nodes[node]?.settings?.["node.id"];
+export const nodeIdFor = (node: string, options: KafkaKraftOptions, seen: Observation): string | undefined =>
+  Object.hasOwn(options.ids, node) ? options.ids[node] : seen.nodes[node]?.settings?.["node.id"];
 
 /** A member id is `NODE_ID:DIRECTORY_ID`. The node id stays when a disk is lost, and the directory id does not. */
 export const nodeIdIn = (memberId: string): string => memberId.split(":", 1)[0] ?? memberId;

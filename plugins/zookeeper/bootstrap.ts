@@ -13,23 +13,27 @@ import { isStatic, serverSpec } from "./options.ts";
 const inOrder = ({ desired }: Context): readonly HostNode[] =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1);
 
-const serversOf = (c: Context): string =>
-  inOrder(c).map((n, at) => `server.${at + 1}=${serverSpec(n, "participant", c.options)}`).join(" ");
+const serversOf = (context: Context): string =>
+  inOrder(context).map((n, at) => `server.${at + 1}=${serverSpec(n, "participant", context.options)}`).join(
+    " ",
+  );
 
-export function configureNew(n: HostNode, c: Context, { token }: ChangeOf<"bootstrap">) {
-  const id = inOrder(c).findIndex(({ name }) => name === n.name) + 1;
-  return [configureNewStep(n, layout(c), configureCommand(n, c, id, token, serversOf(c)))];
+export function configureNew(node: HostNode, context: Context, { token }: ChangeOf<"bootstrap">) {
+  const id = inOrder(context).findIndex(({ name }) => name === node.name) + 1;
+  return [
+    configureNewStep(node, layout(context), configureCommand(node, context, id, token, serversOf(context))),
+  ];
 }
 
-export function nameNewEnsemble(c: Context, { token }: ChangeOf<"bootstrap">) {
-  const o = c.options;
+export function nameNewEnsemble(context: Context, { token }: ChangeOf<"bootstrap">) {
+  const o = context.options;
   // Without credentials in the options, the unit shows whether a static ensemble has a super user.
   const acl = isAuthenticated(o) ? sh` ${nameAcl(o)}` : sh``;
   const command = isStatic(o)
-    ? sh`zk_intended=${serversOf(c)} && zk_name_static ${token} ${c.service} ${o.unit}${acl}`
-    : sh`zk_name ${token} ${c.desired.length}`;
+    ? sh`zk_intended=${serversOf(context)} && zk_name_static ${token} ${context.service} ${o.unit}${acl}`
+    : sh`zk_name ${token} ${context.desired.length}`;
   return [
-    step("name-ensemble", run(through(c, command)), {
+    step("name-ensemble", run(through(context, command)), {
       title: "write the ensemble's name into the znode /quorate",
       on: anyVoter(),
       effect: nothing,

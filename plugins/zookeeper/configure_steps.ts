@@ -37,8 +37,8 @@ import { wildcardIn } from "./settings/wildcard_address.ts";
 import { joinsWithLeadersList, mayReuseId } from "./static/reused_ids.ts";
 
 /** Sets the algorithm by which the servers compare digests, if that is not SHA-1. */
-function digestWord(o: ZooKeeperOptions): Command {
-  const algorithm = digestOf(o);
+function digestWord(options: ZooKeeperOptions): Command {
+  const algorithm = digestOf(options);
   return algorithm === undefined ? sh`` : sh`zk_algorithm=${algorithm} && `;
 }
 
@@ -47,18 +47,18 @@ export const superWord = ({ service, options: o }: Context): Command =>
   sh`${digestWord(o)}zk_super ${service}${authWord(o)}`;
 
 /** Writes a missing unit. The unit of a member must be ready to start after this step: the next run may only start it. */
-export const writeUnit = (n: HostNode, c: Context) =>
-  given(c.seen.nodes[n.name]?.unit.load === "not-found", () => {
-    const o = c.options;
+export const writeUnit = (n: HostNode, context: Context) =>
+  given(context.seen.nodes[n.name]?.unit.load === "not-found", () => {
+    const o = context.options;
     // TLS needs Netty in the class path.
     const netty = o.clientTls || usesTls(o.settings)
       ? sh`zk_has_netty ${o.classPath} options.classPath && `
       : sh``;
     const canRun = sh`zk_can_run ${o.java} ${o.classPath}`;
-    const write = sh`${netty}zk_unit ${o.unit} ${o.user} ${unitFile(o, c.service)}`;
-    const command = memberOn(c.seen, n.name) === undefined
+    const write = sh`${netty}zk_unit ${o.unit} ${o.user} ${unitFile(o, context.service)}`;
+    const command = memberOn(context.seen, n.name) === undefined
       ? sh`${canRun} && ${write}`
-      : sh`${canRun} && ${superWord(c)} && zk_wanted ${o.unit} && ${write} && quorate_enable ${o.unit}`;
+      : sh`${canRun} && ${superWord(context)} && zk_wanted ${o.unit} && ${write} && quorate_enable ${o.unit}`;
     return [
       step(`unit:${n.name}`, run(command), {
         title: `write ${o.unit} on ${n.name}`,
@@ -71,30 +71,34 @@ export const writeUnit = (n: HostNode, c: Context) =>
 
 /** S12: all that can fail on a node fails here, before the ensemble notices the node. */
 export const stage = (
-  n: HostNode,
-  c: Context,
+  node: HostNode,
+  context: Context,
   justFenced = false,
-) => [...writeUnit(n, c), stageStep(n, c, justFenced)];
+) => [...writeUnit(node, context), stageStep(node, context, justFenced)];
 
-export function stageStep(n: HostNode, c: Context, justFenced = false) {
-  const { service, seen, options: o } = c;
-  const isFenced = justFenced || seen.nodes[n.name]?.fenced === "yes";
+export function stageStep(node: HostNode, context: Context, justFenced = false) {
+  const { service, seen, options: o } = context;
+  const isFenced = justFenced || seen.nodes[node.name]?.fenced === "yes";
   // A member that is neither fenced nor enabled would look as if an operator had stopped it. An installer may have written `myid`
   // already, so the server must lose its vote before anything can start it.
-  const enable = isFenced && memberOn(seen, n.name) !== undefined
-    ? sh`${withoutVote(n, c)}quorate_enable ${o.unit} && `
+  const enable = isFenced && memberOn(seen, node.name) !== undefined
+    ? sh`${withoutVote(node, context)}quorate_enable ${o.unit} && `
     : sh``;
   const login = o.clientSasl === undefined ? sh`` : sh`zk_can_login && `;
   const words = sh`${service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.membership}`;
-  return stageNode(n, layout(c), sh`${login}${enable}${digestWord(o)}zk_stage ${words}${authWord(o)}`);
+  return stageNode(
+    node,
+    layout(context),
+    sh`${login}${enable}${digestWord(o)}zk_stage ${words}${authWord(o)}`,
+  );
 }
 
 /** A server gets a wildcard in its own line if the others have one. A dynamic ensemble has none left when a server joins. */
-function wildcardWords(n: HostNode, { seen, options }: Context): Command {
+function wildcardWords(node: HostNode, { seen, options }: Context): Command {
   const wildcard = wildcardIn(seen);
   if (wildcard === undefined) return sh``;
   if (isStatic(options)) return sh`zk_wildcard=${wildcard} && `;
-  return memberOn(seen, n.name)?.role === "voter"
+  return memberOn(seen, node.name)?.role === "voter"
     ? sh`zk_wildcard=${wildcard} && zk_versioned=${derived("version")} && `
     : sh``;
 }
@@ -106,63 +110,80 @@ type Cluster = Pick<Context, "seen" | "nodes" | "options">;
  * gets only the keys that the ensemble's safety needs, and those that `configureMembers` keeps anyway.
  */
 export function keysToJoin(
-  n: HostNode,
+  node: HostNode,
   { seen, nodes, options }: Cluster,
 ): { readonly own: Settings; readonly defaults: Settings } {
-  const hasFile = returnsWithItsFile(n, seen), there = seen.nodes[n.name]?.settings ?? {};
-  const { generated, listed } = detailsOf(seen.nodes[n.name]),
-    isGenerated = generated !== undefined && listed !== undefined;
+  const hasFile = returnsWithItsFile(node, seen);
+  const there = seen.nodes[node.name]?.settings ?? {};
+  const { generated, listed } = detailsOf(seen.nodes[node.name]);
+  const isGenerated = generated !== undefined && listed !== undefined;
   const o = keepingExpiring(
     (hasFile || isGenerated) && !options.configureMembers
       ? { ...options, settings: {} }
-      : toJoin(options, n.name, seen),
+      : toJoin(options, node.name, seen),
     seen,
   );
-  const defaults = Object.entries({ ...defaultSettings(o), ...settingsLikePeers(n, seen, nodes) })
+  const defaults = Object.entries({ ...defaultSettings(o), ...settingsLikePeers(node, seen, nodes) })
     .filter(([key]) =>
       o.settings[key] === undefined && !(hasFile && (key in SAMPLE || key === WORDS) && !(key in there))
     );
   return {
-    own: toWrite(n, seen, o, { ...placeSettings(o), ...ownSettings(o), ...boundSettings(n, o) }),
+    own: toWrite(node, seen, o, { ...placeSettings(o), ...ownSettings(o), ...boundSettings(node, o) }),
     defaults: Object.fromEntries(defaults),
   };
 }
 
 /** Writes the settings of a first start, with the server's id, the name of its ensemble and the list of servers. */
-export function configureCommand(n: HostNode, c: Context, id: Arg, ensemble: Arg, servers: Arg): Command {
-  const o = c.options, keys = keysToJoin(n, c);
+export function configureCommand(
+  node: HostNode,
+  context: Context,
+  id: Arg,
+  ensemble: Arg,
+  servers: Arg,
+): Command {
+  const o = context.options;
+  const keys = keysToJoin(node, context);
   const write = isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`;
-  const defaults = sh`${wildcardWords(n, c)}zk_defaults ${o.config} ${settingWords(keys.defaults)}`;
+  const defaults = sh`${wildcardWords(node, context)}zk_defaults ${o.config} ${settingWords(keys.defaults)}`;
   const settings = settingWords(keys.own);
   return sh`${
-    withoutVote(n, c)
-  }${defaults} && ${write} ${c.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
+    withoutVote(node, context)
+  }${defaults} && ${write} ${context.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
 }
 
 /** The static list for a member that has lost its own. */
-const listToRestore = (n: HostNode, { seen }: Context): Late =>
-  mayReuseId(seen) ? derived(`led:${n.name}`) : listFor(n);
+const listToRestore = (node: HostNode, { seen }: Context): Late =>
+  mayReuseId(seen) ? derived(`led:${node.name}`) : listFor(node);
 
 /** The command that configures a server from the live record, which names that server already. */
-export function configureRecorded(n: HostNode, c: Context, list = listToRestore(n, c)): Command {
-  const [id, ensemble] = [memberId({ node: n.name }), derived("clusterId")];
-  if (!isStatic(c.options)) return configureCommand(n, c, id, ensemble, derived("ensemble"));
-  const command = configureCommand(n, c, id, ensemble, list);
-  const weights = weighedAs(c.seen);
+export function configureRecorded(
+  node: HostNode,
+  context: Context,
+  list = listToRestore(node, context),
+): Command {
+  const [id, ensemble] = [memberId({ node: node.name }), derived("clusterId")];
+  if (!isStatic(context.options)) return configureCommand(node, context, id, ensemble, derived("ensemble"));
+  const command = configureCommand(node, context, id, ensemble, list);
+  const weights = weighedAs(context.seen);
   if (weights === undefined) return command;
   // zoo.cfg may have other weights, which no server runs with.
   const words = weights.length === 0 ? sh`` : sh` ${weights}`;
-  return sh`zk_weigh ${c.options.config}${words} && ${command}${words}`;
+  return sh`zk_weigh ${context.options.config}${words} && ${command}${words}`;
 }
 
 /**
  * Configures a joining server. A server follows a leader only if a majority of its own list does. So beside a single server
  * it is an observer until both are restarted (`roll`).
  */
-export function configure(n: HostNode, c: Context) {
-  const asVoter = isStatic(c.options) && joinsWithLeadersList(n, c) ? derived(`led:${n.name}`) : listFor(n);
-  const list = voters(c.seen).length === 1 ? derived(`joining:${n.name}`) : asVoter;
-  const title = `configure ${n.name} with the live list of servers`;
+export function configure(node: HostNode, context: Context) {
+  const asVoter = isStatic(context.options) && joinsWithLeadersList(node, context)
+    ? derived(`led:${node.name}`)
+    : listFor(node);
+  const list = voters(context.seen).length === 1 ? derived(`joining:${node.name}`) : asVoter;
+  const title = `configure ${node.name} with the live list of servers`;
   // The record does not show whether a server has ever started.
-  return { ...configureStep(n, layout(c), configureRecorded(n, c, list), { title }), unless: running(n) };
+  return {
+    ...configureStep(node, layout(context), configureRecorded(node, context, list), { title }),
+    unless: running(node),
+  };
 }

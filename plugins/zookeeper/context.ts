@@ -37,15 +37,16 @@ export const layout = ({ service, options }: Context): ServiceLayout => ({
   diskId: "zk_disk_id",
 });
 
-export const authWord = (o: ZooKeeperOptions): Command => o.auth === undefined ? sh`` : sh` ${o.auth}`;
+export const authWord = (options: ZooKeeperOptions): Command =>
+  options.auth === undefined ? sh`` : sh` ${options.auth}`;
 
 /** The arguments of `zk_near` and `zk_with`. */
 export const clientWords = ({ service, options: o }: Context): Command =>
   sh`${service} ${o.clientPort} ${o.java} ${o.classPath}${authWord(o)}`;
 
 /** Lets a command reach the ensemble through the server of its own node, with the credentials of that node. */
-export const through = (c: Context, command: Command): Command =>
-  sh`${isStatic(c.options) ? sh`zk_near` : sh`zk_with`} ${clientWords(c)} && ${command}`;
+export const through = (context: Context, command: Command): Command =>
+  sh`${isStatic(context.options) ? sh`zk_near` : sh`zk_with`} ${clientWords(context)} && ${command}`;
 
 /** The list of servers that the server of a node should use. */
-export const listFor = (n: HostNode): Late => derived(`servers:${n.name}`);
+export const listFor = (node: HostNode): Late => derived(`servers:${node.name}`);

@@ -47,12 +47,12 @@ export function portsForbid(all: readonly ZooKeeperOptions[]): Refusal | undefin
 
 /** Why this change must not be made with the settings that are there, or undefined. */
 export function zookeeperForbids(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
 ): Objection | undefined {
-  if (o.initScript && ["bootstrap", "upgrade", "downgrade"].includes(change.case)) {
+  if (options.initScript && ["bootstrap", "upgrade", "downgrade"].includes(change.case)) {
     return {
       rule: "S22",
       evidence: `Quorate does not ${
@@ -66,8 +66,8 @@ export function zookeeperForbids(
   }
   const writesSettings = change.case === "bootstrap" || change.case === "repairConfig" || joins(change);
   return allObjections([
-    ...writesSettings ? [numbersForbid(o), ...unwritable(o)] : [],
-    serversForbid(o, nodes, change, seen),
+    ...writesSettings ? [numbersForbid(options), ...unwritable(options)] : [],
+    serversForbid(options, nodes, change, seen),
   ]);
 }
 
@@ -83,12 +83,12 @@ const unwritable = ({ settings }: ZooKeeperOptions): readonly Refusal[] =>
 
 /** Without a proven quorum, a login and a name of the ensemble, the later rules have no facts to judge. */
 function serversForbid(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
 ): Objection | undefined {
-  const local = Object.values(seen.nodes).find((f) => provesNoQuorum(f.settings, o));
+  const local = Object.values(seen.nodes).find((f) => provesNoQuorum(f.settings, options));
   if (local !== undefined && change.case !== "restart" && change.case !== "repairCrashed") {
     return {
       rule: "S22",
@@ -103,16 +103,16 @@ function serversForbid(
       }],
     };
   }
-  const unheard = goesThroughServers(o, change, seen) ? loggedOut(change, seen) : undefined;
+  const unheard = goesThroughServers(options, change, seen) ? loggedOut(change, seen) : undefined;
   if (unheard !== undefined) return unheard;
-  const early = plannedHighestId(o, seen) === undefined
-    ? beforeItsName(change, seen, o.goneServers)
+  const early = plannedHighestId(options, seen) === undefined
+    ? beforeItsName(change, seen, options.goneServers)
     : undefined;
   if (early !== undefined) return early;
   const unsupported = allObjections([
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
     weighedForbids(change, seen),
-    ownAddressForbids(o, nodes, change, seen),
+    ownAddressForbids(options, nodes, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;
   if (change.case === "repairConfig" && change.peerUrl !== undefined) {
@@ -132,14 +132,16 @@ function serversForbid(
     };
   }
   if (!joins(change) && change.case !== "remove") {
-    return isStatic(o) ? staticForbids(o, nodes, change, seen) : undefined;
+    return isStatic(options) ? staticForbids(options, nodes, change, seen) : undefined;
   }
   // Who is recorded already has an id.
   const comes = joins(change) && memberOn(seen, change.node.name) === undefined;
-  if (comes && seen.state === "held" && derive("nextId", seen, o, nodes) === undefined) return noId(o, seen);
+  if (comes && seen.state === "held" && derive("nextId", seen, options, nodes) === undefined) {
+    return noId(options, seen);
+  }
   // Each change of a static ensemble writes the list beside the ids: a bootstrap that was broken off may have left none.
-  if (isStatic(o) && seen.state === "held" && !idsAreWritten(seen)) return noId(o, seen);
-  if (isStatic(o)) return staticForbids(o, nodes, change, seen);
+  if (isStatic(options) && seen.state === "held" && !idsAreWritten(seen)) return noId(options, seen);
+  if (isStatic(options)) return staticForbids(options, nodes, change, seen);
   const waits = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
   if (waits !== undefined) return waits;
   const fixed = seen.members.find((m) => {
@@ -148,7 +150,7 @@ function serversForbid(
     return m.health === "healthy" && /^\d+$/.test(m.id) && there !== undefined &&
       !isTrue(there.reconfigEnabled);
   });
-  return fixed === undefined ? nobodyMay(o, change, seen) : {
+  return fixed === undefined ? nobodyMay(options, change, seen) : {
     rule: "S22",
     evidence:
       `${fixed.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
@@ -177,9 +179,9 @@ function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | und
 }
 
 /** Changes of the list, and of `/quorate`, are made through any healthy server. */
-const goesThroughServers = (o: ZooKeeperOptions, change: Change, seen: Observation): boolean =>
+const goesThroughServers = (options: ZooKeeperOptions, change: Change, seen: Observation): boolean =>
   joins(change) || change.case === "remove" ||
-  (change.case === "repairConfig" && (isStatic(o) || isUnnamed(seen)));
+  (change.case === "repairConfig" && (isStatic(options) || isUnnamed(seen)));
 
-const joins = (c: Change): c is Extract<Change, { readonly case: "add" | "replace" }> =>
-  c.case === "add" || c.case === "replace";
+const joins = (change: Change): change is Extract<Change, { readonly case: "add" | "replace" }> =>
+  change.case === "add" || change.case === "replace";

@@ -33,13 +33,14 @@ import { detailsOf } from "./details.ts";
 export function derive(
   key: string,
   seen: Observation,
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
 ): string | undefined {
   if (seen.state !== "held") return undefined;
   switch (key) {
     case "nextId":
-      return (isStatic(o) ? free(vacated(seen, nodes, o), seen) : undefined) ?? nextId(seen, o);
+      return (isStatic(options) ? free(vacated(seen, nodes, options), seen) : undefined) ??
+        nextId(seen, options);
     case "version":
       // By the time that one which a plan only expects is there, it is another.
       return seen.members.some((m) => m.peerUrls.length === 0)
@@ -48,15 +49,15 @@ export function derive(
     case "ensemble":
       // S12: the list of all recorded members. Of one that a plan only expects there is no address yet.
       return seen.members.some((m) => m.peerUrls.length === 0) ? undefined : [
-        ...seen.members.map((m) => serverLine(m, o)),
+        ...seen.members.map((m) => serverLine(m, options)),
         ...(weighedAs(seen) ?? []),
       ].join(" ");
     case "addressed":
       return seen.members.some((m) => m.peerUrls.length === 0)
         ? undefined
-        : withoutWildcards(seen, nodes).map((m) => serverLine(m, o)).join(" ");
+        : withoutWildcards(seen, nodes).map((m) => serverLine(m, options)).join(" ");
     default:
-      return ofList(key, seen, o, nodes);
+      return ofList(key, seen, options, nodes);
   }
 }
 
@@ -73,31 +74,31 @@ export function derive(
 function ofList(
   key: string,
   seen: Observation,
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
 ): string | undefined {
   const [verb, whose, taken] = key.split(":");
   // Of one that a plan only expects there is no address yet.
   if (whose === undefined || seen.members.some((m) => m.peerUrls.length === 0)) return undefined;
   const own = seen.members.find((m) => m.node === whose);
-  const voting = (m: Member): Member => m === own ? { ...m, role: "voter" } : m;
+  const voting = (member: Member): Member => member === own ? { ...member, role: "voter" } : member;
   if (verb === "servers" || verb === "joining") {
     // Until `/quorate` has a list, the servers' own lists are the record, and must stay equal (S2). A learner is then an
     // observer that they all list.
     const all = seen.members.filter((m) => m.role !== "learner" || m === own || !hasRecordedList(seen));
     const list = verb === "joining" ? all : all.map(voting);
-    return own === undefined ? undefined : list.map((m) => serverLine(m, o)).join(" ");
+    return own === undefined ? undefined : list.map((m) => serverLine(m, options)).join(" ");
   }
   if (verb === "led") {
     const led = ledBy(seen) ?? "";
     const ids = idsIn(led);
     const former = ids.filter((id) => seen.members.every((m) => m.id !== id)).map((id) =>
-      serverLine({ id, role: "voter", peerUrls: [addressIn(led, id) ?? ""], clientUrls: [] }, o)
+      serverLine({ id, role: "voter", peerUrls: [addressIn(led, id) ?? ""], clientUrls: [] }, options)
     );
     return ids.length === 0 ? undefined : [
       ...seen.members.flatMap((m): readonly Member[] =>
         ids.includes(m.id) ? [{ ...m, role: "voter" }] : m === own ? [{ ...m, role: "learner" }] : []
-      ).map((m) => serverLine(m, o)),
+      ).map((m) => serverLine(m, options)),
       ...former,
     ].join(" ");
   }
@@ -106,18 +107,18 @@ function ofList(
   const text = (members: readonly Member[], more: readonly string[], id?: string): string | undefined => {
     if (highest === undefined) return undefined;
     const given = Math.max(...[highest, ...seen.members.map((m) => m.id), id ?? 0].map(Number));
-    return [seen.clusterId, given, ...members.map((m) => serverLine(m, o)), ...more].join(" ");
+    return [seen.clusterId, given, ...members.map((m) => serverLine(m, options)), ...more].join(" ");
   };
   if (verb === "removing") return text(seen.members.filter((m) => m.id !== whose), []);
   if (verb === "leaving") return text(seen.members.filter((m) => m !== own), []);
   if (verb === "promoting") return own === undefined ? undefined : text(seen.members.map(voting), []);
   if (verb !== "registering") return undefined;
-  const vacant = free(vacated(seen, nodes, o), seen);
-  const id = taken === undefined ? nextId(seen, o) : taken === vacant ? taken : undefined;
+  const vacant = free(vacated(seen, nodes, options), seen);
+  const id = taken === undefined ? nextId(seen, options) : taken === vacant ? taken : undefined;
   const node = nodes.find((n) => n.name === whose);
   return id === undefined || node === undefined ? undefined : text(
     seen.members,
-    [`server.${id}=${serverSpec(node, "observer", o)}`],
+    [`server.${id}=${serverSpec(node, "observer", options)}`],
     id,
   );
 }
@@ -126,12 +127,12 @@ function ofList(
 export function idToJoin(
   seen: Observation,
   replaced: Member | undefined,
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
 ): string | undefined {
-  const isTakeover = isStatic(o) && replaced?.health === "unhealthy" &&
+  const isTakeover = isStatic(options) && replaced?.health === "unhealthy" &&
     canVacate(seen, replaced, nodes.find((n) => n.name === replaced.node), nodes);
-  return isTakeover ? replaced.id : derive("nextId", seen, o, nodes);
+  return isTakeover ? replaced.id : derive("nextId", seen, options, nodes);
 }
 
 /** An id that nobody of the record has. */
@@ -152,8 +153,8 @@ function newest(
  * An id that no server of this ensemble ever had: data of a former one may lie on a disk that nobody sees now, and two
  * servers of one id would vote twice. The highest that was ever given is kept in the ensemble itself.
  */
-function nextId(seen: Observation, o: ZooKeeperOptions): string | undefined {
-  const highest = newest(seen, "highest", BigInt) ?? plannedHighestId(o, seen);
+function nextId(seen: Observation, options: ZooKeeperOptions): string | undefined {
+  const highest = newest(seen, "highest", BigInt) ?? plannedHighestId(options, seen);
   if (highest === undefined) return undefined;
   const known = Object.values(seen.nodes).flatMap((f) =>
     [f.latch, f.data.identity, ...f.aside].flatMap((i) =>
@@ -164,7 +165,7 @@ function nextId(seen: Observation, o: ZooKeeperOptions): string | undefined {
   const listed = runningLists(seen).flatMap(idsIn).map(Number);
   const next = Math.max(Number(highest), ...known, ...seen.members.map((m) => Number(m.id)), ...listed) + 1;
   // The id is the first byte of each session's.
-  return next > lastId(o, seen) ? undefined : String(next);
+  return next > lastId(options, seen) ? undefined : String(next);
 }
 
 /** The highest id of the record, where `/quorate` does not count it as given: a person has added its server. */
@@ -179,7 +180,7 @@ export function lateShell(
   late: Late,
   seen: Observation,
   nodes: readonly HostNode[],
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
 ): string | undefined {
   const led = late.late === "derived" && late.key.startsWith("led:");
   const serving = seen.members.find((m) =>
@@ -188,7 +189,7 @@ export function lateShell(
   const host = nodes.find((n) => n.name === ((led ? formerLeader(seen) : undefined) ?? serving?.node));
   const at = host === undefined
     ? hostAndPort(serving?.clientUrls[0] ?? "")
-    : { host: host.address, port: o.clientPort };
+    : { host: host.address, port: options.clientPort };
   if (at === undefined) return undefined;
   const session = `zk_session ${quote(at.host)} ${at.port}`;
   if (late.late === "memberId") {
@@ -197,11 +198,11 @@ export function lateShell(
     const node = nodes.find((n) => n.name === name);
     return node === undefined
       ? undefined
-      : `${isStatic(o) ? listed(seen, `${quote(at.host)} ${at.port}`) : `${session} | zk_lines`} | sed -n ${
-        quote(`s/^server\\.\\([0-9]*\\)=${toldAddress(node, o)}:.*/\\1/p`)
-      }`;
+      : `${
+        isStatic(options) ? listed(seen, `${quote(at.host)} ${at.port}`) : `${session} | zk_lines`
+      } | sed -n ${quote(`s/^server\\.\\([0-9]*\\)=${toldAddress(node, options)}:.*/\\1/p`)}`;
   }
-  if (isStatic(o)) return listShell(late.key, seen, nodes, o, `${quote(at.host)} ${at.port}`);
+  if (isStatic(options)) return listShell(late.key, seen, nodes, options, `${quote(at.host)} ${at.port}`);
   // NAME HIGHEST, which no other text in the session looks like.
   const name = `${session} | tr -c '[:alnum:] ' '\\n' | grep -xE -m 1 '[0-9A-Za-z]+ [0-9]+'`;
   switch (late.key) {
@@ -211,7 +212,7 @@ export function lateShell(
       return `${session} | zk_lines | grep -E '^(server|group|weight)' | tr '\\n' ' '`;
     case "addressed":
       // No server reports this list.
-      return `echo ${quote(derive(late.key, seen, o, nodes) ?? "")}`;
+      return `echo ${quote(derive(late.key, seen, options, nodes) ?? "")}`;
     case "clusterId":
       return `${name} | cut -d ' ' -f 1`;
     case "nextId":
@@ -223,10 +224,10 @@ export function lateShell(
 }
 
 /** The address as the record spells it; in a static ensemble, as Quorate wrote it. */
-const toldAddress = (n: HostNode, o: ZooKeeperOptions): string =>
-  isStatic(o)
-    ? peerAddress(n, o)
-    : peerAddress(n, o).replace(/^\[(.*)\]/, (_, six) => `\\[${javaHost(six)}\\]`);
+const toldAddress = (node: HostNode, options: ZooKeeperOptions): string =>
+  isStatic(options)
+    ? peerAddress(node, options)
+    : peerAddress(node, options).replace(/^\[(.*)\]/, (_, six) => `\\[${javaHost(six)}\\]`);
 
 const idsOfLines = `sed -n 's/^server\\.\\([0-9]*\\)=.*/\\1/p'`;
 
@@ -238,13 +239,13 @@ function listShell(
   key: string,
   seen: Observation,
   nodes: readonly HostNode[],
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   at: string,
 ): string | undefined {
   const [verb = "", whose, taken] = key.split(":");
   const words = listed(seen, at);
   const node = nodes.find((n) => n.name === whose);
-  const address = node === undefined ? "" : peerAddress(node, o);
+  const address = node === undefined ? "" : peerAddress(node, options);
   const votes = `sed ${quote(`s/=${address}:observer/=${address}:participant/`)}`;
   const line = "tr '\\n' ' '";
   switch (verb) {
@@ -265,7 +266,8 @@ function listShell(
     case "leaving":
       return `${words} | grep -vF ${quote(`=${address}:`)} | ${line}`;
     case "registering":
-      return node && `${words} | zk_registering ${quote(serverSpec(node, "observer", o))} ${taken ?? ""}`;
+      return node &&
+        `${words} | zk_registering ${quote(serverSpec(node, "observer", options))} ${taken ?? ""}`;
     default:
       return undefined;
   }

@@ -34,64 +34,79 @@ const [version, ensemble] = [derived("version"), derived("clusterId")];
 const overtaken = { forMs: 30_000, everyMs: 300, when: "is not valid" };
 
 /** `next` is the key of the late value that a static ensemble records; see late_values.ts. */
-const change = (c: Context, next: string, reconfig: Command): Command =>
-  through(c, isStatic(c.options) ? sh`zk_note ${version} ${derived(next)}` : sh`${reconfig} ${version}`);
+const change = (context: Context, next: string, reconfig: Command): Command =>
+  through(
+    context,
+    isStatic(context.options) ? sh`zk_note ${version} ${derived(next)}` : sh`${reconfig} ${version}`,
+  );
 
 /**
  * `id`: the id that the server takes over in a static ensemble. The others count its vote from its first start, so such a
  * registration has no undo. The record names the server until it is a voter, or is fenced (`removeStatic`).
  */
 export function register(
-  n: HostNode,
-  c: Context,
-  id = isStatic(c.options) ? takesOver(n, c.seen, c.nodes, c.options) : undefined,
+  node: HostNode,
+  context: Context,
+  id = isStatic(context.options) ? takesOver(node, context.seen, context.nodes, context.options) : undefined,
 ) {
-  const add = sh`zk_register ${ensemble} ${derived("nextId")} ${serverSpec(n, "observer", c.options)}`;
-  const undo = change(c, `leaving:${n.name}`, sh`zk_remove ${ensemble} ${memberId({ node: n.name })}`);
-  return registerStep(n, change(c, `registering:${n.name}${id === undefined ? "" : `:${id}`}`, add), {
-    title: `register ${n.name} as an observer`,
-    retry: overtaken,
-    undo: id === undefined ? undo : undefined,
-  });
+  const add = sh`zk_register ${ensemble} ${derived("nextId")} ${
+    serverSpec(node, "observer", context.options)
+  }`;
+  const undo = change(
+    context,
+    `leaving:${node.name}`,
+    sh`zk_remove ${ensemble} ${memberId({ node: node.name })}`,
+  );
+  return registerStep(
+    node,
+    change(context, `registering:${node.name}${id === undefined ? "" : `:${id}`}`, add),
+    {
+      title: `register ${node.name} as an observer`,
+      retry: overtaken,
+      undo: id === undefined ? undo : undefined,
+    },
+  );
 }
 
 /** It fails while the server has only just begun to follow, and during an election. */
-export function promote(n: HostNode, c: Context) {
-  const reconfig = sh`zk_promote ${memberId({ node: n.name })} ${serverSpec(n, "participant", c.options)}`;
-  return promoteStep(n, change(c, `promoting:${n.name}`, reconfig), {
+export function promote(node: HostNode, context: Context) {
+  const reconfig = sh`zk_promote ${memberId({ node: node.name })} ${
+    serverSpec(node, "participant", context.options)
+  }`;
+  return promoteStep(node, change(context, `promoting:${node.name}`, reconfig), {
     retry: { forMs: 30_000, everyMs: 500 },
   });
 }
 
 /** A leader is removed like any other server: the reconfiguration names its successor (S11). */
-export const remove = (m: Member, c: Context) =>
-  removeStep(m, change(c, `removing:${m.id}`, sh`zk_remove ${ensemble} ${m.id}`), {
-    title: `remove server ${m.id}${m.node === undefined ? "" : ` (${m.node})`}`,
+export const remove = (member: Member, context: Context) =>
+  removeStep(member, change(context, `removing:${member.id}`, sh`zk_remove ${ensemble} ${member.id}`), {
+    title: `remove server ${member.id}${member.node === undefined ? "" : ` (${member.node})`}`,
     elects: true,
     retry: overtaken,
   });
 
 /** Before the members of a dynamic ensemble change, addresses replace the wildcards in its list (settings/wildcard_address.ts). */
-export const replaceWildcards = (c: Context) =>
-  given(!isStatic(c.options) && wildcardIn(c.seen), (wildcard) => [
-    step("replace-wildcards", run(through(c, sh`zk_replace_list ${version} ${derived("addressed")}`)), {
+export const replaceWildcards = (context: Context) =>
+  given(!isStatic(context.options) && wildcardIn(context.seen), (wildcard) => [
+    step("replace-wildcards", run(through(context, sh`zk_replace_list ${version} ${derived("addressed")}`)), {
       title: `replace ${wildcard} in the list of servers with the addresses of the nodes`,
       on: anyVoter(),
       effect: nothing,
       idempotent: true,
       retry: overtaken,
     }),
-    waitSettled("wait-replaced", [], c.seen),
+    waitSettled("wait-replaced", [], context.seen),
   ]);
 
 /**
  * An id that an operator has assigned must not be used again either, even after its server is removed. Without a super user
  * it cannot be recorded, and that must not hold up the latches.
  */
-export function recordIds(c: Context) {
-  const hasSuperUser = Object.values(c.seen.nodes).every((f) => detailsOf(f).noSuperUser !== true);
-  return given(!isStatic(c.options) && hasSuperUser && unwrittenId(c.seen), (id) => [
-    step("keep-ids", run(through(c, sh`zk_keep_id ${ensemble} ${id}`)), {
+export function recordIds(context: Context) {
+  const hasSuperUser = Object.values(context.seen.nodes).every((f) => detailsOf(f).noSuperUser !== true);
+  return given(!isStatic(context.options) && hasSuperUser && unwrittenId(context.seen), (id) => [
+    step("keep-ids", run(through(context, sh`zk_keep_id ${ensemble} ${id}`)), {
       title: `record server id ${id} as used`,
       on: anyVoter(),
       effect: nothing,

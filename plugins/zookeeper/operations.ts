@@ -24,24 +24,24 @@ export const operations = {
   latch,
   snapshot,
 
-  stage: (n, c) => stage(n, c),
-  register: (n, c) => [register(n, c)],
-  configure: (n, c) => [configure(n, c)],
-  promote: (n, c) => [promote(n, c)],
-  remove: (m, c) => [remove(m, c)],
-  resume: (n, c, change) => [
-    change.case === "restart" && c.seen.nodes[n.name]?.process === "yes"
-      ? restartLeaderless(n, c)
-      : startOwn(n, c),
+  stage: (n, context) => stage(n, context),
+  register: (n, context) => [register(n, context)],
+  configure: (n, context) => [configure(n, context)],
+  promote: (n, context) => [promote(n, context)],
+  remove: (m, context) => [remove(m, context)],
+  resume: (n, context, change) => [
+    change.case === "restart" && context.seen.nodes[n.name]?.process === "yes"
+      ? restartLeaderless(n, context)
+      : startOwn(n, context),
   ],
-  stop: (n, c) => [mustBeSpare(n, c), q.stopStep(n, layout(c), { elects: true })],
-  restart: (n, c) => [restart(n, c)],
-  reconfigure: (n, c, { settings }) => [writeSettings(n, c, settings), restart(n, c)],
+  stop: (n, context) => [mustBeSpare(n, context), q.stopStep(n, layout(context), { elects: true })],
+  restart: (n, context) => [restart(n, context)],
+  reconfigure: (n, context, { settings }) => [writeSettings(n, context, settings), restart(n, context)],
 
   configureNew,
-  startNew: (n, c) => {
-    const command = sh`zk_start_new ${c.service} ${c.options.unit} ${c.options.dataDir}`;
-    return [q.startNew(n, layout(c), command)];
+  startNew: (n, context) => {
+    const command = sh`zk_start_new ${context.service} ${context.options.unit} ${context.options.dataDir}`;
+    return [q.startNew(n, layout(context), command)];
   },
   initialize: nameNewEnsemble,
 } satisfies q.Operations<Bound, Context>;
@@ -53,53 +53,60 @@ export const zookeeperPhases = {
   ...standard,
   ...q.upgradePhases(serverUpgrade),
   ...q.recoveryPhases(layout, newEnsemble),
-  replaceWildcards: (_: unknown, c: Context) => replaceWildcards(c),
-  recordIds: (_: ChangeOf<JoinCase | "repairConfig">, c: Context) => recordIds(c),
+  replaceWildcards: (_: unknown, context: Context) => replaceWildcards(context),
+  recordIds: (_: ChangeOf<JoinCase | "repairConfig">, context: Context) => recordIds(context),
 
   /** A blank server has lost either its log or its snapshots, and has just been fenced. */
-  restage: ({ node: n }: ChangeOf<"repairWiped">, c: Context) => [
-    ...stage(n, c, c.seen.nodes[n.name]?.data.state === "blank"),
-    configureAgain(n, c),
+  restage: ({ node: n }: ChangeOf<"repairWiped">, context: Context) => [
+    ...stage(n, context, context.seen.nodes[n.name]?.data.state === "blank"),
+    configureAgain(n, context),
   ],
   /** The check is part of this phase, so that no copy can lose it. `db.autocreate=false` keeps the server from voting before it is in sync. */
   startEmpty: (
-    f: ChangeOf<"repairWiped">,
-    c: Context,
-  ) => [q.mustHaveQuorum(f.node), q.startExisting(f.node, layout(c))],
+    change: ChangeOf<"repairWiped">,
+    context: Context,
+  ) => [q.mustHaveQuorum(change.node), q.startExisting(change.node, layout(context))],
 
-  restoreFiles: (f: ChangeOf<"repairCrashed">, c: Context) => restoreLostFiles(f.node, c),
-  startOrRollBack: (f: ChangeOf<"repairCrashed">, c: Context) => startOrRollBack(f.node, c),
+  restoreFiles: (change: ChangeOf<"repairCrashed">, context: Context) =>
+    restoreLostFiles(change.node, context),
+  startOrRollBack: (change: ChangeOf<"repairCrashed">, context: Context) =>
+    startOrRollBack(change.node, context),
 
   /** A server that has diverged before its first latch has no name beside its data yet. */
-  latchIfMissing: (f: ChangeOf<"rebuild">, c: Context) => {
-    const usual = standard.latchIfMissing(f, c);
-    return f.member.diverged && usual.length > 0 ? latch(f.node, c) : usual;
+  latchIfMissing: (change: ChangeOf<"rebuild">, context: Context) => {
+    const usual = standard.latchIfMissing(change, context);
+    return change.member.diverged && usual.length > 0 ? latch(change.node, context) : usual;
   },
-  waitElection: (f: ChangeOf<"rebuild">, c: Context) =>
+  waitElection: (change: ChangeOf<"rebuild">, context: Context) =>
     given(
-      c.seen.nodes[f.node.name]?.process !== "no",
+      context.seen.nodes[change.node.name]?.process !== "no",
       () => [q.waitQuorum("wait until the other servers hold the quorum")],
     ),
 
-  nameEnsemble: (f: ChangeOf<"repairConfig">, c: Context) => nameAdoptedEnsemble(f.node, c),
-  settleVersion: (f: ChangeOf<"repairConfig">, c: Context) =>
-    given(f.settings[FORMER], (running) => [...endInterruptedUpgrade(f.node, running, c)]),
+  nameEnsemble: (change: ChangeOf<"repairConfig">, context: Context) =>
+    nameAdoptedEnsemble(change.node, context),
+  settleVersion: (change: ChangeOf<"repairConfig">, context: Context) =>
+    given(change.settings[FORMER], (running) => [...endInterruptedUpgrade(change.node, running, context)]),
 };
 
 /** The variants of `repairConfig` that restart nothing. */
 export const latchOnlyVariants = {
-  interruptedUpgrade: (f: ChangeOf<"repairConfig">) => f.latchOnly && f.settings[FORMER] !== undefined,
-  withoutRestart: (f: ChangeOf<"repairConfig">) => f.latchOnly,
+  interruptedUpgrade: (change: ChangeOf<"repairConfig">) =>
+    change.latchOnly && change.settings[FORMER] !== undefined,
+  withoutRestart: (change: ChangeOf<"repairConfig">) => change.latchOnly,
 };
 
 /** Makes a playbook for a dynamic ensemble from a table of `zookeeperPhases`. */
 export const zookeeperTable = q.defineTable({
   operations,
   variants: {
-    repairConfig: { ...latchOnlyVariants, withRestart: (f: ChangeOf<"repairConfig">) => !f.latchOnly },
+    repairConfig: {
+      ...latchOnlyVariants,
+      withRestart: (change: ChangeOf<"repairConfig">) => !change.latchOnly,
+    },
   },
   setUp: {
-    fits: (f) => !isStatic(f.options.zookeeper),
+    fits: (change) => !isStatic(change.options.zookeeper),
     otherwise:
       "this playbook is for a dynamic ensemble, but the service has `membership: static`: start from `quorate playbook zookeeper-static`",
   },

@@ -13,42 +13,46 @@ export type ZooKeeperOptions = OptionsOf<typeof zookeeperOptions>;
 export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;
 
 /** The list of servers stands in each server's zoo.cfg, and nowhere else. */
-export const isStatic = (o: ZooKeeperOptions): boolean => o.membership === "static";
+export const isStatic = (options: ZooKeeperOptions): boolean => options.membership === "static";
 
 /** Where a server's peers reach it, as the record writes it: `ADDRESS:QUORUMPORT:ELECTIONPORT`. */
-export const peerAddress = (n: HostNode, o: ZooKeeperOptions): string =>
-  `${bracketed(plainHost(n.address))}:${o.quorumPort}:${o.electionPort}`;
+export const peerAddress = (node: HostNode, options: ZooKeeperOptions): string =>
+  `${bracketed(plainHost(node.address))}:${options.quorumPort}:${options.electionPort}`;
 
 /** Where its clients reach it, as the record has it: `ADDRESS:PORT`. */
-export const clientAddress = (n: HostNode, o: ZooKeeperOptions): string =>
-  `${bracketed(plainHost(n.address))}:${o.clientPort}`;
+export const clientAddress = (node: HostNode, options: ZooKeeperOptions): string =>
+  `${bracketed(plainHost(node.address))}:${options.clientPort}`;
 
 /** The key of zoo.cfg that binds the client port to the address of the node, if the options ask for that. */
-export const boundSettings = (n: HostNode, o: ZooKeeperOptions): Readonly<Record<string, string>> =>
-  o.clientPortBound
-    ? { [o.clientTls ? "secureClientPortAddress" : "clientPortAddress"]: plainHost(n.address) }
+export const boundSettings = (node: HostNode, options: ZooKeeperOptions): Readonly<Record<string, string>> =>
+  options.clientPortBound
+    ? { [options.clientTls ? "secureClientPortAddress" : "clientPortAddress"]: plainHost(node.address) }
     : {};
 
 /** Where a list says that a server serves clients. It has no place for a port that takes only TLS. */
-const servesAt = (o: ZooKeeperOptions, host: string, port: string | number = o.clientPort): string =>
-  o.clientTls ? "" : `;${o.clientPortBound ? bracketed(plainHost(host)) : "0.0.0.0"}:${port}`;
+const servesAt = (
+  options: ZooKeeperOptions,
+  host: string,
+  port: string | number = options.clientPort,
+): string =>
+  options.clientTls ? "" : `;${options.clientPortBound ? bracketed(plainHost(host)) : "0.0.0.0"}:${port}`;
 
 /** A server as a reconfiguration and a server list name it, all but its id. */
 export const serverSpec = (
-  n: HostNode,
+  node: HostNode,
   role: "participant" | "observer",
-  o: ZooKeeperOptions,
-): string => `${peerAddress(n, o)}:${role}${servesAt(o, n.address)}`;
+  options: ZooKeeperOptions,
+): string => `${peerAddress(node, options)}:${role}${servesAt(options, node.address)}`;
 
 /** A line of a server list for a member of the record. */
 export const serverLine = (
   m: Pick<Member, "id" | "role" | "peerUrls" | "clientUrls">,
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
 ): string => {
   const port = /:(\d+)$/.exec(m.clientUrls[0] ?? "")?.[1];
   const role = m.role === "voter" ? "participant" : "observer";
   return `server.${m.id}=${m.peerUrls.join("|")}:${role}${
-    servesAt(o, hostIn(m.clientUrls[0] ?? m.peerUrls[0] ?? ""), port)
+    servesAt(options, hostIn(m.clientUrls[0] ?? m.peerUrls[0] ?? ""), port)
   }`;
 };
 

@@ -16,8 +16,8 @@ export interface Voters {
 }
 
 /** The member is down, and its host cannot be reached. */
-export const isLost = (seen: Observation, m: Member): boolean =>
-  m.health === "unhealthy" && seen.nodes[m.node ?? ""]?.reached !== true;
+export const isLost = (seen: Observation, member: Member): boolean =>
+  member.health === "unhealthy" && seen.nodes[member.node ?? ""]?.reached !== true;
 
 export const votersIn = (seen: Observation): Voters => {
   const names = (members: Observation["members"]) => members.map((m) => m.node ?? m.name);

@@ -15,18 +15,18 @@ export const idsAreWritten = (seen: Observation): boolean =>
  * The highest id that the first latch writes into `/quorate` of an adopted dynamic ensemble, once a plan has latched a node. A real
  * check never finds a node that is both unnamed and latched.
  */
-export function plannedHighestId(o: ZooKeeperOptions, seen: Observation): string | undefined {
+export function plannedHighestId(options: ZooKeeperOptions, seen: Observation): string | undefined {
   const isLatched = Object.values(seen.nodes).some((f) =>
     detailsOf(f).unnamed && typeof f.latch !== "string"
   );
-  return isLatched && !isStatic(o) ? o.ensemble?.split(" ")[1] : undefined;
+  return isLatched && !isStatic(options) ? options.ensemble?.split(" ")[1] : undefined;
 }
 
 /** One that joins needs an id that nobody ever had. */
-export function noId(o: ZooKeeperOptions, seen: Observation): Refusal {
+export function noId(options: ZooKeeperOptions, seen: Observation): Refusal {
   const written = idsAreWritten(seen);
   // In a static ensemble the list of servers follows.
-  const more = `${isStatic(o) ? " followed by the rest of its old value" : ""}, where HIGHEST is`;
+  const more = `${isStatic(options) ? " followed by the rest of its old value" : ""}, where HIGHEST is`;
   const set = (verb: string, rest = more) => inShell(`${verb} /quorate "${seen.clusterId} HIGHEST"${rest}`);
   return {
     rule: "S22",

@@ -22,23 +22,24 @@ import { endFirstStart } from "./settings/own_file.ts";
 import { reload } from "./static/rolling_restart.ts";
 
 /** S18: the read in a new session brings the server up to date before its files are archived. */
-export const snapshot = (c: Context, leaving?: Member) =>
-  q.snapshotSteps(c, leaving, "snapshot.tgz", (file) => ({
+export const snapshot = (context: Context, leaving?: Member) =>
+  q.snapshotSteps(context, leaving, "snapshot.tgz", (file) => ({
     title: "do a linearizable read, then archive the newest snapshot and the transaction logs that follow it",
-    command: through(c, sh`zk_backup ${c.options.dataDir} ${file}`),
+    command: through(context, sh`zk_backup ${context.options.dataDir} ${file}`),
   }));
 
 /** Starts a server on its own data. After a recovery, that data brings its list of servers. */
 export const startCommand = ({ options: o }: Context): Command =>
   sh`zk_start ${o.unit} ${o.dataDir} ${o.config}`;
 
-export const startOwn = (n: HostNode, c: Context) => q.startOwn(n, c.seen, layout(c), startCommand(c));
+export const startOwn = (node: HostNode, context: Context) =>
+  q.startOwn(node, context.seen, layout(context), startCommand(context));
 
 /** A leader stays down until the others have elected another. A static server first checks that the others can spare it. */
-export const restart = (n: HostNode, c: Context) =>
-  isStatic(c.options) ? reload(`restart:${n.name}`, n, c) : step(
+export const restart = (n: HostNode, context: Context) =>
+  isStatic(context.options) ? reload(`restart:${n.name}`, n, context) : step(
     `restart:${n.name}`,
-    run(sh`zk_restart ${c.service} ${c.options.unit} ${clientAddress(n, c.options)}`),
+    run(sh`zk_restart ${context.service} ${context.options.unit} ${clientAddress(n, context.options)}`),
     {
       title: `restart ZooKeeper on ${n.name}`,
       on: node(n),
@@ -49,12 +50,14 @@ export const restart = (n: HostNode, c: Context) =>
   );
 
 /** In an adopted ensemble, its name is written beside the data first. */
-export function latch(n: HostNode, c: Context) {
-  const name = sh`zk_named ${c.options.dataDir} ${derived("clusterId")} ${memberId({ node: n.name })}`;
-  const own = q.latch(n, layout(c), [...q.formerClusters(c.seen.nodes)]);
+export function latch(node: HostNode, context: Context) {
+  const name = sh`zk_named ${context.options.dataDir} ${derived("clusterId")} ${
+    memberId({ node: node.name })
+  }`;
+  const own = q.latch(node, layout(context), [...q.formerClusters(context.seen.nodes)]);
   return [
     own.action.do === "run"
-      ? { ...own, action: run(sh`${name} && ${own.action.command}${endFirstStart(c)}`) }
+      ? { ...own, action: run(sh`${name} && ${own.action.command}${endFirstStart(context)}`) }
       : own,
   ];
 }

@@ -27,19 +27,19 @@ export function loggedOut(change: Change, seen: Observation): Refusal | undefine
 }
 
 /** A server that the change may be made through has not at hand who may reconfigure: it would be refused half-way. */
-export function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation): Refusal | undefined {
+export function nobodyMay(options: ZooKeeperOptions, change: Change, seen: Observation): Refusal | undefined {
   const leaves = change.case === "remove" ? change.member.id : undefined;
   const through = voters(seen).filter((m) => m.health === "healthy" && m.id !== leaves)
     .flatMap((m) => m.node ?? [])
     .filter((name) => detailsOf(seen.nodes[name]).noSuperUser === true);
   if (through.length === 0) return undefined;
   const reason = { kind: "unsupported", what: "noSuperUser", nodes: through } as const;
-  if (o.clientSasl !== undefined && o.auth === undefined) {
+  if (options.clientSasl !== undefined && options.auth === undefined) {
     return {
       rule: "S22",
       evidence: `the user that Quorate logs in as on ${
         through.join(", ")
-      } (${o.clientSasl}) is not allowed to change the members`,
+      } (${options.clientSasl}) is not allowed to change the members`,
       unblock: giveRights(votersIn(seen)),
       effect: { does: "restarts" },
       reason,
@@ -49,14 +49,14 @@ export function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation
   return {
     rule: "S22",
     evidence: `Quorate has no super user to change the members with on ${through.join(", ")}: ${
-      o.auth === undefined
+      options.auth === undefined
         ? "options.auth is not set, and Quorate has not created a super user on these servers"
-        : `the file ${o.auth} (options.auth) does not exist or cannot be read`
+        : `the file ${options.auth} (options.auth) does not exist or cannot be read`
     }`,
     unblock:
       "put `digest super:PASSWORD`, with the password of the servers' super user (superDigest), into a " +
       `file of mode 600 on each host${
-        o.auth === undefined ? ", and set options.auth to its path" : `, at ${o.auth}`
+        options.auth === undefined ? ", and set options.auth to its path" : `, at ${options.auth}`
       }`,
     reason,
     preconditions: [{ kind: "configured", key: "options.auth" }],

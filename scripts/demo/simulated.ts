@@ -163,7 +163,8 @@ class Simulated implements Stage {
 
   async #checked() {
     const { service: { plugin }, target } = this.#bound;
-    const run = this.#run(), checked = await this.#passing(checkReadOnly(run));
+    const run = this.#run();
+    const checked = await this.#passing(checkReadOnly(run));
     return { plugin, target, ...checked, assessment: reassess(run, checked) };
   }
 

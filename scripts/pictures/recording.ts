@@ -6,7 +6,8 @@
 import xterm from "@xterm/headless";
 import { escaped, svg } from "./svg.ts";
 
-export const COLUMNS = 90, ROWS = 24;
+export const COLUMNS = 90;
+export const ROWS = 24;
 
 /** What a program wrote, and how long the terminal then stayed unchanged. */
 export interface Output {
@@ -14,7 +15,9 @@ export interface Output {
   readonly ms: number;
 }
 
-const CELL_WIDTH = 8.4, LINE_HEIGHT = 19, PADDING = 14;
+const CELL_WIDTH = 8.4;
+const LINE_HEIGHT = 19;
+const PADDING = 14;
 /** By ANSI colour number. */
 const COLOURS = ["#8b949e", "#ff7b72", "#56d364", "#e3b341", "#79c0ff", "#d2a8ff", "#56d4dd", "#e6edf3"];
 
@@ -28,7 +31,8 @@ function lineSvg(line: xterm.IBufferLine | undefined): string {
       ...cell.isFgPalette() ? [`c${cell.getFgColor() % 8}`] : cell.isDim() ? ["c0"] : [],
       ...cell.isBold() ? ["b"] : [],
     ].join(" ");
-    const last = runs.at(-1), text = cell.getChars() || " ";
+    const last = runs.at(-1);
+    const text = cell.getChars() || " ";
     if (last?.style === style) last.text += text;
     else runs.push({ column, style, text });
   }

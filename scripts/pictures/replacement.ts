@@ -16,7 +16,12 @@ const roleAfter: Readonly<Record<string, Role>> = {
   promotes: "voter",
 };
 
-const WIDTH = 784, ROW = 26, TOP = 84, FIRST_LANE = 440, LANE = 56, BAR = 50;
+const WIDTH = 784;
+const ROW = 26;
+const TOP = 84;
+const FIRST_LANE = 440;
+const LANE = 56;
+const BAR = 50;
 
 const STYLE = `
 svg{--back:#fff;--text:#1f2328;--dim:#59636e;--rule:#d1d9e0;--voter:#aceebb;--down:#ffcecb;--learner:#fae17d}
@@ -37,13 +42,14 @@ export function replacementSvg(
 ): string {
   const roles = new Map(Object.entries(before));
   const laneOf = (node: string): number => FIRST_LANE + LANE * [...roles.keys()].indexOf(node);
-  const row = (i: number, step: Step | undefined, labelled: readonly string[]): readonly string[] => {
-    const y = TOP + i * ROW, base = y + 17;
+  const row = (index: number, step: Step | undefined, labelled: readonly string[]): readonly string[] => {
+    const y = TOP + index * ROW;
+    const base = y + 17;
     const count = (...wanted: Role[]): number => [...roles.values()].filter((r) => wanted.includes(r)).length;
     const weight = labelled.length > 0 ? "b" : "";
     return [
       `<line x1="16" x2="${WIDTH - 16}" y1="${y}" y2="${y}"/>`,
-      ...step ? [text(34, base, "dim end", `${i}`)] : [],
+      ...step ? [text(34, base, "dim end", `${index}`)] : [],
       text(44, base, weight, step?.title ?? "before"),
       ...[...roles].flatMap(([node, role]) => [
         ...role === "none" ? [] : [
@@ -59,12 +65,13 @@ export function replacementSvg(
   };
   const rows = [
     row(0, undefined, [...roles].flatMap(([node, role]) => role === "none" ? [] : [node])),
-    ...steps.filter(({ skip }) => !skip).map((step, i) => {
-      const role = roleAfter[step.effect], [, node = ""] = step.id.split(":");
-      if (role === undefined) return row(i + 1, step, []);
+    ...steps.filter(({ skip }) => !skip).map((step, index) => {
+      const role = roleAfter[step.effect];
+      const [, node = ""] = step.id.split(":");
+      if (role === undefined) return row(index + 1, step, []);
       if (!roles.has(node)) throw new Error(`The step ${step.id} names no node`);
       roles.set(node, role);
-      return row(i + 1, step, [node]);
+      return row(index + 1, step, [node]);
     }),
   ];
   return svg({

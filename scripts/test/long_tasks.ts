@@ -18,7 +18,8 @@ const FLEETS = new URL("../../test/fleets/", import.meta.url);
 const fleets = [...Deno.readDirSync(FLEETS)].map(({ name }) => name)
   .filter((name) => existsSync(new URL(`${name}/fleet.yaml`, FLEETS))).sort();
 
-const RUN = "run -A --no-check", TEST = "test -A --no-check";
+const RUN = "run -A --no-check";
+const TEST = "test -A --no-check";
 const RECOVERED = "etcd-3.7 zookeeper zookeeper-static ceph-mon";
 const FORTY = "1-10 11-20 21-30 31-40";
 

@@ -55,7 +55,8 @@ const isDefaultRun = !records && names.length === 0;
 const mistake = usageMistake();
 if (mistake !== undefined) refuse(mistake);
 
-const record = new TestRecord(), results = record.latest();
+const record = new TestRecord();
+const results = record.latest();
 const commit = records ? record.cleanCommit() : undefined;
 const seed = Number(flags.seed ?? (isSearch ? freshSeed() : FIXED_SEED));
 const asked = askedStages();
@@ -78,7 +79,8 @@ const stages = asked.map((jobs) =>
 
 const known = await hostObstacle();
 const startsHosts = known === undefined && stages.flat().some((job) => job.level === "hosts");
-let interrupted = false, hasInstallFailed = false;
+let interrupted = false;
+let hasInstallFailed = false;
 for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143], ["SIGHUP", 129]] as const) {
   Deno.addSignalListener(signal, async () => {
     interrupted = true;

@@ -37,7 +37,8 @@ export class TestRecord {
 
   /** The latest result of each job. */
   latest(): ReadonlyMap<string, Result> {
-    const { path } = this, text = path !== undefined && existsSync(path) ? Deno.readTextFileSync(path) : "";
+    const { path } = this;
+    const text = path !== undefined && existsSync(path) ? Deno.readTextFileSync(path) : "";
     // A full disk may have cut a line short.
     const results = text.split("\n").filter((line) => line.endsWith("}}")).map((line): Result =>
       JSON.parse(line)
@@ -46,7 +47,8 @@ export class TestRecord {
   }
 
   add({ figures, ...result }: Result): void {
-    const { path } = this, line = `\n${JSON.stringify({ ...result, figures })}`;
+    const { path } = this;
+    const line = `\n${JSON.stringify({ ...result, figures })}`;
     if (path !== undefined) Deno.writeTextFileSync(path, line, { append: true });
   }
 

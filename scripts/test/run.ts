@@ -61,8 +61,8 @@ export async function runAll(
     await obstacle.then(() => lane([...jobs]));
     return ends;
   }
-  const here = jobs.filter((job) => job.level !== "hosts"),
-    there = jobs.filter((job) => job.level === "hosts");
+  const here = jobs.filter((job) => job.level !== "hosts");
+  const there = jobs.filter((job) => job.level === "hosts");
   // A lane whose queue is empty helps with the other one. Hosts are heavy, so they get only one more.
   await Promise.all([
     ...Array.from({ length: local }, (_, at) => lane(here).then(() => at === 0 ? lane(there) : undefined)),

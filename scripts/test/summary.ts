@@ -43,7 +43,8 @@ export function summaryOf(ends: readonly Ended[], isStrict: boolean, longerFiles
 
   const failed = sum((end) => end.failed) + (isStrict ? needs.length : 0);
   const skipped = needs.length > 0 && !isStrict ? `, ${needs.length} skipped` : "";
-  const passed = sum((end) => end.passed), isEmpty = ends.length > 0 && passed + failed === 0;
+  const passed = sum((end) => end.passed);
+  const isEmpty = ends.length > 0 && passed + failed === 0;
   if (isEmpty) lines.push("No test has run.");
   lines.push(`${passed} passed, ${failed} failed${skipped}`);
   return { text: lines.join("\n"), hasPassed: failed === 0 && !isEmpty };

@@ -20,7 +20,8 @@ export function changeAlerts(
   options: AlertOptions,
   hasProblems: boolean,
 ): readonly Alert[] {
-  const { on, host, begun, tasks } = options, missed = options.missed?.[channel];
+  const { on, host, begun, tasks } = options;
+  const missed = options.missed?.[channel];
   const whole = withMissed(summary, missed);
   const isNews = (change: NamedChange): boolean =>
     tasks === true || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);

@@ -34,7 +34,8 @@ interface DueAlerts {
 
 /** `host` is the management node. */
 export function dueAlerts(record: SentRecord, run: AlertedRun, host: string): DueAlerts {
-  const { incidents, outage, missed, begun } = record, { receivers, alertAfterMs } = run;
+  const { incidents, outage, missed, begun } = record;
+  const { receivers, alertAfterMs } = run;
   const summary = withOutage(withoutProtectionProblems(run.summary), outage);
   const channels = CHANNELS.filter((channel) => receivers[channel] !== undefined);
   const options = { channels, on: receivers.on, tasks: receivers.tasks, host, alertAfterMs, missed, begun };

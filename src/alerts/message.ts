@@ -141,7 +141,8 @@ const JOINS = ["replace", "add"];
 
 /** "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
 function sparesText(summary: RunSummary): string | undefined {
-  const joined = joinsOfSpares(summary, summary.done), left = sparesIn(summary)?.ready.length;
+  const joined = joinsOfSpares(summary, summary.done);
+  const left = sparesIn(summary)?.ready.length;
   if (joined.length === 0) return undefined;
   return [
     ...joined.map(({ spare, member, isDown }) =>
@@ -222,8 +223,8 @@ function sentencesOf(
   const margin = changes.length > done.length && !matchesConfig(summary) ? undefined : marginOf(seen);
   const did = titlesOf(done);
   const completed = did === "" ? undefined : `Completed before: ${did}.`;
-  const adviceOf = (r: Refusal): string =>
-    remedyOf(r, done.some(isRecovery)) ?? `Fix: ${inOneLine(r.unblock)}.`;
+  const adviceOf = (refusal: Refusal): string =>
+    remedyOf(refusal, done.some(isRecovery)) ?? `Fix: ${inOneLine(refusal.unblock)}.`;
   const last = changes.length > done.length || kind === "failure" ? changes.at(-1) : undefined;
   const why = failure === undefined
     ? end?.why

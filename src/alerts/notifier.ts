@@ -88,7 +88,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     const files = await Promise.all(paths.map((path) => lock(path, patienceMs)));
     await work().finally(() => files.forEach((file) => file?.close()));
   }
-  const summaries = new Map<string, RunSummary>(), hasEnded = new Set<string>();
+  const summaries = new Map<string, RunSummary>();
+  const hasEnded = new Set<string>();
   const configured = new Map(
     configs.flatMap(({ alerts, services }) =>
       services.map(({ name, policy }) => [name, { alerts, policy }] as const)
@@ -210,7 +211,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       await writeMetrics(textfile, [unended]);
     },
     interimAlerts(service, cures) {
-      const summary = summaries.get(service), { alerts, policy } = configured.get(service) ?? {};
+      const summary = summaries.get(service);
+      const { alerts, policy } = configured.get(service) ?? {};
       return async () => {
         if (alerts === undefined || policy === undefined || summary === undefined) return;
         await notify([{

@@ -27,7 +27,8 @@ export function withoutProvisional(
   { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
 ): Incident | undefined {
-  const fingerprint = quorumFingerprint(service), sent = incident?.sent[fingerprint];
+  const fingerprint = quorumFingerprint(service);
+  const sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost" || end.isInterim) {
     return incident;
   }
@@ -43,7 +44,8 @@ export function withProvisional(
   { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
 ): Incident | undefined {
-  const fingerprint = quorumFingerprint(service), sent = incident?.sent[fingerprint];
+  const fingerprint = quorumFingerprint(service);
+  const sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost") return incident;
   return { ...incident, sent: { ...incident.sent, [fingerprint]: union(sent, provisional) } };
 }

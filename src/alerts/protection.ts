@@ -23,7 +23,8 @@ interface Sources {
 export async function metricsState({ config }: AlertedRun, { dir }: Sources): Promise<ProtectionState> {
   const textfile = config?.metrics?.textfile;
   if (textfile === undefined) return notConfigured("metrics.textfile is not set");
-  const folder = dirname(textfile), failure = await metricsFailure(dir, textfile);
+  const folder = dirname(textfile);
+  const failure = await metricsFailure(dir, textfile);
   const unwritten = (evidence: string, unblock: string): ProtectionState =>
     broken("the metrics cannot be written", [
       {

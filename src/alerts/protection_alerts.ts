@@ -52,7 +52,8 @@ export function protectionAlerts(
   options: AlertOptions,
   ofService: readonly Alert[],
 ): Transition {
-  const { host, alertAfterMs } = options, { time } = summary;
+  const { host, alertAfterMs } = options;
+  const { time } = summary;
   if (protection.state !== "broken") {
     return resolve(
       recorded,
@@ -82,7 +83,8 @@ export function protectionAlerts(
         ageOf(incident.firstSeen[key] ?? time, time) >= alertAfterMs
       ),
     (channel, { key }) => {
-      const changes = changesFor(channel), about = aboutOf(incident, protection, key, summary, host);
+      const changes = changesFor(channel);
+      const about = aboutOf(incident, protection, key, summary, host);
       const message = protectionMessage(protection, summary, about, usesSpare(changes) ? changes : []);
       // An alert lists all problems, also those that are not due yet.
       return { channel, message, reports: problems.map((one) => one.key) };

@@ -44,7 +44,8 @@ const EMPTY: SentRecord = { incidents: {}, missed: {}, begun: {}, unsent: [] };
 
 /** `dir` is the state directory. An unreadable record counts as empty, which costs one repeated alert at most. */
 export async function openSentRecord(dir: string, service: string): Promise<SentRecordFile> {
-  const path = servicePaths(dir, service).alerts, folder = join(MEMORY, `quorate-${Deno.uid()}`);
+  const path = servicePaths(dir, service).alerts;
+  const folder = join(MEMORY, `quorate-${Deno.uid()}`);
   const file = storedRecord(path, sentRecordSchema, storedForm);
   // An empty record is written too, because it has to hide the older one in the state directory.
   const fallback = storedRecord(

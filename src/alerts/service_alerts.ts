@@ -109,7 +109,8 @@ interface Findings {
 }
 
 function findingsOf(recorded: Incident | undefined, summary: RunSummary, alertAfterMs: number): Findings {
-  const { seen, time, end } = summary, problems = problemsOf(summary);
+  const { seen, time, end } = summary;
+  const problems = problemsOf(summary);
   // A run that saw nothing of the service says nothing about its hosts.
   const isBlind = seen === undefined || seen.state === "unknown" || end?.isInterim === true;
   const firstSeen = {
@@ -131,8 +132,10 @@ const isSettled = (summary: RunSummary): boolean =>
     summary.refusals.every(isUpgradePause));
 
 function afterCheck(recorded: Incident | undefined, summary: RunSummary, options: AlertOptions): Transition {
-  const { host, missed } = options, { time, seen } = summary;
-  const findings = findingsOf(recorded, summary, options.alertAfterMs), { due, firstSeen } = findings;
+  const { host, missed } = options;
+  const { time, seen } = summary;
+  const findings = findingsOf(recorded, summary, options.alertAfterMs);
+  const { due, firstSeen } = findings;
   const age = ageOf(recorded?.checked ?? time, time);
   const before = due.length > 0 && age > OUTDATED_MS ? undefined : recorded;
   const isOver = due.length === 0 && isSettled(summary);
@@ -166,7 +169,8 @@ function raiseProblems(
   { problems, due, firstSeen }: Findings,
   options: AlertOptions,
 ): Transition {
-  const { host, on, missed } = options, { time, seen, end } = summary;
+  const { host, on, missed } = options;
+  const { time, seen, end } = summary;
   const keysOf = (some: readonly TrackedProblem[]) =>
     some.flatMap((problem) => coveredKeys(summary.service, problem));
   const isComplete = seen !== undefined && seen.state !== "unknown" &&
@@ -207,7 +211,8 @@ const withoutFutureTimes = (incident: Incident, time: string): Incident => ({
  * repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers know the incident by it.
  */
 function withDataKeys({ hasTextKeys, ...open }: Incident, due: readonly TrackedProblem[]): Incident {
-  const channels = Object.values(open.sent).at(-1), last = fingerprintOf(open);
+  const channels = Object.values(open.sent).at(-1);
+  const last = fingerprintOf(open);
   if (!hasTextKeys || channels === undefined || last === undefined) return open;
   const same = due.filter(({ kind }) => kind !== "quorumLost").map(({ key }) => [key, channels]);
   return { ...open, sent: { ...Object.fromEntries(same), ...open.sent }, last };

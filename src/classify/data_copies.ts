@@ -19,7 +19,8 @@ export function copiesOf(
   surveyed: Readonly<Record<string, Surveyed>>,
   snapshot?: NewestSnapshot,
 ): readonly DataCopy[] {
-  const { current } = survivorsOf(target, seen, surveyed), [best] = current;
+  const { current } = survivorsOf(target, seen, surveyed);
+  const [best] = current;
   // Logs of different clusters cannot be compared.
   const isOneCluster = current.every(({ clusterId }) => clusterId === best?.clusterId);
   // Nor can different histories, or logs that may still be growing.

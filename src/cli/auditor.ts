@@ -33,7 +33,8 @@ export function auditAll(
 ): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const checked = await checkReadOnly(run), { seen } = checked;
+    const checked = await checkReadOnly(run);
+    const { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
     const management = managementOf(run, protections, dir, listens(run));
@@ -84,9 +85,9 @@ export class PageAudits {
   }
 
   #hosts(run: Composition, seen: Observation): Tested["hosts"] {
-    const { members, nodes, service } = seen,
-      atMs = run.outside.clock.now(),
-      last = this.#tested.get(service);
+    const { members, nodes, service } = seen;
+    const atMs = run.outside.clock.now();
+    const last = this.#tested.get(service);
     const stamp = JSON.stringify([
       run.target.policy,
       members.map(({ node = "", role }) => [node, role, nodes[node]?.unit, nodes[node]?.latch]),

@@ -93,7 +93,8 @@ export async function selectServices(
 ): Promise<Selection> {
   const read = await readConfigs(cli, flags, warn, review);
   if (read === undefined) throw new Exit(EXIT.config);
-  const all = servicesIn(read.configs), known = all.map(({ service }) => service.name);
+  const all = servicesIn(read.configs);
+  const known = all.map(({ service }) => service.name);
   const named = new Set(names);
   const [wrong] = named.difference(new Set(known));
   if (wrong !== undefined) {

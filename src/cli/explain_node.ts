@@ -77,7 +77,8 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
     search.wishes,
   );
   for (const one of found.kind === "config" ? [found.plan] : tried) {
-    const { run } = search.checked(one), node = nodeIn(run, name);
+    const { run } = search.checked(one);
+    const node = nodeIn(run, name);
     if (node !== undefined) {
       return await report(cli, flags, [await explanationOf(run, one.seen, node, undefined)]);
     }

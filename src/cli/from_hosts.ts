@@ -107,7 +107,8 @@ export async function searchOf(
       stateDir(cli, flags),
       cli,
     );
-    const [own] = composed.runs(), shared = fleet(config.nodes);
+    const [own] = composed.runs();
+    const shared = fleet(config.nodes);
     if (own === undefined) throw new Error("the generated config has no service");
     const store = remembers
       ? own.outside.store
@@ -122,7 +123,8 @@ export async function searchOf(
     return planService(run.service, run.target, checked);
   };
   const readiness: Adopting["readiness"] = async (_text, seen) => {
-    const stored = checks.get(seen), readiness = stored && await checkReadiness(stored.run, seen);
+    const stored = checks.get(seen);
+    const readiness = stored && await checkReadiness(stored.run, seen);
     if (stored !== undefined) checks.set(seen, { ...stored, readiness });
     return readiness;
   };

@@ -151,7 +151,8 @@ async function unattended(
   });
   await using connections = connectionsOf(cli, flags);
   const { outside } = await searchOf(cli, flags, { fleet: connections.fleet, file, remembers: true });
-  const { config, text } = interview.config(), plan = await outside.plan(text);
+  const { config, text } = interview.config();
+  const plan = await outside.plan(text);
   if ("kind" in plan) throw new TypeError("Cannot plan with a config that was valid");
   const readiness = readinessNotes(await outside.readiness(text, plan.seen))
     .filter(({ evidence }) => adoption.remarks.every((earlier) => earlier.evidence !== evidence));

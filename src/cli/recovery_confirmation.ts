@@ -83,7 +83,8 @@ export async function again(
   }
   const read = await selectServices(cli, flags, [name], false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [run] = composed.runs(), [one] = read.services;
+  const [run] = composed.runs();
+  const [one] = read.services;
   if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
   const refusal = recoveryRuledOut(run);
   if (refusal !== undefined) {

@@ -23,7 +23,8 @@ export async function renderStatusPage(
 ): Promise<string> {
   const facts = [...schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]))];
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
-  const names = services.map(nameOf), nowMs = Date.parse(page.time);
+  const names = services.map(nameOf);
+  const nowMs = Date.parse(page.time);
   const [only] = names.length === 1 ? names : [];
   /** A file that cannot be read must not hide the present state. */
   const reported = (label: string) => (error: unknown): readonly never[] => {

@@ -132,7 +132,8 @@ export function* memberProblems(
   taken: unknown = [],
 ): Generator<Finding> {
   if (!Array.isArray(members)) return;
-  const seen = new Set<string>(), voters = new Set<unknown>(Array.isArray(taken) ? taken : []);
+  const seen = new Set<string>();
+  const voters = new Set<unknown>(Array.isArray(taken) ? taken : []);
   for (const [i, member] of members.entries()) {
     if (typeof member !== "string") continue;
     if (voters.has(member)) {

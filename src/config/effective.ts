@@ -38,7 +38,8 @@ function effectiveService(
   { plugin, spares, policy }: ServiceConfig,
   written: Written,
 ): Written {
-  const own = mapOf(written.policy), isScheduled = policy.backup && policy.backup.everyMs !== undefined;
+  const own = mapOf(written.policy);
+  const isScheduled = policy.backup && policy.backup.everyMs !== undefined;
   // These defaults are applied where the settings are used, so the schema does not have them.
   const expanded = {
     ...own,

@@ -80,7 +80,8 @@ export function installerSettings(
 
 /** `place`: that of the service. */
 export function* installerProblems({ inventory = {}, provision }: Written, place: Place): Generator<Finding> {
-  const { hostname, groups = [], vars = {} } = inventory, at = [...place, "inventory"];
+  const { hostname, groups = [], vars = {} } = inventory;
+  const at = [...place, "inventory"];
   const templates = [
     { place: [...at, "hostname"], value: hostname ?? "" },
     ...Object.entries(vars).map(([name, value]) => ({ place: [...at, "vars", name], value })),

@@ -26,7 +26,8 @@ export async function missingFiles(
   cwd: string,
   home: string | undefined,
 ): Promise<readonly Finding[]> {
-  const findings: Finding[] = [], checked = new Set<string>();
+  const findings: Finding[] = [];
+  const checked = new Set<string>();
   for (const { place, path, kind, otherwise } of neededBy(config)) {
     if (path === undefined || checked.has(path)) continue;
     checked.add(path);
@@ -49,7 +50,8 @@ async function flawOf(path: string, kind: Needed["kind"]): Promise<string | unde
 }
 
 function* neededBy(config: Config): Generator<Needed> {
-  const { lock, metrics, nodes, services } = config, alerts: Receivers | undefined = config.alerts;
+  const { lock, metrics, nodes, services } = config;
+  const alerts: Receivers | undefined = config.alerts;
   const logins = [
     { above: [], ssh: config.ssh },
     ...nodes.map(({ name, ssh }) => ({ above: ["nodes", name], ssh })),
@@ -78,7 +80,8 @@ function* neededBy(config: Config): Generator<Needed> {
 }
 
 function* neededByService({ name, policy, publish = [], options }: ServiceConfig): Generator<Needed> {
-  const above = ["services", name], { copyTo = [] } = policy.backup || {};
+  const above = ["services", name];
+  const { copyTo = [] } = policy.backup || {};
   for (const [at, target] of copyTo.entries()) {
     const place = [...above, "policy", "backup", "copyTo", at];
     const otherwise = "no backup is copied to this destination";

@@ -43,9 +43,9 @@ export interface ConfiguredRun extends ServiceRun {
 }
 
 /** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
-export type Work = (run: ConfiguredRun, emit: (h: Happening) => void) => Promise<number>;
+export type Work = (run: ConfiguredRun, emit: (happening: Happening) => void) => Promise<number>;
 
-type Apply = (emit: (h: Happening) => void, stop: AbortSignal) => Promise<Applied>;
+type Apply = (emit: (happening: Happening) => void, stop: AbortSignal) => Promise<Applied>;
 
 /** What the manager gives to every job. */
 export interface JobPass {

@@ -33,11 +33,13 @@ export async function passAccepting(
   for (;;) {
     const objections = new Map<string, readonly RiskyRefusal[]>();
     const code = await manager.pass(async (run, emit) => {
-      const { name } = run.service, { accepted, unrecorded = [] } = byService.get(name) ?? {};
+      const { name } = run.service;
+      const { accepted, unrecorded = [] } = byService.get(name) ?? {};
       for (const refusal of unrecorded.splice(0)) {
         const text = acceptedText(operator.name, refusal);
         emit({ event: "warned", text, accepted: refusal.risk });
-        const about = { service: name, run: run.id ?? "", text, refusal }, { dir, warn } = manager.settings;
+        const about = { service: name, run: run.id ?? "", text, refusal };
+        const { dir, warn } = manager.settings;
         for (const error of await alertAccepted(run.config?.alerts, about, dir)) warn(error);
       }
       return await work({ ...run, accepted }, (h) => {

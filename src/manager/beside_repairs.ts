@@ -25,7 +25,8 @@ export async function besideRepairs(
   rounds: Rounds,
 ): Promise<number> {
   if (due.length === 0 || rounds.stop.aborted) return 0;
-  const before = problems(), outdated = new AbortController();
+  const before = problems();
+  const outdated = new AbortController();
   const stop = AbortSignal.any([rounds.stop, outdated.signal]);
   const repair = async (): Promise<void> => {
     // The next run applies the new config, and does the work.

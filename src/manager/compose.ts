@@ -97,8 +97,8 @@ export function compose(
     compose: (other, fleet) =>
       compose([other], stateDir, { ...ssh && { ssh }, fleet, secretsFolder }, onFallback, reading),
   });
-  const shared = configs.map((config, i) => {
-    const fleet = fleets[i];
+  const shared = configs.map((config, index) => {
+    const fleet = fleets[index];
     if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
     return {
       config,
@@ -127,7 +127,8 @@ export function compose(
         );
         const { backup } = target.policy;
         const backups = backupsOf({ config, service: one }, stateDir, ssh);
-        const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
+        const backupDir = backup === false ? undefined : backup.dir;
+        const { readSnapshot } = one.plugin;
         const surplus = readSnapshot &&
           (async (paths: readonly string[], keep: number) =>
             (await import("../features/backup/restore_points.ts")).surplusSnapshots(

@@ -71,7 +71,8 @@ async function invalidRecipients({ name, policy }: ServiceConfig): Promise<reado
 
 function* tlsMistakes(service: ServiceConfig, c: Certificates | undefined): Generator<Finding> {
   if (c === undefined) return;
-  const place = tlsOf(service), { issue } = c;
+  const place = tlsOf(service);
+  const { issue } = c;
   if (issue === undefined) {
     const shared = c.leaves.find(({ key }) => bundlesOf(c).includes(key));
     if (shared === undefined) return;
@@ -98,10 +99,12 @@ function* tlsMistakes(service: ServiceConfig, c: Certificates | undefined): Gene
 
 /** Warns of each CA whose certificate cannot be read on this machine. */
 export function unreadableCas(config: Config, cwd: string): readonly Finding[] {
-  const path = resolve(cwd, config.path), checked = new Set<string>();
+  const path = resolve(cwd, config.path);
+  const checked = new Set<string>();
   return config.services.flatMap((service): readonly Finding[] => {
     const issue = certificatesOf(config, service)?.issue;
-    const key = issue?.command === undefined ? "ca" : "caFile", written = issue?.[key];
+    const key = issue?.command === undefined ? "ca" : "caFile";
+    const written = issue?.[key];
     if (issue === undefined || written === undefined) return [];
     const file = resolve(dirname(path), written);
     if (checked.has(file)) return [];

@@ -16,8 +16,11 @@ type OfRun = Pick<Signals, "onEvent" | "ended">;
 
 /** Precedes the notifier, for one run of one service. */
 export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
-  const ended = new AbortController(), scheduled = new Set<string>();
-  let queue = Promise.resolve(), hasOutage = false, hasAlarm = false;
+  const ended = new AbortController();
+  const scheduled = new Set<string>();
+  let queue = Promise.resolve();
+  let hasOutage = false;
+  let hasAlarm = false;
   const enqueue = (work: () => Promise<void>): void => {
     // `ended` throws the error.
     (queue = queue.then(work)).catch(() => {});

@@ -27,7 +27,7 @@ export const jobs: readonly Job[] = [
 /** Applies a service, including the work that must precede its changes. Only one job may have such work for a service. */
 export function applyWithJobs(
   run: ConfiguredRun,
-  emit: (h: Happening) => void,
+  emit: (happening: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> {
   const [apply] = jobs.flatMap((job) => job.beforeChanges?.(run) ?? []);

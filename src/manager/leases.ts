@@ -48,8 +48,8 @@ const urlsOf = (service: ServiceConfig): readonly string[] =>
   service.plugin.name === "etcd" ? service.members.map((n) => urlOf(service, n)) : [];
 
 // The options were validated by etcd's spec.
-const urlOf = (service: ServiceConfig, n: HostNode): string =>
-  normal(clientUrl(n, optionsOn(service.plugin.options, service, n.name) as Options & EtcdOptions));
+const urlOf = (service: ServiceConfig, node: HostNode): string =>
+  normal(clientUrl(node, optionsOn(service.plugin.options, service, node.name) as Options & EtcdOptions));
 
 /** Whether one of these endpoints is a member of the service, by its host name or its address, with or without TLS. */
 function isOwn(service: ServiceConfig, endpoints: readonly string[]): boolean {

@@ -49,10 +49,11 @@ export class Manager {
 
   /** Does the work for each service, side by side, then the jobs that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
-    const { configs } = this.settings, { stop, parallel, only, apart } = pass;
-    const runs = this.#runs(pass.request, only, apart),
-      serving = new Set<string>(),
-      healthy = new Set<string>();
+    const { configs } = this.settings;
+    const { stop, parallel, only, apart } = pass;
+    const runs = this.#runs(pass.request, only, apart);
+    const serving = new Set<string>();
+    const healthy = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const forJobs: JobPass = { ...this.settings, clock, stop };
@@ -186,8 +187,8 @@ function filesOf(configs: readonly Config[]): readonly string[] {
 }
 
 function withoutPlannedJobs(run: Composition): Composition {
-  const { service } = run,
-    tasks = service.tasks?.filter(({ name }) => jobs.every((job) => job.plannedAs !== name));
+  const { service } = run;
+  const tasks = service.tasks?.filter(({ name }) => jobs.every((job) => job.plannedAs !== name));
   return tasks === undefined || tasks.length === service.tasks?.length
     ? run
     : { ...run, service: { ...service, tasks } };

@@ -20,8 +20,10 @@ export function withProtections(
 ): Work {
   const machine = localMachine(here);
   return async (run, emit) => {
-    let seen: Observation | undefined, isInSync = false;
-    const onObserved = (one: Observation): void => void (seen = one), { name } = run.service;
+    let seen: Observation | undefined;
+    let isInSync = false;
+    const onObserved = (one: Observation): void => void (seen = one);
+    const { name } = run.service;
     const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
       if (h.event === "observed") isInSync = h.case === "steady";
       if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);

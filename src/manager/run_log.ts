@@ -25,7 +25,8 @@ export function runLog(
   id: string,
   { dir, version, warn }: Pick<JobPass, "dir" | "version" | "warn">,
 ): RunLog {
-  const journal = recorder(fileJournal(dir)), starter = origin();
+  const journal = recorder(fileJournal(dir));
+  const starter = origin();
   const history = new HistoryRecorder({
     target: run.target,
     config: run.config,

@@ -20,7 +20,8 @@ const models = new Map<string, ((options: never, optionsOn: (node: string) => ne
 export const modelOf = (
   service: Pick<ServiceConfig, "plugin" | "options" | "nodeOptions">,
 ): Model | undefined => {
-  const { plugin, options } = service, known = new Map<string, Options>();
+  const { plugin, options } = service;
+  const known = new Map<string, Options>();
   return models.get(plugin.name)?.(options as never, (node) => {
     if (!known.has(node)) known.set(node, optionsOn(plugin.options, service, node));
     return known.get(node) as never;

@@ -192,18 +192,21 @@ export type LaterCase = { [K in Case]: typeof TRAITS[K]["required"] extends true
 export const neededCases: readonly Case[] = caseNames.filter((name) => TRAITS[name].required);
 
 /** Whether this change affects running members. */
-export const disturbs = (c: Change): boolean =>
-  c.case === "task" ? c.disturbs : TRAITS[c.case].disturbs && !(c.case === "repairConfig" && c.latchOnly);
+export const disturbs = (change: Change): boolean =>
+  change.case === "task"
+    ? change.disturbs
+    : TRAITS[change.case].disturbs && !(change.case === "repairConfig" && change.latchOnly);
 
 /** One change: its case, and what the case is about. */
 export type Change = { readonly [K in Case]: { readonly case: K } & Changes[K] }[Case];
 
 /** No operator has asked for this rebuild, so the damage has to be proven. */
-export const isUnattendedRebuild = (c: Change): boolean => c.case === "rebuild" && !c.requested;
+export const isUnattendedRebuild = (change: Change): boolean =>
+  change.case === "rebuild" && !change.requested;
 
 /** The node for which this change runs the config's `provision` command, if it does. */
-export const provisionedBy = (c: Change): string | undefined =>
-  c.case === "task" && c.requested?.do === "provision" ? c.node.name : undefined;
+export const provisionedBy = (change: Change): string | undefined =>
+  change.case === "task" && change.requested?.do === "provision" ? change.node.name : undefined;
 
 /** What classify makes of an observation. */
 export type Verdict =

@@ -21,8 +21,8 @@ export const caseKey = (kind: Case, subject: string): string => `${kind}:${subje
 export const joinKey = (member: string): string => `join:${member}`;
 
 /** The key under which the tries of a change are counted. Adding the new half of a replacement counts as adding. */
-export const tryKey = (c: Change): string =>
-  c.case === "replace" ? caseKey("add", c.node.name) : caseKey(c.case, subjectOf(c));
+export const tryKey = (change: Change): string =>
+  change.case === "replace" ? caseKey("add", change.node.name) : caseKey(change.case, subjectOf(change));
 
 /** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
 export const completedKey = (change: Change): string =>

@@ -17,17 +17,20 @@ const bare = (url: string): string => url.replace(/^(?:[a-z]+:\/\/|v\d:)/, "").r
 const json = (value: unknown): string => JSON.stringify(value, undefined, 2);
 
 const FORMATS = {
-  text: (l: Listing) => firsts(l).join("\n"),
-  json: (l: Listing) => json({ service: l.service, endpoints: firsts(l), members: l.members }),
-  etcdctl: (l: Listing) => firsts(l).join(","),
-  "kube-apiserver": (l: Listing) => `--etcd-servers=${firsts(l).join(",")}`,
-  patroni: (l: Listing) => {
-    const [section, protocol] = /^https?:/.exec(firsts(l)[0] ?? "") === null
+  text: (listing: Listing) => firsts(listing).join("\n"),
+  json: (listing: Listing) =>
+    json({ service: listing.service, endpoints: firsts(listing), members: listing.members }),
+  etcdctl: (listing: Listing) => firsts(listing).join(","),
+  "kube-apiserver": (listing: Listing) => `--etcd-servers=${firsts(listing).join(",")}`,
+  patroni: (listing: Listing) => {
+    const [section, protocol] = /^https?:/.exec(firsts(listing)[0] ?? "") === null
       ? ["zookeeper", ""]
-      : ["etcd3", `  protocol: ${firsts(l)[0]?.split(":")[0]}\n`];
-    return `${section}:\n${protocol}  hosts:\n${firsts(l).map((url) => `    - "${bare(url)}"`).join("\n")}`;
+      : ["etcd3", `  protocol: ${firsts(listing)[0]?.split(":")[0]}\n`];
+    return `${section}:\n${protocol}  hosts:\n${
+      firsts(listing).map((url) => `    - "${bare(url)}"`).join("\n")
+    }`;
   },
-  zookeeper: (l: Listing) => firsts(l).map(bare).join(","),
+  zookeeper: (listing: Listing) => firsts(listing).map(bare).join(","),
   mon_host: ({ members }: Listing) =>
     `mon_host = ${members.map(({ urls }) => `[${urls.join(",")}]`).join(" ")}`,
   file_sd: ({ service, members }: Listing) =>

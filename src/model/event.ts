@@ -129,10 +129,16 @@ export type Happening =
   };
 
 /** The event as programs read it: each refusal has its preconditions written out. */
-export function withAllPreconditions(h: Happening): Happening {
-  if (h.event === "refused") return { ...h, refusals: h.refusals.flatMap(eachOf).map(withPreconditions) };
-  if (h.event === "quorumLost") return { ...h, refusal: withPreconditions(h.refusal) };
-  return h.event === "observed" && h.troubles ? { ...h, troubles: h.troubles.map(withPreconditions) } : h;
+export function withAllPreconditions(happening: Happening): Happening {
+  if (happening.event === "refused") {
+    return { ...happening, refusals: happening.refusals.flatMap(eachOf).map(withPreconditions) };
+  }
+  if (happening.event === "quorumLost") {
+    return { ...happening, refusal: withPreconditions(happening.refusal) };
+  }
+  return happening.event === "observed" && happening.troubles
+    ? { ...happening, troubles: happening.troubles.map(withPreconditions) }
+    : happening;
 }
 
 /** The outage after one more check. While the run works on it, a check that might be an election does not end it. */

@@ -15,7 +15,8 @@ const OF_SYSTEMD =
 /** The end of the step's output, in whole lines where possible. Undefined if it has none. */
 export function errorOf({ output = "" }: Failure): string | undefined {
   const all = output.split("\n").map((line) => line.trim().replace(/\.$/, "")).filter((line) => line !== "");
-  const own = all.filter((line) => !OF_SYSTEMD.test(line)), lines = own.length > 0 ? own : all;
+  const own = all.filter((line) => !OF_SYSTEMD.test(line));
+  const lines = own.length > 0 ? own : all;
   const fits = (_: string, at: number) =>
     at === lines.length - 1 || lines.slice(at).join("; ").length <= LONGEST_ERROR;
   const text = lines.filter(fits).join("; ");

@@ -52,7 +52,7 @@ export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): stri
   const recorded = Map.groupBy(blocked.filter((p) => p.configured !== undefined), (p) => p.to);
   return [
     ...[...recorded].map(([to, paths]) => {
-      const each = (of: (p: Path) => string | undefined): string => [...new Set(paths.map(of))].join(", ");
+      const each = (of: (path: Path) => string | undefined): string => [...new Set(paths.map(of))].join(", ");
       const reroute = `make ${each((p) => hostAndPort(p.address, p.port))} lead to ${to} from ${
         each((p) => p.from)
       }`;

@@ -471,8 +471,8 @@ export interface NodeFacts {
 }
 
 /** The member runs on files that were deleted, or that are only in its container. */
-export const runsWithoutData = (f: NodeFacts | undefined): boolean =>
-  f?.process === "yes" && (f.data.state === "empty" || f.volatile !== undefined);
+export const runsWithoutData = (facts: NodeFacts | undefined): boolean =>
+  facts?.process === "yes" && (facts.data.state === "empty" || facts.volatile !== undefined);
 
 /** The peer URLs of a member's former hosts, which a static member list may still have, and that of its present host. */
 export interface Succession {

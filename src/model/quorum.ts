@@ -32,7 +32,7 @@ export function quorumOf(voters: number, healthy: number): Quorum {
 }
 
 /** "2 of 3 voters healthy, 2 needed, margin 0". Where no member was seen there is nothing to count. */
-export const quorumText = (q: Quorum): string =>
-  q.voters === 0
+export const quorumText = (quorum: Quorum): string =>
+  quorum.voters === 0
     ? "no member seen"
-    : `${q.healthy} of ${q.voters} voters healthy, ${q.needed} needed, margin ${q.margin}`;
+    : `${quorum.healthy} of ${quorum.voters} voters healthy, ${quorum.needed} needed, margin ${quorum.margin}`;

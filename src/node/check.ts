@@ -155,18 +155,18 @@ const shortFunctions = (text: string, service: Part["service"]): string =>
 
 function script(parts: readonly Part[], needed: readonly string[], form: Form = full): string {
   // The folder itself is that of a service alone on its node: one process less.
-  const folder = (i: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${i}"`;
-  const blocks = parts.map(({ service: s, text }, i) =>
+  const folder = (index: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${index}"`;
+  const blocks = parts.map(({ service: s, text }, index) =>
     `(
-cd ${folder(i)} || exit
+cd ${folder(index)} || exit
 service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
 ${form.preamble({ service: s, text })}${text}
 ) >/dev/null 2>&1 &
 `
   );
-  const packs = parts.map(({ service: s }, i) =>
-    `cd ${folder(i)} && printf %s ${
+  const packs = parts.map(({ service: s }, index) =>
+    `cd ${folder(index)} && printf %s ${
       quote(`{"name":${JSON.stringify(s.name)},`)
     } && pack 2>/dev/null && printf '},'
 `

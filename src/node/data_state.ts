@@ -30,7 +30,8 @@ export function dataOf(
   marks: Marks,
   booted: number | undefined,
 ): DataFacts {
-  const own = placeOf(asks), log = service.logDir === undefined ? undefined : placeOf(asks, "log-");
+  const own = placeOf(asks);
+  const log = service.logDir === undefined ? undefined : placeOf(asks, "log-");
   const place = own && log ? { ...own, log } : own;
   const unknown = (why: string): DataFacts => ({ state: "unknown", identity: sight.disk, place, why });
   if (place === undefined) return unknown(unplaced("data", asks["disk-free"], 3));

@@ -19,7 +19,8 @@ export function readDisk(
   asks: Asks,
   { dataDir, logDir }: Pick<Service, "dataDir" | "logDir">,
 ): DiskFacts | undefined {
-  const own = diskOf(asks, ""), log = diskOf(asks, "log-");
+  const own = diskOf(asks, "");
+  const log = diskOf(asks, "log-");
   if (own === undefined || (logDir && log === undefined)) return undefined;
   const isWorse = log !== undefined && !own.readOnly && (log.readOnly || roomOn(log) < roomOn(own));
   if (isWorse) return { ...log, holds: "log", ...(logDir && { path: logDir }) };

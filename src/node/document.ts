@@ -109,7 +109,8 @@ function readAnswers(part: Record<string, unknown>): Asks | undefined {
     [...texts].flatMap(([name, code]): readonly [string, Asked][] => {
       const ask = name.replace(/\.code$/, "");
       // `tell` writes no errors, and always a 0. Another answer without them was never asked.
-      const out = texts.get(`${ask}.out`), err = texts.get(`${ask}.err`) ?? (code === "0\n" ? "" : undefined);
+      const out = texts.get(`${ask}.out`);
+      const err = texts.get(`${ask}.err`) ?? (code === "0\n" ? "" : undefined);
       if (ask === name || out === undefined || err === undefined || !/^\d+\n$/.test(code)) return [];
       return [[ask, { code: codeOf(Number(code)), out, err: err.replace(OS_ERROR, "") }]];
     }),

@@ -17,7 +17,8 @@ export function readSockets(asked: Asked | undefined, own: readonly number[]): r
   const [lowest = 0, highest = 0] = range.split(/\s+/).map(Number);
   const sockets = lines.flatMap((line) => {
     const [hex = "", digits = ""] = line.split(":");
-    const ip = readKernelAddress(hex), port = parseInt(digits, 16);
+    const ip = readKernelAddress(hex);
+    const port = parseInt(digits, 16);
     if (ip === undefined || (port >= lowest && port <= highest && !own.includes(port))) return [];
     return `${isAnyAddress(ip) ? "*" : ip.includes(":") ? `[${ip}]` : ip}:${port}`;
   });

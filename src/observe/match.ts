@@ -29,7 +29,7 @@ export function matchMembers(
   const nodeOf = new Map<string, string>();
   const taken = new Set<string>();
   const conflicts: Refusal[] = [];
-  const level = (says: (m: RecordedMember, n: HostNode) => boolean) => {
+  const level = (says: (member: RecordedMember, node: HostNode) => boolean) => {
     for (const m of members) {
       if (nodeOf.has(m.id)) continue;
       const found = nodes.filter((n) => !taken.has(n.name) && says(m, n));
@@ -40,12 +40,12 @@ export function matchMembers(
       taken.add(only.name);
     }
   };
-  const idIs = (m: RecordedMember, i: Identity | "none" | "unknown" | undefined): boolean =>
-    i !== undefined && typeof i !== "string" && i.memberId === m.id &&
+  const idIs = (member: RecordedMember, i: Identity | "none" | "unknown" | undefined): boolean =>
+    i !== undefined && typeof i !== "string" && i.memberId === member.id &&
     (clusterId === undefined || i.clusterId === clusterId);
   // A package's default has the same ids on every host, so they prove nothing (S1).
-  const own = (n: HostNode): NodeFacts | undefined => {
-    const f = facts[n.name];
+  const own = (node: HostNode): NodeFacts | undefined => {
+    const f = facts[node.name];
     return f?.data.state === "pristine" || f?.view?.pristine === "yes" ? undefined : f;
   };
   level((m, n) => idIs(m, own(n)?.view?.identity));
@@ -53,9 +53,9 @@ export function matchMembers(
   // cluster that grew out of one: only a latch shows that it is a copy.
   for (const m of members) {
     const at = nodeOf.get(m.id);
-    const copies = nodes.filter((n) => {
-      const f = own(n);
-      return n.name !== at && f?.process === "yes" && f.view?.identity === undefined &&
+    const copies = nodes.filter((node) => {
+      const f = own(node);
+      return node.name !== at && f?.process === "yes" && f.view?.identity === undefined &&
         idIs(m, f.data.identity) && (f.data.common !== true || idIs(m, f.latch));
     });
     if (at !== undefined && copies.length > 0) {

@@ -66,13 +66,15 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
   const former = formerClusters(seen.facts);
   const byNode = viewsOf(seen.facts, former);
   const latched = latchedClusters(Object.values(seen.facts));
-  const latchesOf = (v: ServiceView): number => latched.filter((id) => id === v.identity?.clusterId).length;
+  const latchesOf = (view: ServiceView): number =>
+    latched.filter((id) => id === view.identity?.clusterId).length;
   // Two clusters are a conflict (S3). The report is then about the one with the most latches, whatever the order of the nodes.
   // A member that started alone on an empty disk may have the same cluster id.
-  const isAlone = (v: ServiceView): number => Number(v.alwaysAlone === true);
+  const isAlone = (view: ServiceView): number => Number(view.alwaysAlone === true);
   const truths = byNode.filter(([, v]) => hasTrustedList(v))
     .sort(([, a], [, b]) => latchesOf(b) - latchesOf(a) || isAlone(a) - isAlone(b));
-  const hasOwnId = (v: ServiceView): boolean => v.identity?.clusterId === truths[0]?.[1].identity?.clusterId;
+  const hasOwnId = (view: ServiceView): boolean =>
+    view.identity?.clusterId === truths[0]?.[1].identity?.clusterId;
   const byIds = [
     ...twoClusters(truths, Object.values(seen.facts)),
     ...sameIdsOtherData(truths, Object.values(seen.facts)),
@@ -107,32 +109,34 @@ export function observe(reader: Reader, nodes: readonly HostNode[], answers: See
   const { blocked, notices } = seen.inspection ?? {};
   const divergence = !held ? undefined : amongMembers(seen.inspection?.divergence, list) ??
     divergenceOf(list, fingerprintsOf(views, clusterId));
-  const members = list.map((m): Member => {
-    const node = matched.nodeOf.get(m.id);
+  const members = list.map((member): Member => {
+    const node = matched.nodeOf.get(member.id);
     const facts = node === undefined ? undefined : seen.facts[node];
-    const view = facts?.view?.identity?.memberId === m.id ? facts.view : undefined;
-    const answers = view?.local === "yes" && inQuorum.has(m.id) ? "yes" : seen.peers[m.id];
+    const view = facts?.view?.identity?.memberId === member.id ? facts.view : undefined;
+    const answers = view?.local === "yes" && inQuorum.has(member.id) ? "yes" : seen.peers[member.id];
     const health = facts?.view !== undefined && rivals.has(facts.view)
       ? "unhealthy"
-      : healthOf(m, facts, answers);
-    const writeFault = held && health === "healthy" ? writeFaultOf(m, facts, ofCluster) : undefined;
-    const isCounted = held && m.role === "voter" && health === "healthy" && writeFault === undefined;
-    const unproven = isCounted ? unprovenOf(m, facts, leaderView) : undefined;
+      : healthOf(member, facts, answers);
+    const writeFault = held && health === "healthy" ? writeFaultOf(member, facts, ofCluster) : undefined;
+    const isCounted = held && member.role === "voter" && health === "healthy" && writeFault === undefined;
+    const unproven = isCounted ? unprovenOf(member, facts, leaderView) : undefined;
     return {
-      ...m,
+      ...member,
       node,
-      leader: m.id === leaderId,
+      leader: member.id === leaderId,
       health,
       ...(writeFault && { health: "unhealthy", writeFault }),
       ...(unproven && { unproven }),
       ...(health === "unknown" && reader.lacksAskPeers && { needsAskPeers: true }),
-      caughtUp: m.role !== "learner"
+      caughtUp: member.role !== "learner"
         ? "no"
         : view === undefined || leaderView === undefined
         ? "unknown"
         : reader.caughtUp(view, leaderView),
       version: view?.version,
-      ...(divergence?.minority.includes(m.id) ? { health: "unhealthy", caughtUp: "no", diverged: true } : {}),
+      ...(divergence?.minority.includes(member.id)
+        ? { health: "unhealthy", caughtUp: "no", diverged: true }
+        : {}),
     };
   });
   return withMaintenance({
@@ -170,13 +174,13 @@ export function rivalLeaders({ nodes, conflicts }: Observation): readonly string
 }
 
 /** A static list names the former host of a member until its owner has restarted. */
-function atPresentHost(m: RecordedMember, facts: Seen["facts"]): RecordedMember {
+function atPresentHost(member: RecordedMember, facts: Seen["facts"]): RecordedMember {
   const move = Object.values(facts).find(({ data: { identity }, tookOver }) =>
-    tookOver && typeof identity === "object" && identity.memberId === m.id
+    tookOver && typeof identity === "object" && identity.memberId === member.id
   )?.tookOver;
   return move === undefined
-    ? m
-    : { ...m, peerUrls: m.peerUrls.map((url) => move.from.includes(url) ? move.to : url) };
+    ? member
+    : { ...member, peerUrls: member.peerUrls.map((url) => move.from.includes(url) ? move.to : url) };
 }
 
 /** Adds the learners that only their own nodes report. `clusterId` is undefined without a quorum. */

@@ -29,14 +29,16 @@ export function withDamageTests(
   if (change.case !== "rebuild" || change.requested || steps.some(({ action }) => action.do === "refuse")) {
     return steps;
   }
-  const n = change.node, tests = testsFor(service, "rebuild", n, seen, damageError(seen.nodes[n.name]) ?? "");
+  const n = change.node;
+  const tests = testsFor(service, "rebuild", n, seen, damageError(seen.nodes[n.name]) ?? "");
   if (tests.length === 0) {
     const why = `the plugin ${service.plugin} has no test that proves that the data on ${n.name} is damaged`;
     return [
       step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${n.name}\``)),
     ];
   }
-  const { unit, dataDir } = placedOn(service, n), words = [service.name, n.name, unit, dataDir];
+  const { unit, dataDir } = placedOn(service, n);
+  const words = [service.name, n.name, unit, dataDir];
   const test = (id: string, title: string, command: Command, timeoutMs: number): Step =>
     step(`${id}:${n.name}`, run(command), {
       title,

@@ -12,7 +12,8 @@ import { planChange } from "./steps.ts";
 
 /** Plans one case for one node: the last desired one unless told. */
 export function explainCase(service: Service, target: Target, kind: Case, nodeName?: string): ServicePlan {
-  const sample = { about: "", ...sampleCase(target, kind, nodeName) }, { seen } = sample;
+  const sample = { about: "", ...sampleCase(target, kind, nodeName) };
+  const { seen } = sample;
   const changes = ofTasks(sample, service).map(({ change }) =>
     planChange(service, target, seen, change, false).planned
   );

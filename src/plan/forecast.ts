@@ -23,7 +23,8 @@ export function afterStarts(
   let seen = after;
   const known: string[] = [];
   for (const node of started) {
-    const facts = seen.nodes[node.name], member = memberOn(seen, node.name);
+    const facts = seen.nodes[node.name];
+    const member = memberOn(seen, node.name);
     if (facts === undefined || member === undefined) continue;
     const { peerUrls = member.peerUrls, clientUrls = member.clientUrls, ...found } =
       forecast?.({ node, facts, change, before, after }) ?? {};

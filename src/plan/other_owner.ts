@@ -15,7 +15,8 @@ export function ownerWarnings(service: Service, change: Change, seen: Observatio
 
 function editedSettings(service: Service, change: Change, seen: Observation): readonly string[] {
   if (!["repairConfig", "repairWiped", "repairCrashed", "add", "replace"].includes(change.case)) return [];
-  const node = "node" in change ? change.node : undefined, facts = seen.nodes[node?.name ?? ""];
+  const node = "node" in change ? change.node : undefined;
+  const facts = seen.nodes[node?.name ?? ""];
   if (node === undefined || facts === undefined) return [];
   return generatedOn([facts]).flatMap(([generated, nodes]) => {
     const written = service.writes?.(change, node, seen) ?? {};

@@ -34,15 +34,17 @@ export function planService(
   checked: CheckResult,
   request?: Request,
 ): ServicePlan {
-  const { target = configured } = checked, lacking = { ...checked.lacking };
+  const { target = configured } = checked;
+  const lacking = { ...checked.lacking };
   const provisioned: string[] = [];
   // It is not known what the provision command will install.
-  const isUnknown = (r: Refusal): boolean => provisioned.some((node) => concerns(r, node));
+  const isUnknown = (refusal: Refusal): boolean => provisioned.some((node) => concerns(refusal, node));
   const changes: PlannedChange[] = [];
   const settled = new Settled();
   let votersAtStart = voters(checked.seen).length;
   let removed = 0;
-  let { seen, verdict } = checked, memory = withoutWaits(checked.memory, target.policy.deadlineMs);
+  let { seen, verdict } = checked;
+  let memory = withoutWaits(checked.memory, target.policy.deadlineMs);
   let restarted = false;
   let openRequest = request;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
@@ -104,7 +106,8 @@ export function planService(
     }
   }
   // What a plugin asks of a service that is stopped is not known before it runs: so its objections are none yet.
-  const found = refusalsOf(verdict), open = restarted && found.some((r) => r.rule === "S22");
+  const found = refusalsOf(verdict);
+  const open = restarted && found.some((r) => r.rule === "S22");
   const refusals = found.filter((r) => !isUnknown(r));
   const isOfJoiner = Object.keys(lacking).some((node) => refusals.some((r) => concerns(r, node)));
   return {
@@ -133,5 +136,9 @@ function refusedAtOnce([first]: readonly Step[]): Refusal | undefined {
   return first?.action.do === "refuse" ? refusalOf(first.action) : undefined;
 }
 
-const refusalsOf = (v: Verdict): readonly Refusal[] =>
-  v.kind === "refused" || v.kind === "wait" ? v.refusals : v.kind === "quorumLost" ? [v.refusal] : [];
+const refusalsOf = (verdict: Verdict): readonly Refusal[] =>
+  verdict.kind === "refused" || verdict.kind === "wait"
+    ? verdict.refusals
+    : verdict.kind === "quorumLost"
+    ? [verdict.refusal]
+    : [];

@@ -66,12 +66,12 @@ export function provisionSteps(
  * Ansible needs a UTF-8 locale, and folders to write in, but the scheduled service has a read-only home. The output goes through a
  * file, because a daemon that the command leaves behind would keep a pipe open. Ansible's errors are followed by long summaries.
  */
-function command(service: string, n: HostNode, work: ProvisionWork, provision: Provision): Command {
+function command(service: string, node: HostNode, work: ProvisionWork, provision: Provision): Command {
   const variables = Object.entries({
     SERVICE: service,
-    NODE: n.name,
-    HOST: n.host,
-    ADDRESS: n.address,
+    NODE: node.name,
+    HOST: node.host,
+    ADDRESS: node.address,
     HOSTNAME: work.hostname,
     ID: work.id,
     REPLACES: work.replaces ?? "",

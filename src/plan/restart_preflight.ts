@@ -36,8 +36,8 @@ export function withRestartPreflights(
     name !== rebuilt?.name && steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
     (isStalled ? seen.nodes[name]?.process === "yes" : mayServe(seen, name))
   );
-  const settingsOf = (n: HostNode) =>
-    change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
+  const settingsOf = (node: HostNode) =>
+    change.case === "repairConfig" && change.node.name === node.name ? change.settings : {};
   return [
     ...rebuilt === undefined ? [] : [rejoinPreflight(service, rebuilt, seen)],
     ...stopped.map((n) => restartPreflight(placedOn(service, n), n, seen, settingsOf(n))),
@@ -55,7 +55,8 @@ function mayServe(seen: Observation, name: string): boolean {
     (health === "healthy" || (health === "unknown" && role !== "learner" && seen.state === "held"));
 }
 
-export const stops = (e: Effect): boolean => interrupts(e) || (e.does === "starts" && e.stopsFirst === true);
+export const stops = (effect: Effect): boolean =>
+  interrupts(effect) || (effect.does === "starts" && effect.stopsFirst === true);
 
 const restartPreflight = (
   service: Service,
@@ -72,18 +73,18 @@ const restartPreflight = (
   });
 
 /** The restart preflight, and the readiness tests of a repair. Files of others do not matter, because they are set aside with the data. */
-function rejoinPreflight(service: Service, n: HostNode, seen: Observation): Step {
-  const placed = placedOn(service, n);
-  const variables = sh`service=${service.name} node=${n.name} unit=${placed.unit} dir=${placed.dataDir}`;
-  const command = testsFor(service, "member", n, seen).flat()
+function rejoinPreflight(service: Service, node: HostNode, seen: Observation): Step {
+  const placed = placedOn(service, node);
+  const variables = sh`service=${service.name} node=${node.name} unit=${placed.unit} dir=${placed.dataDir}`;
+  const command = testsFor(service, "member", node, seen).flat()
     .filter(({ id, neededFor }) => neededFor.includes("repair") && id !== "own-files")
     .reduce(
       (all, { test }) => sh`${all} && ( ${variables}\n${test}\n)`,
-      restartPreflightCommand(placed, n, seen, { settings: {} }),
+      restartPreflightCommand(placed, node, seen, { settings: {} }),
     );
   return {
-    ...restartPreflight(placed, n, seen, {}),
-    title: `check that ${n.name} could start and join again`,
+    ...restartPreflight(placed, node, seen, {}),
+    title: `check that ${node.name} could start and join again`,
     action: run(command),
   };
 }
@@ -94,22 +95,23 @@ function rejoinPreflight(service: Service, n: HostNode, seen: Observation): Step
  */
 export function restartPreflightCommand(
   service: Service,
-  n: HostNode,
+  node: HostNode,
   seen: Observation,
   purpose: { readonly settings: Readonly<Record<string, string>> } | "read-only",
 ): Command {
-  const isReadOnly = purpose === "read-only", settings = isReadOnly ? {} : purpose.settings;
+  const isReadOnly = purpose === "read-only";
+  const settings = isReadOnly ? {} : purpose.settings;
   const { unit, process, dataDir, certificates, supervisor = systemd } = service;
-  const inUse = new Set(Object.values({ ...seen.nodes[n.name]?.settings, ...settings }));
+  const inUse = new Set(Object.values({ ...seen.nodes[node.name]?.settings, ...settings }));
   const checks = [
     ...isReadOnly ? [sh`quorate_read_only=yes`] : [],
-    sh`quorate_can_return ${n.name} ${unit} ${process} ${dataDir}`,
+    sh`quorate_can_return ${node.name} ${unit} ${process} ${dataDir}`,
     ...supervisor.capabilities?.restartPreflight === false
       ? []
       : [isReadOnly ? sh`sv_can_start` : sh`sv_can_start reload`],
     ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))
       .map(({ cert, key, ca }) => sh`quorate_can_load ${cert} ${key} ${ca}`),
-    ...testsFor(service, "restart", n, seen, settings),
+    ...testsFor(service, "restart", node, seen, settings),
   ];
   return checks.reduce((all, next) => sh`${all} && ${next}`);
 }

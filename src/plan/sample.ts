@@ -64,13 +64,13 @@ export const sampleNode = (node: string): NodeFacts => ({
 const sampleId = (at: number): string => `a${at + 1}00000000000000`;
 
 /** A member that runs on a node, the first one the leader. */
-const sampleMember = (n: HostNode, at: number): Member => ({
+const sampleMember = (node: HostNode, at: number): Member => ({
   id: sampleId(at),
-  name: n.name,
-  node: n.name,
+  name: node.name,
+  node: node.name,
   role: "voter",
-  peerUrls: [`http://${n.address}:2380`],
-  clientUrls: [`http://${n.address}:2379`],
+  peerUrls: [`http://${node.address}:2380`],
+  clientUrls: [`http://${node.address}:2379`],
   leader: at === 0,
   health: "healthy",
   caughtUp: "no",
@@ -78,12 +78,12 @@ const sampleMember = (n: HostNode, at: number): Member => ({
 });
 
 /** A node whose member runs. */
-const sampleRunning = (n: HostNode, at: number, voters: readonly HostNode[]): NodeFacts => {
+const sampleRunning = (node: HostNode, at: number, voters: readonly HostNode[]): NodeFacts => {
   const identity = { clusterId, memberId: sampleId(at) };
   const latch: Latch = { ...identity, ...place, voters: voters.map((v) => v.name) };
   return {
-    ...sampleNode(n.name),
-    unit: { ...sampleNode(n.name).unit, active: "active", enabled: "enabled" },
+    ...sampleNode(node.name),
+    unit: { ...sampleNode(node.name).unit, active: "active", enabled: "enabled" },
     process: "yes",
     data: { state: "present", identity, place },
     latch,
@@ -95,9 +95,9 @@ export function sampleCluster(
   target: Pick<Target, "service" | "nodes">,
   members: readonly HostNode[],
 ): Observation {
-  const nodes = target.nodes.map((n): NodeFacts => {
-    const at = members.findIndex((m) => m.name === n.name);
-    return at < 0 ? sampleNode(n.name) : sampleRunning(n, at, members);
+  const nodes = target.nodes.map((node): NodeFacts => {
+    const at = members.findIndex((m) => m.name === node.name);
+    return at < 0 ? sampleNode(node.name) : sampleRunning(node, at, members);
   });
   return recount({
     service: target.service,
@@ -132,7 +132,8 @@ export function sampleCase(
   const others = desired.filter((n) => n.name !== node.name);
   const all = sampleCluster(target, [...others, node]);
   const without = sampleCluster(target, others);
-  const member = sampleMember(node, others.length), running = sampleRunning(node, others.length, desired);
+  const member = sampleMember(node, others.length);
+  const running = sampleRunning(node, others.length, desired);
   const facts = (f: Partial<NodeFacts>, health: Member["health"] = "unhealthy"): Observation =>
     recount({
       ...all,
@@ -184,11 +185,11 @@ export function sampleCase(
       };
     }
     case "prune": {
-      const aside = ["20260101T120000Z", "20260201T120000Z"].map((at, i) => ({
-        path: `${place.dataPath}.quorate-${at}-${clusterId}-b${i}`,
+      const aside = ["20260101T120000Z", "20260201T120000Z"].map((at, index) => ({
+        path: `${place.dataPath}.quorate-${at}-${clusterId}-b${index}`,
         at,
         clusterId,
-        memberId: `b${i}`,
+        memberId: `b${index}`,
       }));
       const seen = facts({ aside }, "healthy");
       return { seen, change: { case: kind, node, paths: aside.slice(0, 1).map((a) => a.path) } };
@@ -240,7 +241,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
   const usual = sampleCase(target, kind, nodeName);
   const { seen, change } = usual;
   const subject = "node" in change ? change.node?.name : target.desired.at(-1)?.name;
-  const variant = (about: string, facts: (f: NodeFacts) => NodeFacts): Sample => {
+  const variant = (about: string, facts: (facts: NodeFacts) => NodeFacts): Sample => {
     const at = subject === undefined ? undefined : seen.nodes[subject];
     if (subject === undefined || at === undefined) return { about, seen, change };
     return { about, change, seen: { ...seen, nodes: { ...seen.nodes, [subject]: facts(at) } } };
@@ -266,7 +267,8 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
     case "remove":
       return [first, as("without its host", { case: "remove", member: change.member })];
     case "replace": {
-      const dead = { ...change, dead: true }, { oldNode: _, ...hostless } = dead;
+      const dead = { ...change, dead: true };
+      const { oldNode: _, ...hostless } = dead;
       return [first, as("of a dead one", dead), as("of one without a host", hostless), ...fresh];
     }
     case "repairConfig":

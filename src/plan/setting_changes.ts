@@ -16,7 +16,8 @@ export function plannedSettings(
   if (change.case !== "repairConfig" && change.case !== "repairWiped" && change.case !== "repairCrashed") {
     return [];
   }
-  const { node, member } = change, isDrift = change.case === "repairConfig";
+  const { node, member } = change;
+  const isDrift = change.case === "repairConfig";
   const written = service.writes?.(change, node, seen) ?? (isDrift ? change.settings : {});
   return [
     ...settingChanges(seen.nodes[node.name]?.settings ?? {}, written, Object.keys(written)),

@@ -57,7 +57,8 @@ export function planChange(
   const quorumAfter = change.case === "restart"
     ? quorumAfterRestart(now, target.desired)
     : (change.case === "task" ? afterMarks(now, change.requested) : now).quorum;
-  const settings = plannedSettings(service, change, seen), otherOwner = ownerWarnings(service, change, seen);
+  const settings = plannedSettings(service, change, seen);
+  const otherOwner = ownerWarnings(service, change, seen);
   return {
     planned: {
       change,
@@ -74,8 +75,10 @@ export function planChange(
 }
 
 /** The node on which an effect starts a new process. */
-export const startedBy = (e: Effect): string | undefined =>
-  e.does === "starts" || e.does === "restarts" || e.does === "reboots" ? e.node : undefined;
+export const startedBy = (effect: Effect): string | undefined =>
+  effect.does === "starts" || effect.does === "restarts" || effect.does === "reboots"
+    ? effect.node
+    : undefined;
 
 const isDone = (step: Step, seen: Observation): boolean =>
   (step.unless !== undefined && evaluate(step.unless, seen) === "yes") ||

@@ -17,26 +17,27 @@ import { isOutageAccepted } from "../rules/accepted_risks.ts";
 export function withStopConfirmation(
   steps: readonly Step[],
   service: Service,
-  n: HostNode,
+  node: HostNode,
   context: StepContext,
 ): readonly Step[] {
-  const { seen } = context, member = memberOn(seen, n.name);
-  const at = steps.findLastIndex(({ effect }) => effect.does === "pauses" && effect.node === n.name);
+  const { seen } = context;
+  const member = memberOn(seen, node.name);
+  const at = steps.findLastIndex(({ effect }) => effect.does === "pauses" && effect.node === node.name);
   const stop = steps[at];
   // The stop of one voter of two, or of the only one, ends the writes by design.
-  const endsWrites = voters(seen).length <= seen.quorum.needed || isOutageAccepted(seen, n.name);
+  const endsWrites = voters(seen).length <= seen.quorum.needed || isOutageAccepted(seen, node.name);
   if (stop === undefined || member?.role !== "voter" || endsWrites) return steps;
-  const start = service.steps({ case: "repairCrashed", member, node: n }, context)
+  const start = service.steps({ case: "repairCrashed", member, node }, context)
     .find(({ effect }) => effect.does === "starts" && effect.as === "itself");
   if (start?.action.do !== "run") return steps;
   const works = majorityWorks(service);
   const confirmation = step("wait-write", wait(works), {
-    title: `wait until ${probeText(works)} without ${n.name}; otherwise start ${n.name} again`,
+    title: `wait until ${probeText(works)} without ${node.name}; otherwise start ${node.name} again`,
     timeoutMs: ELECTION_GRACE_MS,
   });
   const undo = {
     command: sh`${start.action.command} && quorate_start_dependents ${service.name}`,
-    if: not(running(n)),
+    if: not(running(node)),
     effect: start.effect,
     until: confirmation.id,
   };

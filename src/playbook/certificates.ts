@@ -66,8 +66,12 @@ export const bundlesOf = ({ leaves }: Certificates): readonly string[] => [
 ];
 
 /** All files, the keys last. */
-export const filesOf = (c: Certificates): readonly string[] => [
-  ...new Set([...bundlesOf(c), ...c.leaves.map(({ cert }) => cert), ...c.leaves.map(({ key }) => key)]),
+export const filesOf = (certificates: Certificates): readonly string[] => [
+  ...new Set([
+    ...bundlesOf(certificates),
+    ...certificates.leaves.map(({ cert }) => cert),
+    ...certificates.leaves.map(({ key }) => key),
+  ]),
 ];
 
 /** A step that writes TLS files or their marks on a node. It needs no quorum. */
@@ -86,8 +90,8 @@ export const certificateStep = <const Id extends string>(
   });
 
 /** Must precede the other functions of certificates.sh. */
-export const withFiles = (c: Certificates, service: string, unit: string): Command =>
-  sh`certs_with ${service} ${unit} ${filesOf(c)}`;
+export const withFiles = (certificates: Certificates, service: string, unit: string): Command =>
+  sh`certs_with ${service} ${unit} ${filesOf(certificates)}`;
 
 export const inTurn = (commands: readonly Command[]): Command =>
   commands.length === 0 ? sh`:` : commands.reduce((all, one) => sh`${all} && ${one}`);
@@ -96,10 +100,17 @@ export const endpointOf = ({ address }: HostNode, port: number): string =>
   `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 /** Connects to each TLS port of a node. */
-export const proofOf = ({ ports }: Certificates, n: HostNode): Command =>
+export const proofOf = ({ ports }: Certificates, node: HostNode): Command =>
   inTurn(
     ports.map(({ port, presents: { cert, ca }, accepts, http }) =>
-      sh`certs_prove ${[endpointOf(n, port), cert, ca, accepts.cert, accepts.key, ...http ? ["http"] : []]}`
+      sh`certs_prove ${[
+        endpointOf(node, port),
+        cert,
+        ca,
+        accepts.cert,
+        accepts.key,
+        ...http ? ["http"] : [],
+      ]}`
     ),
   );
 
@@ -110,24 +121,25 @@ const INVENTORY = [
 ].join(";");
 
 /** Prints the PEM files and the marks of a node. Of a key it prints only that it exists. `src/features/certs/inventory.ts` reads the output. */
-export function listFiles(c: Certificates, service: string, unit: string): Command {
-  const folder = `/var/lib/quorate/${service}`, files = withFiles(c, service, unit);
+export function listFiles(certificates: Certificates, service: string, unit: string): Command {
+  const folder = `/var/lib/quorate/${service}`;
+  const files = withFiles(certificates, service, unit);
   return sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|former\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
-    filesOf(c)
+    filesOf(certificates)
   } 2>/dev/null; [ ! -e ${`${folder}/certificates-restart`} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null; :`;
 }
 
 /** Its check lists the files of each node. It is due where files were replaced under a running process. */
 export function certificateTask<O>(
-  c: Certificates,
+  certificates: Certificates,
   service: string,
   unit: string,
   restartMember?: Cases<O>["restartMember"],
 ): Task<O> {
-  const files = withFiles(c, service, unit);
+  const files = withFiles(certificates, service, unit);
   const isRestarted = (output = ""): boolean => /^restarted=/m.test(output);
   const prove = (n: HostNode): Step =>
-    step(`prove:${n.name}`, run(sh`${files} && ${proofOf(c, n)} && certs_loaded`), {
+    step(`prove:${n.name}`, run(sh`${files} && ${proofOf(certificates, n)} && certs_loaded`), {
       title: `test a new TLS connection to each port of ${n.name}`,
       on: node(n),
       effect: configures(n, "unchanged"),
@@ -136,7 +148,7 @@ export function certificateTask<O>(
   return {
     name: CERTIFICATES,
     every: "1ms",
-    check: () => listFiles(c, service, unit),
+    check: () => listFiles(certificates, service, unit),
     due: ({ output = "" }) =>
       !/^restart=/m.test(output)
         ? undefined
@@ -147,12 +159,12 @@ export function certificateTask<O>(
       const { node: n, seen } = f;
       if (isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES])) return [prove(n)];
       const undo = {
-        command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
+        command: sh`${files} && certs_undo && ${certificates.restart(n)} && certs_loaded`,
         if: answers(sh`test -e ${`/var/lib/quorate/${service}/certificates-restart`}`, node(n)),
         effect: restarts(n, { elects: true }),
       };
       const restart = restartMember?.(f) ??
-        [{ ...restartStep(n, { service, unit }), action: run(c.restart(n)) }];
+        [{ ...restartStep(n, { service, unit }), action: run(certificates.restart(n)) }];
       return [
         ...restart.map((one) => one.effect.does === "restarts" ? { ...one, undo } : one),
         waitSettled(`wait-rejoined:${n.name}`, [n], seen),

@@ -52,6 +52,6 @@ export const triedBy = preflightNodeOf;
 
 /** @deprecated Use `standardPlaybook`, which has these two cases. */
 export const standardCases = <B>(layoutOf: (facts: Facts<"prune", B>) => ServiceLayout) => ({
-  prune: (f: Facts<"prune", B>) => [nodeSteps.prune(f.node, f.paths, layoutOf(f))],
-  quorumLost: (f: Facts<"quorumLost", B>) => [step("refuse", refuse(f.refusal))],
+  prune: (facts: Facts<"prune", B>) => [nodeSteps.prune(facts.node, facts.paths, layoutOf(facts))],
+  quorumLost: (facts: Facts<"quorumLost", B>) => [step("refuse", refuse(facts.refusal))],
 });

@@ -86,7 +86,8 @@ function certaintyOf({ suspect, state, isFatal }: Lead): Certainty {
 }
 
 function sentencesOf(lead: SharedLead, hasRoomForError: boolean): string {
-  const { suspect, state, error, isFatal } = lead, nodes = lead.nodes.join(", ");
+  const { suspect, state, error, isFatal } = lead;
+  const nodes = lead.nodes.join(", ");
   if (suspect !== undefined) {
     const guess = lead.namesNodes ? `Probably: ${suspect}.` : `Probably on ${nodes}: ${suspect}.`;
     return hasRoomForError && isFatal ? `${guess} Error: ${quoted(error)}.` : guess;
@@ -98,7 +99,8 @@ function sentencesOf(lead: SharedLead, hasRoomForError: boolean): string {
 
 /** The end of a long error stays, because it usually names the cause. */
 function quoted(error = ""): string {
-  const words = error.replace(/\.$/, "").split(" "), half = MOST_QUOTED_WORDS / 2;
+  const words = error.replace(/\.$/, "").split(" ");
+  const half = MOST_QUOTED_WORDS / 2;
   if (words.length <= MOST_QUOTED_WORDS + 2) return `"${words.join(" ")}"`;
   return `"${[...words.slice(0, half), "…", ...words.slice(-half)].join(" ")}"`;
 }

@@ -23,7 +23,8 @@ export const configSummary = (config: Config): readonly Line[] => [
 ];
 
 function serviceSummary(s: ServiceConfig): readonly Line[] {
-  const { paused, readOnly } = s.policy, features = featuresOf(s);
+  const { paused, readOnly } = s.policy;
+  const features = featuresOf(s);
   const off = features.filter(([, text]) => text === undefined).map(([name]) => name);
   const rows: readonly Feature[] = [
     ["paused", paused ? "nothing is changed or repaired" : undefined],
@@ -45,7 +46,8 @@ function serviceSummary(s: ServiceConfig): readonly Line[] {
 function featuresOf({ spares, policy, plugin, options }: ServiceConfig): readonly Feature[] {
   const { replaceAfterMs = 0, replaceLimit, defrag, reboot } = policy;
   const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
-  const { tls } = options, issue = isOptions(tls) && isOptions(tls.issue) ? tls.issue : undefined;
+  const { tls } = options;
+  const issue = isOptions(tls) && isOptions(tls.issue) ? tls.issue : undefined;
   const offered = (isOffered: boolean, feature: Feature): readonly Feature[] => isOffered ? [feature] : [];
   return [
     [

@@ -90,7 +90,8 @@ export function sectionsOf(
   { seen, assessment, diagnoses = [] }: Assessed,
   options: ScreenOptions = {},
 ): readonly Section[] {
-  const { availability, problems } = assessment, sections: Section[] = [];
+  const { availability, problems } = assessment;
+  const sections: Section[] = [];
   if (problems[0] !== undefined) {
     sections.push({ label: "Problem", paragraphs: [...new Set(problems.map(problemText))] });
     const cause = causeOf(diagnoses, nodesOf(problems[0]));

@@ -89,7 +89,9 @@ const repeats = ({ events, since, count }: Listed): string =>
  */
 export function journalList(runs: readonly Listed[], width = Infinity): readonly Line[] {
   return columns(journalRows(runs)).flatMap((line) => {
-    const head = line.slice(0, -1), last = line.at(-1), left = widthOf(head);
+    const head = line.slice(0, -1);
+    const last = line.at(-1);
+    const left = widthOf(head);
     if (widthOf(line) <= width || typeof last !== "string") return [line];
     if (width - left < NARROWEST) {
       return [head.slice(0, -1), ...wrap(last, width - INDENT.length).map((text) => [INDENT, text])];
@@ -97,14 +99,16 @@ export function journalList(runs: readonly Listed[], width = Infinity): readonly
     return wrap(last, width - left).map((text, at) => [...at === 0 ? head : [" ".repeat(left)], text]);
   });
 }
-const NARROWEST = 40, INDENT = "    ";
+const NARROWEST = 40;
+const INDENT = "    ";
 
 /** The cells of those lines. */
 export const journalRows = (
   runs: readonly Listed[],
 ): readonly (readonly Span[])[] =>
   runs.flatMap((run): readonly (readonly Span[])[] => {
-    const { events } = run, [first] = events;
+    const { events } = run;
+    const [first] = events;
     const end = events.at(-1);
     if (first === undefined || end === undefined) return [];
     const ended = end.event === "runEnded" ? end : undefined;
@@ -128,7 +132,8 @@ const colours: Readonly<Record<string, "green" | "red">> = {
 
 /** The run was refused, but a later one continues without an operator. */
 function isWaiting(events: readonly Event[]): boolean {
-  const end = events.at(-1), refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
+  const end = events.at(-1);
+  const refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
   return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 &&
     !refusals.some(needsOperator);
 }

@@ -34,14 +34,14 @@ const sentences = (...all: readonly (string | undefined)[]): string =>
   all.flatMap((one) => one === undefined ? [] : ` ${one}`).join("");
 
 /** `explained`: earlier lines have said why the run ends. */
-export function lastLine(e: End, { seen, refusals, recovered }: Course, explained: boolean): Line {
-  const { service, outcome, changed, ms } = e;
-  const why = e.why === undefined || explained ? "" : `: ${e.why}`;
+export function lastLine(end: End, { seen, refusals, recovered }: Course, explained: boolean): Line {
+  const { service, outcome, changed, ms } = end;
+  const why = end.why === undefined || explained ? "" : `: ${end.why}`;
   const after = `${changed === 0 ? "" : `after ${count(changed, "change")} `}in ${duration(ms)}`;
   const problem = headlineOf(refusals);
   const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
-  const butClients: Line = e[ASSESSED]?.assessment.standing.some(isAboutClients)
+  const butClients: Line = end[ASSESSED]?.assessment.standing.some(isAboutClients)
     ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]
     : [];
   if (recovered && outcome !== "quorumLost") {

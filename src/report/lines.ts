@@ -66,8 +66,8 @@ export const ink = (lines: readonly Line[], colour: boolean): string =>
 
 /** Text of several lines, each put behind `first` or, from the second on, behind blanks of the same width. */
 export const hang = (first: string, text: string, style?: Style): readonly Line[] =>
-  text.trimEnd().split("\n").map((one, i) => [
-    i === 0 ? first : " ".repeat([...first].length),
+  text.trimEnd().split("\n").map((one, index) => [
+    index === 0 ? first : " ".repeat([...first].length),
     style === undefined ? one : [style, one],
   ]);
 

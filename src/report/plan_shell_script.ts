@@ -84,10 +84,10 @@ function serviceText(plan: ServicePlan, place: (on: string) => string): string {
     `# now: ${quorumLine(plan.seen.state, plan.seen.quorum)}`,
     ...refusals,
   ].map(comment);
-  const changes = plan.changes.flatMap(({ change, exact, steps, quorumAfter }, i) => [
+  const changes = plan.changes.flatMap(({ change, exact, steps, quorumAfter }, index) => [
     "",
     comment(
-      `# --- change ${i + 1} of ${plan.changes.length}: ${change.case} ${subjectOf(change)}` +
+      `# --- change ${index + 1} of ${plan.changes.length}: ${change.case} ${subjectOf(change)}` +
         (exact ? "" : "; only a forecast: run `quorate plan` again before this change"),
     ),
     ...steps.map((step, j) => stepText(step, `${j + 1}/${steps.length}`, place(step.runbookOn ?? step.on))),

@@ -19,7 +19,8 @@ const PARTIAL = "More changes and restarts may follow. They can be planned only 
 
 /** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
 export function planText(plan: ShownPlan, verbose = false, options: ScreenOptions = {}): readonly Line[] {
-  const { assessment } = plan, rest = otherRefusals(plan);
+  const { assessment } = plan;
+  const rest = otherRefusals(plan);
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
     [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],

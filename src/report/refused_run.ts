@@ -21,7 +21,8 @@ export function endingInScreen(
     { readonly lines: readonly Line[]; readonly refusals: readonly Refusal[] }
   >();
   return (event, lines) => {
-    const key = `${event.service} ${event.run}`, before = waiting.get(key);
+    const key = `${event.service} ${event.run}`;
+    const before = waiting.get(key);
     waiting.delete(key);
     if (event.event === "refused" || event.event === "quorumLost") {
       const refusals = event.event === "refused" ? event.refusals : [event.refusal];

@@ -22,7 +22,7 @@ export const valuesOf = (args: readonly string[], flag: string): readonly string
 export async function runCommand(
   run: ServiceRun,
   args: readonly string[],
-  emit: (h: Happening) => void,
+  emit: (happening: Happening) => void,
 ): Promise<Applied> {
   const { signal } = new AbortController();
   const [command, , node] = args;

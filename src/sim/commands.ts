@@ -20,13 +20,13 @@ export const EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca49
 
 /** Makes commands that take some milliseconds before they act. */
 export const delayed =
-  (w: World, lowMs = 2, highMs = 15) => (command: Program): Program => async (words, env) => {
-    await w.time.sleep(w.random.int(lowMs, highMs));
+  (world: World, lowMs = 2, highMs = 15) => (command: Program): Program => async (words, env) => {
+    await world.time.sleep(world.random.int(lowMs, highMs));
     return await command(words, env);
   };
 
 /** The programs of one host, as a run of a manager calls them. */
-export function programs(w: World, h: Host, by: RunHistory, effect: Effect | undefined): Program {
+export function programs(world: World, host: Host, by: RunHistory, effect: Effect | undefined): Program {
   const known: Commands = {
     true: () => ok,
     mkdir: () => ok,
@@ -37,269 +37,273 @@ export function programs(w: World, h: Host, by: RunHistory, effect: Effect | und
       out: file.endsWith(".part") ? "0".repeat(64) : EMPTY_SHA256,
     }),
     quorate_scratch_remove: ([, dir]) => {
-      for (const file of h.files.keys()) if (file.startsWith(`${dir}/`)) h.files.delete(file);
+      for (const file of host.files.keys()) if (file.startsWith(`${dir}/`)) host.files.delete(file);
       return ok;
     },
     rm: (words) => {
-      if (words.some((x) => x.startsWith(w.dataDir))) {
-        judge.deletes(w, h);
-        if (h.process) w.end(h, "exit-code");
-        erase(h.volume);
+      if (words.some((x) => x.startsWith(world.dataDir))) {
+        judge.deletes(world, host);
+        if (host.process) world.end(host, "exit-code");
+        erase(host.volume);
       }
-      words.forEach((x) => h.files.delete(x));
+      words.forEach((x) => host.files.delete(x));
       return ok;
     },
     // What another node hands out only matters to models that know it.
     quorate_given: () => ok,
-    quorate_stage: () => stage(h),
+    quorate_stage: () => stage(host),
     quorate_can_return: async () => {
-      const said = await preflight(w, h);
-      h.passedRestartPreflight = said.code === 0;
+      const said = await preflight(world, host);
+      host.passedRestartPreflight = said.code === 0;
       return said;
     },
     quorate_clear_remains: () => ok,
     quorate_load_copy: (words) => {
-      const isSnapshot = words.some((word) => h.files.has(word));
-      return isSnapshot || h.volume.disk?.damage === undefined
+      const isSnapshot = words.some((word) => host.files.has(word));
+      return isSnapshot || host.volume.disk?.damage === undefined
         ? ok
         : failed("the copy of the data does not load");
     },
     quorate_prove_damage: async () => {
-      await w.time.sleep(w.random.int(200, 3_000));
-      return (h.volume.disk?.damage?.proof ?? "none") === "none"
+      await world.time.sleep(world.random.int(200, 3_000));
+      return (host.volume.disk?.damage?.proof ?? "none") === "none"
         ? failed("quorate-refuses\na copy of the data is intact\nfind the cause")
         : ok;
     },
     quorate_prove_empty_start: async () => {
-      const said = h.startsEmpty ? ok : await preflight(w, h);
-      h.wasStartedEmpty = said.code === 0;
+      const said = host.startsEmpty ? ok : await preflight(world, host);
+      host.wasStartedEmpty = said.code === 0;
       return said;
     },
-    quorate_start_new: () => startNew(w, h),
+    quorate_start_new: () => startNew(world, host),
     quorate_latch: async ([, , , member = "", , ...lines], env) => {
-      const at = place(h);
-      await w.time.sleep(w.random.int(1, 10));
-      const { disk } = h.volume;
-      if (disk?.memberId !== member || (w.cluster.blank(disk) && !h.process && disk.clusterId !== "")) {
+      const at = place(host);
+      await world.time.sleep(world.random.int(1, 10));
+      const { disk } = host.volume;
+      if (
+        disk?.memberId !== member || (world.cluster.blank(disk) && !host.process && disk.clusterId !== "")
+      ) {
         return failed("there is no such data: is a disk not mounted?");
       }
-      await w.time.sleep(w.random.int(1, 10));
-      const roster = env.get("quorate_roster") ?? h.marks.get("latch")?.get("roster");
+      await world.time.sleep(world.random.int(1, 10));
+      const roster = env.get("quorate_roster") ?? host.marks.get("latch")?.get("roster");
       if (roster !== undefined) lines.push(`roster=${roster}`);
-      h.marks.set("latch", new Map([...at, ...pairs(lines)]));
-      return guard(h);
+      host.marks.set("latch", new Map([...at, ...pairs(lines)]));
+      return guard(host);
     },
-    quorate_guard: () => guard(h),
+    quorate_guard: () => guard(host),
     quorate_mark: ([, , key = "", ...lines]) => {
-      h.marks.set(key, pairs(lines));
+      host.marks.set(key, pairs(lines));
       return ok;
     },
     quorate_mark_place: ([, , key = "", , ...lines]) => {
-      h.marks.set(key, new Map([...place(h), ...pairs(lines)]));
+      host.marks.set(key, new Map([...place(host), ...pairs(lines)]));
       return ok;
     },
     quorate_unmark: ([, , ...keys]) => {
-      keys.forEach((key) => h.marks.delete(key));
+      keys.forEach((key) => host.marks.delete(key));
       return ok;
     },
     quorate_forget: ([, , cluster]) => {
-      if (!h.marks.has("latch")) return ok;
-      if (h.marks.get("latch")?.get("clusterId") !== cluster) {
+      if (!host.marks.has("latch")) return ok;
+      if (host.marks.get("latch")?.get("clusterId") !== cluster) {
         return failed("the latch is of another cluster");
       }
-      if (h.process) return failed("the unit is not stopped");
-      judge.forgets(w, h, cluster);
-      for (const mark of ["started", "intent", "latch", "guard"]) h.marks.delete(mark);
+      if (host.process) return failed("the unit is not stopped");
+      judge.forgets(world, host, cluster);
+      for (const mark of ["started", "intent", "latch", "guard"]) host.marks.delete(mark);
       return ok;
     },
-    quorate_set_keys: ([, , ...lines]) => setKeys(h, lines),
-    quorate_enable: () => systemctl(w, h, ["enable"]),
-    quorate_disable: () => systemctl(w, h, ["disable"]),
+    quorate_set_keys: ([, , ...lines]) => setKeys(host, lines),
+    quorate_enable: () => systemctl(world, host, ["enable"]),
+    quorate_disable: () => systemctl(world, host, ["disable"]),
     quorate_start_own: (_, env) => {
-      if (waited(env) === 0) h.unit.enabled = true;
-      return up(w, h, env);
+      if (waited(env) === 0) host.unit.enabled = true;
+      return up(world, host, env);
     },
     quorate_start: async ([, , later], env) => {
-      if (waited(env) === 0) h.marks.delete("guard");
-      if (waited(env) === 0 && later === undefined) h.unit.enabled = true;
-      const said = await up(w, h, env);
+      if (waited(env) === 0) host.marks.delete("guard");
+      if (waited(env) === 0 && later === undefined) host.unit.enabled = true;
+      const said = await up(world, host, env);
       if (said.code !== 1) return said;
-      judge.abortsStart(w, h, by);
-      stop(w, h, "stopping");
+      judge.abortsStart(world, host, by);
+      stop(world, host, "stopping");
       return said;
     },
     quorate_start_together: (_, env) => {
-      h.restarts = 0;
-      const said = systemctl(w, h, ["start", "--no-block"]);
-      lengthen(w, h, env);
+      host.restarts = 0;
+      const said = systemctl(world, host, ["start", "--no-block"]);
+      lengthen(world, host, env);
       return said;
     },
     quorate_restart: async (_, env) => {
       if (waited(env) === 0) {
-        const held = heldNow(h);
+        const held = heldNow(host);
         if (held !== undefined) return held;
-        await stopToRestart(w, h);
+        await stopToRestart(world, host);
       }
-      return await up(w, h, env);
+      return await up(world, host, env);
     },
     quorate_fence: async ([, , , , , ...lines]) => {
-      h.fence = true;
-      h.marks.set("fenced", pairs(lines.filter((line) => !line.startsWith("pristine="))));
-      h.unit.enabled = false;
-      h.stoppedByPerson = undefined;
-      await w.time.sleep(w.random.int(20, 200));
+      host.fence = true;
+      host.marks.set("fenced", pairs(lines.filter((line) => !line.startsWith("pristine="))));
+      host.unit.enabled = false;
+      host.stoppedByPerson = undefined;
+      await world.time.sleep(world.random.int(20, 200));
       // Of all that fences, only a join that is taken back may meet a start that is its own.
-      if (by.case === "add" && w.cluster.notifies) judge.abortsStart(w, h, by);
-      stop(w, h, "fencing");
-      if (h.marks.delete("first")) h.marks.set("guard", new Map());
-      h.marks.set("fenced", pairs(lines));
+      if (by.case === "add" && world.cluster.notifies) judge.abortsStart(world, host, by);
+      stop(world, host, "fencing");
+      if (host.marks.delete("first")) host.marks.set("guard", new Map());
+      host.marks.set("fenced", pairs(lines));
       return ok;
     },
-    quorate_unfence: () => unfence(h),
+    quorate_unfence: () => unfence(host),
     quorate_set_aside: async ([, , whose = "", , , , unreadable]) => {
-      const disk = h.volume.disk;
+      const disk = host.volume.disk;
       if (disk === undefined) return ok;
       const { nameless, proof } = disk.damage ?? {};
       if (nameless && proof !== "check" && unreadable === undefined) return failed("its ids cannot be read");
       if (!nameless && disk.memberId !== whose && !(whose === "pristine" && disk.pristine)) {
         return failed(`it holds the data of member ${disk.memberId}, not of ${whose}`);
       }
-      if (h.process) return failed("the unit is not stopped");
-      await w.time.sleep(w.random.int(5, 30));
-      return setAside(w, h, by);
+      if (host.process) return failed("the unit is not stopped");
+      await world.time.sleep(world.random.int(5, 30));
+      return setAside(world, host, by);
     },
     quorate_succeed: async ([, , , , , , whose = "", node = "", former = ""]) => {
-      const { next } = h;
-      if (h.process) return failed("the unit is not stopped");
+      const { next } = host;
+      if (host.process) return failed("the unit is not stopped");
       if (next === undefined) {
-        return h.volume.disk?.clusterId === h.marks.get("latch")?.get("clusterId")
+        return host.volume.disk?.clusterId === host.marks.get("latch")?.get("clusterId")
           ? ok
           : failed("no data is ready");
       }
-      judge.succeeds(w, h, by);
+      judge.succeeds(world, host, by);
       const own = pairs([`clusterId=${next.clusterId}`, `memberId=${next.memberId}`, `voters=${node}`]);
-      h.marks.set(
+      host.marks.set(
         "latch",
-        new Map([...place(h), ...own, ...pairs(former === "" ? [] : [`former=${former}`])]),
+        new Map([...place(host), ...own, ...pairs(former === "" ? [] : [`former=${former}`])]),
       );
-      for (const mark of ["started", "intent"]) h.marks.delete(mark);
-      await w.time.sleep(w.random.int(5, 50));
-      const disk = h.volume.disk;
+      for (const mark of ["started", "intent"]) host.marks.delete(mark);
+      await world.time.sleep(world.random.int(5, 50));
+      const disk = host.volume.disk;
       if (disk !== undefined && disk.memberId !== whose) {
         return failed(`it holds the data of ${disk.memberId}`);
       }
-      if (disk !== undefined) putAside(w, h, disk);
-      await w.time.sleep(w.random.int(5, 50));
-      h.volume.disk = next;
-      h.next = undefined;
+      if (disk !== undefined) putAside(world, host, disk);
+      await world.time.sleep(world.random.int(5, 50));
+      host.volume.disk = next;
+      host.next = undefined;
       return ok;
     },
-    quorate_prune: ([, , , ...paths]) => prune(w, h, paths),
+    quorate_prune: ([, , , ...paths]) => prune(world, host, paths),
     mv: (words) => {
       const to = words.at(-1) ?? "";
-      if (!words.includes(`${to}.part`)) return setAside(w, h, by);
-      if (w.restored !== undefined) h.files.set(to, w.restored);
+      if (!words.includes(`${to}.part`)) return setAside(world, host, by);
+      if (world.restored !== undefined) host.files.set(to, world.restored);
       return ok;
     },
-    systemctl: (words) => systemctl(w, h, words.slice(1).filter((x) => x !== "-q" && x !== "--")),
+    systemctl: (words) => systemctl(world, host, words.slice(1).filter((x) => x !== "-q" && x !== "--")),
   };
-  const special = w.cluster.commands(h, by);
+  const special = world.cluster.commands(host, by);
   return async (words, env) => {
     // Only the effect says what such a command does to the member.
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
     if (words[0] === "quorate_note_dependents" || words[0] === "quorate_start_dependents") return ok;
-    if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(w, h, ["stop"]);
+    if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(world, host, ["stop"]);
     if (effect?.does === "pauses" || effect?.does === "reboots" || effect?.does === "maintains") {
-      return await declared(w, h, by, effect);
+      return await declared(world, host, by, effect);
     }
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;
     if (mine !== undefined) return await mine(words, env);
     const own = Object.hasOwn(known, name) ? known[name] : undefined;
-    await w.time.sleep(w.random.int(2, 15));
-    return own === undefined ? await declared(w, h, by, effect) : await own(words, env);
+    await world.time.sleep(world.random.int(2, 15));
+    return own === undefined ? await declared(world, host, by, effect) : await own(words, env);
   };
 }
 
 /** Makes a node ready: a unit is there, its fence is lifted. */
-export const stage = (h: Host): Said => h.unit.loaded ? unfence(h) : failed("there is no unit here");
+export const stage = (host: Host): Said => host.unit.loaded ? unfence(host) : failed("there is no unit here");
 
 /** The start guard replaces the variables of a first start. Both are kept like marks. */
-function guard(h: Host): Said {
-  if (h.volume.disk === undefined) return ok;
-  h.marks.set("guard", new Map());
-  h.marks.delete("first");
+function guard(host: Host): Said {
+  if (host.volume.disk === undefined) return ok;
+  host.marks.set("guard", new Map());
+  host.marks.delete("first");
   return ok;
 }
 
-function unfence(h: Host): Said {
-  h.fence = false;
-  h.marks.delete("fenced");
+function unfence(host: Host): Said {
+  host.fence = false;
+  host.marks.delete("fenced");
   return ok;
 }
 
-export function loadUnit(h: Host): Said {
-  h.unit.loaded = true;
+export function loadUnit(host: Host): Said {
+  host.unit.loaded = true;
   return ok;
 }
 
-export function setKeys(h: Host, lines: readonly string[]): Said {
-  pairs(lines).forEach((value, key) => h.env.set(key, value));
+export function setKeys(host: Host, lines: readonly string[]): Said {
+  pairs(lines).forEach((value, key) => host.env.set(key, value));
   return ok;
 }
 
 /** A node tests whether its service would start. */
-export async function preflight(w: World, h: Host): Promise<Said> {
-  await w.time.sleep(w.random.int(200, 900));
-  return h.broken === undefined ? ok : failed(`quorate-refuses\n${h.broken}\ncorrect that`);
+export async function preflight(world: World, host: Host): Promise<Said> {
+  await world.time.sleep(world.random.int(200, 900));
+  return host.broken === undefined ? ok : failed(`quorate-refuses\n${host.broken}\ncorrect that`);
 }
 
 /** The first start as `new`, marked before it. */
-export async function startNew(w: World, h: Host): Promise<Said> {
-  const { called } = w.cluster;
-  if (!h.marks.has("intent")) return failed("the intent of the bootstrap is gone");
-  if (h.marks.has("started") || h.marks.has("latch")) return failed(`${called} was started here before`);
-  if (h.volume.disk !== undefined) return failed("the data directory holds data");
-  if (h.process) return failed(`${called} runs already`);
-  h.marks.delete("guard");
-  h.marks.set("started", place(h));
-  await w.time.sleep(w.random.int(5, 40));
-  judge.startsNew(w, h);
-  return w.start(h) ? ok : failed("assertion failed");
+export async function startNew(world: World, host: Host): Promise<Said> {
+  const { called } = world.cluster;
+  if (!host.marks.has("intent")) return failed("the intent of the bootstrap is gone");
+  if (host.marks.has("started") || host.marks.has("latch")) {
+    return failed(`${called} was started here before`);
+  }
+  if (host.volume.disk !== undefined) return failed("the data directory holds data");
+  if (host.process) return failed(`${called} runs already`);
+  host.marks.delete("guard");
+  host.marks.set("started", place(host));
+  await world.time.sleep(world.random.int(5, 40));
+  judge.startsNew(world, host);
+  return world.start(host) ? ok : failed("assertion failed");
 }
 
 export const pairs = (lines: readonly string[]): Map<string, string> =>
   new Map(lines.map((l) => [l.slice(0, l.indexOf("=")), l.slice(l.indexOf("=") + 1)]));
-const place = (h: Host): Map<string, string> => new Map(Object.entries(placeOf(h.volume)));
+const place = (host: Host): Map<string, string> => new Map(Object.entries(placeOf(host.volume)));
 
-function setAside(w: World, h: Host, by: RunHistory): Said {
-  const { disk } = h.volume;
+function setAside(world: World, host: Host, by: RunHistory): Said {
+  const { disk } = host.volume;
   if (disk === undefined) return ok;
-  judge.setsAside(w, h, by);
-  if (h.process) w.end(h, "exit-code");
-  putAside(w, h, disk);
+  judge.setsAside(world, host, by);
+  if (host.process) world.end(host, "exit-code");
+  putAside(world, host, disk);
   return ok;
 }
 
-function putAside(w: World, h: Host, disk: Disk): void {
-  const { name, volume } = h;
+function putAside(world: World, host: Host, disk: Disk): void {
+  const { name, volume } = host;
   // The new name of the directory has the ids that a node check reports.
-  disk.clusterId ||= w.cluster.identity(h)?.clusterId ?? "";
-  w.tell(name, `sets the data of member ${disk.memberId} aside`);
-  const at = new Date(1_700_000_000_000 + w.time.now).toISOString().replace(/[-:]|\.\d+/g, "");
+  disk.clusterId ||= world.cluster.identity(host)?.clusterId ?? "";
+  world.tell(name, `sets the data of member ${disk.memberId} aside`);
+  const at = new Date(1_700_000_000_000 + world.time.now).toISOString().replace(/[-:]|\.\d+/g, "");
   const path = `data.quorate-${at}-${disk.clusterId}-${disk.memberId}`;
   volume.aside = [...volume.aside, { path, at, disk }];
   erase(volume);
 }
 
 /** S14 as an invariant: who has data of a cluster aside never loses the newest of it. */
-function prune(w: World, h: Host, paths: readonly string[]): Said {
-  const { volume } = h;
+function prune(world: World, host: Host, paths: readonly string[]): Said {
+  const { volume } = host;
   const left = volume.aside.filter((a) => !paths.includes(a.path));
   for (const { path, at, disk } of volume.aside.filter((a) => paths.includes(a.path))) {
-    w.tell(h.name, `deletes ${path}`);
+    world.tell(host.name, `deletes ${path}`);
     if (!left.some((b) => b.disk.clusterId === disk.clusterId && b.at > at)) {
-      w.violate("the newest data of a cluster stays", `${h.name} deletes ${path}`);
+      world.violate("the newest data of a cluster stays", `${host.name} deletes ${path}`);
     }
   }
   volume.aside = left;
@@ -307,37 +311,37 @@ function prune(w: World, h: Host, paths: readonly string[]): Said {
 }
 
 /** A command that nobody knows here: its declared effect is taken at its word. */
-async function declared(w: World, h: Host, by: RunHistory, effect: Effect | undefined): Promise<Said> {
-  const of = effect !== undefined && "node" in effect ? w.host(effect.node) : h;
+async function declared(world: World, host: Host, by: RunHistory, effect: Effect | undefined): Promise<Said> {
+  const of = effect !== undefined && "node" in effect ? world.host(effect.node) : host;
   switch (effect?.does) {
     case "starts":
-      return await startAndWait(w, of);
+      return await startAndWait(world, of);
     case "restarts":
-      return await systemctl(w, of, ["restart"]);
+      return await systemctl(world, of, ["restart"]);
     case "pauses":
-      judge.stops(w, of, "pausing");
-      await w.time.sleep(w.random.int(50, 2_000));
+      judge.stops(world, of, "pausing");
+      await world.time.sleep(world.random.int(50, 2_000));
       return ok;
     case "reboots":
-      judge.restarts(w, of);
-      judge.stops(w, of, "rebooting");
-      if (of.up) powerOff(w, of, 3_000, 20_000);
+      judge.restarts(world, of);
+      judge.stops(world, of, "rebooting");
+      if (of.up) powerOff(world, of, 3_000, 20_000);
       return ok;
     case "maintains":
-      judge.stops(w, of, "working on the host");
-      if (effect.reboots && of.up) powerOff(w, of, 5_000, 200_000);
+      judge.stops(world, of, "working on the host");
+      if (effect.reboots && of.up) powerOff(world, of, 5_000, 200_000);
       return ok;
     case "fences":
       of.fence = true;
       of.marks.set("fenced", new Map());
-      stop(w, of, "fencing");
+      stop(world, of, "fencing");
       return ok;
     case "unfences":
       return unfence(of);
     case "setsAside":
-      return setAside(w, of, by);
+      return setAside(world, of, by);
     case "prunes":
-      return prune(w, of, effect.paths);
+      return prune(world, of, effect.paths);
     default:
       return ok;
   }

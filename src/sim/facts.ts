@@ -24,82 +24,91 @@ import { noAnswer } from "./model.ts";
 import { readRoster } from "../node/roster_line.ts";
 
 /** Looks at a host from itself. */
-export function factsOf(w: World, h: Host): NodeFacts {
-  w.cluster.catchUp();
-  const { peer, unit } = h;
-  const place = placeOf(h.volume);
-  const latch = latchOf(h.marks.get("latch"), h.marks.has("joining"));
-  const started = markedPlace(h.marks.get("started"));
-  const own = h.process ? answerOf(w, h) : undefined;
+export function factsOf(world: World, host: Host): NodeFacts {
+  world.cluster.catchUp();
+  const { peer, unit } = host;
+  const place = placeOf(host.volume);
+  const latch = latchOf(host.marks.get("latch"), host.marks.has("joining"));
+  const started = markedPlace(host.marks.get("started"));
+  const own = host.process ? answerOf(world, host) : undefined;
   const view = own && peer?.cannotLog && !peer.leads ? { ...own, durable: "no" as const } : own;
-  const lastError = lastErrorOn(h);
+  const lastError = lastErrorOn(host);
   const facts: NodeFacts = {
-    node: h.name,
+    node: host.name,
     reached: true,
     trouble: undefined,
     unit: {
       load: unit.loaded ? "loaded" : "not-found",
-      active: peer?.ready || (h.process && !w.cluster.notifies) ? "active" : unit.active,
+      active: peer?.ready || (host.process && !world.cluster.notifies) ? "active" : unit.active,
       enabled: !unit.loaded ? "" : unit.enabled ? "enabled" : "disabled",
-      restarts: h.restarts,
+      restarts: host.restarts,
       result: unit.result,
-      mainPid: h.process ? 1 : undefined,
+      mainPid: host.process ? 1 : undefined,
     },
-    process: known(h.process),
-    aside: h.volume.aside.map((a) => ({
+    process: known(host.process),
+    aside: host.volume.aside.map((a) => ({
       path: a.path,
       at: a.at,
       clusterId: a.disk.clusterId,
       memberId: a.disk.memberId,
-      ...(w.cluster.namesMembers ? { named: true as const } : {}),
+      ...(world.cluster.namesMembers ? { named: true as const } : {}),
     })),
-    data: dataOf(w, h, view, latch, started, place),
+    data: dataOf(world, host, view, latch, started, place),
     ...(lastError === undefined ? {} : { lastError }),
-    ...(h.process &&
-      { activity: { run: String(h.turn), workBytes: workOf(w, h), ...h.suspended && { stopped: true } } }),
+    ...(host.process &&
+      {
+        activity: {
+          run: String(host.turn),
+          workBytes: workOf(world, host),
+          ...host.suspended && { stopped: true },
+        },
+      }),
     latch,
-    ...h.machineId !== undefined && {
-      machine: { id: h.machineId, disks: [{ ...place, mount: h.volume.mount }], attached: [] },
-      addresses: { all: [h.node.address], named: [] },
+    ...host.machineId !== undefined && {
+      machine: { id: host.machineId, disks: [{ ...place, mount: host.volume.mount }], attached: [] },
+      addresses: { all: [host.node.address], named: [] },
     },
-    intent: intentOf(h.marks.get("intent")),
+    intent: intentOf(host.marks.get("intent")),
     started,
-    ...(h.marks.has("joining") ? { joining: true as const } : {}),
-    lock: lockOf(h, w.time.now),
-    decider: h.marks.get("fenced")?.get("decider"),
-    fenced: known(h.fence && h.marks.has("fenced") && !h.process),
+    ...(host.marks.has("joining") ? { joining: true as const } : {}),
+    lock: lockOf(host, world.time.now),
+    decider: host.marks.get("fenced")?.get("decider"),
+    fenced: known(host.fence && host.marks.has("fenced") && !host.process),
     view,
-    settings: w.cluster.settings(h),
-    details: w.cluster.details(h),
-    installed: w.cluster.installed(h),
+    settings: world.cluster.settings(host),
+    details: world.cluster.details(host),
+    installed: world.cluster.installed(host),
     missing: [],
-    boot: String(h.boots),
-    ...maintenanceOn(w, h),
-    ...h.marks.has("accepted") && { acceptance: Number(h.marks.get("accepted")?.get("serial")) },
-    clockOffsetMs: h.clockMs,
-    disk: { freeBytes: h.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
+    boot: String(host.boots),
+    ...maintenanceOn(world, host),
+    ...host.marks.has("accepted") && { acceptance: Number(host.marks.get("accepted")?.get("serial")) },
+    clockOffsetMs: host.clockMs,
+    disk: { freeBytes: host.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],
   };
-  return w.cluster.amend?.(h, facts) ?? facts;
+  return world.cluster.amend?.(host, facts) ?? facts;
 }
 
-const answerOf = (w: World, h: Host): ServiceView =>
-  h.suspended ? { ...noAnswer, local: "unknown", trouble: "it did not answer in time" } : w.cluster.view(h);
+const answerOf = (world: World, host: Host): ServiceView =>
+  host.suspended
+    ? { ...noAnswer, local: "unknown", trouble: "it did not answer in time" }
+    : world.cluster.view(host);
 
 /** A process moves a megabyte a second while it loads or fetches data. One whose start hangs moves nothing. */
 const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>
   loadedAt === Infinity ? 0 : 1000 * Math.min(time.now, Math.max(loadedAt, peer?.fetchedAt ?? 0, 0));
 
-function maintenanceOn(w: World, h: Host): Pick<NodeFacts, "maintenanceMark"> {
-  const mark = h.marks.get("maintenance");
+function maintenanceOn(world: World, host: Host): Pick<NodeFacts, "maintenanceMark"> {
+  const mark = host.marks.get("maintenance");
   if (mark === undefined) return {};
   const out = [...mark].map(([key, value]) => `${key}=${value}\n`).join("");
-  const nowMs = 1_700_000_000_000 + w.time.now + h.clockMs;
+  const nowMs = 1_700_000_000_000 + world.time.now + host.clockMs;
   return { maintenanceMark: readMaintenance({ code: 0, out, err: "" }, nowMs) };
 }
 
 /** The journal is only read while the unit has failed. */
-const lastErrorOn = (h: Host): string | undefined => h.unit.active === "failed" ? h.lastError : undefined;
+const lastErrorOn = (host: Host): string | undefined =>
+  host.unit.active === "failed" ? host.lastError : undefined;
 
 function lockOf({ lockLine: line }: Host, now: number): NodeFacts["lock"] {
   if (line === "") return { line, freeMs: Infinity };
@@ -108,27 +117,27 @@ function lockOf({ lockLine: line }: Host, now: number): NodeFacts["lock"] {
 }
 
 function dataOf(
-  w: World,
-  h: Host,
+  world: World,
+  host: Host,
   view: ServiceView | undefined,
   latch: Latch | "none",
   started: DataPlace | "none",
   place: DataPlace,
 ): DataFacts {
-  const { disk } = h.volume;
+  const { disk } = host.volume;
   const bare = (state: "empty" | "blank", identity: Identity | "none"): DataFacts => {
     const was = latch === "none" ? started : latch;
     // A mark that names another disk at the same place is older than this one.
-    const attached = [h.own.fsUuid, h.volume.fsUuid];
+    const attached = [host.own.fsUuid, host.volume.fsUuid];
     const found = { ...place, attached, isNewer: true, sameBoot: false, holdsMark: false };
     const why = was === "none" ? undefined : whyNotGone(was, found);
     return why === undefined ? { state, identity, place } : { state: "unknown", identity, place, why };
   };
   if (disk === undefined) return bare("empty", "none");
-  const identity = disk.damage?.nameless ? undefined : w.cluster.identity(h, view);
+  const identity = disk.damage?.nameless ? undefined : world.cluster.identity(host, view);
   const isLatchedHere = latch !== "none" && latch.mount === place.mount;
   const isFound = disk.damage?.proof === "check";
-  if (!h.process && (isFound || lastErrorOn(h) === DAMAGE_ERROR)) {
+  if (!host.process && (isFound || lastErrorOn(host) === DAMAGE_ERROR)) {
     const whose = identity ?? (isLatchedHere ? latch : undefined);
     const ids = whose && { clusterId: whose.clusterId, memberId: whose.memberId };
     return {
@@ -151,12 +160,12 @@ function dataOf(
     };
   }
   const { clusterId, memberId } = identity;
-  if ((!h.process || w.cluster.isImpostor?.(h)) && w.cluster.blank(disk)) {
+  if ((!host.process || world.cluster.isImpostor?.(host)) && world.cluster.blank(disk)) {
     return bare("blank", { clusterId, memberId });
   }
-  const fencedSo = h.fence && !h.process && h.marks.get("fenced")?.get("pristine") === memberId;
+  const fencedSo = host.fence && !host.process && host.marks.get("fenced")?.get("pristine") === memberId;
   // Nobody has written to a package's default here; what does not run tells that by its log, unless it was latched.
-  const unwritten = !h.process && latch === "none";
+  const unwritten = !host.process && latch === "none";
   const pristine = disk.pristine && (view?.pristine === "yes" || fencedSo || unwritten);
   return { state: pristine ? "pristine" : "present", identity: { clusterId, memberId }, place };
 }
@@ -188,14 +197,14 @@ const intentOf = (mark: Mark | undefined): Intent | "none" =>
     : { token: mark.get("token") ?? "", members: (mark.get("members") ?? "").split(",") };
 
 /** How far the log on a host goes, and which of these silent hosts answer it (S19). */
-export function surveyOf(w: World, h: Host, silent: readonly HostNode[]): Surveyed {
-  w.cluster.catchUp();
-  const { disk } = h.volume;
+export function surveyOf(world: World, host: Host, silent: readonly HostNode[]): Surveyed {
+  world.cluster.catchUp();
+  const { disk } = host.volume;
   const { log, damage } = disk ?? {};
-  const members = disk === undefined || damage !== undefined ? undefined : w.cluster.stored(h, disk);
-  const answers = (n: HostNode) =>
-    [...w.cluster.peers].some((p) =>
-      p.host === n.name && p.listensAt <= w.time.now && w.connects(h.name, n.name)
+  const members = disk === undefined || damage !== undefined ? undefined : world.cluster.stored(host, disk);
+  const answers = (node: HostNode) =>
+    [...world.cluster.peers].some((p) =>
+      p.host === node.name && p.listensAt <= world.time.now && world.connects(host.name, node.name)
     );
   return {
     // The damage may be in the log, or only in the data beside it.
@@ -206,21 +215,21 @@ export function surveyOf(w: World, h: Host, silent: readonly HostNode[]): Survey
       : { term: BigInt(log.term), index: BigInt(log.index) },
     ...(members === undefined || members.length === 0 ? {} : { members }),
     answering: silent.filter(answers).map((n) => n.name),
-    ready: h.next?.clusterId ?? "none",
+    ready: host.next?.clusterId ?? "none",
   };
 }
 
 /** What the members on these hosts say of others that could not be asked themselves. */
 export function peersOf(
-  w: World,
+  world: World,
   members: readonly RecordedMember[],
   from: readonly HostNode[],
 ): Readonly<Record<string, Tri>> {
   return Object.fromEntries(members.map((m) => {
-    const peer = [...w.cluster.peers].find((p) => p.id === m.id && !p.disk.pristine);
+    const peer = [...world.cluster.peers].find((p) => p.id === m.id && !p.disk.pristine);
     const answers = peer !== undefined && peer.ready &&
-      (peer.leads || w.cluster.leaderOf(peer) !== undefined);
+      (peer.leads || world.cluster.leaderOf(peer) !== undefined);
     if (from.length === 0) return [m.id, "unknown"];
-    return [m.id, known(answers && from.some((n) => w.connects(n.name, peer.host)))];
+    return [m.id, known(answers && from.some((n) => world.connects(n.name, peer.host)))];
   }));
 }

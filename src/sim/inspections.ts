@@ -19,24 +19,24 @@ export const contentOf = (disk: Disk | undefined): string =>
   ["all writes", ...(disk?.gaps ?? []).map((g) => g.name)].join(" without ");
 
 /** Another member holds other data, so this one may count as unhealthy although it serves. */
-export const differs = (w: World, peer: Peer): boolean =>
-  [...w.cluster.peers].some((p) =>
+export const differs = (world: World, peer: Peer): boolean =>
+  [...world.cluster.peers].some((p) =>
     p.ready && p.disk.realm === peer.disk.realm && contentOf(p.disk) !== contentOf(peer.disk)
   );
 
 /** The hash of a member's data. All members are asked about the newest point of the same observation. */
-export function hashOf(w: World, h: Host, seen: Observation): readonly Fingerprint[] {
-  const { peer } = h;
-  if (!peer?.ready || w.cluster.leaderOf(peer) === undefined) return [];
+export function hashOf(world: World, host: Host, seen: Observation): readonly Fingerprint[] {
+  const { peer } = host;
+  if (!peer?.ready || world.cluster.leaderOf(peer) === undefined) return [];
   const point = Math.max(...Object.values(seen.nodes).map((f) => Number(f.view?.index ?? 0)));
   return [{ at: `point ${point} (hash)`, is: contentOf(peer.disk) }];
 }
 
 /** Tests the paths. `asked`: the nodes that the manager reaches. */
-export function pathsIn(w: World, { paths }: PathQuery, asked: readonly string[]): PathResult {
+export function pathsIn(world: World, { paths }: PathQuery, asked: readonly string[]): PathResult {
   const tested = paths.filter((p) => asked.includes(p.from));
   return {
-    blocked: tested.filter((p) => !w.connects(p.from, p.to)).map((p) => ({ ...p, why: "timed out" })),
+    blocked: tested.filter((p) => !world.connects(p.from, p.to)).map((p) => ({ ...p, why: "timed out" })),
     untested: [...new Set(paths.filter((p) => !tested.includes(p)).map((p) => p.from))],
     outside: [],
   };

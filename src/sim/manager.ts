@@ -87,10 +87,12 @@ export class Run {
   }
 
   /** Judges and traces an event of this run. */
-  follow(h: Happening): void {
-    if (h.event === "changeStarted") begins(this.world, this.history, h.case as Case, h.subject);
-    if (h.event === "changeDone") completes(this.world, this.history);
-    const line = told(h);
+  follow(happening: Happening): void {
+    if (happening.event === "changeStarted") {
+      begins(this.world, this.history, happening.case as Case, happening.subject);
+    }
+    if (happening.event === "changeDone") completes(this.world, this.history);
+    const line = told(happening);
     if (line !== undefined) this.world.tell(this.manager.name, line);
   }
 

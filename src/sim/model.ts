@@ -26,8 +26,8 @@ export interface Model {
   /** Values that `version:` may get while managers work; left out: none. */
   readonly wanted?: readonly string[];
   /** As the record writes them. */
-  readonly peerUrl: (n: HostNode) => string;
-  readonly clientUrl: (n: HostNode) => string;
+  readonly peerUrl: (node: HostNode) => string;
+  readonly clientUrl: (node: HostNode) => string;
   /** With fewer members the service stops for a moment when another one joins, so the change is refused. @default 1 */
   readonly fewest?: number;
   /** What the plugin lacks, so that no run is expected to do it. */
@@ -65,26 +65,26 @@ export abstract class Cluster<P extends Peer = Peer> {
   constructor(readonly world: World) {}
 
   /** The version of the program that lies on a host: the next start runs it. */
-  installed(h: Host): string {
-    return this.programs.on(h.name);
+  installed(host: Host): string {
+    return this.programs.on(host.name);
   }
   /**
    * Why the installed program cannot run in the present cluster, or would do harm there; undefined if it can. `program`:
    * judge this version instead of the installed one.
    */
-  unsuited?(h: Host, program?: string): string | undefined;
+  unsuited?(host: Host, program?: string): string | undefined;
   /** The members ignore the new member on this host for a while, and have done so until a moment ago. */
-  wasIgnored?(h: Host): boolean;
+  wasIgnored?(host: Host): boolean;
   /** The config allows the restart of this host's member to stop the service. */
-  mayPause?(h: Host): boolean;
+  mayPause?(host: Host): boolean;
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
   get peers(): ReadonlySet<P> {
     return this.consensus.peers;
   }
-  on(h: Host): P | undefined {
-    return [...this.peers].find((p) => p.host === h.name);
+  on(host: Host): P | undefined {
+    return [...this.peers].find((p) => p.host === host.name);
   }
   /** Lets all happen that was due before now. */
   catchUp(): void {
@@ -111,69 +111,69 @@ export abstract class Cluster<P extends Peer = Peer> {
     this.world.elected(peer);
   }
   /** How long its supervisor waits before it restarts a process that has exited. Left out: a second. */
-  restartDelayMs?(h: Host): number;
+  restartDelayMs?(host: Host): number;
   /** The data that a process finds or makes when it starts, which lies in the volume from then on; or why it exits. */
-  abstract open(h: Host): Disk | string;
+  abstract open(host: Host): Disk | string;
   /** A process on this data, from within `change`. */
-  run(h: Host, disk: Disk): P {
-    const peer = this.launch(h, disk);
+  run(host: Host, disk: Disk): P {
+    const peer = this.launch(host, disk);
     this.programs.starts(peer);
     this.consensus.peers.add(peer);
     return peer;
   }
-  protected abstract launch(h: Host, disk: Disk): P;
+  protected abstract launch(host: Host, disk: Disk): P;
   /** It is gone, from within `change`. */
   gone(peer: P): void {
     this.consensus.peers.delete(peer);
   }
   /** The cluster that a host would make or join by its settings, if nothing of any lies there. */
-  abstract realmTold(h: Host): string;
+  abstract realmTold(host: Host): string;
   /** The disk tells that it has the ids of a member, and nothing else. */
   abstract blank(disk: Disk): boolean;
   /** What starts on a host has no data, and a vote all the same. */
-  abstract votesEmpty(h: Host): boolean;
+  abstract votesEmpty(host: Host): boolean;
   /** Whose votes a host's process counts once it is started, where its files say that and not its history. */
-  goesBy?(h: Host): readonly RecordedMember[];
+  goesBy?(host: Host): readonly RecordedMember[];
   /** The member list that `recover` reads on a host with this data. */
-  abstract stored(h: Host, disk: Disk): readonly RecordedMember[];
+  abstract stored(host: Host, disk: Disk): readonly RecordedMember[];
   /** It has run once, so its vote can count. */
-  abstract started(m: RecordedMember): boolean;
+  abstract started(member: RecordedMember): boolean;
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
 
   /** What the process on a host says; a host without one is not asked. */
-  abstract view(h: Host): ServiceView;
-  abstract settings(h: Host): Readonly<Record<string, string>>;
-  abstract details(h: Host): PluginDetails;
+  abstract view(host: Host): ServiceView;
+  abstract settings(host: Host): Readonly<Record<string, string>>;
+  abstract details(host: Host): PluginDetails;
   /** Whose data lies there, as far as a check can tell; undefined where it cannot. */
-  identity(h: Host, _view?: ServiceView): Identity | undefined {
-    return h.volume.disk;
+  identity(host: Host, _view?: ServiceView): Identity | undefined {
+    return host.volume.disk;
   }
   /** The data on a latched host is that of a cluster of its own. It counts as blank even while it runs. */
-  isImpostor?(h: Host): boolean;
+  isImpostor?(host: Host): boolean;
   /** Adds what only this service's check finds. */
-  amend?(h: Host, facts: NodeFacts): NodeFacts;
+  amend?(host: Host, facts: NodeFacts): NodeFacts;
   /** What the runs should have done by the end of a schedule, and have not. */
   leftUndone?(isSteady: boolean): string | undefined;
   /** The newest entry of the snapshot in a file. */
-  fileOn(h: Host, path: string): Entry | undefined {
-    return h.files.get(path);
+  fileOn(host: Host, path: string): Entry | undefined {
+    return host.files.get(path);
   }
   /** Its own programs and shell functions; `by`: the run that calls them. */
-  abstract commands(h: Host, by: RunHistory): Commands;
+  abstract commands(host: Host, by: RunHistory): Commands;
 
   // ---- other hands -------------------------------------------------------------------------------------------------
 
   /** A person builds one by hand, never seen by a manager. */
   abstract form(nodes: readonly HostNode[]): void;
   /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
-  advised?(h: Host, command: string): (() => void) | undefined;
+  advised?(host: Host, command: string): (() => void) | undefined;
   /** The steps by hand that a refusal of the plugin describes; undefined if they are not simulated. */
   manualTask?(refusal: Refusal): ManualTask | undefined;
   /** A person edits its settings on a host; false where there is nothing to edit. */
-  abstract edit(h: Host): boolean;
+  abstract edit(host: Host): boolean;
   /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */
-  abstract changeByHand(h: Host, mayLose: () => boolean): Promise<void>;
+  abstract changeByHand(host: Host, mayLose: () => boolean): Promise<void>;
 }
 
 /** What an operator does about advice that is neither one command nor one edit of the config. */

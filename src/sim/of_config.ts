@@ -18,7 +18,8 @@ export interface Simulation {
   readonly notes: readonly string[];
 }
 
-const MINUTE_MS = 60_000, DAY_MS = 86_400_000;
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
 
 /** A simulated host needs up to a minute for a change, and a schedule must come to rest within hours. */
 const RANGES = [
@@ -55,7 +56,8 @@ export function simulationOf(
   ];
   let policy: Policy = { ...approving(target.policy), paused: false };
   for (const [key, leastMs, mostMs] of RANGES) {
-    const configured = policy[`${key}Ms`] ?? 0, ms = Math.min(Math.max(configured, leastMs), mostMs);
+    const configured = policy[`${key}Ms`] ?? 0;
+    const ms = Math.min(Math.max(configured, leastMs), mostMs);
     if (ms === configured) continue;
     notes.push(`policy.${key} is simulated as ${durationText(ms)}, not ${durationText(configured)}`);
     policy = { ...policy, [`${key}Ms`]: ms };

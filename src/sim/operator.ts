@@ -62,7 +62,8 @@ export class Operator {
     const states = new Set<string>();
     for (let round = 0; result !== undefined; round++) {
       if (result.refusals.some(isLimit)) return round > 0;
-      const verdict = verdictOf(result), state = `${this.#situation()} ${verdict}`;
+      const verdict = verdictOf(result);
+      const state = `${this.#situation()} ${verdict}`;
       if (states.has(state) && !this.#hasFailed && this.#hasHope()) {
         world.violate(HELPS, `advice leads back to an earlier state: ${textOf(result.refusals)}`);
         return true;
@@ -96,7 +97,7 @@ export class Operator {
     const { world } = this;
     const situation = this.#situation();
     // A remedy that runs `recover` only leads on to that command's own advice, which may have alternatives left.
-    const key = (r: Remedy): string => JSON.stringify([situation, command, r]);
+    const key = (remedy: Remedy): string => JSON.stringify([situation, command, remedy]);
     const remedies = refusals.flatMap((r) => r.remedies ?? []).filter((r) => this.#isPossible(r));
     const answer = JSON.stringify([situation, command, refusals.map(keyOf), remedies]);
     if (this.#advised.has(answer) && this.#hasHope()) {
@@ -170,9 +171,9 @@ export class Operator {
   }
 
   /** A process that is killed is started again by its unit, or by the timer. */
-  #restart(h: Host): void {
-    if (h.process) this.#end(h, "signal");
-    else this.world.start(h);
+  #restart(host: Host): void {
+    if (host.process) this.#end(host, "signal");
+    else this.world.start(host);
   }
 
   /** After a dry run that shows a plan, the operator runs the same command for real. */
@@ -300,7 +301,8 @@ export class Operator {
 
   /** The node that is to replace a member on advice has a version that cannot join. It gets the version of a member. */
   #installation({ reason }: Refusal): ManualTask | undefined {
-    const { world } = this, { programs } = world.cluster;
+    const { world } = this;
+    const { programs } = world.cluster;
     const h = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
     if (h === undefined || !this.#isMember(this.#leaving) || this.#isMember(h.name)) return undefined;
     const suits = (version: string): boolean => world.cluster.unsuited?.(h, version) === undefined;
@@ -321,7 +323,7 @@ export class Operator {
     const { world } = this;
     const record = world.record() ?? [];
     const members = [...world.hosts.values()].filter((h) => record.some((m) => m.id === h.peer?.id));
-    const gaps = (h: Host): number => h.own.disk?.gaps?.length ?? 0;
+    const gaps = (host: Host): number => host.own.disk?.gaps?.length ?? 0;
     const [best] = members.filter((h) => world.isCopy(h)).sort((a, b) => gaps(a) - gaps(b));
     if (best === undefined) return;
     world.tell("operator", `stops and disables all members; ${best.name} has the right data`);
@@ -356,9 +358,9 @@ export class Operator {
     const hosts = [...world.hosts.values()];
     const isNewest = ({ realm, log }: Disk): boolean =>
       !hosts.some(({ volume: { disk } }) => disk?.realm === realm && newer(disk.log, log));
-    return world.record() !== undefined || hosts.some((h) => {
-      const { disk } = h.volume;
-      return disk !== undefined && disk.clusterId !== "" && disk.commit.index > 0 && world.isCopy(h) &&
+    return world.record() !== undefined || hosts.some((host) => {
+      const { disk } = host.volume;
+      return disk !== undefined && disk.clusterId !== "" && disk.commit.index > 0 && world.isCopy(host) &&
         !world.cluster.blank(disk) && isNewest(disk);
     });
   }
@@ -387,8 +389,8 @@ export class Operator {
   }
 }
 
-const isRetry = (r: Remedy): r is Extract<Remedy, { do: "quorate" }> =>
-  r.do === "quorate" && r.args.includes("--retry");
+const isRetry = (remedy: Remedy): remedy is Extract<Remedy, { do: "quorate" }> =>
+  remedy.do === "quorate" && remedy.args.includes("--retry");
 
 const verdictOf = ({ outcome, refusals }: Result): string =>
   JSON.stringify([outcome, refusals.map((r) => [keyOf(r), r.remedies, preconditionsOf(r)])]);
@@ -396,5 +398,9 @@ const verdictOf = ({ outcome, refusals }: Result): string =>
 const textOf = (refusals: readonly Refusal[]): string =>
   refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ");
 
-const nameOf = (r: Remedy): string =>
-  r.do === "quorate" ? r.args[0] ?? r.do : r.do === "set" ? `set ${r.key}` : r.do;
+const nameOf = (remedy: Remedy): string =>
+  remedy.do === "quorate"
+    ? remedy.args[0] ?? remedy.do
+    : remedy.do === "set"
+    ? `set ${remedy.key}`
+    : remedy.do;

@@ -67,10 +67,10 @@ export class Programs {
 }
 
 /** For how many seconds a new program has run with which the member was not healthy yet. */
-export const ageOf = (programs: Programs, h: Host, now: number): string | undefined =>
-  !h.process || programs.former(h.name) === undefined || programs.works.has(h.name)
+export const ageOf = (programs: Programs, host: Host, now: number): string | undefined =>
+  !host.process || programs.former(host.name) === undefined || programs.works.has(host.name)
     ? undefined
-    : String(Math.floor((now - h.startedAt) / 1000));
+    : String(Math.floor((now - host.startedAt) / 1000));
 
 /** What `version:` can ask for: each version of the archives, and its minor version. */
 export const wantedOf = (archives: Readonly<Record<string, string>> = {}): readonly string[] =>

@@ -157,7 +157,8 @@ class Played {
   }
 
   async playStandingFaults(): Promise<void> {
-    const world = this.#world, { desired } = this.#config;
+    const world = this.#world;
+    const { desired } = this.#config;
     this.#faulty = this.#hasStandingFaults = true;
     world.cluster.form(desired);
     this.#writeOn();
@@ -296,7 +297,8 @@ class Played {
     }
     const outside = run.outside();
     const before = new Set(world.registered);
-    let undone = false, stalled = false;
+    let undone = false;
+    let stalled = false;
     let refusals: readonly Refusal[] = [];
     let change = "";
     // A manager that is killed right after a failure may have remembered it.
@@ -306,21 +308,25 @@ class Played {
       if (!failed) more(manager.failed, change);
       failed = true;
     };
-    const emit = (h: Happening): void => {
-      if (h.event === "refused") refusals = h.refusals;
-      if (h.event === "quorumLost") refusals = [h.refusal];
-      if (h.event === "changeStarted") {
-        change = h.case === "replace" ? `add:${h.subject.split("→")[1]}` : `${h.case}:${h.subject}`;
+    const emit = (happening: Happening): void => {
+      if (happening.event === "refused") refusals = happening.refusals;
+      if (happening.event === "quorumLost") refusals = [happening.refusal];
+      if (happening.event === "changeStarted") {
+        change = happening.case === "replace"
+          ? `add:${happening.subject.split("→")[1]}`
+          : `${happening.case}:${happening.subject}`;
         // A run may go on after a failed change, and fail at the next one too.
         failed = false;
       }
       // Its start is ended first, and that alone takes nothing back.
-      undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));
-      stalled ||= h.event === "stepFailed" && h.failure.stalled === true;
-      if (h.event === "stepDone") this.#judgeSync(h.step.id);
-      if (h.event === "stepFailed") failedOn = h.failure.on;
-      if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
-      run.follow(h);
+      undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
+      stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
+      if (happening.event === "stepDone") this.#judgeSync(happening.step.id);
+      if (happening.event === "stepFailed") failedOn = happening.failure.on;
+      if (
+        happening.event === "stepFailed" || (happening.event === "runEnded" && happening.outcome === "failed")
+      ) fails();
+      run.follow(happening);
     };
     const deadlineAt = world.time.now + policy.deadlineMs;
     const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
@@ -348,7 +354,8 @@ class Played {
 
   /** S8 would still hold the promotion back, so only the end of the wait itself shows that a playbook does not wait. */
   #judgeSync(step: string): void {
-    const [id, name = ""] = step.split(":"), host = this.#world.hosts.get(name);
+    const [id, name = ""] = step.split(":");
+    const host = this.#world.hosts.get(name);
     if (id === "wait-in-sync" && host?.broken !== undefined && (host.peer ?? host.own.disk) === undefined) {
       this.#world.violate("a join waits for its learner", `${name} has never started`);
     }
@@ -404,10 +411,11 @@ class Played {
   }
 
   /** Who has to do with the service, or had when the manager may have looked. */
-  #mayTouch(h: Host, desired: readonly HostNode[]): boolean {
+  #mayTouch(host: Host, desired: readonly HostNode[]): boolean {
     const { model, recorded, time } = this.#world;
-    return desired.some((n) => n.name === h.name) || h.own.disk !== undefined || h.own.aside.length > 0 ||
-      h.marks.size > 0 || recorded.has(model.peerUrl(h.node)) || time.now - h.lostAt < NOTICE_MS;
+    return desired.some((n) => n.name === host.name) || host.own.disk !== undefined ||
+      host.own.aside.length > 0 ||
+      host.marks.size > 0 || recorded.has(model.peerUrl(host.node)) || time.now - host.lostAt < NOTICE_MS;
   }
 
   /** Lets time pass until these runs have ended. */

@@ -30,7 +30,8 @@ export async function runShell(script: string, program: Program, stop: () => boo
   const tokens = [...script.replace(FUNCTION, "").trim().matchAll(TOKEN)].map((m) => m[1] ?? "");
   const exported = new Map<string, string>();
   let at = 0;
-  let out = "", err = "";
+  let out = "";
+  let err = "";
   const join = (said: Said): Said => {
     out += said.out ?? "";
     err += said.err ?? "";

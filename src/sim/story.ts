@@ -6,24 +6,26 @@
 import type { Happening } from "../model/event.ts";
 
 /** One line, or none where it is no news. */
-export const told = (h: Happening): string | undefined => {
-  switch (h.event) {
+export const told = (happening: Happening): string | undefined => {
+  switch (happening.event) {
     case "changeStarted":
-      return `${h.case} ${h.subject}`;
+      return `${happening.case} ${happening.subject}`;
     case "stepFailed":
-      return `step ${h.step.id} failed: ${h.failure.what} ${h.failure.output ?? ""}`;
+      return `step ${happening.step.id} failed: ${happening.failure.what} ${happening.failure.output ?? ""}`;
     case "stepSkipped":
-      return `step ${h.step.id} skipped: ${h.why}`;
+      return `step ${happening.step.id} skipped: ${happening.why}`;
     case "undone":
-      return `undid ${h.step}: ${h.ok ? "done" : "not done"}, ${h.detail}`;
+      return `undid ${happening.step}: ${happening.ok ? "done" : "not done"}, ${happening.detail}`;
     case "refused":
-      return `refused: ${h.refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ")}`;
+      return `refused: ${happening.refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ")}`;
     case "quorumLost":
-      return `quorum lost: ${h.refusal.evidence}`;
+      return `quorum lost: ${happening.refusal.evidence}`;
     case "yielded":
-      return `yields to ${h.holder}`;
+      return `yields to ${happening.holder}`;
     case "runEnded":
-      return `ends ${h.outcome}, ${h.changed} changed${h.why === undefined ? "" : `: ${h.why}`}`;
+      return `ends ${happening.outcome}, ${happening.changed} changed${
+        happening.why === undefined ? "" : `: ${happening.why}`
+      }`;
     default:
       return undefined;
   }

@@ -61,18 +61,18 @@ export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: Sched
 });
 
 /** The whole as rows of a table: headings have no count. */
-export function rowsOf(t: Tally): readonly { readonly count?: number; readonly what: string }[] {
+export function rowsOf(tally: Tally): readonly { readonly count?: number; readonly what: string }[] {
   const part = (what: string, counts: Counts) => {
     const rows = Object.entries(counts).sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
     return rows.length === 0 ? [] : [{ what }, ...rows.map(([what, count]) => ({ count, what }))];
   };
   return [
-    { count: t.schedules, what: "schedules" },
-    { count: t.changes, what: "changes completed" },
-    { count: t.writes, what: "acknowledged writes" },
-    ...part("what went wrong", t.faults),
-    ...part("how runs ended", t.ends),
-    ...part("rules that ended them", t.rules),
-    ...part("how the last run of each schedule ended, after the faults", t.outcomes),
+    { count: tally.schedules, what: "schedules" },
+    { count: tally.changes, what: "changes completed" },
+    { count: tally.writes, what: "acknowledged writes" },
+    ...part("what went wrong", tally.faults),
+    ...part("how runs ended", tally.ends),
+    ...part("rules that ended them", tally.rules),
+    ...part("how the last run of each schedule ended, after the faults", tally.outcomes),
   ];
 }

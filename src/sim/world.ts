@@ -64,8 +64,8 @@ export class World {
     return host;
   }
   /** The node at the peer URL of a member. */
-  nodeOf(m: RecordedMember): HostNode | undefined {
-    return this.nodes.find((n) => m.peerUrls.includes(this.model.peerUrl(n)));
+  nodeOf(member: RecordedMember): HostNode | undefined {
+    return this.nodes.find((n) => member.peerUrls.includes(this.model.peerUrl(n)));
   }
   lacks(feature: Feature): boolean {
     return this.model.lacks?.includes(feature) === true;

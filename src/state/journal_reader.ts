@@ -48,7 +48,8 @@ export async function readJournal(
   filter: JournalFilter,
 ): Promise<{ readonly runs: readonly JournalRun[]; readonly damaged: readonly Damaged[] }> {
   let runs = new Map<string, { run: string; service: string; events: Event[] }>();
-  const damaged: Damaged[] = [], { sinceMs } = filter;
+  const damaged: Damaged[] = [];
+  const { sinceMs } = filter;
   const isRecent = ({ events }: JournalRun): boolean =>
     sinceMs === undefined || Date.parse(events.at(-1)?.time ?? "") >= sinceMs;
   const wanted = (): readonly JournalRun[] => gathered(runs.values().filter(isRecent), filter.gist);

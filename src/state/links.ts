@@ -16,9 +16,11 @@ export async function resolveForWrite(path: string): Promise<string> {
   if (await Deno.realPath(path).catch(() => undefined) === path) return path;
   const foreign: { readonly link: string; readonly uid: number | null }[] = [];
   const rest = (isAbsolute(path) ? path : `${Deno.cwd()}/${path}`).split("/");
-  let target = "/", links = 0;
+  let target = "/";
+  let links = 0;
   for (let name; (name = rest.shift()) !== undefined;) {
-    const next = join(target, name), found = await lstat(next);
+    const next = join(target, name);
+    const found = await lstat(next);
     if (found?.isSymlink !== true) {
       target = next;
       continue;
@@ -46,6 +48,7 @@ const isOurs = ({ uid }: Deno.FileInfo): boolean => uid === 0 || uid === Deno.ui
 
 /** The owners of a file and of the nearest folder that exists. */
 async function ownersOf(path: string): Promise<readonly (number | null)[]> {
-  const found = await lstat(path), own = found === undefined ? [] : [found.uid];
+  const found = await lstat(path);
+  const own = found === undefined ? [] : [found.uid];
   return found?.isDirectory || path === "/" ? own : [...own, ...await ownersOf(dirname(path))];
 }

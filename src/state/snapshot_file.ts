@@ -17,7 +17,9 @@ export interface HashedPrefix {
 /** Hashes a file as it passes. A snapshot may end with the checksum of all that precedes it, so `prefix` ends shortly before. */
 export function runningHash() {
   const hash = createHash("sha256");
-  let bytes = 0, older: HashedPrefix | undefined, newer: HashedPrefix | undefined;
+  let bytes = 0;
+  let older: HashedPrefix | undefined;
+  let newer: HashedPrefix | undefined;
   return {
     update(chunk: Uint8Array): void {
       if (bytes - (newer?.bytes ?? 0) >= PIECE) [older, newer] = [newer, { bytes, hash: hash.copy() }];
@@ -48,7 +50,8 @@ export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise
     read,
     async sha256(length) {
       const known = prefix !== undefined && prefix.bytes <= length ? prefix : undefined;
-      const hash = known?.hash.copy() ?? createHash("sha256"), buffer = new Uint8Array(PIECE);
+      const hash = known?.hash.copy() ?? createHash("sha256");
+      const buffer = new Uint8Array(PIECE);
       for (let at = known?.bytes ?? 0; at < length; at += PIECE) {
         hash.update(await read(at, Math.min(PIECE, length - at), buffer));
       }

@@ -73,7 +73,8 @@ function usage(): { readonly mb: number; readonly files: number } {
   return { mb: Math.round(Number(kb) / 1024), files: [...Deno.readDirSync(`/proc/${watch.pid}/fd`)].length };
 }
 
-const random = new Random(seed), began = clock.now();
+const random = new Random(seed);
+const began = clock.now();
 const samples: ReturnType<typeof usage>[] = [];
 const counts = new Map<string, number>();
 let members = await healed("the start");
@@ -81,7 +82,8 @@ while (clock.now() - began < minutes * 60_000) {
   const drawn = draw(random, members, await site.leader(members), true);
   const isLost = random.percent(12);
   const fault: Fault = isLost ? { ...drawn, kind: "power off" } : drawn;
-  const name = isLost ? "host lost" : fault.kind, at = clock.now();
+  const name = isLost ? "host lost" : fault.kind;
+  const at = clock.now();
   await inject(lab, fault);
   // A lost host comes back only after the spare has its vote.
   await (isLost ? healed(`${name} on ${fault.host}`) : clock.sleep(fault.forMs));

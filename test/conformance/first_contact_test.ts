@@ -62,7 +62,8 @@ for (const [name, service] of Object.entries(services)) {
       await acknowledged();
 
       async function acknowledged(): Promise<readonly string[]> {
-        const writer = cluster.writer(), keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [];
+        const writer = cluster.writer();
+        const keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [];
         await until("writes are accepted", () => Promise.resolve(keys().length >= 3), LIMIT_MS)
           .finally(() => writer.kill("SIGKILL"));
         return keys();
@@ -81,7 +82,8 @@ furtherTest("etcd, partial evidence: it never leads to a bootstrap, or to data b
   await using lab = cluster.lab;
   await cluster.start();
   using manager = new Manager(lab, await programAt(), cluster.name, console.log);
-  const [data = ""] = cluster.dataDirs("n1"), unit = cluster.unit("n1");
+  const [data = ""] = cluster.dataDirs("n1");
+  const unit = cluster.unit("n1");
   const adopts = async (): Promise<void> => {
     if (exists(manager.config)) Deno.removeSync(manager.config);
     await manager.run("init", "--from", "n1");

@@ -31,7 +31,8 @@ const option = (name: string): string | undefined =>
  * interrupted run can be resumed. With `--effects`, each command of `apply` is compared with its declared effect.
  */
 export function conformsOnHosts(adapter: Adapter, usual: string, { effects = false } = {}): void {
-  const only = option("only")?.split(","), file = option("passed");
+  const only = option("only")?.split(",");
+  const file = option("passed");
   const chosen = scenariosOf(adapter, "hosts", only ?? (long ? undefined : usual.match(/\w+/g) ?? []));
   const passed = file !== undefined && exists(file) ? Deno.readTextFileSync(file).split("\n") : [];
   const lineOf = (name: string): string => `${adapter.name}: ${name}`;
@@ -79,9 +80,13 @@ class RealHosts implements Testbed {
 
   /** For each fault, what begins it and what ends it. */
   #faults(host: string): Readonly<Record<Fault, readonly [begin: () => unknown, end?: () => unknown]>> {
-    const { site } = this, { lab } = site, unit = site.unitOn(host), data = site.dataOn(host);
+    const { site } = this;
+    const { lab } = site;
+    const unit = site.unitOn(host);
+    const data = site.dataOn(host);
     const sh = (script: string) => () => lab.must(host, script);
-    const stop = `systemctl stop ${unit}`, kill = `systemctl kill -s KILL ${unit}; ${stop}`;
+    const stop = `systemctl stop ${unit}`;
+    const kill = `systemctl kill -s KILL ${unit}; ${stop}`;
     const move = (from: string, to: string) => `find ${from} -mindepth 1 -maxdepth 1 -exec mv -t ${to} {} +`;
     const wipe = `${kill}; rm -rf ${LOST}; mkdir ${LOST} && ${move(data, LOST)}`;
     const stay = `/run/systemd/system/${unit}.service.d/stay.conf`;

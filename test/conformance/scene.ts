@@ -17,9 +17,9 @@ export class Suite extends SharedSuite {
     super(adapter, bed);
   }
 
-  async play(t: Deno.TestContext, scenarios: Scenarios, onPass?: (name: string) => void): Promise<void> {
+  async play(test: Deno.TestContext, scenarios: Scenarios, onPass?: (name: string) => void): Promise<void> {
     for (const [name, scenario] of Object.entries(scenarios)) {
-      if (await t.step(name, () => this.playOne(scenario))) onPass?.(name);
+      if (await test.step(name, () => this.playOne(scenario))) onPass?.(name);
     }
     await this.finish();
   }

@@ -105,7 +105,8 @@ export async function noteSettings(
   adapter: Adapter,
   host: string,
 ): Promise<() => Promise<void>> {
-  const profile = profileOf(adapter), before = await stateOf(site, host, profile);
+  const profile = profileOf(adapter);
+  const before = await stateOf(site, host, profile);
   return async () => {
     // A broker in the same process opens its ports later.
     let after: readonly string[] = [];
@@ -117,42 +118,42 @@ export async function noteSettings(
   };
 }
 
-const shell = (role: string, p: Profile, script: string): Step =>
-  withSite(Managed, (site, s) => on(site, s.host(role), p, script));
+const shell = (role: string, profile: Profile, script: string): Step =>
+  withSite(Managed, (site, s) => on(site, s.host(role), profile, script));
 const append = (lines: readonly string[]): string =>
   `text="${lines.join("\n")}" && mkdir -p \${file%/*} && printf '\\n%s\\n' "$text" >>$file`;
 
 /** An operator edits the file of each member, and restarts it. */
-const editsByHand = (p: Profile): Step =>
+const editsByHand = (profile: Profile): Step =>
   withSite(Managed, async (site, s) => {
     for (const host of s.members.toReversed()) {
-      await on(site, host, p, `${append(p.byHand)} && systemctl restart ${site.unitOn(host)}`);
+      await on(site, host, profile, `${append(profile.byHand)} && systemctl restart ${site.unitOn(host)}`);
       await s.bed.until(`${host} serves again`, () => s.bed.write(host));
       await site.mustBe(...s.members);
     }
   });
 
 /** `apply` reports this of the member, or nothing. */
-const repairs = (kind: string, role: string, reported?: string): Step => async (s: Scene) => {
-  const { code, events, text } = await s.bed.run(["apply"]);
+const repairs = (kind: string, role: string, reported?: string): Step => async (scene: Scene) => {
+  const { code, events, text } = await scene.bed.run(["apply"]);
   assert.ok(code === 0 && events.some((e) => e.event === "changeDone" && e.case === kind), text);
   const reports = events.flatMap((e) => e.event === "warned" && e.unplanned ? e.text : []);
   if (reported === undefined) assert.deepEqual(reports, []);
-  else assert.match(reports.join("\n"), new RegExp(`on ${s.host(role)} differs.*${reported}`));
-  s.down.clear();
-  s.ids.delete(s.host(role));
+  else assert.match(reports.join("\n"), new RegExp(`on ${scene.host(role)} differs.*${reported}`));
+  scene.down.clear();
+  scene.ids.delete(scene.host(role));
 };
 
-function ownSettings(p: Profile, isCombined: boolean): Scenarios {
-  const losesFile = shell("follower", p, "rm $file");
-  const withoutFile = p.restoresFile
+function ownSettings(profile: Profile, isCombined: boolean): Scenarios {
+  const losesFile = shell("follower", profile, "rm $file");
+  const withoutFile = profile.restoresFile
     ? [
       asBefore("follower", fault("crashed", "follower"), losesFile, repairs("repairCrashed", "follower")),
       asBefore("follower", fault("wiped", "follower"), losesFile, repairs("repairWiped", "follower")),
     ]
     : [
       fault("wiped", "follower"),
-      shell("follower", p, ": >$file"),
+      shell("follower", profile, ": >$file"),
       repairs("repairWiped", "follower", "mon_data_avail_warn: 7 → \\(not set\\)"),
     ];
   return {
@@ -160,16 +161,16 @@ function ownSettings(p: Profile, isCombined: boolean): Scenarios {
       only: "hosts",
       spoilsHosts: true,
       ...scenario(
-        editsByHand(p),
+        editsByHand(profile),
         step.converges(),
         asBefore("follower", fault("crashed", "follower"), repairs("repairCrashed", "follower")),
         asBefore("follower", fault("wiped", "follower"), repairs("repairWiped", "follower")),
         // The file of a broker is the operator's.
         ...isCombined ? [] : withoutFile,
         fault("crashed", "other"),
-        shell("other", p, append([p.later[0]])),
-        repairs("repairCrashed", "other", p.later[1]),
-        step.exits(0, "status", p.later[1]),
+        shell("other", profile, append([profile.later[0]])),
+        repairs("repairCrashed", "other", profile.later[1]),
+        step.exits(0, "status", profile.later[1]),
       ),
     },
   };

@@ -77,8 +77,8 @@ export class Simulator implements Testbed {
       },
     };
     const text = stringify({ version: 1, nodes, services });
-    const { config, problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] }),
-      service = config?.services[0];
+    const { config, problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] });
+    const service = config?.services[0];
     this.#chosen = config && service ? { config, service } : JSON.stringify(problems);
   }
 
@@ -127,19 +127,22 @@ export class Simulator implements Testbed {
   // ---- faults ---------------------------------------------------------------------------------------------------------
 
   /** For each fault, what begins it and what ends it. */
-  #faults(h: Host): { readonly [F in Fault]?: readonly [begin: () => void, end?: () => void] } {
-    const world = this.#world, { own } = h;
-    const crash = () => world.end(h, "exit-code"), stop = () => world.end(h, "success");
+  #faults(host: Host): { readonly [F in Fault]?: readonly [begin: () => void, end?: () => void] } {
+    const world = this.#world;
+    const { own } = host;
+    const crash = () => world.end(host, "exit-code");
+    const stop = () => world.end(host, "success");
     const unmanage = (closed: boolean) => {
-      world.cut(this.#manager.name, h.name, closed);
-      world.cut(h.name, this.#manager.name, closed);
+      world.cut(this.#manager.name, host.name, closed);
+      world.cut(host.name, this.#manager.name, closed);
       world.lastCut = world.time.now;
     };
-    const cut = (closed: boolean) => (isolate(world, h, closed), unmanage(closed));
-    const freeze = (frozen: boolean) => world.cluster.change(() => void (h.frozen = frozen));
+    const cut = (closed: boolean) => (isolate(world, host, closed), unmanage(closed));
+    const freeze = (frozen: boolean) => world.cluster.change(() => void (host.frozen = frozen));
     const wipe = () => {
-      const { disk } = own, files = [...own.files];
-      this.#unwipe.set(h.name, () => {
+      const { disk } = own;
+      const files = [...own.files];
+      this.#unwipe.set(host.name, () => {
         own.disk = disk;
         for (const [name, text] of files) own.files.set(name, text);
       });
@@ -155,17 +158,17 @@ export class Simulator implements Testbed {
     return {
       stopped: [stop, () => {}],
       crashed: [crash],
-      disabled: [() => (stop(), h.unit.enabled = false), () => h.unit.enabled = true],
-      startedByHand: [() => world.start(h)],
-      wiped: [wipe, () => this.#unwipe.get(h.name)?.()],
-      startedEmpty: [() => (wipe(), world.start(h))],
-      diskFull: [() => (stop(), h.full = true), () => h.full = false],
-      poweredOff: [() => switchOff(world, h), () => switchOn(world, h.name)],
+      disabled: [() => (stop(), host.unit.enabled = false), () => host.unit.enabled = true],
+      startedByHand: [() => world.start(host)],
+      wiped: [wipe, () => this.#unwipe.get(host.name)?.()],
+      startedEmpty: [() => (wipe(), world.start(host))],
+      diskFull: [() => (stop(), host.full = true), () => host.full = false],
+      poweredOff: [() => switchOff(world, host), () => switchOn(world, host.name)],
       frozen: [() => freeze(true), () => freeze(false)],
       cutOff: [() => cut(true), () => cut(false)],
       unmanaged: [() => unmanage(true), () => unmanage(false)],
-      latchLost: [() => h.marks.delete("latch")],
-      marksLost: [() => h.marks.clear()],
+      latchLost: [() => host.marks.delete("latch")],
+      marksLost: [() => host.marks.clear()],
       oldData: [addOldData],
     };
   }
@@ -207,7 +210,8 @@ export class Simulator implements Testbed {
     this.configure(...this.#configured);
     const started = this.#start();
     assert.ok(typeof started !== "string", `${started}`);
-    const { run } = started, { seen } = await this.#await(checkReadOnly(run));
+    const { run } = started;
+    const { seen } = await this.#await(checkReadOnly(run));
     this.#isUnknown = false;
     this.#existing = seen.state !== "held";
     const listed = this.#existing &&
@@ -241,11 +245,15 @@ export class Simulator implements Testbed {
     return { process, run: { service: simulated, target, outside: process.outside(), request } };
   }
 
-  async run(args: readonly string[], onEvent?: (h: Happening, process: Run) => void): Promise<Result> {
+  async run(
+    args: readonly string[],
+    onEvent?: (happening: Happening, process: Run) => void,
+  ): Promise<Result> {
     await this.#rest();
     await this.#adopt();
     this.#world.tell("operator", `quorate ${args.join(" ")}`);
-    const started = this.#start(this.#requestOf(args)), events: Happening[] = [];
+    const started = this.#start(this.#requestOf(args));
+    const events: Happening[] = [];
     if (typeof started === "string") return { code: 78, events, text: started };
     const { process, run } = started;
     if (args[0] === "status") {
@@ -273,10 +281,10 @@ export class Simulator implements Testbed {
     }
     process.history.rebuilds = toRebuild(run.request);
     process.history.gone = valuesOf(args, "--gone");
-    const emit = (h: Happening): void => {
-      events.push(h);
-      process.follow(h);
-      onEvent?.(h, process);
+    const emit = (happening: Happening): void => {
+      events.push(happening);
+      process.follow(happening);
+      onEvent?.(happening, process);
     };
     const work = args[0] === "recover"
       ? runCommand(run, args, emit)
@@ -289,7 +297,8 @@ export class Simulator implements Testbed {
 
   /** What the command of this name hands to the engine. */
   #requestOf(args: readonly string[]): Request | undefined {
-    const [command, node = "", second = ""] = args, sinceMs = this.#manager.clockMs + this.#world.time.now;
+    const [command, node = "", second = ""] = args;
+    const sinceMs = this.#manager.clockMs + this.#world.time.now;
     switch (command) {
       case "rebuild":
         return { do: command, node: second };
@@ -328,7 +337,8 @@ export class Simulator implements Testbed {
   };
 
   async mustBeSteady(): Promise<void> {
-    const before = this.#commands, { events, text } = await this.run(["apply"]);
+    const before = this.#commands;
+    const { events, text } = await this.run(["apply"]);
     assert.ok(events.some((e) => e.event === "runEnded" && e.outcome === "steady"), text);
     assert.equal(this.#commands, before, "nothing was changed");
   }
@@ -348,7 +358,9 @@ export class Simulator implements Testbed {
       assert.fail(this.#story());
   }
   write(host: string): Promise<boolean> {
-    const world = this.#world, { cluster } = world, before = world.writes;
+    const world = this.#world;
+    const { cluster } = world;
+    const before = world.writes;
     const peer = cluster.on(world.host(host));
     if (peer?.ready && cluster.leaderOf(peer) !== undefined) world.write([peer]);
     return Promise.resolve(world.writes > before);

@@ -41,7 +41,8 @@ class FirstContact extends Simulator {
   }
 
   override async run(...[args, onEvent]: Parameters<Simulator["run"]>): Promise<Result> {
-    const first = await super.run(args, onEvent), { code, events, text } = first;
+    const first = await super.run(args, onEvent);
+    const { code, events, text } = first;
     if (args.join() !== "apply") return first;
     const changes = events.filter((e) => e.event === "changeStarted");
     const [rebuild] = events.flatMap((e) => e.event === "refused" ? e.refusals : [])
@@ -97,7 +98,8 @@ function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<stri
   const refusal = (host: string) => `"what":"unnamed","nodes":\\["${host}"\\]`;
   const confirmsLoss: Step = async (s) => {
     if (bed.met === undefined) return;
-    const { host } = bed.met, id = await bed.memberId(host);
+    const { host } = bed.met;
+    const id = await bed.memberId(host);
     await step.leavesAlone(3, "apply", refusal(host), `options.goneServers: { ${host}: ."${id}." }`)(s);
     bed.addOptions({ goneServers: { [host]: id } });
     await s.bed.run(["apply"]);
@@ -122,7 +124,8 @@ function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<stri
 }
 
 function asFirstContact(bed: FirstContact, key: string, { steps }: Scenario): readonly Step[] {
-  const first = steps.findIndex(isFault), afterFault = beforeNaming(bed.adapter, bed)[key];
+  const first = steps.findIndex(isFault);
+  const afterFault = beforeNaming(bed.adapter, bed)[key];
   const begins: Step = () => {
     bed.rebuilds = 0;
     bed.forget();

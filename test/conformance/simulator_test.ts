@@ -10,12 +10,12 @@ import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
 import { Simulator } from "./simulator.ts";
 
-async function play(t: Deno.TestContext, bed: Simulator, keys?: readonly string[]): Promise<Suite> {
+async function play(test: Deno.TestContext, bed: Simulator, keys?: readonly string[]): Promise<Suite> {
   const suite = new Suite(bed.adapter, bed);
   await bed.reset();
   const scenarios = scenariosOf(bed.adapter, "simulator", keys);
   if (keys) assert.equal(Object.keys(scenarios).length, keys.length, "unknown keys");
-  await suite.play(t, scenarios);
+  await suite.play(test, scenarios);
   return suite;
 }
 

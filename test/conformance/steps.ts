@@ -12,7 +12,7 @@ export * from "../../src/authoring/conformance/steps.ts";
 
 /** A step that needs the real hosts, which must be of this class. */
 export const withSite =
-  <S extends Managed>(kind: { readonly prototype: S }, step: (site: S, s: Scene) => unknown): Step =>
+  <S extends Managed>(kind: { readonly prototype: S }, step: (site: S, scene: Scene) => unknown): Step =>
   async (s) => {
     const site = "site" in s.bed ? s.bed.site : undefined;
     assert.ok(Object.prototype.isPrototypeOf.call(kind.prototype, site ?? {}));
@@ -23,7 +23,7 @@ export const withSigner: Step = (s) => config({ options: s.suite.adapter.tls?.op
 
 /** On real hosts, these steps change what `read` returns for each member. */
 const renews = (
-  read: (site: Managed, host: string, s: Scene) => Promise<string>,
+  read: (site: Managed, host: string, scene: Scene) => Promise<string>,
   ...steps: readonly Step[]
 ) =>
   withSite(Managed, async (site, s) => {

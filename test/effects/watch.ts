@@ -38,7 +38,7 @@ export const everyEffect: readonly Effect["does"][] = [
   "updatesPeerUrl",
 ];
 
-type Watchable = ServiceRun & { readonly follow?: (h: Happening) => void };
+type Watchable = ServiceRun & { readonly follow?: (happening: Happening) => void };
 
 /** Applies the due changes, each in a run of its own, until none is due or one has failed. */
 export async function watchChanges(most: number, newRun: () => Watchable): Promise<readonly WatchedChange[]> {
@@ -58,12 +58,16 @@ async function watchChange(run: Watchable): Promise<WatchedChange | undefined> {
   const steps: Watched[] = [];
   const stop = new AbortController();
   let why = "";
-  const emit = (h: Happening): void => {
-    run.follow?.(h);
+  const emit = (happening: Happening): void => {
+    run.follow?.(happening);
     // The next change would be another one's.
-    if (h.event === "changeDone") stop.abort();
-    if (h.event === "stepFailed") why += `${h.step.id}: ${h.failure.what} ${h.failure.output ?? ""}\n`;
-    if (h.event === "refused") why += h.refusals.map((r) => `${r.rule}: ${r.evidence}\n`).join("");
+    if (happening.event === "changeDone") stop.abort();
+    if (happening.event === "stepFailed") {
+      why += `${happening.step.id}: ${happening.failure.what} ${happening.failure.output ?? ""}\n`;
+    }
+    if (happening.event === "refused") {
+      why += happening.refusals.map((r) => `${r.rule}: ${r.evidence}\n`).join("");
+    }
   };
   const fleet = watchedFleet(run, (watched) => steps.push(watched));
   const { outcome } = await applyService({ ...run, outside: { ...run.outside, fleet } }, emit, stop.signal);

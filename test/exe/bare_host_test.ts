@@ -139,7 +139,8 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
   await t.step(
     "elsewhere, an agent and a Match block of ssh_config serve as they do for OpenSSH",
     async () => {
-      const home = scratch(), agent = `${home}/agent`;
+      const home = scratch();
+      const agent = `${home}/agent`;
       Deno.mkdirSync(`${home}/.ssh`);
       Deno.writeTextFileSync(
         `${home}/.ssh/config`,

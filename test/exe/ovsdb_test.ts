@@ -58,7 +58,8 @@ furtherTest(
   async () => {
     // Without that capability, `explain` cannot read the packet filter of a host that has nft.
     await using lab = await labUp({ name: "short-ovsdb", hosts: 4, netAdmin: true });
-    const home = scratch(), quorate = await authorAt(home, lab);
+    const home = scratch();
+    const quorate = await authorAt(home, lab);
     await formOvsdbByHand(lab, THREE);
     await lab.must("n1", `${NBCTL} ls-add first && systemctl start ovn-ovsdb-server-sb`);
     await lab.awaits("n1", "test -S /run/ovn/ovnsb_db.sock");
@@ -136,7 +137,9 @@ furtherTest(
   "a member leaves with its own command, and a backup is restored into a temporary server",
   async () => {
     await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
-    const home = scratch(), quorate = await authorAt(home, lab), file = `${home}/ovsdb.ts`;
+    const home = scratch();
+    const quorate = await authorAt(home, lab);
+    const file = `${home}/ovsdb.ts`;
     Deno.writeTextFileSync(file, Deno.readTextFileSync(file).replace(/^ {2}restore: .*/m, () => ONLINE));
     const output = await quorate(0, `${checkOn(lab)} --only add,backup,recover,restore -v`, ...CLIENT);
     assert.match(output, /cluster\/leave.*into a temporary server.*passed 5 scenarios/s);

@@ -31,7 +31,8 @@ async function onArm64(file: string, ...args: readonly string[]): Promise<string
 furtherTest(
   "one task builds every file of a release, and the arm64 file and the npm package run",
   async () => {
-    const out = scratch(), prefix = scratch();
+    const out = scratch();
+    const prefix = scratch();
     await assert.rejects(release("--out", out, "--tag", "v0.0.1"), /cannot be released as v0\.0\.1/);
     assert.deepEqual(listed(out), []);
 
@@ -61,9 +62,11 @@ furtherTest(
 );
 
 furtherTest("the release workflow passes actionlint, and calls the task", async () => {
-  const workflow = `${root}.github/workflows/release.yml`, actionlint = await provideActionlint();
+  const workflow = `${root}.github/workflows/release.yml`;
+  const actionlint = await provideActionlint();
   await must([actionlint, workflow]);
-  const text = Deno.readTextFileSync(workflow), broken = `${scratch()}/broken.yml`;
+  const text = Deno.readTextFileSync(workflow);
+  const broken = `${scratch()}/broken.yml`;
   assert.ok(text.includes(`deno@${Deno.version.deno} task release --tag`));
   Deno.writeTextFileSync(broken, text.replace("github.token", "github.tokn"));
   await assert.rejects(must([actionlint, broken]));

@@ -45,7 +45,8 @@ Deno.test("arguments arrive as they were typed", async () => {
 });
 
 Deno.test("a plugin's Python is in its steps, and in the library for authors", async () => {
-  const path = "plugins/kafka-kraft/security/relay.py", text = Deno.readTextFileSync(`${root}${path}`);
+  const path = "plugins/kafka-kraft/security/relay.py";
+  const text = Deno.readTextFileSync(`${root}${path}`);
   Deno.copyFileSync(`${root}examples/kafka.yaml`, `${folder}/kafka.yaml`);
   const steps = await start(cache, { args: ["explain", "add", "-o", "sh", "-c", `${folder}/kafka.yaml`] });
   const lines = text.split("\n").filter((line) => !line.includes("'"));
@@ -137,7 +138,8 @@ Deno.test("a damaged file says so, and unpacks nothing", async (t) => {
   );
   const damaged = async (name: string, bytes: Uint8Array, said: RegExp) =>
     await t.step(name, async () => {
-      const path = `${folder}/damaged`, cache = fresh();
+      const path = `${folder}/damaged`;
+      const cache = fresh();
       Deno.writeFileSync(path, bytes, { mode: 0o755 });
       mustRefuse(
         await start(cache, {}, path),

@@ -6,7 +6,9 @@ import { furtherStep } from "../lab/scope.ts";
 import { build, scratch } from "./kit.ts";
 
 const MEMBERS = ["n1", "n2", "n3"];
-const CONFIG = "/root/quorate.yaml", KEY = "/root/quorate-etcd.key", METRICS = "/srv/metrics/quorate.prom";
+const CONFIG = "/root/quorate.yaml";
+const KEY = "/root/quorate-etcd.key";
+const METRICS = "/srv/metrics/quorate.prom";
 const UNIT = "quorate-watch.service";
 
 Deno.test("a cluster that was built by hand runs unattended after a few commands", async (t) => {
@@ -47,7 +49,8 @@ systemctl enable -q --now etcd`,
   ));
   await lab.awaits("n1", "ETCDCTL_API=3 etcdctl put witness kept");
 
-  const init = `quorate init --from ${at("n1")} --unattended`, target = `ssh://${at("n4")}/srv/copies`;
+  const init = `quorate init --from ${at("n1")} --unattended`;
+  const target = `ssh://${at("n4")}/srv/copies`;
   const flags = `--copy-to ${target} --new-key ${KEY} --alert /usr/local/bin/notify --metrics ${METRICS}`;
 
   await t.step("audit finds unprotected events, without a config", async () => {

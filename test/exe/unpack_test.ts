@@ -20,7 +20,8 @@ function mustWork({ code, out, err }: Ran): void {
 }
 
 Deno.test("without flock, first starts at once work as well", async () => {
-  const cache = fresh(), bin = `${folder}/no-flock`;
+  const cache = fresh();
+  const bin = `${folder}/no-flock`;
   Deno.mkdirSync(bin);
   const needed = "chmod find gzip head mkdir mktemp mv rm sha256sum stat sync tail tar uname wc";
   for (const name of needed.split(" ")) {

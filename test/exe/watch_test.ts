@@ -11,7 +11,8 @@ const CONFIG = "/etc/quorate/quorate.yaml";
 furtherTest(
   "the watch service repairs members, feeds its watchdog, and is restarted if it hangs",
   async () => {
-    const exe = await build(scratch()), members = ["n1", "n2", "n3"];
+    const exe = await build(scratch());
+    const members = ["n1", "n2", "n3"];
     await using lab = await labUp({ name: "watch-exe", hosts: ["mg", ...members] });
     const on = (script: string): Promise<string> => lab.must("mg", script, { timeoutMs: 120_000 });
     const copy = (path: string, stdin: Uint8Array | string, mode = "600") =>

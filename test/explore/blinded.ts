@@ -22,12 +22,15 @@ const OVERDUE_S = 7;
 
 /** Throws a `Violation` if Quorate says something false, gives harmful advice, or stops a member of a healthy cluster. */
 export async function playBlinded(stage: Stage, choices: readonly Choice[]): Promise<void> {
-  const { name } = stage.cluster, hosts = stage.witness.voters.filter((host) => !stage.isDown(host));
-  const before = await truthOf(stage), processes = await processesOn(stage, hosts);
+  const { name } = stage.cluster;
+  const hosts = stage.witness.voters.filter((host) => !stage.isDown(host));
+  const before = await truthOf(stage);
+  const processes = await processesOn(stage, hosts);
   // Without a snapshot, `restore` would end before any rule is asked.
   if (isHealthy(before)) await stage.quorate("backup", name, "-o", "json");
   const said = await whileBlinded(stage, choices, hosts, () => operate(stage, before));
-  const now = await processesOn(stage, hosts), stopped = hosts.filter((_, at) => now[at] !== processes[at]);
+  const now = await processesOn(stage, hosts);
+  const stopped = hosts.filter((_, at) => now[at] !== processes[at]);
   if (isHealthy(before) && stopped.length > 0 && hosts.every((host) => !stage.isHurt(host))) {
     throw new Violation("blinded", `the cluster was healthy, and ${stopped.join(", ")} did not keep running`);
   }
@@ -49,7 +52,8 @@ async function whileBlinded<T>(
   await provide({ iptables: "blocks the queries of Quorate" });
   await using removals = new AsyncDisposableStack();
   for (const choice of choices) {
-    const fault = viewFaults[nameOf(choice)], role = roleOf(choice);
+    const fault = viewFaults[nameOf(choice)];
+    const role = roleOf(choice);
     if (fault === undefined) throw new RangeError(`There is no fault of the view "${choice}"`);
     const start = `set -e\n${fault.needsTool ? `tool=$(command -v ${tools[stage.scenario.service]})\n` : ""}`;
     for (const host of hosts.filter((host) => role === undefined || host === stage.host(role))) {
@@ -63,7 +67,8 @@ async function whileBlinded<T>(
 
 /** What each command has stated. */
 async function operate(stage: Stage, truth: Truth): Promise<ReadonlyMap<string, Statements>> {
-  const { name } = stage.cluster, said = new Map<string, Statements>();
+  const { name } = stage.cluster;
+  const said = new Map<string, Statements>();
   const status = await documentOf<StatusDocument["services"][number]>(stage, "status");
   said.set("status", { quorum: status.quorum });
   const { state, quorum, outage } = await documentOf<Audit>(stage, "audit");
@@ -83,7 +88,8 @@ async function operate(stage: Stage, truth: Truth): Promise<ReadonlyMap<string, 
   said.set("the second run", await stage.runOnce());
   if (!serves(truth) || !await stage.writesContinue()) return said;
   for (const args of [["recover", name, "--from", stage.host("follower")], ["restore", name]]) {
-    const began = Date.now(), ran = await stage.quorate(...args, "--yes-lose-writes", "-o", "json");
+    const began = Date.now();
+    const ran = await stage.quorate(...args, "--yes-lose-writes", "-o", "json");
     const hasBegun = stage.manager.events().some((event) =>
       event.event === "changeStarted" && event.case === args[0] && Date.parse(event.time) >= began
     );
@@ -105,7 +111,8 @@ const processesOn = ({ lab, cluster }: Stage, hosts: readonly string[]): Promise
 
 /** The client knows who serves. It cannot read the disks of the other voters, so the ranking of copies is not judged here. */
 async function truthOf(stage: Stage): Promise<Truth> {
-  const survey = await surveyed(stage), { witness } = stage;
+  const survey = await surveyed(stage);
+  const { witness } = stage;
   return witness.voters.map((node) => ({
     node,
     state: survey.has(node) ? "serving" : "stopped",

@@ -70,7 +70,8 @@ class Monitors implements Cluster {
   address = (host: string): string => this.lab.hosts.find(({ name }) => name === host)?.address ?? host;
 
   async start(): Promise<void> {
-    const { lab } = this, hosts = lab.hosts.map(({ name }) => name);
+    const { lab } = this;
+    const hosts = lab.hosts.map(({ name }) => name);
     await startMonitors(lab, FIRST, { conf: [COMPARE_CLOCKS, ...SECURITY[this.setUp.security ?? ""] ?? []] });
     // As docs/ceph.md asks for a new node.
     const conf = await lab.must("n1", "cat /etc/ceph/ceph.conf");

@@ -31,7 +31,8 @@ const splitsIn = (survey: Survey): readonly string[] =>
 
 /** Asks all hosts, and fails if two clusters serve. */
 export async function surveyed({ witness }: Stage): Promise<Survey> {
-  const first = await witness.survey(), splits = splitsIn(first);
+  const first = await witness.survey();
+  const splits = splitsIn(first);
   if (splits.length === 0) return first;
   // The hosts do not answer at the same moment, and a change or an election may have happened in between.
   const second = await witness.survey();
@@ -48,7 +49,9 @@ const allServe = (survey: Survey): boolean =>
 
 /** The members are those of the config, or spares in their place, all of them serve, and writes continue. */
 export async function isHealthy(stage: Stage): Promise<boolean> {
-  const began = Date.now(), survey = await surveyed(stage), allowed = [...stage.members(), ...stage.spares()];
+  const began = Date.now();
+  const survey = await surveyed(stage);
+  const allowed = [...stage.members(), ...stage.spares()];
   return allServe(survey) && survey.size === stage.members().length &&
     [...survey.keys()].every((host) => allowed.includes(host)) &&
     await stage.witness.writesContinue(stage.patience(10), began);
@@ -89,7 +92,8 @@ export function historyIsLinearizable({ cluster, witness, notes }: Stage): void 
  * `voters`: those before the steps. One or two voters cannot be changed without a pause.
  */
 export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[]): Promise<void> {
-  const { witness, manager } = stage, limit = stage.patience(STALL_S);
+  const { witness, manager } = stage;
+  const limit = stage.patience(STALL_S);
   if (voters.length < 3 || manager.get("options.allowPause") === true) return;
   const hasMajority = voters.filter((host) => !stage.isHurt(host)).length > voters.length / 2;
   const events = manager.events();
@@ -115,10 +119,11 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
     await witness.writesContinue(last + limit + 500 - Date.now());
   }
   // Both are read once: no further write is seen while this loop runs, so its own duration would count as a stall.
-  const now = Date.now(), written = times();
+  const now = Date.now();
+  const written = times();
   for (const [index, at] of written.entries()) {
-    const ms = (written[index + 1] ?? now) - at,
-      step = ms > limit && !isSmall(at) ? stepAt(at) : undefined;
+    const ms = (written[index + 1] ?? now) - at;
+    const step = ms > limit && !isSmall(at) ? stepAt(at) : undefined;
     if (step === undefined) continue;
     throw new Violation(
       "quorum-cost",

@@ -26,7 +26,8 @@ const SMALL_DISK = { diskMiB: 1024 };
 async function fill(scene: Scene, host: string, path: string, leftMiB: number): Promise<string> {
   const mount = await scene.lab.must(host, `findmnt -n -o TARGET -T ${path}`);
   // The mount point may be a data directory. Any other name there would be a second fault, and would move with the data.
-  const folder = mount === "/" ? "/var/log" : `${mount}/lost+found`, filler = `${folder}/old.log`;
+  const folder = mount === "/" ? "/var/log" : `${mount}/lost+found`;
+  const filler = `${folder}/old.log`;
   const free = `$(($(stat -f -c '%a * %S' ${mount})))`;
   removedBy(scene, host, `rm -f ${filler}`, { mayStop: true });
   const size = `$((${free} - ${Math.max(leftMiB, 1)} * 1048576))`;
@@ -204,7 +205,8 @@ const clock = (seconds: number): Value => ({
     );
     assert.ok(Math.abs(Number(skew) - seconds) < 10, `the clock of ${host} is off by ${skew} s`);
     if (cluster.process === "etcd" || scene.scenario.setUp.layout === "container") return;
-    const unit = cluster.unit(host), folder = `/etc/systemd/system/${unit}.d`;
+    const unit = cluster.unit(host);
+    const folder = `/etc/systemd/system/${unit}.d`;
     const environment = fakeTime(cluster.process);
     await change(
       scene,

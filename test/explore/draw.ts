@@ -48,7 +48,9 @@ function adoptingLate(scenarios: IteratorObject<Scenario>): IteratorObject<Scena
 }
 
 function* drawValues(seed: number, among: readonly string[]): Generator<Scenario, never> {
-  const random = new Random(seed), covered = new Set<string>(), drawn = new Set<string>();
+  const random = new Random(seed);
+  const covered = new Set<string>();
+  const drawn = new Set<string>();
   const counts = new Map(among.map((name) => [name, 0]));
   for (;;) {
     // The service that is furthest behind its share comes next, so every range of numbers has all of them.

@@ -107,7 +107,8 @@ const unused = ({ lab }: Scene): string => lab.hosts[0]?.address.replace(/\d+$/,
 
 /** Rolls the cluster back to a backup, as docs/recovery.md describes it. */
 async function restore(scene: Scene): Promise<void> {
-  const { lab, cluster } = scene, began = Date.now();
+  const { lab, cluster } = scene;
+  const began = Date.now();
   const hosts = lab.hosts.map(({ name }) => name).filter((host) => !scene.isDown(host));
   if (scene.members().some((host) => scene.isDown(host))) throw new Skip("a member's host is down");
   if ((await scene.request("backup", cluster.name)).code !== 0) throw new Skip("there is no backup");

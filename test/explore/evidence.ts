@@ -23,7 +23,8 @@ export async function saveEvidence(stage: Stage, folder: string): Promise<void> 
     const journal = `${placeOf(lab.name).disk(name)}/up/var/log/journal`;
     const logged = await run(["journalctl", "--utc", "-o", "short-precise", "-n", "6000", "-D", journal]);
     await save(`${name}.journal.txt`, logged.stdout.replace(/^.* sshd\[.*\n/gm, "") + logged.stderr);
-    const unit = cluster.unit(name), dirs = cluster.dataDirs(name).map((dir) => `${dir}/ ${dir}.*`).join(" ");
+    const unit = cluster.unit(name);
+    const dirs = cluster.dataDirs(name).map((dir) => `${dir}/ ${dir}.*`).join(" ");
     const script = `exec 2>&1; timeout 5 systemctl status -n 0 ${unit}; timeout 5 systemctl cat ${unit}
       df -k ${dirs}; find ${dirs} -maxdepth 3 -ls
       find /var/lib/quorate ${

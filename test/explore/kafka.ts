@@ -16,9 +16,9 @@ const LOSES_DATA = /^(wipe|reinstall-host|lose-host|killed-in-repair|stale-disk-
 const withinLimits: Table = Object.fromEntries(
   Object.entries(events).map(([name, value]) => [name, {
     ...value,
-    fits: (s: Scenario) =>
+    fits: (scenario: Scenario) =>
       name !== "backup" && name !== "restore" &&
-      [s.condition, ...s.events].filter((one) => LOSES_DATA.test(one)).length < 2,
+      [scenario.condition, ...scenario.events].filter((one) => LOSES_DATA.test(one)).length < 2,
   }]),
 );
 
@@ -69,7 +69,8 @@ class Quorum implements Cluster {
   }
 
   async ask(host: string): Promise<Answer | undefined> {
-    const id = setUps.nodeIdOf(host), quorum = await this.clients.serves(this.address(host), id);
+    const id = setUps.nodeIdOf(host);
+    const quorum = await this.clients.serves(this.address(host), id);
     return quorum && {
       leads: quorum.leader === id,
       members: quorum.voters.map((voter) => ({ host: setUps.hostOf(voter), voter: true })),

@@ -105,7 +105,8 @@ const CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-2
 
 /** Returns the variables with which lab/kafka/load.py connects. */
 export async function install(lab: Lab, setUp: SetUp): Promise<readonly string[]> {
-  const file = `${lab.dir}/kafka.pem`, names = lab.hosts.map(({ address }) => `IP:${address}`).join(",");
+  const file = `${lab.dir}/kafka.pem`;
+  const names = lab.hosts.map(({ address }) => `IP:${address}`).join(",");
   const pem = setUp.security === "tls" ? await sh(CERTIFICATE, [file, names]) : "";
   await Promise.all(lab.hosts.map((host) =>
     lab.must(

@@ -111,7 +111,8 @@ function namedBy(words: readonly string[]): readonly Scenario[] {
 }
 
 function read() {
-  const text = { type: "string" } as const, flag = { type: "boolean", default: false } as const;
+  const text = { type: "string" } as const;
+  const flag = { type: "boolean", default: false } as const;
   const { values, positionals } = parseArgs({
     args: Deno.args,
     allowPositionals: true,
@@ -193,8 +194,8 @@ function choose(options: Options): readonly Chosen[] {
       first - 1,
     )
       .filter(({ scenario }) => !judged.has(lineOf(scenario))).toArray();
-  const has = (s: Scenario) => (word: string) =>
-    s.service === word || wordsOf(s).some((one) => names(word, one));
+  const has = (scenario: Scenario) => (word: string) =>
+    scenario.service === word || wordsOf(scenario).some((one) => names(word, one));
   return all.filter(({ scenario }) => only.every(has(scenario)) && !without.some(has(scenario)));
 }
 
@@ -231,7 +232,8 @@ async function explore(options: Options, program: Program, { scenario, drawn }: 
 async function main(options: Options): Promise<number> {
   if (options.help) return console.log(USAGE), 0;
   if (options.values) return console.log(valuesText()), 0;
-  const queue = options.summary ? [] : [...choose(options)], results: Result[] = [];
+  const queue = options.summary ? [] : [...choose(options)];
+  const results: Result[] = [];
   if (queue.length === 0 && !options.summary) {
     const isFiltered = !options.failed && options.only.length + options.without.length > 0;
     console.error(

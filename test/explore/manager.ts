@@ -86,7 +86,8 @@ export class Manager {
   }
 
   #start(args: readonly string[]): Running {
-    const { dir } = this.lab, cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
+    const { dir } = this.lab;
+    const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
     const env = { HOME: dir, QUORATE_STATE: `${dir}/state`, DENO_DIR: cache, NO_COLOR: "1" };
     const running = this.lab.spawn([...this.program.argv, ...args], { cwd: dir, env });
     this.processes.push({ args, at: Date.now(), running });
@@ -95,9 +96,11 @@ export class Manager {
 
   async run(...args: readonly string[]): Promise<Ran> {
     this.log(`$ quorate ${args.join(" ")}`);
-    const running = this.#start(args), ended = await within(running.exited, RUN_MS);
+    const running = this.#start(args);
+    const ended = await within(running.exited, RUN_MS);
     if (ended === undefined) throw hung(`quorate ${args.join(" ")}`);
-    const { code, stdout: out, stderr: err } = await running.exited, ran = { code, out, err };
+    const { code, stdout: out, stderr: err } = await running.exited;
+    const ran = { code, out, err };
     this.log(args.includes("json") ? `  ${endOf(ran).text}` : `  exit code ${code}\n${err}${out}`.trimEnd());
     return ran;
   }
@@ -110,8 +113,8 @@ export class Manager {
   /** One run of the timer, or the next pass of `watch` that starts from now on. A `watch` that has exited is started again. */
   async runOnce(): Promise<RunEnd> {
     if (!this.#watches) return endOf(await this.run("apply", "-o", "json"));
-    const since = Date.now(),
-      watch = this.#watch ??= this.#start(["watch", "-o", "json", "--every", WATCH_EVERY]);
+    const since = Date.now();
+    const watch = this.#watch ??= this.#start(["watch", "-o", "json", "--every", WATCH_EVERY]);
     for (let hasExited = false, read = 0; !hasExited;) {
       if (Date.now() - since > RUN_MS) throw hung("a pass of watch");
       hasExited = await within(watch.exited, 200) !== undefined;
@@ -127,7 +130,8 @@ export class Manager {
       this.log(`watch, run ${run}: ${end.text}`);
       return end;
     }
-    const { code, stderr } = await watch.exited, text = `watch has ended with ${code}: ${stderr.slice(-400)}`;
+    const { code, stderr } = await watch.exited;
+    const text = `watch has ended with ${code}: ${stderr.slice(-400)}`;
     this.#watch = undefined;
     this.log(text);
     return { outcome: "none", refusals: [], text };
@@ -151,10 +155,12 @@ export class Manager {
 
   /** Returns a function that gives the events since a time of day. It is cheap enough to poll, because it parses each line once. */
   follower(): (sinceMs: number) => readonly Event[] {
-    const read = new Map<Running, number>(), events: Event[] = [];
+    const read = new Map<Running, number>();
+    const events: Event[] = [];
     return (sinceMs) => {
       for (const { running } of this.processes) {
-        const out = running.stdout(), end = out.lastIndexOf("\n") + 1;
+        const out = running.stdout();
+        const end = out.lastIndexOf("\n") + 1;
         events.push(...jsonLines<Event>(out.slice(read.get(running), end)));
         read.set(running, end);
       }
@@ -198,9 +204,11 @@ export class Manager {
 
   /** Edits the config, and returns the settings that take the edit back. */
   set(...settings: readonly Setting[]): readonly Setting[] {
-    const document = this.#document(), before: Setting[] = [];
+    const document = this.#document();
+    const before: Setting[] = [];
     for (const [path, value] of settings) {
-      const keys = this.#pathOf(path), own = keys[0] === "services" ? keys.slice(2) : keys;
+      const keys = this.#pathOf(path);
+      const own = keys[0] === "services" ? keys.slice(2) : keys;
       // A map that this edit creates goes with it.
       const created = own.findIndex((_, at) => at > 0 && this.get(own.slice(0, at + 1)) === undefined);
       before.unshift(created < 0 ? [own, this.get(own)] : [own.slice(0, created + 1), undefined]);

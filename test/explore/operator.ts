@@ -15,9 +15,10 @@ const MOST_TIMES = 2;
 const MOST_DEPTH = 6;
 
 /** It says that Quorate does not make a change on this set-up. A fault that outlasts its cause is no such limit. */
-const isLimit = (p: Precondition): boolean =>
-  p.kind === "changedByHand" || p.kind === "configured" || p.kind === "hostSetting" ||
-  p.kind === "installed" && p.version !== undefined;
+const isLimit = (precondition: Precondition): boolean =>
+  precondition.kind === "changedByHand" || precondition.kind === "configured" ||
+  precondition.kind === "hostSetting" ||
+  precondition.kind === "installed" && precondition.version !== undefined;
 
 const preconditionsOf = (refusals: readonly Refusal[]): readonly Precondition[] =>
   refusals.flatMap((r) => r.preconditions ?? []);
@@ -33,7 +34,8 @@ export class Operator {
   }
 
   #isNew(...advice: readonly unknown[]): boolean {
-    const key = JSON.stringify(advice), times = this.#followed.get(key) ?? 0;
+    const key = JSON.stringify(advice);
+    const times = this.#followed.get(key) ?? 0;
     this.#followed.set(key, times + 1);
     return times < MOST_TIMES;
   }
@@ -56,7 +58,8 @@ export class Operator {
 
   /** Takes the last edit back if Quorate names a limit that the operator cannot lift. The scenario's notes record that. */
   withdraw(refusals: readonly Refusal[]): boolean {
-    const limit = preconditionsOf(refusals).find(isLimit), takeBack = limit && this.stage.wishes.pop();
+    const limit = preconditionsOf(refusals).find(isLimit);
+    const takeBack = limit && this.stage.wishes.pop();
     if (takeBack === undefined) return false;
     takeBack();
     this.stage.notes.add(`the operator took back an edit that needs ${JSON.stringify(limit)}`);
@@ -79,15 +82,21 @@ export class Operator {
   }
 
   /** Only a setting that must be removed from a host can be met. */
-  async #meet(p: Precondition): Promise<boolean> {
+  async #meet(precondition: Precondition): Promise<boolean> {
     const { stage } = this;
-    if (p.kind !== "hostSetting" || p.setting === undefined || p.value !== null) return false;
-    const hosts = (p.node === undefined ? stage.members() : [p.node]).filter((host) => !stage.isDown(host));
-    if (hosts.length === 0 || !this.#isNew(p)) return false;
-    stage.log(`operator: ${JSON.stringify(p)}`);
+    if (
+      precondition.kind !== "hostSetting" || precondition.setting === undefined || precondition.value !== null
+    ) return false;
+    const hosts = (precondition.node === undefined ? stage.members() : [precondition.node]).filter((host) =>
+      !stage.isDown(host)
+    );
+    if (hosts.length === 0 || !this.#isNew(precondition)) return false;
+    stage.log(`operator: ${JSON.stringify(precondition)}`);
     // A flag shares its line with others; a variable or a key of a config file does not.
-    const edit = p.setting.startsWith("--") ? `s/${p.setting}=[^ ]*//` : `/${p.setting}[=:]/d`;
-    const files = `grep -rlI -e '${p.setting}[=:]' ${p.file ?? "/etc"}`;
+    const edit = precondition.setting.startsWith("--")
+      ? `s/${precondition.setting}=[^ ]*//`
+      : `/${precondition.setting}[=:]/d`;
+    const files = `grep -rlI -e '${precondition.setting}[=:]' ${precondition.file ?? "/etc"}`;
     for (const host of hosts) {
       // The disk may be read-only. The operator tries again when the faults are gone.
       const script = `${files} | xargs -r sed -i '${edit}' && systemctl daemon-reload`;
@@ -149,7 +158,8 @@ export class Operator {
   }
 
   #takeOut(host: string, replace: boolean): void {
-    const { stage } = this, free = replace ? this.#freeHost() : undefined;
+    const { stage } = this;
+    const free = replace ? this.#freeHost() : undefined;
     stage.set(
       ...stage.asMembers([...stage.members().filter((other) => other !== host), ...free ? [free] : []]),
     );
@@ -157,7 +167,8 @@ export class Operator {
 
   /** A dry run is an invitation to the real command. What that one refuses has advice of its own. */
   async #run(words: readonly string[], depth: number): Promise<boolean> {
-    const { stage } = this, args = words.filter((word) => word !== "--dry-run");
+    const { stage } = this;
+    const args = words.filter((word) => word !== "--dry-run");
     const confirms = args[0] === "recover" || args[0] === "restore" ? ["--yes-lose-writes"] : [];
     const ran = await stage.quorate(...args, ...confirms, "-o", "json");
     return ran.code === 0 || ran.code === 5 || await this.follow(endOf(ran).refusals, args, depth + 1);

@@ -32,7 +32,8 @@ export const mistakes: Table = {
   "unit-edited": {
     aimed: true,
     async happen(scene, host) {
-      const unit = scene.cluster.unit(host), folder = `/etc/systemd/system/${unit}.d`;
+      const unit = scene.cluster.unit(host);
+      const folder = `/etc/systemd/system/${unit}.d`;
       removedBy(scene, host, `rm -f ${folder}/edit.conf; systemctl daemon-reload`);
       await change(
         scene,

@@ -21,7 +21,8 @@ export async function overlapped(
   first: (arm: () => void) => Promise<void>,
   second: () => Promise<void>,
 ): Promise<boolean> {
-  let armedAt = Infinity, isOver = false;
+  let armedAt = Infinity;
+  let isOver = false;
   const trigger = async (): Promise<boolean> => {
     const reached = stage.manager.follower();
     for (; !isOver; await sleep(POLL_MS)) {

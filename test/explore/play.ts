@@ -87,7 +87,8 @@ const isLost = (stage: Stage) => (host: string): boolean =>
 
 /** A host is lost, and the last run has named the limit of ZooKeeper in containers that `init` reports (docs/containers.md). */
 function needsManualReplacement(stage: Stage): boolean {
-  const events = stage.manager.events(), last = events.findLast((e) => e.event === "runEnded")?.run;
+  const events = stage.manager.events();
+  const last = events.findLast((e) => e.event === "runEnded")?.run;
   return stage.witness.voters.some(isLost(stage)) &&
     events.some((e) =>
       e.run === last && e.event === "refused" &&
@@ -103,7 +104,8 @@ async function start(stage: Stage): Promise<void> {
     throw new Error(`The client cannot write: ${witness.writer.stderr().slice(-1_000)}`);
   }
   const hasLeader = await eventually(async () => {
-    const survey = await witness.survey(), [leader] = [...survey].find(([, { leads }]) => leads) ?? [];
+    const survey = await witness.survey();
+    const [leader] = [...survey].find(([, { leads }]) => leads) ?? [];
     if (survey.size === 3 && leader !== undefined) stage.castRoles(leader);
     return survey.size === 3 && leader !== undefined;
   }, stage.patience(60));
@@ -144,13 +146,15 @@ async function init(stage: Stage, hosts: readonly string[]): Promise<void> {
 
 /** The operator first meets Quorate after `count` values, and tries each host that is up. */
 async function adoptBroken(stage: Stage, operator: Operator, count: number): Promise<void> {
-  const { witness } = stage, since = Date.now();
+  const { witness } = stage;
+  const since = Date.now();
   for (const [choice, value] of valuesOf(stage.scenario).slice(0, count)) {
     await inject(stage, choice, value);
     await witness.writesContinue(stage.patience(4));
     await witness.survey();
   }
-  const { voters } = witness, hosts = voters.filter((host) => !stage.isDown(host));
+  const { voters } = witness;
+  const hosts = voters.filter((host) => !stage.isDown(host));
   if (hosts.length === 0) throw new Error("No host is up from which the cluster could be adopted");
   await init(stage, hosts.toSorted());
   await react(stage, operator, voters, since);
@@ -179,7 +183,8 @@ async function happen(
   const { overlap } = stage.scenario;
   const last = overlap !== undefined && stage.managed ? values.pop() : undefined;
   for (const [at, [choice, value]] of values.entries()) {
-    const { voters } = stage.witness, since = Date.now();
+    const { voters } = stage.witness;
+    const since = Date.now();
     const first = async (arm?: () => void): Promise<void> => {
       // A request runs its steps before it returns. A fault has to be complete before the next one begins.
       if (value.managed) arm?.();
@@ -264,11 +269,14 @@ async function removeFaults(stage: Stage): Promise<unknown> {
 
 /** Runs Quorate and follows its advice, until the client finds the cluster healthy. */
 async function converge(stage: Stage, operator: Operator): Promise<void> {
-  const { witness } = stage, began = Date.now();
+  const { witness } = stage;
+  const began = Date.now();
   let same = { key: "", since: began, runs: 0 };
   await witness.writesContinue(stage.patience(4));
   for (let runs = 1;; runs++) {
-    const { voters } = witness, since = Date.now(), end = await stage.runOnce();
+    const { voters } = witness;
+    const since = Date.now();
+    const end = await stage.runOnce();
     await check.noStepCostTheQuorum(stage, voters);
     await check.noIncidentClosedEarly(stage, since);
     if (isWell(end) && await eventually(() => check.isHealthy(stage), stage.patience(5))) return;

@@ -47,7 +47,8 @@ async function withPolicyKeys(argv: readonly string[]): Promise<Started> {
 
 async function bundled(tree: string): Promise<Started> {
   const hash = await sh(`cd "$1"; find ${SOURCE} deno.lock -type f | sort | xargs cat | sha256sum`, [tree]);
-  const folder = `${CACHE}/bundles/${hash.slice(0, 16)}`, command = `${folder}/command.json`;
+  const folder = `${CACHE}/bundles/${hash.slice(0, 16)}`;
+  const command = `${folder}/command.json`;
   await Deno.mkdir(folder, { recursive: true });
   using lock = await Deno.open(`${folder}.lock`, { create: true, write: true });
   await lock.lock(true);
@@ -55,8 +56,8 @@ async function bundled(tree: string): Promise<Started> {
     await Deno.remove(folder, { recursive: true });
     await Deno.writeTextFile(command, JSON.stringify((await shippedOf(tree, folder)).slice(1)));
   }
-  const argv = [Deno.execPath(), ...JSON.parse(await Deno.readTextFile(command))],
-    keys = `${folder}/policy.json`;
+  const argv = [Deno.execPath(), ...JSON.parse(await Deno.readTextFile(command))];
+  const keys = `${folder}/policy.json`;
   if (!exists(keys)) await Deno.writeTextFile(keys, JSON.stringify((await withPolicyKeys(argv)).policyKeys));
   return { argv, policyKeys: JSON.parse(await Deno.readTextFile(keys)) };
 }

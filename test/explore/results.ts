@@ -28,8 +28,8 @@ const WORKER_MS = 30 * 60_000;
 
 /** Plays a scenario. Its folder is deleted if it passes, unless `keep` is set. */
 export async function resultOf(job: Job, keep = false): Promise<Result> {
-  const began = new Date(),
-    worker = spawn([Deno.execPath(), "run", "-qA", "--no-check", WORKER, JSON.stringify(job)]);
+  const began = new Date();
+  const worker = spawn([Deno.execPath(), "run", "-qA", "--no-check", WORKER, JSON.stringify(job)]);
   if (await within(worker.exited, WORKER_MS) === undefined) worker.kill("SIGTERM");
   const { code, stdout, stderr } = await worker.exited;
   const played: Played = code === 0
@@ -52,17 +52,17 @@ export const readResults = (file: string): readonly Result[] =>
     ? Deno.readTextFileSync(file).split("\n").filter((line) => line !== "").map((line) => JSON.parse(line))
     : [];
 
-export function resultText(r: Result): string {
+export function resultText(result: Result): string {
   const cut = (text: string) => text.replace(/\s+/g, " ").slice(0, 700);
   return [
-    `${r.outcome.padEnd(9)} ${
-      r.number === undefined ? "" : `#${r.number} `
-    }${r.scenario} (${r.seconds} s, ${r.cpuSeconds} s CPU)`,
-    ...r.findings.map(({ check, text }) => `  ${check}: ${cut(text)}`),
-    ...r.error === undefined ? [] : [`  error: ${cut(r.error)}`],
-    ...r.notes.map((note) => `  note: ${cut(note)}`),
-    ...r.folder === undefined ? [] : [`  evidence: ${r.folder}`],
-    ...r.outcome === "passed" ? [] : [`  replay: deno task explore '${r.scenario}'`],
+    `${result.outcome.padEnd(9)} ${
+      result.number === undefined ? "" : `#${result.number} `
+    }${result.scenario} (${result.seconds} s, ${result.cpuSeconds} s CPU)`,
+    ...result.findings.map(({ check, text }) => `  ${check}: ${cut(text)}`),
+    ...result.error === undefined ? [] : [`  error: ${cut(result.error)}`],
+    ...result.notes.map((note) => `  note: ${cut(note)}`),
+    ...result.folder === undefined ? [] : [`  evidence: ${result.folder}`],
+    ...result.outcome === "passed" ? [] : [`  replay: deno task explore '${result.scenario}'`],
   ].join("\n");
 }
 

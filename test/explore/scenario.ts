@@ -24,39 +24,40 @@ export const serviceOf = (name: string): Service => lookUp("service", services, 
 export const eventsOf = (service: string): Table => ({ ...events, ...serviceOf(service).events });
 
 /** The condition, if there is one, and the events, in their order. Throws RangeError for an unknown name. */
-export const valuesOf = (s: Scenario): readonly (readonly [Choice, Value])[] => [
-  ...s.condition === "none"
+export const valuesOf = (scenario: Scenario): readonly (readonly [Choice, Value])[] => [
+  ...scenario.condition === "none"
     ? []
-    : [[s.condition, lookUp("condition", conditions, nameOf(s.condition))] as const],
-  ...s.events.map((one) => [one, lookUp("event", eventsOf(s.service), nameOf(one))] as const),
+    : [[scenario.condition, lookUp("condition", conditions, nameOf(scenario.condition))] as const],
+  ...scenario.events.map((one) => [one, lookUp("event", eventsOf(scenario.service), nameOf(one))] as const),
 ];
 
 /** How many of the first values a scenario can play before it adopts the cluster. Overlapping events need Quorate. */
-export function faultsBeforeAdoption(s: Scenario): number {
-  const values = valuesOf(s).slice(0, s.overlap === undefined ? undefined : -2);
+export function faultsBeforeAdoption(scenario: Scenario): number {
+  const values = valuesOf(scenario).slice(0, scenario.overlap === undefined ? undefined : -2);
   const first = values.findIndex(([, { managed, afterAdoption }]) => managed || afterAdoption);
   return first < 0 ? values.length : first;
 }
 
 /** Why the values of the scenario cannot be combined; undefined if they can. */
-export function conflictIn(s: Scenario): string | undefined {
-  const service = serviceOf(s.service), traits = service.traits(s.setUp);
-  if (service.allows?.(s.setUp) === false) return "the values of the set-up cannot be combined";
-  for (const [choice, { aimed, needs = [], fits, fourthHost }] of valuesOf(s)) {
+export function conflictIn(scenario: Scenario): string | undefined {
+  const service = serviceOf(scenario.service);
+  const traits = service.traits(scenario.setUp);
+  if (service.allows?.(scenario.setUp) === false) return "the values of the set-up cannot be combined";
+  for (const [choice, { aimed, needs = [], fits, fourthHost }] of valuesOf(scenario)) {
     if (aimed && roleOf(choice) === undefined) return `${choice} needs one of @${ROLES.join(", @")}`;
     if (!aimed && choice.includes("@")) return `${nameOf(choice)} is not aimed at a member`;
-    if (fourthHost === "spare" && !s.spare) return `${choice} needs spare=yes`;
-    if (needs.some((trait) => !traits.includes(trait)) || fits?.(s) === false) {
+    if (fourthHost === "spare" && !scenario.spare) return `${choice} needs spare=yes`;
+    if (needs.some((trait) => !traits.includes(trait)) || fits?.(scenario) === false) {
       return `${choice} does not fit the other values`;
     }
   }
-  if (s.adopt && faultsBeforeAdoption(s) === 0) {
+  if (scenario.adopt && faultsBeforeAdoption(scenario) === 0) {
     return "adopt=after needs a condition or a fault to begin with";
   }
-  const ofView = conflictInView(s);
-  if (ofView !== undefined || s.overlap === undefined) return ofView;
-  if (s.events.length < 2) return "overlap needs two events";
-  const [alone] = valuesOf(s).slice(-2).find(([, value]) => value.alone) ?? [];
+  const ofView = conflictInView(scenario);
+  if (ofView !== undefined || scenario.overlap === undefined) return ofView;
+  if (scenario.events.length < 2) return "overlap needs two events";
+  const [alone] = valuesOf(scenario).slice(-2).find(([, value]) => value.alone) ?? [];
   return alone && `${alone} cannot overlap with another event`;
 }
 
@@ -91,66 +92,70 @@ export const simplest = (service: string): Scenario => ({
 });
 
 /** Every value as `KEY=VALUE`, with one word for each event. */
-export const wordsOf = (s: Scenario): readonly string[] => [
-  ...Object.entries(s.setUp).map(([name, value]) => `${name}=${value}`),
-  `condition=${s.condition}`,
-  ...s.events.map((one) => `event=${one}`),
-  ...(s.blind ?? []).map((one) => `blind=${one}`),
-  ...s.adopt ? [`adopt=${s.adopt}`] : [],
-  ...s.overlap === undefined ? [] : [`overlap=${s.overlap}`],
-  `step=${s.step ?? 1}`,
-  `mode=${s.mode}`,
-  `spare=${s.spare ? "yes" : "no"}`,
-  `operator=${s.operator}`,
+export const wordsOf = (scenario: Scenario): readonly string[] => [
+  ...Object.entries(scenario.setUp).map(([name, value]) => `${name}=${value}`),
+  `condition=${scenario.condition}`,
+  ...scenario.events.map((one) => `event=${one}`),
+  ...(scenario.blind ?? []).map((one) => `blind=${one}`),
+  ...scenario.adopt ? [`adopt=${scenario.adopt}`] : [],
+  ...scenario.overlap === undefined ? [] : [`overlap=${scenario.overlap}`],
+  `step=${scenario.step ?? 1}`,
+  `mode=${scenario.mode}`,
+  `spare=${scenario.spare ? "yes" : "no"}`,
+  `operator=${scenario.operator}`,
 ];
 
 /** The service, and the values that are not the simplest: "etcd tls=mutual event=wipe@leader". */
-export function lineOf(s: Scenario): string {
-  const plain = wordsOf(simplest(s.service));
-  return [s.service, ...wordsOf(s).filter((word) => !plain.includes(word))].join(" ");
+export function lineOf(scenario: Scenario): string {
+  const plain = wordsOf(simplest(scenario.service));
+  return [scenario.service, ...wordsOf(scenario).filter((word) => !plain.includes(word))].join(" ");
 }
 
 /** Reads what `lineOf` writes. Throws RangeError with what is wrong. */
 export function scenarioOf(line: string): Scenario {
   const [service = "", ...words] = line.trim().split(/\s+/);
-  const scenario = words.reduce(withWord, simplest(service)), conflict = conflictIn(scenario);
+  const scenario = words.reduce(withWord, simplest(service));
+  const conflict = conflictIn(scenario);
   if (conflict !== undefined) throw new RangeError(`Cannot play "${line}": ${conflict}`);
   return scenario;
 }
 
-function withWord(s: Scenario, word: string): Scenario {
+function withWord(scenario: Scenario, word: string): Scenario {
   const [key = "", value = ""] = word.split("=");
   const oneOf = <T extends string>(values: readonly T[]): T =>
     lookUp(key, Object.fromEntries(values.map((one) => [one, one])), value);
   switch (key) {
     case "condition":
-      return { ...s, condition: value };
+      return { ...scenario, condition: value };
     case "event":
-      return { ...s, events: [...s.events, value] };
+      return { ...scenario, events: [...scenario.events, value] };
     case "blind":
-      return { ...s, blind: [...s.blind ?? [], value] };
+      return { ...scenario, blind: [...scenario.blind ?? [], value] };
     case "step":
       if (!/^[1-9]\d*$/.test(value)) {
         throw new RangeError(`step must be a whole number above 0: it is "${value}"`);
       }
-      return { ...s, step: Number(value) };
+      return { ...scenario, step: Number(value) };
     case "overlap":
       if (!/^([1-9]\d*|wait)$/.test(value)) {
         throw new RangeError(`overlap must be wait, or a whole number above 0: it is "${value}"`);
       }
-      return { ...s, overlap: value === "wait" ? value : Number(value) };
+      return { ...scenario, overlap: value === "wait" ? value : Number(value) };
     case "adopt":
-      return { ...s, adopt: oneOf(["after"]) };
+      return { ...scenario, adopt: oneOf(["after"]) };
     case "mode":
-      return { ...s, mode: oneOf(["timer", "watch"]) };
+      return { ...scenario, mode: oneOf(["timer", "watch"]) };
     case "spare":
-      return { ...s, spare: oneOf(["yes", "no"]) === "yes" };
+      return { ...scenario, spare: oneOf(["yes", "no"]) === "yes" };
     case "operator":
-      return { ...s, operator: oneOf(["prompt", "late"]) };
+      return { ...scenario, operator: oneOf(["prompt", "late"]) };
     default:
       return {
-        ...s,
-        setUp: { ...s.setUp, [key]: oneOf(lookUp("key", serviceOf(s.service).dimensions, key)) },
+        ...scenario,
+        setUp: {
+          ...scenario.setUp,
+          [key]: oneOf(lookUp("key", serviceOf(scenario.service).dimensions, key)),
+        },
       };
   }
 }

@@ -7,27 +7,35 @@ import { conflictIn, lineOf, simplest } from "./scenario.ts";
 import type { Scenario } from "./types.ts";
 
 /** Each try takes a run on real hosts, so the boldest come first. */
-function simpler(s: Scenario): readonly Scenario[] {
-  const plain = simplest(s.service), { mode, spare, operator, setUp } = plain;
-  const { overlap: _, ...inTurn } = s, { adopt: __, ...adopted } = s;
+function simpler(scenario: Scenario): readonly Scenario[] {
+  const plain = simplest(scenario.service);
+  const { mode, spare, operator, setUp } = plain;
+  const { overlap: _, ...inTurn } = scenario;
+  const { adopt: __, ...adopted } = scenario;
   return [
     inTurn,
-    ...(s.blind ?? []).map((_, at, all) => ({ ...s, blind: all.toSpliced(at, 1) })),
+    ...(scenario.blind ?? []).map((_, at, all) => ({ ...scenario, blind: all.toSpliced(at, 1) })),
     adopted,
-    { ...s, setUp },
-    { ...s, mode, spare, operator },
-    { ...s, condition: "none" },
-    ...s.events.map((_, at) => ({ ...s, events: s.events.toSpliced(at, 1) })),
-    ...Object.entries(setUp).map(([name, value]) => ({ ...s, setUp: { ...s.setUp, [name]: value } })),
-    { ...s, mode },
-    { ...s, spare },
-    { ...s, operator },
-    { ...s, step: 1 },
+    { ...scenario, setUp },
+    { ...scenario, mode, spare, operator },
+    { ...scenario, condition: "none" },
+    ...scenario.events.map((_, at) => ({ ...scenario, events: scenario.events.toSpliced(at, 1) })),
+    ...Object.entries(setUp).map(([name, value]) => ({
+      ...scenario,
+      setUp: { ...scenario.setUp, [name]: value },
+    })),
+    { ...scenario, mode },
+    { ...scenario, spare },
+    { ...scenario, operator },
+    { ...scenario, step: 1 },
   ];
 }
 
 /** Returns a scenario that `fails`, and from which no single value can be removed. No scenario is tried twice. */
-export async function shrink(failing: Scenario, fails: (s: Scenario) => Promise<boolean>): Promise<Scenario> {
+export async function shrink(
+  failing: Scenario,
+  fails: (scenario: Scenario) => Promise<boolean>,
+): Promise<Scenario> {
   const tried = new Set([lineOf(failing)]);
   for (let best = failing;;) {
     const next = simpler(best).find((s) => conflictIn(s) === undefined && !tried.has(lineOf(s)));

@@ -166,8 +166,10 @@ export class Stage implements Scene {
 
   async request(...args: readonly string[]): Promise<Ran> {
     const served = args[0] === "restart" ? [...(await this.witness.survey()).keys()] : [];
-    const began = Date.now(), before = this.faults.length;
-    const ran = await this.quorate(...args, "-o", "json"), text = `${args.join(" ")}: ${endOf(ran).text}`;
+    const began = Date.now();
+    const before = this.faults.length;
+    const ran = await this.quorate(...args, "-o", "json");
+    const text = `${args.join(" ")}: ${endOf(ran).text}`;
     const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
     if (isUndisturbed && ran.code === 1) throw new Violation("request", `without any fault, ${text}`);
     if (isUndisturbed && ![0, 5, 137].includes(ran.code)) this.notes.add(`without any fault, ${text}`);
@@ -202,7 +204,8 @@ export class Stage implements Scene {
     if (this.managed) this.manager.set(...settings);
   }
   edit(...settings: readonly Setting[]): () => void {
-    const before = this.manager.set(...settings), members = this.members();
+    const before = this.manager.set(...settings);
+    const members = this.members();
     return () => {
       // The operator may have followed advice about the members meanwhile. Then only nodes that do not exist are taken out.
       const isEdited = members.join() !== this.members().join() &&

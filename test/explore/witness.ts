@@ -74,7 +74,8 @@ export class Witness {
   }
 
   async survey(): Promise<Survey> {
-    const { cluster } = this, began = Date.now();
+    const { cluster } = this;
+    const began = Date.now();
     const hosts = cluster.lab.hosts.map(({ name }) => name).filter((host) => !this.isDown(host));
     const answers = await Promise.all(hosts.map(async (host) => [host, await cluster.ask(host)] as const));
     const survey = new Map(answers.flatMap(([host, answer]) => answer === undefined ? [] : [[host, answer]]));

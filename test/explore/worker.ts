@@ -32,7 +32,9 @@ export interface Played {
   readonly cpuSeconds: number;
 }
 
-const job: Job = JSON.parse(Deno.args[0] ?? ""), { scenario, folder } = job, began = Date.now();
+const job: Job = JSON.parse(Deno.args[0] ?? "");
+const { scenario, folder } = job;
+const began = Date.now();
 const name = `x${Deno.pid}`;
 let hostsCpuSeconds = 0;
 
@@ -49,8 +51,8 @@ function labCpuSeconds(): number {
 
 /** Each line starts with the time, the seconds since the start, and the CPU seconds of the hosts and of all else. */
 function log(line: string): void {
-  const now = new Date(),
-    numbers = [(+now - began) / 1000, hostsCpuSeconds + labCpuSeconds(), ownCpuSeconds()];
+  const now = new Date();
+  const numbers = [(+now - began) / 1000, hostsCpuSeconds + labCpuSeconds(), ownCpuSeconds()];
   const head = [now.toISOString().slice(11, 23), ...numbers.map((one) => one.toFixed(1).padStart(5))].join(
     " ",
   );
@@ -126,7 +128,8 @@ async function judged(findings: Finding[], notes: string[]): Promise<void> {
 
 await Deno.mkdir(folder, { recursive: true });
 log(`${lineOf(scenario)}, with Quorate ${job.program.commit}`);
-const findings: Finding[] = [], notes: string[] = [];
+const findings: Finding[] = [];
+const notes: string[] = [];
 const error = await judged(findings, notes).catch((error) => `${error?.stack ?? error}`);
 const played: Played = {
   outcome: error !== undefined && findings.length === 0 ? "harness" : verdictOf(findings),

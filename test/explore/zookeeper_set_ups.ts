@@ -148,7 +148,8 @@ export function placesOf(setUp: SetUp): Places {
 }
 
 function zooCfg(lab: Lab, setUp: SetUp, { described, logDir }: Places): string {
-  const dynamic = setUp.membership === "dynamic", plain = !isTlsOnly(setUp);
+  const dynamic = setUp.membership === "dynamic";
+  const plain = !isTlsOnly(setUp);
   const [data, log] = described.container === undefined ? [described.dataDir, logDir] : ["/data", "/datalog"];
   return [
     ...["tickTime=2000", "initLimit=15", "syncLimit=5", "preAllocSize=4096", "admin.enableServer=false"],
@@ -157,8 +158,8 @@ function zooCfg(lab: Lab, setUp: SetUp, { described, logDir }: Places): string {
     ...(log === undefined ? [] : [`dataLogDir=${log}`]),
     ...(dynamic ? ["reconfigEnabled=true", "standaloneEnabled=false"] : plain ? ["clientPort=2181"] : []),
     ...SECURITY[setUp.security ?? ""] ?? [],
-    ...lab.hosts.slice(0, 3).map(({ name, address }, i) =>
-      `server.${i + 1}=${setUp.discovery === "names" ? name : address}:2888:3888${
+    ...lab.hosts.slice(0, 3).map(({ name, address }, index) =>
+      `server.${index + 1}=${setUp.discovery === "names" ? name : address}:2888:3888${
         dynamic && plain ? ";2181" : ""
       }`
     ),

@@ -4,7 +4,8 @@ import { codeOf, files, filesIn, imports, importsOf } from "./imports.ts";
 
 Deno.test("no files import each other in a cycle at run time", () => {
   const next = Map.groupBy(imports.filter((i) => !i.typeOnly && !i.lazy), (i) => i.from);
-  const done = new Set<string>(), cycles: string[] = [];
+  const done = new Set<string>();
+  const cycles: string[] = [];
   const visit = (file: string, path: readonly string[]): void => {
     if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(" → "));
     if (path.includes(file) || done.has(file)) return;

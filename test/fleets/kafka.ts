@@ -74,7 +74,9 @@ class TheirKafka extends Theirs {
   }
   /** A new write and all earlier ones reach these hosts, and as many voters are listed. */
   async serves(...hosts: readonly string[]): Promise<void> {
-    const [first = ""] = hosts, key = crypto.randomUUID(), keys = this.#keys;
+    const [first = ""] = hosts;
+    const key = crypto.randomUUID();
+    const keys = this.#keys;
     await until("a write is acknowledged", async () => await this.#ask(first, `put ${key}`) === key, 90_000);
     keys.push(key);
     for (const host of hosts) {
@@ -91,7 +93,8 @@ class TheirKafka extends Theirs {
 }
 
 async function build(name: string, site: TheirKafka): Promise<void> {
-  const { lab, fleet } = site, { user = "kafka", config, topics, format, written = ":" } = fleet;
+  const { lab, fleet } = site;
+  const { user = "kafka", config, topics, format, written = ":" } = fleet;
   const layout = LAYOUTS[fleet.kafka];
   await site.home();
   await connect(site, fleet);
@@ -184,7 +187,8 @@ export async function liveKafka(
     await labUp({ name: `f${name.slice(-7)}`, hosts: fleet.grows ? 4 : 3, kafka: "4.4" }),
     fleet,
   );
-  const { lab } = site, { unit, config, dataDir, topics = "", notes = [], noted = ":" } = fleet;
+  const { lab } = site;
+  const { unit, config, dataDir, topics = "", notes = [], noted = ":" } = fleet;
   await build(name, site);
 
   await step("the audit finds its traps, and changes no file", async () => {

@@ -35,7 +35,8 @@ export async function live(
     Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)),
   );
   if ("kafka" in fleet) return await liveKafka(name, fleet, step, onlyAudit);
-  const { noted = ":" } = fleet, hosts = onlyAudit && fleet.network === undefined ? 3 : 5;
+  const { noted = ":" } = fleet;
+  const hosts = onlyAudit && fleet.network === undefined ? 3 : 5;
   const { site, begin, adoption, follow } = "etcd" in fleet
     ? await setUpEtcd(name, fleet, hosts)
     : "zookeeper" in fleet
@@ -107,7 +108,8 @@ export async function live(
   }
   if (whole) {
     await step("a member that is frozen is restarted", async () => {
-      const text = await Deno.readTextFile(site.config), before = await startOn("n2");
+      const text = await Deno.readTextFile(site.config);
+      const before = await startOn("n2");
       await Deno.writeTextFile(site.config, text.replace("policy: {", "policy: { restartAfter: 1s,"));
       await lab.must("n2", "kill -STOP $(pgrep -x 'etcd|java|ceph-mon')");
       await until("n2 is restarted", async () => {

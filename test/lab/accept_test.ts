@@ -7,19 +7,23 @@ import { furtherTest } from "./scope.ts";
 
 const FIVE = [...THREE, "n4", "n5"];
 
-const yes = (word: string): string => word, no = (): string => "";
+const yes = (word: string): string => word;
+const no = (): string => "";
 const startOf = (site: Site, host: string): Promise<string> =>
   site.lab.must(host, "systemctl show -p ExecMainStartTimestampMonotonic,ActiveState etcd");
 
 furtherTest("an operator accepts the objection that was shown, and no other", async (t) => {
   await using site = await Site.up("accept", { hosts: 5 });
-  const { lab } = site, alerts = `${lab.dir}/alerts`;
+  const { lab } = site;
+  const alerts = `${lab.dir}/alerts`;
   const configOf = (members: readonly string[]): string =>
     editConfig(
       site.config(members),
       (_, all) => all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] },
     );
-  const config = configOf(FIVE), mask = "systemctl mask --now etcd", unmask = "systemctl unmask etcd";
+  const config = configOf(FIVE);
+  const mask = "systemctl mask --now etcd";
+  const unmask = "systemctl unmask etcd";
   await site.apply(config);
   await site.put("n1", "kept", "yes");
   await lab.must("n5", mask);
@@ -66,7 +70,8 @@ furtherTest("an operator accepts the objection that was shown, and no other", as
   });
 
   await t.step("each restart of a cluster of two is confirmed", async () => {
-    const starts = () => Promise.all([startOf(site, "n1"), startOf(site, "n2")]), old = await starts();
+    const starts = () => Promise.all([startOf(site, "n1"), startOf(site, "n2")]);
+    const old = await starts();
     const { code, text } = await atTerminal(
       site,
       configOf(["n1", "n2"]),
@@ -98,8 +103,8 @@ furtherTest("the only member is reconfigured and rebooted after a confirmation",
   assert.equal(applied.code, 0, applied.text);
   await site.lab.must("n1", "grep -qz ETCD_MAX_TXN_OPS=512 /proc/$(pgrep -x etcd)/environ");
 
-  const boot = await site.bootId("n1"),
-    rebooted = await atTerminal(site, config, "reboot n1 --accept S6", yes);
+  const boot = await site.bootId("n1");
+  const rebooted = await atTerminal(site, config, "reboot n1 --accept S6", yes);
   assert.equal(rebooted.code, 0, rebooted.text);
   assert.notEqual(await site.bootId("n1"), boot);
   assert.equal(await site.get("n1", "kept"), "yes");

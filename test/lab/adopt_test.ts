@@ -17,13 +17,13 @@ furtherTest("a cluster on Debian's package, set up by hand with TLS, is taken ov
   });
   const tls = await installTls(site.lab);
   const peers = ["n1", "n2", "n3"].map((h, i) => `kv-${i + 1}=https://${site.address(h)}:2380`).join(",");
-  await Promise.all(["n1", "n2", "n3"].map((host, i) => {
+  await Promise.all(["n1", "n2", "n3"].map((host, index) => {
     const at = site.address(host);
     return site.lab.must(
       host,
       `cat >/etc/default/etcd <<'END'
 # by hand
-ETCD_NAME="kv-${i + 1}"
+ETCD_NAME="kv-${index + 1}"
 ETCD_LISTEN_PEER_URLS="https://${at}:2380"
 ETCD_LISTEN_CLIENT_URLS="https://${at}:2379,https://127.0.0.1:2379"
 ETCD_ADVERTISE_CLIENT_URLS="https://${at}:2379"
@@ -61,10 +61,10 @@ furtherTest(
     });
     const names = ["alpha", "beta", "gamma"];
     const peers = names.map((name, i) => `${name}=http://${site.address(`n${i + 1}`)}:12380`).join(",");
-    await Promise.all(names.map((name, i) => {
-      const at = site.address(`n${i + 1}`);
+    await Promise.all(names.map((name, index) => {
+      const at = site.address(`n${index + 1}`);
       return site.lab.must(
-        `n${i + 1}`,
+        `n${index + 1}`,
         `install -d -m 700 -o etcd -g etcd /srv/kv/data
 cat >/etc/systemd/system/kv.service <<'END'
 [Service]

@@ -31,10 +31,10 @@ async function build(site: TheirZooKeeper, lab: Lab): Promise<void> {
 install -d ${DIR}/conf && ln -s /usr/share/java ${DIR}/lib`,
     )
   ));
-  await Promise.all(THREE.map((host, i) =>
+  await Promise.all(THREE.map((host, index) =>
     lab.must(
       host,
-      `install -d -m 700 -o coordsvc -g coordsvc ${DATA} && echo ${i + 5} >${DATA}/myid
+      `install -d -m 700 -o coordsvc -g coordsvc ${DATA} && echo ${index + 5} >${DATA}/myid
 cat >${DIR}/conf/coord.cfg <<'END'
 # by hand
 tickTime=1000

@@ -7,7 +7,8 @@ import { furtherStep } from "./scope.ts";
 
 Deno.test("policy.allow holds back the work that it does not list", async (t) => {
   await using site = await Site.up("allowed", { hosts: 4 });
-  const { lab } = site, alerts = `${lab.dir}/alerts`;
+  const { lab } = site;
+  const alerts = `${lab.dir}/alerts`;
   const config = await site.formed(THREE);
   const set = (policy: object) => editConfig(config, (service) => Object.assign(service.policy, policy));
   editConfig(config, (_, all) => all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] });
@@ -51,7 +52,8 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
   });
 
   await furtherStep(t, "an unattended reboot is held back", async () => {
-    const boot = await site.bootId("n1"), hour = new Date().getUTCHours();
+    const boot = await site.bootId("n1");
+    const hour = new Date().getUTCHours();
     const at = (offset: number) => `${String((hour + offset + 24) % 24).padStart(2, "0")}:00`;
     set({ allow: ["restart"], reboot: { window: `${at(-1)}-${at(2)}` } });
     await lab.must("n1", "touch /run/reboot-required");

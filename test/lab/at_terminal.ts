@@ -14,7 +14,8 @@ export async function atTerminal(
   ...answers: readonly ((word: string) => string | Promise<string>)[]
 ): Promise<{ readonly code: number; readonly text: string }> {
   const words = [Deno.execPath(), "run", "-q", "-A", "--no-check", MAIN, "-c", config, "--state", site.state];
-  const keyboard = new TransformStream<Uint8Array<ArrayBuffer>>(), keys = keyboard.writable.getWriter();
+  const keyboard = new TransformStream<Uint8Array<ArrayBuffer>>();
+  const keys = keyboard.writable.getWriter();
   const command = `TERM=dumb ${words.map(quote).join(" ")} ${line}`;
   const running = site.lab.spawn(["script", "-qec", command, "/dev/null"], { stdin: keyboard.readable });
   for (const [at, answer] of answers.entries()) {

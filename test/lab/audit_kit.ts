@@ -32,7 +32,8 @@ export class Audited {
       const rows = audit?.rows.filter(({ event }) => event in wanted) ?? [];
       said = `${err}${JSON.stringify(rows, null, 1)}`;
       return audit?.complete === true && rows.every(({ event, outcome, findings }) => {
-        const one = wanted[event] ?? "unknown", [expected, text] = typeof one === "string" ? [one, /^/] : one;
+        const one = wanted[event] ?? "unknown";
+        const [expected, text] = typeof one === "string" ? [one, /^/] : one;
         return outcome === expected && text.test(JSON.stringify(findings[0]));
       });
     };

@@ -12,7 +12,8 @@ for (const [name, setUp] of [["zookeeper-bound", setUpZooKeeper], ["ceph-manual"
     const fleet = parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
     const { site: theirs, begin, adoption } = await setUp(name, fleet, 4);
     await using site = theirs;
-    const { lab } = site, audited = new Audited(site, adoption.more);
+    const { lab } = site;
+    const audited = new Audited(site, adoption.more);
     const [unit, data] = [filled(fleet.unit, "n3", lab), filled(fleet.dataDir, "n3", lab)];
     await begin();
 

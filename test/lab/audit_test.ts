@@ -35,7 +35,8 @@ ETCD_QUOTA_BACKEND_BYTES=${8 * 2 ** 20}
 
 Deno.test("the audit of etcd predicts what each event does", async (t) => {
   await using site = await builtByHand();
-  const { lab } = site, audited = new Audited(site);
+  const { lab } = site;
+  const audited = new Audited(site);
   const answer = (host: string, line: string) => site.etcdctl(host, line).catch(() => undefined);
   const members = async (host: string) =>
     (await answer(host, "member list"))?.match(/\bn\d\b/g)?.sort().join();
@@ -206,7 +207,8 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
     t,
     "the management node dies, and all data is lost: a restore brings it back",
     async () => {
-      const left = ["n1", "n2", "n4"], metrics = `${site.config}.prom`;
+      const left = ["n1", "n2", "n4"];
+      const metrics = `${site.config}.prom`;
       await lab.boot("n3");
       await audited.predicts({ totalLoss: "alertOnly", managerLoss: ["unknown", /your monitoring/] });
       await audited.alerts(/quorumLost/, async () => {
@@ -235,7 +237,8 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
 
 furtherTest("a certificate is renewed while a scheduler runs, and expires without one", async () => {
   await using c = await cluster("3.5", 1);
-  const { site, config, run } = c, { lab } = site;
+  const { site, config, run } = c;
+  const { lab } = site;
   const outcome = async () =>
     JSON.parse((await site.quorate(config, "audit", "-o", "json")).out).services[0].rows
       .find(({ event }: { event: string }) => event === "certificateExpiry").outcome;
@@ -243,7 +246,8 @@ furtherTest("a certificate is renewed while a scheduler runs, and expires withou
   await run(`ca init ${lab.dir}/pki`);
   setIssue(config, { ca: "pki", lifetime: "60s", renewBefore: "45s" });
   await run("apply");
-  const watch = site.start(config, "watch", "--every", "5s"), first = await serial();
+  const watch = site.start(config, "watch", "--every", "5s");
+  const first = await serial();
   await until("the audit predicts a renewal", async () => await outcome() === "handled");
   await until("it is renewed", async () => await serial() !== first, 120_000);
   watch.kill("SIGTERM");

@@ -9,7 +9,8 @@ const SCRATCH = "/var/lib/quorate/metadata/backup";
 
 furtherTest("faults during maintenance cost no backup and delay no repair", async (t) => {
   await using site = await Site.up("faults", { hosts: 3, etcd: "3.5" });
-  const { lab } = site, plain = site.config(members);
+  const { lab } = site;
+  const plain = site.config(members);
   await site.apply(plain);
   await site.put("n1", "key", "kept");
   const onAll = async (command: string) => (await lab.each(members, command)).join("");
@@ -38,10 +39,10 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
 
   await t.step("a backup that restores to other data is rejected", async () => {
     // The restore tool gets the snapshot of the last step.
-    const [old] = backups(),
-      stale = await Deno.readFile(
-        `${site.state}/snapshots/metadata/${old?.name.replace(".json", ".snapshot")}`,
-      );
+    const [old] = backups();
+    const stale = await Deno.readFile(
+      `${site.state}/snapshots/metadata/${old?.name.replace(".json", ".snapshot")}`,
+    );
     await site.put("n1", "newer", "key");
     for (const host of members) {
       await lab.must(host, "cat >/root/stale", { stdin: stale });

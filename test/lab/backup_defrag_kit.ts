@@ -35,7 +35,8 @@ export const fill = (site: Site, key: string, count: number, bytes = 1_000_000):
 
 /** Starts SeaweedFS on the loopback of the lab's management network, and returns a bucket as an entry of `copyTo`. */
 export async function s3Server(lab: Lab, dir = `${lab.dir}/s3`) {
-  const endpoint = "http://127.0.0.1:8333", credentialsFile = `${dir}/credentials`;
+  const endpoint = "http://127.0.0.1:8333";
+  const credentialsFile = `${dir}/credentials`;
   await Deno.mkdir(`${dir}/data`, { recursive: true });
   const credentials = [{ accessKey: "testkey", secretKey: "testsecret" }];
   const identities = [{ name: "test", credentials, actions: ["Admin", "Read", "Write", "List"] }];

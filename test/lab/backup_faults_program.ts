@@ -12,7 +12,8 @@ import { reasonOf } from "../../src/state/state_error.ts";
 import { sshFleet } from "../../src/ssh/mod.ts";
 import { manager } from "../files/features/backup/manager.ts";
 
-const [lab, host = "", small = ""] = Deno.args, MIB = 1024 ** 2;
+const [lab, host = "", small = ""] = Deno.args;
+const MIB = 1024 ** 2;
 const ssh = { user: "root", identityFiles: [`${lab}/id_ed25519`], knownHosts: [`${lab}/known_hosts`] };
 using m = manager();
 const fleet = sshFleet([{ name: host, host, ssh }]);

@@ -30,7 +30,8 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
 furtherTest("a full disk, a lost connection and a stop leave no part of a copy", async () => {
   await using lab = await labUp({ name: "copyfaults", hosts: 1 });
   await lab.must("n1", "mkdir /srv/small && mount -t tmpfs -o size=4m tmpfs /srv/small");
-  const small = `${lab.dir}/small`, program = new URL("backup_faults_program.ts", import.meta.url).pathname;
+  const small = `${lab.dir}/small`;
+  const program = new URL("backup_faults_program.ts", import.meta.url).pathname;
   await lab.mustExec([
     ...[
       "unshare",

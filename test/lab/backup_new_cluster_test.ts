@@ -34,7 +34,9 @@ const RESTORE = "--yes-lose-writes";
 
 furtherTest("etcd with issued certificates comes back after a total loss, and not empty", async (t) => {
   await using etcd = await cluster("3.5", 3);
-  const { site, config, run, ctl } = etcd, copies = await copiesIn(site), pki = `${site.lab.dir}/pki`;
+  const { site, config, run, ctl } = etcd;
+  const copies = await copiesIn(site);
+  const pki = `${site.lab.dir}/pki`;
   await run(`ca init ${pki}`);
   setIssue(config, { ca: pki }, {
     policy: { stabilize: "0s", deadAfter: "0s", backup: { every: "6h", copyTo: [copies] } },
@@ -111,7 +113,8 @@ furtherTest(
   "etcd that is rebuilt with the same id, or emptied, expires no backup of the old data",
   async (t) => {
     await using site = await Site.up("rebuilt", { hosts: 1, etcd: "3.5" });
-    const { lab } = site, target = `ssh://root@${lab.hosts[0]?.address}/srv/share`;
+    const { lab } = site;
+    const target = `ssh://root@${lab.hosts[0]?.address}/srv/share`;
     const backup = { every: "1s", retain: { last: 1, daily: 0, weekly: 0 }, copyTo: [target] };
     const config = site.config(["n1"], { policy: { deadAfter: "0s", backup } });
     const [client, peer] = [site.url("n1"), site.url("n1").replace(":2379", ":2380")];
@@ -252,7 +255,8 @@ furtherTest(
 
 furtherTest("recover and restore find a missing tool before any ZooKeeper server is stopped", async (t) => {
   await using site = await Ensemble.up("zktools", 3);
-  const { lab } = site, config = site.config(THREE, { policy: { deadAfter: "0s" } });
+  const { lab } = site;
+  const config = site.config(THREE, { policy: { deadAfter: "0s" } });
   await site.apply(config);
   await site.exits(config, 0, "backup coordination");
   // The running server keeps its open files.

@@ -29,18 +29,23 @@ const traces = async ({ lab }: Managed): Promise<string> =>
 
 furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => {
   await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
-  const { lab } = site, s3 = s3Server(lab);
+  const { lab } = site;
+  const s3 = s3Server(lab);
   await site.formed(members);
-  const identity = await generateIdentity(), key = `${lab.dir}/key.txt`, wrong = `${lab.dir}/wrong.txt`;
+  const identity = await generateIdentity();
+  const key = `${lab.dir}/key.txt`;
+  const wrong = `${lab.dir}/wrong.txt`;
   await Deno.writeTextFile(key, identity);
   await Deno.writeTextFile(wrong, await generateIdentity());
-  const bucket = await s3, encryptTo = [await identityToRecipient(identity)];
+  const bucket = await s3;
+  const encryptTo = [await identityToRecipient(identity)];
   const ssh = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
   const configOf = (every: string, copyTo: readonly unknown[]) =>
     site.config(members, {
       policy: { deadline: "10m", deadAfter: "0s", alertAfter: "0s", backup: { every, copyTo, encryptTo } },
     });
-  const config = await configOf("6h", [bucket, ssh]), alerts = withSignals(config);
+  const config = await configOf("6h", [bucket, ssh]);
+  const alerts = withSignals(config);
   await lab.must("n1", "head -c 1000000 /dev/urandom >/root/value");
   for (let i = 0; i < 10; i++) ok(await site.etcdctl("n1", `put large/${i} <"/root/value"`));
   await site.note("n1", "first");
@@ -49,7 +54,8 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
     "a scheduled backup is planned, verified on a follower and copied, without an alert",
     async () => {
       assert.match(ok(await site.quorate(config, "plan", "-v")), /backup on n\d[^]*etcd_verify/);
-      const leader = await site.leader(members), { err } = await site.apply(config);
+      const leader = await site.leader(members);
+      const { err } = await site.apply(config);
       assert.match(err, /verified: 11 keys at revision \d+/);
       assert.doesNotMatch(err, new RegExp(`backup on ${leader}`));
       await site.mustBeSteady(config);

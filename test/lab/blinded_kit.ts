@@ -42,7 +42,8 @@ export const wrongClientPort: NonNullable<Blinding["inConfig"]> = (hosts) => (se
 
 /** A member that looked stalled or dead would be restarted at once. */
 const IMPATIENT = { restartAfter: "1s", deadAfter: "0s", deadline: "15s" };
-const QUORUM_LOST = 4, BAD_INPUT = [64, 78];
+const QUORUM_LOST = 4;
+const BAD_INPUT = [64, 78];
 
 /** `-- --only=login,CA` chooses among the steps. */
 const only = Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length).split(",");
@@ -50,7 +51,7 @@ const isLeftOut = (name: string): boolean => only !== undefined && !only.include
 
 /** `options`: those with which Quorate sees the cluster on n1 to n3. */
 export async function playBlindings(
-  t: Deno.TestContext,
+  test: Deno.TestContext,
   site: Managed,
   options: object,
   blindings: Readonly<Record<string, Blinding>>,
@@ -68,10 +69,10 @@ export async function playBlindings(
           if (onHost !== undefined) await site.lab.each(hosts, onHost[1]);
         }
       };
-      await t.step({ name: `without the ${thing} of ${hosts.join(", ")}`, fn, ignore: isLeftOut(thing) });
+      await test.step({ name: `without the ${thing} of ${hosts.join(", ")}`, fn, ignore: isLeftOut(thing) });
     }
   }
-  await t.step("a real loss of the majority is still recognized", () => mustSeeLoss(site, options));
+  await test.step("a real loss of the majority is still recognized", () => mustSeeLoss(site, options));
 }
 
 const processesOf = (site: Managed): Promise<readonly string[]> =>
@@ -91,7 +92,8 @@ async function mustDoNoHarm(site: Managed, config: string): Promise<string> {
   for (const line of ["apply", "audit", "status --check", ...destructive, "apply"]) {
     const [command = "", ...args] = line.split(" ");
     const { code, out, err } = await site.quorate(config, command, ...args);
-    const text = (out + err).replaceAll(/\s+/g, " "), ran = `${line} exited with ${code}:\n${out}${err}`;
+    const text = (out + err).replaceAll(/\s+/g, " ");
+    const ran = `${line} exited with ${code}:\n${out}${err}`;
     assert.deepEqual(await processesOf(site), before, `a member was stopped; ${ran}`);
     assert.ok(![QUORUM_LOST, ...BAD_INPUT].includes(code), ran);
     if (destructive.includes(line)) assert.notEqual(code, 0, ran);

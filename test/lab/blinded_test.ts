@@ -27,7 +27,8 @@ async function installStores(lab: Lab): Promise<void> {
 
 furtherTest("etcd is left alone if Quorate cannot query it", async (t) => {
   await using site = await Site.up("blinded-etcd", { hosts: 3, etcd: "3.5", tls: true });
-  const ctlEnv = `${DIR}/ctl.env`, options = { ctlEnv };
+  const ctlEnv = `${DIR}/ctl.env`;
+  const options = { ctlEnv };
   await installStores(site.lab);
   await site.exits(await site.formed(THREE), 0, `backup ${site.service}`);
   for (const command of ["user add root:secret", "user grant-role root root", "auth enable"]) {
@@ -45,7 +46,8 @@ furtherTest("etcd is left alone if Quorate cannot query it", async (t) => {
 
 furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (t) => {
   await using site = await Ensemble.up("blinded-zk", 3);
-  const jaas = `${DIR}/jaas.conf`, module = "org.apache.zookeeper.server.auth.DigestLoginModule required";
+  const jaas = `${DIR}/jaas.conf`;
+  const module = "org.apache.zookeeper.server.auth.DigestLoginModule required";
   await installStores(site.lab);
   await site.lab.each(
     THREE,
@@ -78,8 +80,8 @@ furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (t) => {
 furtherTest("Ceph is left alone if Quorate cannot query it", async (t) => {
   await using site = await Monitors.up("blinded-ceph", 3);
   await site.exits(await site.formed(THREE), 0, `backup ${site.service}`);
-  const keyring = "/var/lib/ceph/mon/ceph-$(hostname)/keyring",
-    socket = "/run/ceph/ceph-mon.$(hostname).asok";
+  const keyring = "/var/lib/ceph/mon/ceph-$(hostname)/keyring";
+  const socket = "/run/ceph/ceph-mon.$(hostname).asok";
   await playBlindings(t, site, {}, {
     login: { onHost: edited(keyring, "s/.......==$/AAAAAAA==/"), names: /ceph auth get mon\./ },
     socket: { onHost: [`mv ${socket} /run/ceph/away`, `mv /run/ceph/away ${socket}`], names: /was deleted/ },
@@ -95,7 +97,9 @@ furtherTest("Ceph is left alone if Quorate cannot query it", async (t) => {
 
 furtherTest("Kafka is left alone if Quorate cannot query it", async (t) => {
   await using site = await Controllers.up("blinded-kafka", 3, "4.4");
-  const { lab, properties } = site, own = "listener.name.controller", options = { unofficialRecovery: true };
+  const { lab, properties } = site;
+  const own = "listener.name.controller";
+  const options = { unofficialRecovery: true };
   await installStores(lab);
   const lines = [
     "listener.security.protocol.map=CONTROLLER:SASL_SSL",

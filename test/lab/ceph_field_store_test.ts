@@ -36,7 +36,8 @@ for (const release of ["16.2", "20.2"] as const) {
     }
 
     await t.step("a table that the monitor may not read is no damage", async () => {
-      const before = await aside("n2"), tables = `${dataOf("n2")}/store.db/*.sst`;
+      const before = await aside("n2");
+      const tables = `${dataOf("n2")}/store.db/*.sst`;
       await site.unit("stop", "n2");
       await site.editStore("n2", "compact");
       await lab.must("n2", `chown root: ${tables} && chmod 600 ${tables}`);

@@ -13,7 +13,8 @@ import { provideSystem } from "../../lab/release.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { reportFigures } from "../figures.ts";
 
-const NEXT = "18.2.7", BAD = "18.2.99";
+const NEXT = "18.2.7";
+const BAD = "18.2.99";
 const OWN = "usr/lib/ceph-next";
 const LIBRARIES = "usr/lib/x86_64-linux-gnu";
 

@@ -7,9 +7,11 @@ import { editConfig } from "./managed.ts";
 
 furtherTest("bad signers and clocks get a clear error, and the member keeps its files", async (t) => {
   await using c = await cluster("3.5", 1);
-  const { site, config, run, ctl } = c, { lab } = site;
+  const { site, config, run, ctl } = c;
+  const { lab } = site;
   const files = () => lab.must("n1", `cd ${DIR} && sha256sum *`);
-  const alerts = `${lab.dir}/alerts`, metrics = `${lab.dir}/quorate.prom`;
+  const alerts = `${lab.dir}/alerts`;
+  const metrics = `${lab.dir}/quorate.prom`;
   editConfig(config, (service, all) => {
     all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] };
     all.metrics = { textfile: metrics };
@@ -101,7 +103,8 @@ case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
 
 furtherTest("no certificate is written to a cluster that is not this service", async () => {
   await using c = await cluster("3.5", 2);
-  const { site, config } = c, { lab } = site;
+  const { site, config } = c;
+  const { lab } = site;
   await c.run(`ca init ${lab.dir}/pki`);
   await site.exits(site.config(["n1"], { options: { tls: { ...tls, issue: { ca: "pki" } } } }), 0, "apply");
   // Now it is a cluster that Quorate has never managed, and that has only one of the config's two members.

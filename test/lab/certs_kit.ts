@@ -45,8 +45,8 @@ export async function newClient(site: Managed, config: string, service: string):
 /** Replaces the certificate in a file on a host by one that has expired. `ca` is a folder of the lab. */
 export async function expire({ lab }: Managed, host: string, path: string, ca: string): Promise<void> {
   const own = certificatesIn(await lab.must(host, `cat ${path}`))[0]!;
-  const dir = `${lab.dir}/${ca}`,
-    by = { keyFile: `${dir}/ca.key`, cas: certificatesIn(Deno.readTextFileSync(`${dir}/ca.crt`)) };
+  const dir = `${lab.dir}/${ca}`;
+  const by = { keyFile: `${dir}/ca.key`, cas: certificatesIn(Deno.readTextFileSync(`${dir}/ca.crt`)) };
   const identity = { subject: own, names: own.names, serves: true, keyType: "ec" } as const;
   const stdin = own.x509.ca
     ? (await lab.exec(["openssl", "x509", "-in", `${dir}/ca.crt`, "-signkey", by.keyFile, "-days", "0"]))

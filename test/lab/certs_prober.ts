@@ -21,7 +21,8 @@ async function ask(server: string): Promise<string | undefined> {
 }
 
 async function errorAt(turn: number): Promise<string | undefined> {
-  const server = servers[turn % servers.length] ?? "", late = Promise.withResolvers<string>();
+  const server = servers[turn % servers.length] ?? "";
+  const late = Promise.withResolvers<string>();
   const timer = setTimeout(() => late.resolve("timed out"), ANSWER_MS);
   const error = await Promise.race([ask(server).catch(String), late.promise]);
   clearTimeout(timer);
@@ -29,7 +30,8 @@ async function errorAt(turn: number): Promise<string | undefined> {
 }
 
 for (let turn = 0;; turn++) {
-  const first = await errorAt(turn), second = first && await errorAt(turn + 1);
+  const first = await errorAt(turn);
+  const second = first && await errorAt(turn + 1);
   console.log(
     first === undefined ? "ok" : second === undefined ? `retried ${first}` : `failed ${first}; ${second}`,
   );

@@ -45,7 +45,8 @@ Deno.test("a member gets a certificate, and then presents a renewed one", async 
 for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
   furtherTest(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
     await using c = await cluster(version, 4);
-    const { site, config, run, ctl, starts } = c, { lab } = site;
+    const { site, config, run, ctl, starts } = c;
+    const { lab } = site;
     /** `change` runs under clients that verify certificates. Returns the new connections that needed a retry. */
     const writing = async (change: () => Promise<unknown>) => {
       await ctl("n1", "del --prefix writer/");
@@ -135,7 +136,8 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
 
 furtherTest("etcd serves again after one apply when everything has expired", async (t) => {
   await using c = await cluster("3.5", 3);
-  const { site, config, run, ctl, starts } = c, { lab } = site;
+  const { site, config, run, ctl, starts } = c;
+  const { lab } = site;
   /** Open connections survive an expiry, so the members are restarted. */
   const outage = (...paths: readonly string[]) =>
     Promise.all(THREE.map(async (host) => {

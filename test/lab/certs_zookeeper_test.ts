@@ -99,7 +99,9 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
   });
 
   await t.step("without a signer, status has the expiry", async () => {
-    const text = Deno.readTextFileSync(config), unsigned = `${config}.unsigned.yaml`, all = parse(text);
+    const text = Deno.readTextFileSync(config);
+    const unsigned = `${config}.unsigned.yaml`;
+    const all = parse(text);
     delete all.services.coordination.options.tls;
     Deno.writeTextFileSync(unsigned, stringify(all));
     assert.match(

@@ -41,7 +41,8 @@ async function checked(
   const folder = edits.length === 0 ? EXAMPLE : `${site.lab.dir}/${crypto.randomUUID()}`;
   if (edits.length > 0) cpSync(EXAMPLE, folder, { recursive: true });
   for (const [file, right, wrong] of edits) {
-    const text = Deno.readTextFileSync(`${folder}/${file}`), edited = text.replace(right, () => wrong);
+    const text = Deno.readTextFileSync(`${folder}/${file}`);
+    const edited = text.replace(right, () => wrong);
     assert.notEqual(edited, text);
     Deno.writeTextFileSync(`${folder}/${file}`, edited);
   }
@@ -122,7 +123,8 @@ furtherTest("check --on changes only hosts that are proven empty, and restores t
   });
 
   await t.step("after SIGKILL, only --clean-up touches the hosts, and it keeps the data", async () => {
-    const before = await stateOf(site), config = site.config(THREE);
+    const before = await stateOf(site);
+    const config = site.config(THREE);
     const running = await start(/bootstrap +passed/);
     assert.match(
       await site.prints(config, 3, "check", PLUGIN, ...ON, "--clean-up"),

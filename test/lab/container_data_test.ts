@@ -10,7 +10,8 @@ const UNIT = "/etc/systemd/system/etcd.service";
 
 furtherTest("data inside containers is reported, and the advice moves it to the hosts", async () => {
   await using site = await TheirEtcd.up("volatile", "3.5", () => "", undefined, { hosts: 3 });
-  const { lab } = site, peer = (host: string) => `http://${site.address(host)}:2380`;
+  const { lab } = site;
+  const peer = (host: string) => `http://${site.address(host)}:2380`;
   await installContainers(lab, "podman", "etcd");
   await Promise.all(THREE.map((host) =>
     lab.must(host, `cat >${UNIT} && systemctl daemon-reload`, {

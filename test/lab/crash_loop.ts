@@ -9,7 +9,8 @@ import type { Managed } from "./managed.ts";
 
 /** No `status` may count a follower while it crashes. `serves`: bash text that succeeds once the member serves. */
 export async function mustNotCountCrashLoop(site: Managed, config: string, serves: string): Promise<void> {
-  const { lab, unit } = site, host = await site.follower();
+  const { lab, unit } = site;
+  const host = await site.follower();
   const dropIn = `/etc/systemd/system/${unit}.service.d/crash.conf`;
   const status = async (): Promise<string> => (await site.quorate(config, "status")).out;
   const restarts = async (): Promise<number> =>

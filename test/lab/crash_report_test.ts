@@ -6,7 +6,8 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("status quotes the cause of a crash, and how the process has exited", async () => {
   await using site = await Site.up("crash-report", { hosts: 3, etcd: "3.5" });
-  const config = await site.formed(THREE), dropIns = "/etc/systemd/system/etcd.service.d";
+  const config = await site.formed(THREE);
+  const dropIns = "/etc/systemd/system/etcd.service.d";
   await site.lab.must(
     "n2",
     `mkdir -p ${dropIns}; printf '[Service]\\nRestart=no\\n' >${dropIns}/no.conf; systemctl daemon-reload`,

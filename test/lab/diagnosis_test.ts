@@ -49,7 +49,8 @@ furtherTest("a custom plugin gets the diagnosis without any code", async () => {
 
 furtherTest("status, a failed step, the alert and explain name a fault's cause, and no secret", async (t) => {
   await using site = await Site.up("diagnosis", { hosts: 3 });
-  const { lab } = site, alerts = `${lab.dir}/alerts`;
+  const { lab } = site;
+  const alerts = `${lab.dir}/alerts`;
   await site.formed(THREE);
   for (const host of THREE) await lab.must(host, plant(host));
   await lab.must("n3", RECORD);

@@ -18,10 +18,10 @@ const WEBHOOK = `Deno.serve({ hostname: "127.0.0.1", port: 8099, onListen: () =>
 
 /** A config with a spare and encrypted copies, and a function that runs a drill and returns one line for each check. */
 async function prepared(site: Managed, more: More = {}) {
-  const { dir } = site.lab,
-    copies = `${dir}/copies`,
-    key = `${dir}/key.txt`,
-    identity = await generateIdentity();
+  const { dir } = site.lab;
+  const copies = `${dir}/copies`;
+  const key = `${dir}/key.txt`;
+  const identity = await generateIdentity();
   await Deno.mkdir(copies);
   await Deno.writeTextFile(`${copies}/.quorate-copies`, "");
   await Deno.writeTextFile(key, identity);
@@ -45,7 +45,8 @@ const traces = async ({ lab }: Managed, hosts = [...THREE, "n4"]): Promise<strin
 
 Deno.test("a drill of etcd proves a sound set-up, and names what is broken", async (t) => {
   await using site = await Site.up("drill", { hosts: 4, etcd: "3.5" });
-  const { lab } = site, webhook = lab.spawn([Deno.execPath(), "eval", WEBHOOK]);
+  const { lab } = site;
+  const webhook = lab.spawn([Deno.execPath(), "eval", WEBHOOK]);
   const { config, key, copies, drill } = await prepared(site, {
     options: { tls: { ...tls, issue: { ca: "pki" } } },
   });
@@ -74,7 +75,8 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
         THREE,
         "systemctl show -p InvocationID etcd; stat -c '%n %i %Y' /etc/default/etcd /var/lib/etcd/*",
       );
-    const before = await members(), file = `${lab.dir}/report.txt`;
+    const before = await members();
+    const file = `${lab.dir}/report.txt`;
     const found = await drill(0, "--identity", key, "--report", file);
     assert.match(found, /^passed restore .* was decrypted .* verified: 1 keys at revision 2$/m);
     assert.match(found, /^passed spare n4 \(preflight\): check that etcd can start on n4$/m);

@@ -43,7 +43,8 @@ async function cluster(etcd: EtcdVersion, first: object) {
         (await site.exits(config, 0, "plan -o json")).out,
       );
       const planned = plan?.changes.flatMap(({ steps }) => steps.filter((s) => s.restarts).map((s) => s.on));
-      const before = await starts(), { err } = await site.exits(config, 0, "apply");
+      const before = await starts();
+      const { err } = await site.exits(config, 0, "apply");
       assert.deepEqual(planned?.sort(), THREE.flatMap((host) => Array(times).fill(host)));
       assert.deepEqual(await starts(), before.map((count) => count + times), err);
     },

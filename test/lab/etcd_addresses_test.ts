@@ -4,12 +4,15 @@ import { DATA, Site } from "./kit.ts";
 import { editConfig, mustExit, runTool, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-const FILE = "/etc/default/etcd", PKI = "/etc/etcd/pki";
+const FILE = "/etc/default/etcd";
+const PKI = "/etc/etcd/pki";
 const WIPE = `systemctl stop etcd && rm -r ${DATA}`;
 
 /** Starts three members that their peers know by name, and adopts them with `init --from`. `lines` may use `$name` and `$address`. */
 async function adopted(site: Site, lines: string) {
-  const { lab } = site, home = `${lab.dir}/home`, config = `${home}/quorate.yaml`;
+  const { lab } = site;
+  const home = `${lab.dir}/home`;
+  const config = `${home}/quorate.yaml`;
   await Promise.all(THREE.map((name) =>
     lab.must(
       name,
@@ -87,7 +90,8 @@ for (const prefix of ["member-", "n"]) {
     `clients use addresses over TLS, and certificates have the common name ${prefix}N`,
     async () => {
       await using site = await Site.up("etcd-urls", { hosts: 4, etcd: "3.6" });
-      const { lab } = site, key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
+      const { lab } = site;
+      const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
       const ca = await lab.must(
         "n1",
         `openssl req -x509 ${key} -days 365 -subj /CN=ca -keyout - 2>/dev/null`,

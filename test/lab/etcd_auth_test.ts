@@ -10,7 +10,7 @@ for (const [etcd, test] of variants<EtcdVersion>(["3.5"], ["3.4", "3.6", "3.7"])
   test(`etcd ${etcd} with authentication on: ctlEnv holds the credentials`, (t) => authenticated(etcd, t));
 }
 
-async function authenticated(etcd: EtcdVersion, t: Deno.TestContext): Promise<void> {
+async function authenticated(etcd: EtcdVersion, test: Deno.TestContext): Promise<void> {
   await using site = await Site.up("auth", { hosts: 4, etcd });
   const { lab } = site;
   const hosts = ["n1", "n2", "n3", "n4"];
@@ -34,18 +34,18 @@ async function authenticated(etcd: EtcdVersion, t: Deno.TestContext): Promise<vo
   const three = site.config(["n1", "n2", "n3"], { options });
   const four = site.config(hosts, { options });
 
-  await t.step("a member joins", async () => {
+  await test.step("a member joins", async () => {
     // Each question costs etcd a password hash: on a busy machine a run may see too little, and the next goes on.
     await site.applied(four);
     await site.mustBeSteady(four, ...hosts);
   });
 
-  await t.step("a member leaves", async () => {
+  await test.step("a member leaves", async () => {
     await site.applied(three);
     await site.mustBeSteady(three, "n1", "n2", "n3");
   });
 
-  await t.step("without ctlEnv it is told that authentication is on, and nothing is touched", async () => {
+  await test.step("without ctlEnv it is told that authentication is on, and nothing is touched", async () => {
     await site.refuses(site.config(hosts), "S24", /authentication is on.*options\.ctlEnv/);
   });
 }

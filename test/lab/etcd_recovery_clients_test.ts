@@ -5,7 +5,8 @@ import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
 const policy = { deadAfter: "0s" };
-const RECOVER = "recover metadata --yes-lose-writes", RESTORE = "restore metadata --yes-lose-writes";
+const RECOVER = "recover metadata --yes-lose-writes";
+const RESTORE = "restore metadata --yes-lose-writes";
 
 /** Writes the key `lease/SECONDS` for each lifetime. */
 async function lease(site: Site, host: string, lifetimes: readonly number[]): Promise<void> {
@@ -22,9 +23,11 @@ for (const [etcd, tls] of [["3.4", false], ["3.5", true]] as const) {
     `etcd ${etcd}${tls ? " with TLS" : ""}: a restore tests the password, and ends expired leases`,
     async () => {
       await using site = await Site.up("etcd-leases", { hosts: 1, etcd, tls });
-      const { lab } = site, restore = `${RESTORE} --snapshot n1:/root/old.db`;
+      const { lab } = site;
+      const restore = `${RESTORE} --snapshot n1:/root/old.db`;
       await site.formed(["n1"], { policy });
-      const options = await enablePasswords(site), config = site.config(["n1"], { policy, options });
+      const options = await enablePasswords(site);
+      const config = site.config(["n1"], { policy, options });
       await lease(site, "n1", [1800, 86400]);
       await site.etcdctl("n1", "snapshot save /root/old.db");
       await lab.must(

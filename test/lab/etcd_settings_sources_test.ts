@@ -73,8 +73,8 @@ furtherTest("members of any form come back, and none is removed for a node that 
   const { lab } = site;
   const peers = lab.hosts.slice(0, 3).map((h) => `${h.name}=https://${h.address}:2380`).join(",");
   await Promise.all(
-    lab.hosts.slice(0, 3).map(async ({ name, address }, i) => {
-      const [service, config = ""] = forms[i]?.(settings(name, address, peers)) ?? [""];
+    lab.hosts.slice(0, 3).map(async ({ name, address }, index) => {
+      const [service, config = ""] = forms[index]?.(settings(name, address, peers)) ?? [""];
       const unit =
         `[Service]\nType=notify\nUser=etcd\nRestart=always\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
       await lab.must(name, "cat >/etc/systemd/system/etcd.service", { stdin: unit });

@@ -15,7 +15,8 @@ const dropIn = (site: Managed, host: string): string =>
 
 /** Stops a member, runs `script`, gives the unit this line, and waits until its start has failed. */
 async function fail(site: Managed, host: string, line: string, script = ":"): Promise<void> {
-  const unit = site.unitOn(host), file = dropIn(site, host);
+  const unit = site.unitOn(host);
+  const file = dropIn(site, host);
   await site.lab.must(
     host,
     `systemctl stop ${unit} && cd ${site.dataOn(host)} && ${script} && mkdir -p $(dirname ${file}) &&
@@ -49,14 +50,16 @@ async function leavesData(site: Managed, config: string, host: string, finding: 
 
 /** `fault` is a line of the unit with which intact data looks damaged. `damage` is a script that really damages it. */
 async function play(
-  t: Deno.TestContext,
+  test: Deno.TestContext,
   site: Managed,
   { fault, damage, prepare }: { readonly fault: string; readonly damage: string; readonly prepare?: string },
 ): Promise<void> {
-  const config = await site.formed(THREE), host = await site.follower(), id = await site.memberId(host);
+  const config = await site.formed(THREE);
+  const host = await site.follower();
+  const id = await site.memberId(host);
   await until("a write is acknowledged", () => site.note(host, "kept"));
 
-  await t.step("intact data stays, and the member returns with it when the fault ends", async () => {
+  await test.step("intact data stays, and the member returns with it when the fault ends", async () => {
     await fail(site, host, fault, prepare);
     await leavesData(site, config, host, /a copy of the data is intact/);
     await endFault(site, host);
@@ -65,7 +68,7 @@ async function play(
     assert.deepEqual([await site.memberId(host), await beside(site, host)], [id, ""]);
   });
 
-  await t.step(
+  await test.step(
     "damaged data stays while the unit cannot start on empty data, and is then replaced",
     async () => {
       await fail(site, host, "", damage);
@@ -102,7 +105,8 @@ Deno.test("etcd that cannot see its database keeps its data", async (t) => {
 
 furtherTest("etcd under a limit on file size keeps its data", async () => {
   await using site = await Site.up("false-limit", { hosts: 3, etcd: "3.5" });
-  const config = await site.formed(THREE), members = await site.members("n1");
+  const config = await site.formed(THREE);
+  const members = await site.members("n1");
   await fail(site, "n3", "LimitFSIZE=4096");
   assert.match((await site.apply(config, 1)).err, /file too large/);
   await endFault(site, "n3");
@@ -115,7 +119,8 @@ furtherTest(
   "a majority of etcd that has logged damage is started again when the fault has ended",
   async () => {
     await using site = await Site.up("false-most", { hosts: 3, etcd: "3.5" });
-    const config = await site.formed(THREE), members = await site.members("n1");
+    const config = await site.formed(THREE);
+    const members = await site.members("n1");
     for (const host of ["n2", "n3"]) await fail(site, host, OTHER_DATABASE.fault, OTHER_DATABASE.prepare);
     assert.match((await site.quorate(config, "status")).out, /damaged\?[^]*invalid database/);
     for (const host of ["n2", "n3"]) await endFault(site, host);
@@ -126,7 +131,8 @@ furtherTest(
 
 furtherTest("the last disk of etcd has only logged damage, and the advice recovers from it", async () => {
   await using site = await Site.up("false-last", { hosts: 3, etcd: "3.5" });
-  const config = await site.formed(THREE), { lab } = site;
+  const config = await site.formed(THREE);
+  const { lab } = site;
   await until("a write is acknowledged", () => site.note("n3", "kept"));
   await fail(site, "n3", OTHER_DATABASE.fault, OTHER_DATABASE.prepare);
   await lab.each(["n1", "n2"], `systemctl stop etcd && rm -r ${DATA}/member`);
@@ -145,7 +151,8 @@ furtherTest("the last disk of etcd has only logged damage, and the advice recove
 
 furtherTest("etcd that has lost acknowledged writes is not started to regain the quorum", async () => {
   await using site = await Site.up("false-lost", { hosts: 3, etcd: "3.5" });
-  const config = await site.formed(THREE), { lab } = site;
+  const config = await site.formed(THREE);
+  const { lab } = site;
   await lab.must("n2", `systemctl stop etcd && cp -a ${DATA}/member /root/old && systemctl start etcd`);
   await site.lead("n1", THREE);
   await write(site, "n2", "later", 5);
@@ -157,7 +164,8 @@ furtherTest("etcd that has lost acknowledged writes is not started to regain the
 
 furtherTest("etcd with damaged data is rebuilt while systemd keeps restarting it", async () => {
   await using site = await Site.up("false-loop", { hosts: 3, etcd: "3.6" });
-  const config = await site.formed(THREE), file = dropIn(site, "n3");
+  const config = await site.formed(THREE);
+  const file = dropIn(site, "n3");
   await site.lab.must(
     "n3",
     `systemctl stop etcd && cd ${DATA}/member && ${ZEROED} && mkdir -p $(dirname ${file}) &&

@@ -48,7 +48,8 @@ Deno.test("blocked ports and dependent units", async (t) => {
     "a voter is tested at its recorded endpoint, also if that is not the config's",
     async () => {
       const config = site.config(["n1", "n2", "n3"], { options: { configureMembers: false } });
-      const moved = await site.follower(), other = ["n1", "n2", "n3"].find((host) => host !== moved) ?? "";
+      const moved = await site.follower();
+      const other = ["n1", "n2", "n3"].find((host) => host !== moved) ?? "";
       const record = async (host: string) =>
         await lab.must(
           other,

@@ -239,9 +239,9 @@ function spansOf(text: string, who: string): readonly Span[] {
 
 /** The commands of a manager's runs. */
 function stepsOf(who: Manager, events: readonly Event[]): readonly Span[] {
-  return events.flatMap((event, i): readonly Span[] => {
+  return events.flatMap((event, index): readonly Span[] => {
     if (event.event !== "stepStarted" || event.command === undefined) return [];
-    const end = events.slice(i).find((e) =>
+    const end = events.slice(index).find((e) =>
       (e.event === "stepDone" || e.event === "stepFailed") && e.run === event.run &&
       e.step.id === event.step.id
     );

@@ -7,7 +7,8 @@ const OWN = "/var/lib/quorate";
 
 furtherTest("no healthy member leaves while a disk of the new node is full", async () => {
   await using site = await Site.up("fullnew", { hosts: 5, etcd: "3.5" });
-  const four = ["n1", "n2", "n3", "n4"], three = ["n1", "n2", "n5"];
+  const four = ["n1", "n2", "n3", "n4"];
+  const three = ["n1", "n2", "n5"];
   await site.converges(site.config(four), ...four);
   await site.lab.must(
     "n5",

@@ -13,7 +13,8 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   const { lab } = site;
   const policy = { restartAfter: "1s", repairTries: 1 };
   const config = await site.formed(THREE, { policy });
-  const leader = await site.leader(THREE), host = THREE.find((name) => name !== leader) ?? "";
+  const leader = await site.leader(THREE);
+  const host = THREE.find((name) => name !== leader) ?? "";
   const refused = (cause: RegExp, edit: string, undo: string) => async () => {
     const pid = await lab.must(host, `cp /etc/default/etcd /root/env; ${edit}; ${PID}`);
     const { code, err } = await site.quorate(config, "maintain", host);

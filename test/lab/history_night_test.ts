@@ -28,7 +28,8 @@ furtherTest("the incidents of a night match what was done to the cluster", async
   const printed = (pattern: RegExp): number => watch.stdout().match(pattern)?.length ?? 0;
   /** Waits for this many further passes that find nothing to do. */
   const steady = (passes: number): Promise<void> => {
-    const count = (): number => printed(/"outcome":"steady"/g), before = count();
+    const count = (): number => printed(/"outcome":"steady"/g);
+    const before = count();
     return until("steady passes", () => count() >= before + passes, LIMIT_MS);
   };
   const repaired = async (incidents: number): Promise<void> => {
@@ -46,7 +47,8 @@ furtherTest("the incidents of a night match what was done to the cluster", async
   try {
     note("the cluster n1, n2, n3 is healthy, with the leader n1 and the spare n4; `quorate watch` starts");
     await steady(1);
-    const file = servicePaths(site.state, site.service).history, before = Deno.readTextFileSync(file);
+    const file = servicePaths(site.state, site.service).history;
+    const before = Deno.readTextFileSync(file);
     await steady(3);
     assert.equal(Deno.readTextFileSync(file), before, "a steady cluster adds nothing");
 
@@ -167,7 +169,8 @@ furtherTest(
   "a failed start is in its incident, and a history that cannot be written stops no repair",
   async () => {
     await using site = await Site.up("history", { hosts: 3 });
-    const config = await site.formed(THREE), dropIn = "/etc/systemd/system/etcd.service.d/limit.conf";
+    const config = await site.formed(THREE);
+    const dropIn = "/etc/systemd/system/etcd.service.d/limit.conf";
     await site.lab.must(
       "n2",
       `mkdir -p "$(dirname ${dropIn})" && printf '[Service]\\nLimitNOFILE=20\\n' >${dropIn} && systemctl daemon-reload && systemctl stop etcd`,

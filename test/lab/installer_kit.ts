@@ -36,7 +36,8 @@ export class Installation {
 
   /** The first run of the role, with the owner's own inventory. */
   async install(ids: readonly string[]): Promise<void> {
-    const { dir } = this, login = `IdentityFile ${dir}/id_ed25519\nUserKnownHostsFile ${dir}/known_hosts`;
+    const { dir } = this;
+    const login = `IdentityFile ${dir}/id_ed25519\nUserKnownHostsFile ${dir}/known_hosts`;
     await this.site.lab.mustExec([
       "cp",
       "-R",

@@ -10,7 +10,8 @@ const LATER = ["n1", "n2", "n4"];
 
 /** From the adoption to the replacement of n3, whose member `dies`, by the bare n4. */
 async function takeTurns(theirs: Installation, data: string, dies: () => Promise<unknown>) {
-  const { site, service } = theirs, client = await site.client?.("n1") ?? assert.fail();
+  const { site, service } = theirs;
+  const client = await site.client?.("n1") ?? assert.fail();
   await client.goesOn("after the installation");
   await theirs.adopt();
   assert.deepEqual(await theirs.restartedBy("hosts.ini", THREE), [], "after the adoption");

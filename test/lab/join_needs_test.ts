@@ -54,7 +54,8 @@ const remains = (site: Managed, file: string): Promise<string> =>
 Deno.test("an etcd node joins only with its credentials, and on a bare directory", async (t) => {
   await using site = await Site.up("needs-etcd", { hosts: 4, etcd: "3.6" });
   await site.formed(THREE);
-  const options = await enablePasswords(site), config = site.config(FOUR, { options });
+  const options = await enablePasswords(site);
+  const config = site.config(FOUR, { options });
 
   await t.step("a missing tool, a missing ctlEnv and a port in use are named at once", async () => {
     await using _tool = await without(site, "$(command -v etcdctl)");
@@ -158,7 +159,8 @@ furtherTest(
 furtherTest("a host without a tool of Ceph is left alone, and later joins despite a torn store", async () => {
   await using site = await Monitors.up("needs-ceph", 4);
   await site.formed(THREE);
-  const config = site.config(FOUR), store = `${site.dataOn("n4")}/store.db`;
+  const config = site.config(FOUR);
+  const store = `${site.dataOn("n4")}/store.db`;
   {
     await using _tool = await without(site, "$(command -v monmaptool)");
     await using _port = await squat(site, 3300);

@@ -6,7 +6,8 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("a static quorum with metadata.version 3.6 is first met after the loss of a disk", async () => {
   await using site = await CombinedNodes.up("kafka-met", 3, "4.4");
-  const { lab, unit, data, properties } = site, home = `${lab.dir}/home`;
+  const { lab, unit, data, properties } = site;
+  const home = `${lab.dir}/home`;
   const voters = THREE.map((host, at) => `300${at + 1}@${site.address(host)}:9093`).join();
   await Promise.all(THREE.map(async (host, at) => {
     await site.provision(host, `node.id=300${at + 1}`, `controller.quorum.voters=${voters}`);

@@ -73,7 +73,8 @@ export class CombinedNodes extends Controllers {
 
   /** Creates a topic unless it exists, and waits until its replicas on these hosts are in sync. */
   async topic(name: string, minimum: number, hosts: readonly string[]): Promise<void> {
-    const ids = hosts.map((host) => kafkaOptions.ids[host]).sort().join(" "), [first = ""] = hosts;
+    const ids = hosts.map((host) => kafkaOptions.ids[host]).sort().join(" ");
+    const [first = ""] = hosts;
     await this.eventually(first, `create ${name} ${minimum} ${ids}`);
     await this.eventually(first, `synced ${name}`, ids);
   }

@@ -29,7 +29,8 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
   });
 
   await t.step("a broker loses its vote and gets it back, in the same process", async () => {
-    const before = await pid("n3"), two = site.config(["n1", "n2"]);
+    const before = await pid("n3");
+    const two = site.config(["n1", "n2"]);
     await site.apply(two);
     await site.mustBeSteady(two, "n1", "n2");
     await lab.must("n3", `systemctl cat ${unit} | grep 'Quorate guards'`);
@@ -40,7 +41,8 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
   await t.step(
     "a former voter that had voted for itself starts again, by hand or when it joins",
     async () => {
-      const leader = await site.leader(THREE), host = leader === "n3" ? "n2" : "n3";
+      const leader = await site.leader(THREE);
+      const host = leader === "n3" ? "n2" : "n3";
       const [id, directory] = (await site.memberId(host)).split(":");
       const votesForItself =
         `sed -i -E 's/"votedId":[^,]*,"votedDirectoryId":"[^"]*"/"votedId":${id},"votedDirectoryId":"${directory}"/' ` +
@@ -86,7 +88,8 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
 
   await t.step("a stop waits for a lagging replica, and is then made", async () => {
     await site.topic("lag", 1, THREE);
-    const before = await pid("n1"), noFetches = "ipproto tcp dport 9092 blackhole";
+    const before = await pid("n1");
+    const noFetches = "ipproto tcp dport 9092 blackhole";
     await lab.must("n3", `ip rule add ${noFetches}`);
     await site.eventually("n1", "produce lag ahead");
     await site.eventually("n1", "synced lag", "3001 3002");
@@ -113,8 +116,10 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
 
 furtherTest("the partitions decide when a combined node stops, and when it returns empty", async (t) => {
   await using site = await CombinedNodes.up("kafka-last", 4, "3.9");
-  const { lab, unit, data } = site, first = ["n1", "n2", "n4"];
-  const former = await site.formed(first), config = site.config(THREE);
+  const { lab, unit, data } = site;
+  const first = ["n1", "n2", "n4"];
+  const former = await site.formed(first);
+  const config = site.config(THREE);
   assert.ok(await site.note("n1", "kept"));
 
   await t.step("a rolling restart checks the replicas before each stop", async () => {
@@ -192,7 +197,8 @@ furtherTest("a broker with SASL and many partitions becomes a voter", async (t) 
       "log.index.size.max.bytes=1024",
     );
   }
-  const config = await site.formed(THREE), two = await site.formed(["n1", "n2"]);
+  const config = await site.formed(THREE);
+  const two = await site.formed(["n1", "n2"]);
   await lab.must("n3", `cat >>${properties} && systemctl restart ${unit}`, {
     stdin: `${
       [

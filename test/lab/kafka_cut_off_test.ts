@@ -6,10 +6,12 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("the successor of a cut-off controller does not ask it for the leader", async () => {
   await using site = await CombinedNodes.up("kafka-cut", 4, "3.9");
-  const { lab } = site, state = `${site.data}/__cluster_metadata-0/quorum-state`;
+  const { lab } = site;
+  const state = `${site.data}/__cluster_metadata-0/quorum-state`;
   await site.formed(THREE);
   assert.ok(await site.note("n1", "kept"));
-  const cut = await site.follower(), others = THREE.filter((host) => host !== cut);
+  const cut = await site.follower();
+  const others = THREE.filter((host) => host !== cut);
   // Kafka begins with a random entry, so the repetitions make that the cut-off controller.
   const servers = [...others, ...Array<string>(100).fill(cut)].map((host) => `${site.address(host)}:9093`);
   await site.provision("n4", `controller.quorum.bootstrap.servers=${servers.join()}`);

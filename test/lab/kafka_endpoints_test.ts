@@ -29,7 +29,8 @@ async function recorded(site: Controllers): Promise<readonly string[]> {
 
 furtherTest("the voters of a static quorum keep their endpoints when it becomes dynamic", async (t) => {
   await using site = await Controllers.up("kafka-ends", 3, "4.4");
-  const { lab, unit, data, properties } = site, addresses = THREE.map((host) => site.address(host));
+  const { lab, unit, data, properties } = site;
+  const addresses = THREE.map((host) => site.address(host));
   const voters = addresses.map((address, at) => `300${at + 1}@${address}:9093`).join();
   await givePrivateNames(site);
   await Promise.all(["", "0.0.0.0", "kafka-n3"].map((bound, at) =>
@@ -44,7 +45,8 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
       { timeoutMs: 180_000 },
     )
   ));
-  const config = site.config(THREE), dynamic = site.config(THREE, { options: { convertStaticQuorum: true } });
+  const config = site.config(THREE);
+  const dynamic = site.config(THREE, { options: { convertStaticQuorum: true } });
   await site.applied(config);
 
   await t.step(
@@ -72,7 +74,8 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
   });
 
   await t.step("the leader is not stopped while its followers are recorded at such names", async () => {
-    const leader = await site.leader(THREE), followers = THREE.filter((host) => host !== leader);
+    const leader = await site.leader(THREE);
+    const followers = THREE.filter((host) => host !== leader);
     for (const host of followers) {
       await lab.must(host, `sed -i /^advertised.listeners/d ${properties}; systemctl restart ${unit}`);
       await until(`status reports the endpoint of ${host}`, async () => {
@@ -104,7 +107,8 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
 
 furtherTest("combined nodes whose certificates have only their advertised names", async (t) => {
   await using site = await CombinedNodes.up("kafka-names", 3, "4.4");
-  const { lab, unit, data, properties } = site, addresses = THREE.map((host) => site.address(host));
+  const { lab, unit, data, properties } = site;
+  const addresses = THREE.map((host) => site.address(host));
   await givePrivateNames(site);
   const pem = await lab.must(
     "n1",
@@ -129,7 +133,8 @@ furtherTest("combined nodes whose certificates have only their advertised names"
   const config = await site.formed(THREE);
 
   await t.step("a wiped one returns, and advertises its address for the controller", async () => {
-    const host = await site.follower(), before = await site.memberId(host);
+    const host = await site.follower();
+    const before = await site.memberId(host);
     await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
     await provision(host);
     await site.apply(config);
@@ -142,7 +147,8 @@ furtherTest("combined nodes whose certificates have only their advertised names"
   });
 
   await t.step("a broker that was migrated from ZooKeeper gets a vote", async () => {
-    const host = await site.follower(), id = await site.memberId(host);
+    const host = await site.follower();
+    const id = await site.memberId(host);
     await site.formed(THREE.filter((one) => one !== host));
     await lab.must(
       host,

@@ -76,7 +76,8 @@ export class KafkaWrites extends WritingClient {
     const acknowledged = this.running.stdout().match(/^[a-z]+-\d+(?= \d+\n)/gm) ?? assert.fail("no write");
     let lost: readonly string[] = acknowledged;
     await until("all writes are read", async () => {
-      const found = await read(), kept = new Set(found);
+      const found = await read();
+      const kept = new Set(found);
       if (found !== undefined) lost = acknowledged.filter((key) => !kept.has(key));
       return lost.length === 0;
     }, PATIENCE_MS).catch(() => assert.deepEqual(lost, [], "acknowledged writes that are lost"));
@@ -151,7 +152,8 @@ export class ControllersWithBroker extends Controllers {
 
   override async client(host: string): Promise<KafkaLoad> {
     await this.#endClient();
-    const { lab, clients } = this, address = this.address(host).replace(/\d+$/, "2");
+    const { lab, clients } = this;
+    const address = this.address(host).replace(/\d+$/, "2");
     const properties = [
       "process.roles=broker",
       "node.id=1",
@@ -161,7 +163,8 @@ export class ControllersWithBroker extends Controllers {
       "initial.broker.registration.timeout.ms=600000",
       ...SMALL_BROKER,
     ];
-    const kafka = cached(laterKafka(this.version)?.name ?? ""), folder = `${lab.dir}/broker-${Date.now()}`;
+    const kafka = cached(laterKafka(this.version)?.name ?? "");
+    const folder = `${lab.dir}/broker-${Date.now()}`;
     const args = [kafka, folder, await this.meta(host, "cluster.id"), ...properties];
     this.#running.use(clients.spawn(["unshare", "--mount", "sh", "-ec", RUN_BROKER, "-", ...args]));
     await clients.createTopic(address);

@@ -9,10 +9,11 @@ furtherTest(
   "a broker that fetches only from its bootstrap servers is restarted to get its vote",
   async () => {
     await using site = await CombinedNodes.up("kafka-obs", 3, "3.9");
-    const { lab, unit } = site, config = await site.formed(THREE);
+    const { lab, unit } = site;
+    const config = await site.formed(THREE);
     assert.ok(await site.note("n1", "kept"));
-    const leader = await site.leader(THREE),
-      [follower = "", host = ""] = THREE.filter((one) => one !== leader);
+    const leader = await site.leader(THREE);
+    const [follower = "", host = ""] = THREE.filter((one) => one !== leader);
     await site.apply(site.config([leader, follower]));
     await lab.must(
       host,
@@ -22,7 +23,8 @@ furtherTest(
     );
     await site.eventually(host, "synced notes", "3001 3002 3003");
 
-    const pid = `$(systemctl show -p MainPID --value ${unit})`, before = await lab.must(host, `echo ${pid}`);
+    const pid = `$(systemctl show -p MainPID --value ${unit})`;
+    const before = await lab.must(host, `echo ${pid}`);
     await lab.must(host, `kill -STOP ${pid}; sleep 7; kill -CONT ${pid}`);
     const size = `cat ${site.data}/__cluster_metadata-0/*.log | wc -c`;
     const isStuck = `a=$(${size}); sleep 5; [ $a = $(${size}) ] && [ $(ps -o etimes= -p ${pid}) -gt 60 ]`;

@@ -17,10 +17,12 @@ for (const version of ["3.9", "4.4"] as const) {
   furtherTest(`Kafka ${version}: the log shows what cannot be recovered`, () => refuses(version));
 }
 
-async function play(t: Deno.TestContext, version: KafkaVersion): Promise<void> {
+async function play(test: Deno.TestContext, version: KafkaVersion): Promise<void> {
   await using site = await Controllers.up(`kafka-harm-${version[0]}`, 3, version);
-  const { lab, unit, data } = site, log = `${data}/__cluster_metadata-0`;
-  const config = await site.formed(THREE), leader = await site.leader(THREE);
+  const { lab, unit, data } = site;
+  const log = `${data}/__cluster_metadata-0`;
+  const config = await site.formed(THREE);
+  const leader = await site.leader(THREE);
   const [repaired = "", founder = ""] = THREE.filter((host) => host !== leader);
   await until("a write is acknowledged", () => site.note(leader, "kept"));
   const kill = `systemctl kill -s STOP ${unit}; systemctl stop --no-block ${unit}
@@ -33,7 +35,7 @@ async function play(t: Deno.TestContext, version: KafkaVersion): Promise<void> {
       ["meta.properties", zeroMeta],
     ] as const
   ) {
-    await t.step(`a garbled ${file}`, async () => {
+    await test.step(`a garbled ${file}`, async () => {
       const before = await site.memberId(repaired);
       await lab.must(repaired, damage);
       await site.applied(config);
@@ -42,7 +44,7 @@ async function play(t: Deno.TestContext, version: KafkaVersion): Promise<void> {
     });
   }
 
-  await t.step("with two damaged disks, the log of the third is shown and nothing changes", async () => {
+  await test.step("with two damaged disks, the log of the third is shown and nothing changes", async () => {
     await lab.must(repaired, zeroMeta);
     await lab.must(
       founder,
@@ -70,7 +72,9 @@ async function play(t: Deno.TestContext, version: KafkaVersion): Promise<void> {
 
 async function recovers(version: KafkaVersion): Promise<void> {
   await using site = await Controllers.up(`kafka-lost-${version[0]}`, 4, version);
-  const { lab, unit, data } = site, log = `${data}/__cluster_metadata-0`, nodes = THREE;
+  const { lab, unit, data } = site;
+  const log = `${data}/__cluster_metadata-0`;
+  const nodes = THREE;
   const succeeds = (what: string, host: string, command: string, stdin = "") =>
     until(what, async () => {
       if ((await lab.on(host, command, { stdin })).code === 0) return true;
@@ -194,7 +198,8 @@ async function recovers(version: KafkaVersion): Promise<void> {
 /** The properties of the survivor show neither a lost combined node nor a static quorum. */
 async function refuses(version: KafkaVersion): Promise<void> {
   await using site = await Controllers.up(`kafka-mixed-${version[0]}`, 2, version);
-  const { lab, unit, data, properties } = site, n2 = site.address("n2");
+  const { lab, unit, data, properties } = site;
+  const n2 = site.address("n2");
   await lab.must("n2", `mkdir -p /etc/kafka && cat >${properties}`, {
     stdin: [
       "process.roles=broker,controller",

@@ -9,7 +9,8 @@ import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-const SECRET = "not-to-be-shown", OWN = "listener.name.controller";
+const SECRET = "not-to-be-shown";
+const OWN = "listener.name.controller";
 const AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 const login = (password: string, user = "node"): string =>
@@ -63,7 +64,8 @@ const keep = (site: Controllers, host: string) => site.lab.must(host, `cp ${site
 
 furtherTest("a node connects with its own credentials, and says why it cannot", async (t) => {
   await using site = await Controllers.up("kafka-secured", 1, "4.4");
-  const { lab, unit, data, properties } = site, address = site.address("n1");
+  const { lab, unit, data, properties } = site;
+  const address = site.address("n1");
   await giveStores(site);
   await write(site, "n1", [
     ...sasl("SASL_SSL"),
@@ -119,7 +121,8 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
   }
 
   await t.step("a broker's listener with SCRAM, and Kafka's own tools", async () => {
-    const urls = `CONTROLLER://${address}:9093,INSIDE://${address}:9092`, digests = ["256", "512"];
+    const urls = `CONTROLLER://${address}:9093,INSIDE://${address}:9092`;
+    const digests = ["256", "512"];
     const scram = (digest: string, password = SECRET) => [
       "process.roles=broker,controller",
       `listeners=${urls}`,
@@ -204,7 +207,8 @@ for (const { name, release, judge, lines, wrong } of setUps) {
         `${judge} && useradd -r kafka && chown kafka ${site.properties} && chmod 600 ${site.properties}`,
       );
     }
-    const config = await site.formed(THREE), wiped = await site.leader(THREE);
+    const config = await site.formed(THREE);
+    const wiped = await site.leader(THREE);
     const before = await site.memberId(wiped);
     await until("a write is acknowledged", () => site.note(wiped, "kept"));
     await site.lab.must(wiped, `systemctl stop ${site.unit} && find ${site.data} -mindepth 1 -delete`);

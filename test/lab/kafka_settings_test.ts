@@ -6,7 +6,9 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("the properties of controllers follow the config", async (t) => {
   await using site = await Controllers.up("kafka-drift", 3, "4.4");
-  const { lab, properties, unit } = site, KEY = "num.io.threads", TWO = ["n1", "n2"];
+  const { lab, properties, unit } = site;
+  const KEY = "num.io.threads";
+  const TWO = ["n1", "n2"];
   const on = (hosts: readonly string[], command: string) =>
     Promise.all(hosts.map((host) => lab.must(host, command)));
   const values = (key: string, hosts = THREE) => on(hosts, `sed -n 's/^${key}=//p' ${properties}`);
@@ -16,7 +18,8 @@ furtherTest("the properties of controllers follow the config", async (t) => {
   await site.formed(THREE);
 
   await t.step("a new value restarts each controller", async () => {
-    const before = await pids(), config = withValue("3");
+    const before = await pids();
+    const config = withValue("3");
     await site.apply(config);
     assert.deepEqual(await values(KEY), ["3", "3", "3"]);
     assert.ok((await pids()).every((pid, at) => pid !== before[at]));
@@ -34,7 +37,8 @@ furtherTest("the properties of controllers follow the config", async (t) => {
   });
 
   await t.step("the bootstrap servers follow the voters without a restart", async () => {
-    const before = await pids(TWO), servers = TWO.map((host) => `${site.address(host)}:9093`).join();
+    const before = await pids(TWO);
+    const servers = TWO.map((host) => `${site.address(host)}:9093`).join();
     await site.reaches(withValue("3", TWO), ...TWO);
     assert.deepEqual(await values("controller.quorum.bootstrap.servers", TWO), [servers, servers]);
     assert.deepEqual(await pids(TWO), before);

@@ -8,7 +8,8 @@ const CLUSTER = "staticClusterOfKafka0A";
 
 furtherTest("a static voter is repaired after a confirmation", async (t) => {
   await using site = await Controllers.up("kafka-repair", 4, "3.9");
-  const { lab, unit, data, properties } = site, MOVED = ["n1", "n2", "n4"];
+  const { lab, unit, data, properties } = site;
+  const MOVED = ["n1", "n2", "n4"];
   const list = (hosts: readonly string[]) =>
     hosts.map((host, at) => `300${at + 1}@${site.address(host)}:9093`).join();
   const file = (host: string) => lab.must(host, `cat ${properties}`);
@@ -34,7 +35,8 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
   assert.ok(await site.note("n1", "kept"));
 
   await t.step("a wiped leader waits for the confirmation, and keeps its file", async () => {
-    const host = await site.leader(THREE), before = await file(host);
+    const host = await site.leader(THREE);
+    const before = await file(host);
     await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
     await site.leader(THREE.filter((one) => one !== host));
     await site.refuses(config, "S22", new RegExp(`quorate rebuild metadata ${host} --yes`));
@@ -48,7 +50,8 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
   });
 
   await t.step("a voter with data gets a new copy", async () => {
-    const host = await site.follower(), id = await site.memberId(host);
+    const host = await site.follower();
+    const id = await site.memberId(host);
     await site.exits(config, 0, `rebuild metadata ${host} --yes`);
     assert.notEqual(await site.memberId(host), id);
     assert.ok((await site.noted(host)).has("kept"));

@@ -12,7 +12,8 @@ const installCommands = { "3.9.2": link("3.9.2"), "4.4.0": link("4.4.0") };
 
 /** Hosts with both releases, on which an operator has started a static quorum of 3.9. */
 async function staticQuorum(site: Controllers): Promise<void> {
-  const { lab, unit, data, properties } = site, later = laterKafka("4.4") ?? assert.fail();
+  const { lab, unit, data, properties } = site;
+  const later = laterKafka("4.4") ?? assert.fail();
   await later.provide();
   const tar = new Deno.Command("tar", { args: ["-cC", `${cached(later.name)}/opt/kafka`, "."] });
   const stdin = (await tar.output()).stdout;
@@ -39,13 +40,15 @@ async function staticQuorum(site: Controllers): Promise<void> {
 
 furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
   await using site = await Controllers.up("kafka-static", 3, "3.9");
-  const { lab, unit, data, properties } = site, TWO = ["n1", "n2"];
+  const { lab, unit, data, properties } = site;
+  const TWO = ["n1", "n2"];
   const onAll = (command: string) => Promise.all(THREE.map((host) => lab.must(host, command)));
   const releases = () => onAll("grep -aoP 'kafka-clients-\\K[0-9.]+(?=.jar)' /proc/$(pgrep -x java)/cmdline");
   const latches = () => onAll("sed -n 's/^memberId=//p' /var/lib/quorate/metadata/latch");
   const ids = () => Promise.all(THREE.map((host) => site.memberId(host)));
   await staticQuorum(site);
-  const config = site.config(THREE), options = { installCommands };
+  const config = site.config(THREE);
+  const options = { installCommands };
   const upgraded = site.config(THREE, { version: "4.4", options });
 
   await t.step("status, audit, and latches with the ids of the disks", async () => {
@@ -78,7 +81,8 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
   await t.step(
     "a wiped voter is refused, does not start if it is only formatted, and returns on a copy of the log",
     async () => {
-      const leader = await site.leader(THREE), host = await site.follower();
+      const leader = await site.leader(THREE);
+      const host = await site.follower();
       await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
       await site.refuses(config, "S22", new RegExp(`rebuild metadata ${host} --yes`));
       await lab.must(

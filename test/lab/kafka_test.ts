@@ -8,7 +8,8 @@ furtherTest(
   "Kafka's own tool lists a wiped controller as a voter again, with a new directory id",
   async () => {
     await using site = await Controllers.up("kafka-wiped", 3, "4.4");
-    const config = await site.formed(THREE), leader = await site.leader(THREE);
+    const config = await site.formed(THREE);
+    const leader = await site.leader(THREE);
     const before = await site.memberId(leader);
     assert.ok(await site.note(leader, "kept"));
     await site.lab.must(leader, `systemctl stop ${site.unit} && find ${site.data} -mindepth 1 -delete`);

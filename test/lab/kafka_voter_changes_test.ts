@@ -84,7 +84,8 @@ async function race(
 furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", async (t) => {
   await using site = await Controllers.up("kafka-traps", 3, "4.4");
   const { lab, unit, data, properties } = site;
-  const config = await site.formed(THREE), cluster = await site.meta("n1", "cluster.id");
+  const config = await site.formed(THREE);
+  const cluster = await site.meta("n1", "cluster.id");
 
   const written: string[] = [];
   const write = async (host: string): Promise<void> => {
@@ -248,7 +249,8 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
   await trap(
     "a removal that Kafka cannot commit leaves the voter's data alone",
     async (leader, leaving, other) => {
-      const two = site.config([leader, other]), before = await site.memberId(leaving);
+      const two = site.config([leader, other]);
+      const before = await site.memberId(leaving);
       const signal = (name: string) => lab.must(other, `systemctl kill -s ${name} ${unit}`);
       const { code, said, errors } = await race(site, two, "removeVoter", () => signal("STOP"));
       try {
@@ -273,7 +275,8 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
   await trap("the id of a joiner's lost disk gets no vote", () => mustHaveAllWrites(...THREE));
 
   await trap("a voter is removed twice, and then leads a second quorum", async (leader, leaving, other) => {
-    const two = site.config([leader, other]), [id, directory] = (await site.memberId(leaving)).split(":");
+    const two = site.config([leader, other]);
+    const [id, directory] = (await site.memberId(leaving)).split(":");
     const remove = `remove-controller --controller-id ${id} --controller-directory-id=${directory}`;
     const { code, said, errors } = await race(site, two, "removeVoter", () => tool(leader, leader, remove));
     assert.match(errors, /error 127/);

@@ -6,8 +6,10 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("a leader with etcd's default settings hands over before it is reconfigured", async () => {
   await using site = await Site.up("bare-leader", { hosts: 3 });
-  const { lab } = site, config = await site.formed(THREE);
-  const id = await site.memberId("n2"), others = ["n1", "n3"].map((host) => `${site.address(host)}:2379`);
+  const { lab } = site;
+  const config = await site.formed(THREE);
+  const id = await site.memberId("n2");
+  const others = ["n1", "n3"].map((host) => `${site.address(host)}:2379`);
   await lab.must("n2", "systemctl stop etcd; sed -i /^ETCD_/d /etc/default/etcd; systemctl start etcd");
   await lab.awaits(
     "n2",

@@ -39,7 +39,8 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
       const events = out.trim().split("\n").map((line) => JSON.parse(line));
       const done = events.find(({ event, step }) => event === "stepDone" && step.id === "start-existing:n3");
       const log = await site.lab.must("n3", `journalctl -u etcd -o cat --since ${since.trim()}`);
-      const starts = log.split(/^Starting etcd/m).length - 1, ready = log.split(/^Started etcd/m).length - 1;
+      const starts = log.split(/^Starting etcd/m).length - 1;
+      const ready = log.split(/^Started etcd/m).length - 1;
       console.log(`${starts} starts, ${ready} ready, in ${Math.round(done.ms)} ms`);
       return starts > ready && !log.includes("failed to publish");
     };
@@ -58,7 +59,9 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
     `a run that is killed while a learner of etcd ${etcd} loads a snapshot is finished`,
     async () => {
       await using site = await Site.up("learner-kill", { hosts: 3, etcd });
-      const config = await withShortenedLog(site), crash = new Crash(site, 1), client = await site.client();
+      const config = await withShortenedLog(site);
+      const crash = new Crash(site, 1);
+      const client = await site.client();
       for (let delayMs = 200; delayMs <= 2_000; delayMs += 200) {
         await site.lead("n1", THREE);
         await site.lab.must("n3", WIPE);

@@ -185,7 +185,8 @@ export abstract class Managed implements AsyncDisposable {
     members: readonly string[],
     more: More & { readonly nodes?: readonly string[]; readonly others?: object } = {},
   ): string {
-    const { dir, hosts } = this.lab, { nodes = hosts.map((h) => h.name), others } = more;
+    const { dir, hosts } = this.lab;
+    const { nodes = hosts.map((h) => h.name), others } = more;
     const services = { [this.service]: serviceConfig(this.plugin, members, this.defaults, more), ...others };
     const path = `${dir}/quorate-${members.join("-")}-${crypto.randomUUID().slice(0, 8)}.yaml`;
     const config = {

@@ -8,7 +8,8 @@ import { furtherStep } from "./scope.ts";
 Deno.test("a config that moves all members is refused, unless it says so", async (t) => {
   await using site = await Site.up("moves", { hosts: 6 });
   const { lab } = site;
-  const before = ["n1", "n2", "n3"], after = ["n4", "n5", "n6"];
+  const before = ["n1", "n2", "n3"];
+  const after = ["n4", "n5", "n6"];
   const old = site.config(before);
   const moved = site.config(after);
   await site.apply(old);

@@ -41,7 +41,8 @@ export async function executables(release: string = LAST_RELEASE.commit): Promis
 }
 
 async function compile(source: string): Promise<string> {
-  const out = scratch(), { name } = here();
+  const out = scratch();
+  const { name } = here();
   await must(["env", "-C", source, Deno.execPath(), "task", "compile", "--arch", name, "--out", out]);
   const file = [...Deno.readDirSync(out)].find((entry) => entry.name.endsWith(`-linux-${name}`));
   return `${out}/${file?.name ?? assert.fail(`${source} built no executable`)}`;
@@ -71,7 +72,8 @@ export class ManagementHost {
 
   /** `config`: a file that `site` wrote. */
   static async up(site: Managed, executable: string, config: string): Promise<ManagementHost> {
-    const { lab } = site, host = new ManagementHost(site);
+    const { lab } = site;
+    const host = new ManagementHost(site);
     await lab.add(HOST);
     await host.write("/usr/local/bin/quorate", await Deno.readFile(executable), "755");
     for (const name of ["id_ed25519", "known_hosts"]) {

@@ -28,7 +28,8 @@ async function wipeAll(site: Managed): Promise<void> {
 furtherTest("etcd under watch is upgraded from the older version, and rolled back", async (t) => {
   const { older, current } = await executables();
   await using site = await Site.up("older-etcd", { hosts: 4, etcd: "3.5" });
-  const { lab } = site, identity = await generateIdentity();
+  const { lab } = site;
+  const identity = await generateIdentity();
   const config = site.config(THREE, {
     spares: ["n4"],
     options: { tls: { ...tls, issue: { ca: "pki" } } },
@@ -65,8 +66,12 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     );
     return { id, fromMs, toMs, ongoing, cause, reducedMs, entries };
   };
-  let backup = "", copy = "", aside = "", olderBuild = "";
-  let olderIncident: Partial<Incident> = {}, newerIncident: Partial<Incident> = {};
+  let backup = "";
+  let copy = "";
+  let aside = "";
+  let olderBuild = "";
+  let olderIncident: Partial<Incident> = {};
+  let newerIncident: Partial<Incident> = {};
 
   const steps: Readonly<Record<string, () => Promise<void>>> = {
     "the older version forms, backs up and repairs, and leaves a node in maintenance": async () => {
@@ -93,7 +98,8 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       olderBuild = await watchBuild();
     },
     "the upgrade restarts watch and no member, and the records can be read": async () => {
-      const before = await starts(site), journal = await mg.run(`cat ${JOURNAL}`);
+      const before = await starts(site);
+      const journal = await mg.run(`cat ${JOURNAL}`);
       const history = await mg.run(`cat ${HISTORY}`);
       const { clusterId } = JSON.parse(await mg.run(`cat ${MEMORY}`));
       assert.ok(clusterId);

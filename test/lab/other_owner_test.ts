@@ -9,7 +9,9 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("etcd: the installer's file is never edited, and never starts a wiped member", async (t) => {
   await using site = await Site.up("owner-etcd", { hosts: 3 });
-  const { lab } = site, file = "/etc/default/etcd", drops = "/etc/systemd/system/etcd.service.d";
+  const { lab } = site;
+  const file = "/etc/default/etcd";
+  const drops = "/etc/systemd/system/etcd.service.d";
   const url = (host: string, port: number) => `http://${site.address(host)}:${port}`;
   const template = (host: string) =>
     `# Ansible managed
@@ -73,8 +75,8 @@ ETCD_MAX_WALS=6
   });
 
   await t.step("a repair seals the file of a member whose guard has no effect", async () => {
-    const reset = `${drops}/zzz-site.conf`,
-      kept = site.config(THREE, { options: { configureMembers: false } });
+    const reset = `${drops}/zzz-site.conf`;
+    const kept = site.config(THREE, { options: { configureMembers: false } });
     await lab.must(
       "n1",
       `printf '[Service]\\nExecStartPre=\\n' >${reset}; systemctl daemon-reload; systemctl stop etcd`,
@@ -112,7 +114,9 @@ ETCD_MAX_WALS=6
 
 furtherTest("static ZooKeeper: a repair edits nothing, and an empty server still has no vote", async (t) => {
   await using site = await TheirZooKeeper.up("owner-zk", 3);
-  const { lab } = site, file = "/etc/zk/zoo.cfg", drops = "/etc/systemd/system/zk.service.d";
+  const { lab } = site;
+  const file = "/etc/zk/zoo.cfg";
+  const drops = "/etc/systemd/system/zk.service.d";
   const template = `# Ansible managed
 dataDir = /srv/zk
 clientPort=2181
@@ -126,10 +130,10 @@ admin.enableServer=false
   const java =
     `/usr/bin/java -Xmx96m ${SMALL_JVM} -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar ` +
     `org.apache.zookeeper.server.quorum.QuorumPeerMain ${file}`;
-  await Promise.all(THREE.map((host, i) =>
+  await Promise.all(THREE.map((host, index) =>
     lab.must(
       host,
-      `install -d -o zookeeper /srv/zk /etc/zk; echo ${i + 1} >/srv/zk/myid; cat >${file}
+      `install -d -o zookeeper /srv/zk /etc/zk; echo ${index + 1} >/srv/zk/myid; cat >${file}
       printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=${
         host === "n2" ? "/usr/bin/env -i " : ""
       }${java}' SuccessExitStatus=143 \\
@@ -140,14 +144,16 @@ admin.enableServer=false
   ));
   await zkServe(lab, ...THREE);
   assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
-  const { err } = await site.exits(0, "init -v --from n1"), said = err.replace(/\s+/g, " ");
+  const { err } = await site.exits(0, "init -v --from n1");
+  const said = err.replace(/\s+/g, " ");
   assert.match(said, /Ansible generates .etc.zk.zoo.cfg on n1, n2, n3/);
   assert.match(said, /has spaces[^:]*: 4lw.commands.whitelist/);
   assert.match(await Deno.readTextFile(site.config), /configureMembers: false/);
   assert.match((await site.quorate("audit")).out, /Ansible generates/);
   await site.edit(...THREE);
   await site.apply();
-  const sums = () => lab.each(THREE, `sha256sum ${file}`), before = await sums();
+  const sums = () => lab.each(THREE, `sha256sum ${file}`);
+  const before = await sums();
 
   for (
     const [host, how] of [["n3", "a drop-in"], ["n2", "a line, where the unit passes no variables"]] as const
@@ -167,7 +173,8 @@ admin.enableServer=false
 
 furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later unit wins", async (t) => {
   await using site = await Controllers.up("owner-kafka", 3, "4.4");
-  const { lab, properties, unit } = site, config = await site.formed(THREE);
+  const { lab, properties, unit } = site;
+  const config = await site.formed(THREE);
   // As a template has it: in another order, and with the voters in another order.
   const servers = THREE.toReversed().map((host) => `${site.address(host)}:9093`).join(", ");
   await lab.each(

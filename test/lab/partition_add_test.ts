@@ -20,7 +20,7 @@ async function healed(site: Site, host: string): Promise<void> {
 
 async function addWhileThirdIsSilent(
   site: Site,
-  t: Deno.TestContext,
+  test: Deno.TestContext,
   cases: readonly (readonly [seconds: number, silence: Silence])[],
 ): Promise<void> {
   const { lab } = site;
@@ -32,7 +32,7 @@ async function addWhileThirdIsSilent(
     const name = `n3 ${
       silence === "cut" ? "cut off" : "cut off from the other hosts"
     } ${seconds} s before an add`;
-    await t.step(`${name}: the quorum is held all the time`, async () => {
+    await test.step(`${name}: the quorum is held all the time`, async () => {
       await site.converges(three, "n1", "n2", "n3");
       await writer.goesOn("before the cut");
       await lab[silence]("n3");

@@ -16,7 +16,8 @@ const CLOCK = "/etc/systemd/system/ceph-mon@.service.d/clock.conf";
 furtherTest("Ceph: a wrong clock, a failed join and a full disk", async (t) => {
   await provide({ libfaketime: "gives a host's programs another time" });
   await using site = await Monitors.up("past-faults", 4);
-  const { lab } = site, config = await site.formed(THREE);
+  const { lab } = site;
+  const config = await site.formed(THREE);
   const says = async (text: RegExp, command: string, ...args: string[]): Promise<string> => {
     let said = "";
     await until(`${command} prints ${text}`, async () => {
@@ -34,7 +35,8 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk", async (t) => {
 
   // https://dev.to/kkadzielawa/post-mortem-diagnosing-and-fixing-ceph-quorum-breakdown-time-drift-in-a-hybrid-proxmox-ve-cluster-3d3d
   await t.step("the leader's clock is behind: the others do not count, and are not blamed", async () => {
-    const leader = await site.leader(THREE), [peon = ""] = THREE.filter((host) => host !== leader);
+    const leader = await site.leader(THREE);
+    const [peon = ""] = THREE.filter((host) => host !== leader);
     const library = (await sh("ls /usr/lib/*/faketime/libfaketimeMT.so.1")).trim();
     await lab.must(leader, `cat >${LIBRARY}`, { stdin: await Deno.readFile(library) });
     await lab.must(
@@ -80,7 +82,8 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk", async (t) => {
   });
 
   await t.step("the diagnosis names the directory on a full disk", async () => {
-    const host = await site.follower(), data = dataOf(host);
+    const host = await site.follower();
+    const data = dataOf(host);
     await lab.on(
       host,
       `systemctl stop ceph-mon@${host}; cp -a ${data} /root/data; mount -t tmpfs -o size=32m data ${data}

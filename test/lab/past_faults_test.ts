@@ -12,7 +12,8 @@ const DROP_INS = "/etc/systemd/system/etcd.service.d";
 
 furtherTest("etcd: a crash loop, and the certificates of another host", async (t) => {
   await using site = await Site.up("past-faults", { hosts: 3, tls: true });
-  const { lab } = site, config = await site.formed(THREE);
+  const { lab } = site;
+  const config = await site.formed(THREE);
   const status = async (): Promise<string> => (await site.quorate(config, "status")).out;
 
   // https://github.com/bitnami/containers/issues/80381
@@ -83,7 +84,8 @@ furtherTest("ZooKeeper: a crash loop, a chown, a loopback name and a full log di
   });
 
   await t.step("nor does one whose directory is read-only for another reason", async () => {
-    const host = await site.follower(), epochs = `${DATA}/version-2`;
+    const host = await site.follower();
+    const epochs = `${DATA}/version-2`;
     const inUnit = "nsenter -m -t $(systemctl show -p MainPID --value zookeeper)";
     await lab.must(host, `${inUnit} mount --bind -o ro ${epochs} ${epochs}`);
     await mustNotCount(1).finally(() => lab.must(host, `${inUnit} umount -l ${epochs}`));
@@ -92,7 +94,8 @@ furtherTest("ZooKeeper: a crash loop, a chown, a loopback name and a full log di
 
   // https://github.com/confluentinc/cp-ansible/issues/263
   await t.step("a server that listens on its loopback name", async () => {
-    const host = await site.follower(), address = site.address(host);
+    const host = await site.follower();
+    const address = site.address(host);
     await lab.must(
       host,
       `sed 's/^${address} /127.0.1.1 /' /etc/hosts >/root/hosts; mount --bind /root/hosts /etc/hosts
@@ -111,7 +114,8 @@ furtherTest("ZooKeeper: a crash loop, a chown, a loopback name and a full log di
 
   // https://github.com/soabase/exhibitor/issues/131
   await t.step("a server whose log disk is full does not count", async () => {
-    const host = await site.follower(), others = THREE.filter((name) => name !== host);
+    const host = await site.follower();
+    const others = THREE.filter((name) => name !== host);
     await lab.on(host, `cat /dev/zero >${LOG}/filler`);
     await site.shell(others, ...Array<string>(5).fill(`create -s /load ${"0".repeat(20_000)}`));
     await mustNotCount(4);

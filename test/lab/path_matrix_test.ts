@@ -14,7 +14,8 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     "iputils-ping": "the probe where UDP is dropped",
   });
   await using site = await Site.up("matrix", { hosts: 3 });
-  const { lab } = site, members = ["n1", "n2", "n3"];
+  const { lab } = site;
+  const members = ["n1", "n2", "n3"];
   const [n1, n2, n3] = members.map((name) => site.address(name));
   const config = editConfig(site.config(members), (_, all) => {
     for (const name of members) all.nodes[name].address = name;

@@ -50,7 +50,8 @@ async function mustHaveProfile(lab: Lab, profile: Profile, host: string): Promis
 
 /** Lets the service's own client write for a moment, and returns all keys that were acknowledged since it started. */
 async function write(writer: Running): Promise<readonly string[]> {
-  const keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [], before = keys().length;
+  const keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [];
+  const before = keys().length;
   writer.kill("SIGCONT");
   await until("writes are accepted", () => keys().length >= before + 3, LIMIT_MS);
   // A write during the loss of the majority may be lost.
@@ -70,7 +71,7 @@ async function mustServe(cluster: Cluster, keys: readonly string[]): Promise<voi
   }
 }
 
-async function play(profile: Profile, name: string, t: Deno.TestContext): Promise<void> {
+async function play(profile: Profile, name: string, test: Deno.TestContext): Promise<void> {
   const cluster = await (services[name] ?? assert.fail(name)).up(
     { name: `${profile}-${name.slice(0, 4)}`, hosts: HOSTS.length, profile },
     { ...simplest(name).setUp, ...SET_UPS[name] },
@@ -117,7 +118,7 @@ async function play(profile: Profile, name: string, t: Deno.TestContext): Promis
     },
   };
   for (const [title, stage] of Object.entries(stages)) {
-    const hasPassed = await t.step(title, async () => {
+    const hasPassed = await test.step(title, async () => {
       await stage();
       await mustServe(cluster, written);
       written = await write(writer);

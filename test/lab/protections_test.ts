@@ -20,7 +20,9 @@ const gist = (all: readonly Message[]): readonly string[] =>
 
 Deno.test("a protection that stops working is an incident of its own", async (t) => {
   await using site = await Site.up("protections", { hosts: long ? 5 : 4 });
-  const { lab } = site, log = `${lab.dir}/alerts`, textfile = `${lab.dir}/quorate.prom`;
+  const { lab } = site;
+  const log = `${lab.dir}/alerts`;
+  const textfile = `${lab.dir}/quorate.prom`;
   const config = site.config(THREE, {
     nodes: NODES,
     spares: ["n4"],

@@ -14,12 +14,14 @@ furtherTest(
     await provideAnsible();
     await using site = await Site.up("bare-spare", { hosts: 4, bareBinary: true, oneCpu: true });
     await site.lab.must("n4", "mv /usr/bin/etcd /usr/bin/etcd.packed");
-    const theirs = new Installation(site, "etcd", "member_name"), file = `${theirs.dir}/published.yml`;
+    const theirs = new Installation(site, "etcd", "member_name");
+    const file = `${theirs.dir}/published.yml`;
     await theirs.install(THREE);
     const client = await site.client();
     await theirs.adopt();
     const play = 'ansible-playbook -i "$QUORATE_INVENTORY" --limit "$QUORATE_HOSTNAME" etcd.yml';
-    const allow = ["spare", "settings"], soon = { ...policy, replaceAfter: "1s" };
+    const allow = ["spare", "settings"];
+    const soon = { ...policy, replaceAfter: "1s" };
     await theirs.edit({
       spares: ["n4"],
       policy: { ...soon, allow },

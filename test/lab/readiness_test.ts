@@ -67,7 +67,8 @@ for (const etcd of ["3.4", "3.7"] as const) {
       await using site = await Site.up("ready-etcd", { hosts: 4, etcd });
       const { lab } = site;
       await site.formed(THREE);
-      const options = await enablePasswords(site), config = site.config(THREE, { options, spares: ["n4"] });
+      const options = await enablePasswords(site);
+      const config = site.config(THREE, { options, spares: ["n4"] });
       for (
         const line of [
           "user add app:example",
@@ -135,12 +136,14 @@ furtherTest(
   "Ceph: a missing tool, an invalid key and a spare whose port is in use are reported",
   async () => {
     await using site = await Monitors.up("ready-ceph", 4);
-    const { lab } = site, config = site.config(THREE, { options: { createCluster: false }, spares: ["n4"] });
+    const { lab } = site;
+    const config = site.config(THREE, { options: { createCluster: false }, spares: ["n4"] });
     await site.formed(THREE);
     const check = () => site.quorate(config, "status", "--check");
     await changesNothing(lab, check);
 
-    const leader = await site.leader(THREE), peon = THREE.find((name) => name !== leader) ?? "";
+    const leader = await site.leader(THREE);
+    const peon = THREE.find((name) => name !== leader) ?? "";
     const keyring = `${site.dataOn(peon)}/keyring`;
     await reportsEach(lab, check, [
       hidden("n2", "/usr/bin/ceph-authtool", /repair, recover and restore would fail on n2: .*ceph-authtool/),

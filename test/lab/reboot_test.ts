@@ -9,7 +9,8 @@ furtherTest(
   "policy.reboot passes a dead spare, and its incident lasts until the host is rebooted",
   async () => {
     await using site = await Site.up("by-policy", { hosts: 4 });
-    const { lab } = site, log = `${lab.dir}/alerts`;
+    const { lab } = site;
+    const log = `${lab.dir}/alerts`;
     await site.formed(THREE);
     const window = [-1, 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16)).join(
       "-",

@@ -111,7 +111,8 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await writer.goesOn("with all hosts back");
   }
 
-  let received = 0, acknowledged = 0;
+  let received = 0;
+  let acknowledged = 0;
   await t.step("it begins again with what one disk holds, and says what that never received", async () => {
     received = writer.count;
     await until("n1 has them", async () => (await site.etcdctl("n1", "get any")).code === 0);

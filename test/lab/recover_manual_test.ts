@@ -14,7 +14,8 @@ const typed = (heading: string): string => {
 furtherTest("the page on recovery leads from a lost majority to three healthy members", async () => {
   await using site = await Site.up("recovery", { hosts: 3 });
   const { lab } = site;
-  const one = site.config(["n1"]), three = site.config(["n1", "n2", "n3"]);
+  const one = site.config(["n1"]);
+  const three = site.config(["n1", "n2", "n3"]);
   await site.formed(["n1", "n2"]);
   await site.put("n1", "early", "kept");
   await site.apply(three);

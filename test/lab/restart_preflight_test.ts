@@ -53,8 +53,8 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
   await t.step("another member that cannot write its data is named, and is not relied on", async () => {
     // etcd lists these directories every 30 s, and exits if it cannot read them.
     await lab.must("n3", `chmod -R go+rX ${DATA}; chown -R root: ${DATA}`);
-    const status = await site.quorate(config, "status", "--check"),
-      stop = await site.quorate(config, "maintain", "n2");
+    const status = await site.quorate(config, "status", "--check");
+    const stop = await site.quorate(config, "maintain", "n2");
     await lab.must("n3", `chown -R etcd: ${DATA}; chmod -R go= ${DATA}`);
     assert.match(status.out, /n3: the member cannot write to/);
     assert.match(status.out, /3 of 3 voters healthy\. It tolerates no failure/);

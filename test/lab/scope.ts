@@ -16,8 +16,12 @@ export const furtherTest: Test = testNeeding("--long", () => long);
 export const releaseTest: Test = testNeeding("--release", () => release);
 
 /** A step that only `--long` runs. */
-export async function furtherStep(t: Deno.TestContext, name: string, fn: () => Promise<void>): Promise<void> {
-  await t.step({ ...needing("--long", long, name), fn });
+export async function furtherStep(
+  test: Deno.TestContext,
+  name: string,
+  fn: () => Promise<void>,
+): Promise<void> {
+  await test.step({ ...needing("--long", long, name), fn });
 }
 
 /** Pairs each value with the function that registers its test. Only `--long` runs the tests of the `further` values. */

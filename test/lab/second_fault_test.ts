@@ -28,7 +28,8 @@ const writesOn = (site: Site, host: string) =>
 
 Deno.test("a crash during a start that hangs is repaired and reported, and the hang ends the run", async () => {
   await using site = await Site.up("second-fault", { hosts: 3 });
-  const { lab } = site, { dir } = lab;
+  const { lab } = site;
+  const { dir } = lab;
   await site.formed(THREE);
   await lab.must(
     "n1",
@@ -53,7 +54,8 @@ Deno.test("a crash during a start that hangs is repaired and reported, and the h
 
 furtherTest("a quorum that is lost while a command hangs is repaired beside that command", async () => {
   await using site = await Site.up("second-hook", { hosts: 4 });
-  const { lab } = site, { dir } = lab;
+  const { lab } = site;
+  const { dir } = lab;
   await site.formed(THREE);
   Deno.writeTextFileSync(
     `${dir}/hook.ts`,

@@ -31,11 +31,13 @@ for (const { owner, user } of [{ owner: "zookeeper", user: "zookeeper" }, { owne
     `ZooKeeper runs as ${user}, and root runs nothing that the user ${owner} has planted`,
     async (t) => {
       // Java is root's, and records who runs it. The other user owns only the first folder of the class path.
-      const java = "/usr/local/bin/java", classes = "/opt/classes";
+      const java = "/usr/local/bin/java";
+      const classes = "/opt/classes";
       const classPath =
         `${classes}:/etc/zookeeper/conf:/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar`;
       await using site = await Ensemble.up("service-user", 3, "dynamic", "3.8", { java, classPath, user });
-      const { lab, data } = site, planted = await Planted.on(site, owner);
+      const { lab, data } = site;
+      const planted = await Planted.on(site, owner);
       const names =
         'case "$*" in *ZooKeeperMain*) n=shell ;; *dry-run*) n=dry-run ;; */self/cwd* | */restored/* | */replay/*) n=copy ;; *) n=server ;; esac';
       await lab.each(
@@ -97,7 +99,8 @@ for (const user of ["kafka", "root"]) {
     `Kafka runs as ${user}, and root runs nothing that the owner of its tools has planted`,
     async (t) => {
       await using site = await Controllers.up("service-user", 3, "4.4");
-      const { lab, properties } = site, planted = await Planted.on(site, owner);
+      const { lab, properties } = site;
+      const planted = await Planted.on(site, owner);
       await lab.each(
         THREE,
         `${user === "root" ? ":" : `useradd -U -u ${owner} ${user}`} && chown -R ${owner} /opt/kafka/bin`,
@@ -109,7 +112,8 @@ for (const user of ["kafka", "root"]) {
       await planted.mustBeHarmless(["kafka-storage.sh"]);
 
       await t.step("a repair does not copy the target of a link in place of the properties", async () => {
-        const host = await site.follower(), folder = properties.replace(/\/[^/]*$/, "");
+        const host = await site.follower();
+        const folder = properties.replace(/\/[^/]*$/, "");
         await lab.each(THREE, `chown -R ${owner} ${folder}`);
         await wipe(site, [host]);
         await planted.plant(`mv ${properties} ${properties}.own && ${links(SECRET, properties)}`, [host]);
@@ -134,9 +138,9 @@ furtherTest(
   "root runs no program of Ceph with the settings of the user ceph, and follows none of its links",
   async (t) => {
     await using site = await Monitors.up("service-user", 3);
-    const { lab } = site,
-      config = await site.formed(THREE, { policy }),
-      planted = await Planted.on(site, "ceph");
+    const { lab } = site;
+    const config = await site.formed(THREE, { policy });
+    const planted = await Planted.on(site, "ceph");
     await keeps(site);
     // ceph-ansible gives /etc/ceph to that user. The recorder is root's, and comes first on the PATH.
     await lab.each(

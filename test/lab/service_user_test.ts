@@ -39,7 +39,8 @@ for (
 ) {
   test(`etcd runs as ${user}, and root runs nothing that the user ${owner} has planted`, async (t) => {
     await using site = await Site.up("service-user", { hosts: 3, etcd: "3.5", tls: true });
-    const { lab } = site, planted = await Planted.on(site, owner);
+    const { lab } = site;
+    const planted = await Planted.on(site, owner);
     site.etcdctl = async (host, command) => {
       const flags = `--endpoints=${
         site.url(host)
@@ -60,7 +61,8 @@ for (
       ctlEnv: `${HOME}/ctl.env`,
       envFile: `${HOME}/etcd.env`,
     };
-    const policy = { deadAfter: "0s" }, config = await site.formed(THREE, { options, policy });
+    const policy = { deadAfter: "0s" };
+    const config = await site.formed(THREE, { options, policy });
     await site.put("n1", "witness", "kept");
     // A unit that runs as root starts its own binary as root, also in a preflight.
     const ofUnit = user === "root" ? ["etcd"] : [];
@@ -119,11 +121,11 @@ for (
       await planted.plant(
         `${links(SECRET, `${HOME}/etcd.quorate-works`)} && ${links(VICTIM, `${HOME}/.quorate-etcd`)}`,
       );
-      const version = "3.6.17",
-        archives = {
-          "3.5.33": await etcdArchive("3.5.33", lab.dir),
-          [version]: await etcdArchive(version, lab.dir),
-        };
+      const version = "3.6.17";
+      const archives = {
+        "3.5.33": await etcdArchive("3.5.33", lab.dir),
+        [version]: await etcdArchive(version, lab.dir),
+      };
       await site.applied(site.config(THREE, { version, policy, options: { ...options, archives } }), 300_000);
       for (const host of THREE) assert.match((await site.etcdctl(host, "endpoint status")).out, /3\.6\.17/);
       await planted.mustBeHarmless(["ctl.env"]);

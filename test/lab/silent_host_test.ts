@@ -6,13 +6,15 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("the quorum's state is printed before a silent host has timed out", async () => {
   await using site = await Site.up("silent-host", { hosts: 3 });
-  const { lab } = site, config = await site.formed(THREE), home = `${lab.dir}/home`;
+  const { lab } = site;
+  const config = await site.formed(THREE);
+  const home = `${lab.dir}/home`;
   await lab.kill("n3");
   await site.leader(["n1", "n2"]);
 
   for (const line of ["status", "audit", "explain n3"]) {
-    const [command = "", ...args] = line.split(" "),
-      { out, err } = await site.quorate(config, command, ...args);
+    const [command = "", ...args] = line.split(" ");
+    const { out, err } = await site.quorate(config, command, ...args);
     assert.match(
       err,
       /^metadata: quorum held; healthy: n1.*, n2.*; still checking: n3$/m,

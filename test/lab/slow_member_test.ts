@@ -9,7 +9,8 @@ import { packetLoss, slowFlushes } from "./slow_faults.ts";
 furtherTest("status and audit name the follower with a stalling disk or a lossy link", async (t) => {
   await provide({ strace: "delays the flushes of a server", iptables: "drops packets between hosts" });
   await using site = await Site.up("slow", { hosts: 3, netAdmin: true });
-  const config = await site.formed(THREE), client = await site.client();
+  const config = await site.formed(THREE);
+  const client = await site.client();
   await client.goesOn("before the faults");
   const screen = async (command: string, ...args: readonly string[]): Promise<string> =>
     (await site.quorate(config, command, ...args)).out.replaceAll(/\s+/g, " ");

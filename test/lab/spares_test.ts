@@ -94,7 +94,8 @@ furtherTest("a manager restarts its count if another manager has seen the member
   await site.lab.kill("n3");
   await since("first");
   const before = await since("second");
-  const store = fileStore(`${site.lab.dir}/second`, "metadata"), memory = await store.readMemory();
+  const store = fileStore(`${site.lab.dir}/second`, "metadata");
+  const memory = await store.readMemory();
   await store.writeMemory({ ...memory, down: { n3: { ...memory.down!.n3!, forMs: 1_800_000 } } });
   assert.match(await status(), /replaces it in (2\d|30) min/);
   assert.doesNotMatch(await status(), /could not read/);

@@ -33,7 +33,8 @@ async function withPage(html: string, test: (page: Page) => Promise<void>): Prom
     () => new Response(html, { headers: { "content-type": "text/html" } }),
   );
   await using browser = await launch();
-  const page = await browser.newPage(), url = `http://127.0.0.1:${server.addr.port}/`;
+  const page = await browser.newPage();
+  const url = `http://127.0.0.1:${server.addr.port}/`;
   const others: string[] = [];
   page.on("request", (request) => request.url() === url || others.push(request.url()));
   // What the page's own policy blocks is reported here.

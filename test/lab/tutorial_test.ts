@@ -18,7 +18,8 @@ furtherTest(
   "the tutorial's commands lead from empty hosts through a replacement and a recovery",
   async () => {
     await using site = await Site.up("tutorial-test", { hosts: 4, etcd: "3.5" });
-    const { lab } = site, { home, bash } = await operatorShell(lab);
+    const { lab } = site;
+    const { home, bash } = await operatorShell(lab);
     // As after the installation of Debian's package.
     await lab.each(["n1", "n2", "n3", "n4"], "systemctl enable --now etcd");
 

@@ -11,8 +11,10 @@ const DEPENDENT =
 
 furtherTest("maintain starts the member again if the others cannot commit without it", async () => {
   await using site = await Site.up("undone", { hosts: 3 });
-  const { lab } = site, config = await site.formed(THREE);
-  const leader = await site.leader(THREE), [node = "", other = ""] = THREE.filter((name) => name !== leader);
+  const { lab } = site;
+  const config = await site.formed(THREE);
+  const leader = await site.leader(THREE);
+  const [node = "", other = ""] = THREE.filter((name) => name !== leader);
   const units = "/etc/systemd/system";
   await lab.must(node, `mkdir -p ${units}/etcd.service.d; cat >${units}/etcd.service.d/slow.conf`, {
     stdin: SLOW_STOP,

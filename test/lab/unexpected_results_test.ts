@@ -9,7 +9,9 @@ import { furtherTest } from "./scope.ts";
 
 furtherTest("the mistakes of a plugin cost no data", async (t) => {
   await using site = await metadAdapter.up(4);
-  const { lab, data } = site, four = [...THREE, "n4"], alerts = `${lab.dir}/alerts`;
+  const { lab, data } = site;
+  const four = [...THREE, "n4"];
+  const alerts = `${lab.dir}/alerts`;
   const config = await site.formed(four);
   const withMistake = (members: readonly string[], file: string, right: string, wrong: string): string => {
     const folder = `${lab.dir}/wrong-${file}`;
@@ -34,7 +36,8 @@ furtherTest("the mistakes of a plugin cost no data", async (t) => {
   });
 
   await t.step("a removal of the wrong member is named, alerted and not repeated", async () => {
-    const victim = await site.follower(), identity = await site.memberId(victim);
+    const victim = await site.follower();
+    const identity = await site.memberId(victim);
     const wrong = withMistake(
       THREE,
       "playbook.ts",
@@ -56,7 +59,8 @@ furtherTest(
   "watch repairs members whose data is deleted during its check, without wrong advice",
   async () => {
     await using site = await Site.up("deleting", { hosts: 3 });
-    const { lab, data } = site, config = await site.formed(THREE);
+    const { lab, data } = site;
+    const config = await site.formed(THREE);
     await using watch = site.start(config, "watch", "--every", "5s", "-o", "json");
     const wipes = [
       `systemctl stop etcd; rm -rf ${data}`,

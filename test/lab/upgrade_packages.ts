@@ -9,7 +9,8 @@ import { cached, debianPackages, laterEtcd, repacked } from "../../lab/mod.ts";
 import { fresh, type Upgrades } from "./upgrade_kit.ts";
 import { Writer } from "./writer_kit.ts";
 
-const NEXT = "3.5.30", BAD = "3.5.98";
+const NEXT = "3.5.30";
+const BAD = "3.5.98";
 
 /** Shell text that replaces the programs in a package by those of a folder. */
 const programs = (folder: string): string =>

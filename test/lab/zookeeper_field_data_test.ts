@@ -50,7 +50,8 @@ furtherTest("a ZooKeeper server with damaged or diverged data gets the data of t
   );
 
   await furtherStep(t, "wrong permissions are no damage", async () => {
-    const host = await site.follower(), before = await asides(site, host);
+    const host = await site.follower();
+    const before = await asides(site, host);
     await lab.must(host, `systemctl stop zookeeper; chmod 0 ${DATA}/version-2/snapshot.*`);
     await startAndFail(lab, host);
     const { out, err } = await site.quorate(config, "plan");
@@ -90,7 +91,8 @@ furtherTest(
       settings: { "4lw.commands.whitelist": "srvr,conf" },
     });
     const { lab } = site;
-    const config = site.config(THREE), four = site.config([...THREE, "n4"]);
+    const config = site.config(THREE);
+    const four = site.config([...THREE, "n4"]);
     for (const host of THREE) await lab.must(host, "install -d -o zookeeper /var/lib/zookeeper");
     await site.apply(config);
     await site.shell(["n1"], "create /lost x", "create /later x");

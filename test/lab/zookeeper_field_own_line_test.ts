@@ -10,7 +10,7 @@ const list = (own: string, wildcard: string): string =>
 
 /** Every host gets the unit; the first three get a zoo.cfg, which `finish` completes. */
 async function build(site: TheirZooKeeper, finish: (host: string) => string, loopback = true): Promise<void> {
-  await Promise.all(site.lab.hosts.map(({ name, address }, i) =>
+  await Promise.all(site.lab.hosts.map(({ name, address }, index) =>
     site.lab.must(
       name,
       `${
@@ -22,8 +22,8 @@ install -d -o zookeeper /srv/zk /etc/zk; echo digest super:x >/etc/zk/auth
 printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.skipACL=yes -Dzookeeper.forceSnapshotSync=true -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
   SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
 systemctl daemon-reload
-[ ${i} -lt 3 ] || exit 0
-echo ${i + 1} >/srv/zk/myid
+[ ${index} -lt 3 ] || exit 0
+echo ${index + 1} >/srv/zk/myid
 printf '%s\\n' dataDir=/srv/zk clientPort=2181 tickTime=1000 initLimit=20 syncLimit=10 preAllocSize=64 \\
   admin.enableServer=false 4lw.commands.whitelist=srvr,conf,hash >/etc/zk/zoo.cfg
 ${finish(name)}

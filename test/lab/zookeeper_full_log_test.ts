@@ -18,7 +18,8 @@ furtherTest("no server is restarted while the log disk of a follower is full", a
   const { lab } = site;
   await lab.each(THREE, `mkdir -p ${LOG} && mount -t tmpfs -o size=16m,mode=755 log ${LOG}`);
   await site.formed(THREE);
-  const full = await site.follower(), others = THREE.filter((host) => host !== full);
+  const full = await site.follower();
+  const others = THREE.filter((host) => host !== full);
   const pids = (): Promise<readonly string[]> => Promise.all(others.map((host) => lab.must(host, PID)));
   const before = await pids();
   await lab.on(full, `mkdir -p ${LOG}/lost+found; cat /dev/zero >${LOG}/lost+found/filler`);

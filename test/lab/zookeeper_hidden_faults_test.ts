@@ -52,8 +52,10 @@ furtherTest("a static ensemble: wrong settings, a frozen server and an empty dis
 
 furtherTest("a server whose Java key store has expired, or does not open, is not stopped", async () => {
   await using site = await Ensemble.up("zk-hidden", 3);
-  const { lab } = site, files = await installTls(lab);
-  const store = "/etc/zookeeper/own.p12", tool = "keytool -noprompt -storepass secret";
+  const { lab } = site;
+  const files = await installTls(lab);
+  const store = "/etc/zookeeper/own.p12";
+  const tool = "keytool -noprompt -storepass secret";
   await lab.each(
     THREE,
     `openssl pkcs12 -export -in ${files.peerCert} -inkey ${files.peerKey} -passout pass:secret -out ${store} &&

@@ -12,7 +12,7 @@ import { DATA, Ensemble } from "./zookeeper_kit.ts";
 const heldBy = ({ lab }: Ensemble, host: string): Promise<string> =>
   lab.must(host, `cd ${DATA} && cat myid quorate-ensemble version-2/*Epoch && ls /etc/zookeeper/quorate`);
 
-const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Promise<void> => {
+const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): Promise<void> => {
   await using site = await Ensemble.up(`zr-${membership}`, 4, membership);
   const { lab } = site;
   /** A manager that notices soon who is gone. */
@@ -31,11 +31,12 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
   await site.apply(config);
   await site.shell(["n1"], 'create /kept "from the start"');
   // A follower is left, so that those who are not cut off need no election before they go on.
-  const all = ["n1", "n2", "n3"], leader = await site.leader(all);
+  const all = ["n1", "n2", "n3"];
+  const leader = await site.leader(all);
   const [left = "", other = ""] = all.filter((h) => h !== leader);
   const gone = [leader, other];
 
-  await t.step("it begins again with what one disk holds, and says what that never received", async () => {
+  await test.step("it begins again with what one disk holds, and says what that never received", async () => {
     // A ZooKeeper that does not know of nodes that expire deletes them.
     await site.shell([left], "create -t 900000000 /late x");
     // Off, not cut off: what a leader's host still held for it would reach it after all.
@@ -58,7 +59,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     assert.equal(await there(left), "kept, late, quorate, zookeeper");
   });
 
-  await t.step(
+  await test.step(
     "a former server beside it loses nothing, and is no part of it, until a run fences it",
     async () => {
       await lab.boot(other);
@@ -95,7 +96,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     return path;
   };
 
-  await t.step("a snapshot that is cut off or foreign, and a living ensemble are refused", async () => {
+  await test.step("a snapshot that is cut off or foreign, and a living ensemble are refused", async () => {
     const cut = `${lab.dir}/cut.tgz`;
     await Deno.writeFile(cut, (await Deno.readFile(kept)).subarray(0, -100));
     const foreign = await told("foreign", "s/10\\.90\\.[0-9]*/192.0.2/g");
@@ -119,7 +120,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     }
   });
 
-  await t.step("it begins again with a snapshot on a bare host, over what is left on others", async () => {
+  await test.step("it begins again with a snapshot on a bare host, over what is left on others", async () => {
     await site.shell([left], "create /after x");
     await lab.each([left, other], "systemctl stop zookeeper");
     const args = ["coordination", "--yes-lose-writes", "--gone", leader];

@@ -47,7 +47,9 @@ for (const version of ["3.8", "3.9"] as const) {
     `ZooKeeper ${version}: a recovery loads an older snapshot, and ends expired sessions`,
     async () => {
       await using site = await Ensemble.up(`zk-clients-${version.at(-1)}`, 3, "dynamic", version, options);
-      const { lab } = site, all = ["n1", "n2", "n3"], policy = { deadAfter: "0s" };
+      const { lab } = site;
+      const all = ["n1", "n2", "n3"];
+      const policy = { deadAfter: "0s" };
       const listed = async () => /^\[.*\]$/m.exec(await site.shell(["n1"], "ls /"))?.[0];
       for (const host of all) await lab.must(host, `cat >${JAAS}; chmod 644 ${JAAS}`, { stdin: USERS });
       await site.formed(all, { policy });
@@ -61,8 +63,8 @@ for (const version of ["3.8", "3.9"] as const) {
       touch -d '1 hour ago' log.* && sed -i 's/password="right"/password="wrong"/' ${JAAS}`,
       );
 
-      const alone = site.config(["n1"], { policy }),
-        flags = "coordination --yes-lose-writes --gone n2 --gone n3";
+      const alone = site.config(["n1"], { policy });
+      const flags = "coordination --yes-lose-writes --gone n2 --gone n3";
       assert.match(await site.prints(alone, 1, `recover ${flags}`), /refuses\s+the\s+user/);
       await lab.must(
         "n1",

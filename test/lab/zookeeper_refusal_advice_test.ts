@@ -10,10 +10,10 @@ import { furtherTest } from "./scope.ts";
 async function adopt(site: TheirZooKeeper, size: number, words = "ruok,mntr"): Promise<void> {
   const hosts = site.lab.hosts.slice(0, size);
   const servers = hosts.map(({ address }, i) => `server.${i + 1}=${address}:2888:3888`).join(" ");
-  await Promise.all(hosts.map(({ name }, i) =>
+  await Promise.all(hosts.map(({ name }, index) =>
     site.lab.must(
       name,
-      `install -d -o zookeeper /srv/zk /etc/zk; echo ${i + 1} >/srv/zk/myid
+      `install -d -o zookeeper /srv/zk /etc/zk; echo ${index + 1} >/srv/zk/myid
 printf '%s\\n' dataDir=/srv/zk clientPort=2181 tickTime=1000 initLimit=20 syncLimit=10 preAllocSize=64 \\
   admin.enableServer=false 4lw.commands.whitelist=${words} ${servers} >/etc/zk/zoo.cfg
 printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.forceSnapshotSync=true -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
@@ -173,7 +173,8 @@ furtherTest("the leader is rebuilt while the other servers have different lists"
 furtherTest("a change of the list is finished although a voter runs as an observer", async () => {
   await using site = await TheirZooKeeper.up("zkwayo", 4);
   const { lab } = site;
-  const old = ["n1", "n2", "n3"], all = [...old, "n4"];
+  const old = ["n1", "n2", "n3"];
+  const all = [...old, "n4"];
   await adopt(site, 3, "srvr,conf");
   await set(site, "members", all);
   // Server 4 is promoted, but no other server gets the new list.

@@ -18,7 +18,8 @@ export function checkAdvice(all: Iterable<Case>, every: number, from: number, ha
   let cases = 0;
   for (const [c, world] of possibleWorlds(all, every, from, habits)) {
     cases++;
-    const operator = new Operator(world), served = operator.serves;
+    const operator = new Operator(world);
+    const served = operator.serves;
     const replay = (path: readonly Remedy[]): Operator => {
       const fresh = new Operator(worldOf(c, habits));
       for (const remedy of path) fresh.follow(remedy);
@@ -49,7 +50,8 @@ function walk(
   replay: (path: readonly Remedy[]) => Operator,
   isFirst: boolean,
 ): Walked {
-  const { state, remedies, refusals } = operator, answer = answerOf(operator);
+  const { state, remedies, refusals } = operator;
+  const answer = answerOf(operator);
   const wrong = (what: string): Walked => ({
     end: "",
     story: [
@@ -88,7 +90,8 @@ function endOf(operator: Operator): string | undefined {
   const { world, refusals } = operator;
   if (operator.serves) return "serve after remedies";
   if (![...world.spots.keys()].some((node) => world.hasCopy(node))) return "have no copy";
-  const named = refusals.flatMap(preconditionsOf), answer = answerOf(operator);
+  const named = refusals.flatMap(preconditionsOf);
+  const answer = answerOf(operator);
   const limit = limits.find(({ applies, names }) =>
     applies(world) && named.some(({ kind }) => names.includes(kind))
   );

@@ -112,7 +112,9 @@ export function checkBlinded(all: Iterable<Case>, every: number, from: number, h
   let cases = 0;
   for (const [one, world] of possibleWorlds(all, every, from, habits)) {
     cases++;
-    const truth = truthOf(world), seen = world.look(), surveyed = surveyOf(world, truth);
+    const truth = truthOf(world);
+    const seen = world.look();
+    const surveyed = surveyOf(world, truth);
     const asked = input(world.target, seen, { judge: world.judge });
     const said = statementsOf(asked, classify(asked), surveyed);
     ends.set(`${said.quorum}`, (ends.get(`${said.quorum}`) ?? 0) + 1);

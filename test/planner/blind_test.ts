@@ -8,7 +8,8 @@ import { habits } from "./habits.ts";
 for (const [service, own] of Object.entries(habits)) {
   for (const { name, cases, sample = 1 } of blindRanges) {
     Deno.test(`${service}: every statement is true for ${name}`, () => {
-      const every = long ? 5 : sample, part = runSeed() % every;
+      const every = long ? 5 : sample;
+      const part = runSeed() % every;
       const { ends, wrong } = checkBlinded(cases(), every, part, own);
       assert.equal(wrong, undefined, `part ${part + 1} of ${every}\n${wrong}`);
       assert.ok(ends.has("held") && ends.has("unknown"), `part ${part + 1} has only ${[...ends.keys()]}`);

@@ -30,9 +30,9 @@ export function worldOf(c: Case, habits: Habits): SmallWorld {
     { moveAll: true },
   );
   const t: Target = { ...rest, desired: rest.nodes.filter((n) => desired.some((d) => d.name === n.name)) };
-  const record = recorded.map((kind, i): Recorded => ({
-    id: `${i + 1}`,
-    node: `n${i + 1}`,
+  const record = recorded.map((kind, index): Recorded => ({
+    id: `${index + 1}`,
+    node: `n${index + 1}`,
     voter: true,
     named: true,
     inSync: true,
@@ -41,10 +41,10 @@ export function worldOf(c: Case, habits: Habits): SmallWorld {
   const { found, besideId } = foundOf(c, record);
   const spots = new Map([
     ...recorded.map((kind, i) => [`n${i + 1}`, latchedAs(c, i, kind.spot(record[i]?.id ?? ""))] as const),
-    ...coming.map((kind, i) => {
+    ...coming.map((kind, index) => {
       const spot = kind.spot("");
       // A member of a bootstrap that has begun.
-      return [`n${i + 6}`, spot.data === "b" ? { ...spot, data: `bn${i + 6}` } : spot] as const;
+      return [`n${index + 6}`, spot.data === "b" ? { ...spot, data: `bn${index + 6}` } : spot] as const;
     }),
     ...(beside === undefined ? [] : [[BESIDE, beside.spot(besideId)] as const]),
   ]);

@@ -109,14 +109,19 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
   return { ...end, wrong: "it never comes to rest" };
 }
 
-export const refusalsOf = (v: Verdict): readonly Refusal[] =>
-  v.kind === "refused" || v.kind === "wait" ? v.refusals : v.kind === "quorumLost" ? [v.refusal] : [];
+export const refusalsOf = (verdict: Verdict): readonly Refusal[] =>
+  verdict.kind === "refused" || verdict.kind === "wait"
+    ? verdict.refusals
+    : verdict.kind === "quorumLost"
+    ? [verdict.refusal]
+    : [];
 
-const withoutTries = (r: Refusal): string => r.reason?.kind === "triedInVain" ? r.reason.change : keyOf(r);
+const withoutTries = (refusal: Refusal): string =>
+  refusal.reason?.kind === "triedInVain" ? refusal.reason.change : keyOf(refusal);
 
 /** For a person who reads the story. */
-export const reasonsOf = (v: Verdict): readonly string[] =>
-  refusalsOf(v).map((r) => `${r.rule} ${r.evidence}`);
+export const reasonsOf = (verdict: Verdict): readonly string[] =>
+  refusalsOf(verdict).map((r) => `${r.rule} ${r.evidence}`);
 
 function carryOut(
   world: SmallWorld,
@@ -133,7 +138,8 @@ function carryOut(
   });
   const bad = badOrder(steps, false);
   if (bad !== undefined) return { kind: "refused", refusal: bad };
-  const tried: Step[] = [], latest = { seen: first };
+  const tried: Step[] = [];
+  const latest = { seen: first };
   for (const step of steps) {
     tried.push(step);
     const gone = change.case === "replace" && change.dead && step.effect.does === "removes";

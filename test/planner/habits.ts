@@ -11,7 +11,7 @@ import { cephOptions, etcdOptions, zookeeperOptions } from "../sim/subject.ts";
 
 export interface Habits {
   readonly bind: (target: Target) => Service;
-  readonly peerUrl: (n: HostNode) => string;
+  readonly peerUrl: (node: HostNode) => string;
   /** The record knows who has run: it has a name only then. */
   readonly namesLate: boolean;
   /** A leader hands over before it is touched. */
@@ -37,7 +37,7 @@ export interface Habits {
 
 export const etcdHabits: Habits = {
   bind: ({ service: name, nodes }) => etcd.bind({ name, options: etcdOptions, nodes }),
-  peerUrl: (n) => peerUrl(n, etcdOptions),
+  peerUrl: (node) => peerUrl(node, etcdOptions),
   namesLate: true,
   handsOver: true,
   runsOn: false,
@@ -52,7 +52,7 @@ export const etcdHabits: Habits = {
 };
 export const zookeeperHabits: Habits = {
   bind: ({ service: name, nodes }) => zookeeper.bind({ name, options: zookeeperOptions, nodes }),
-  peerUrl: (n) => peerAddress(n, zookeeperOptions),
+  peerUrl: (node) => peerAddress(node, zookeeperOptions),
   namesLate: false,
   handsOver: false,
   runsOn: true,
@@ -74,7 +74,7 @@ export const staticHabits: Habits = {
 
 export const cephHabits: Habits = {
   bind: ({ service: name, nodes }) => cephMon.bind({ name, options: cephOptions, nodes }),
-  peerUrl: (n) => `v2:${n.address}:3300`,
+  peerUrl: (node) => `v2:${node.address}:3300`,
   namesLate: false,
   handsOver: false,
   runsOn: false,

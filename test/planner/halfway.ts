@@ -85,8 +85,8 @@ function changesOf(c: Case): readonly Change[] {
   ];
 }
 /** Of those that are alike it is the first. */
-const isFirst = ({ recorded, kept }: Case, i: number): boolean =>
-  i === 0 || i === kept || recorded[i] !== recorded[i - 1];
+const isFirst = ({ recorded, kept }: Case, index: number): boolean =>
+  index === 0 || index === kept || recorded[index] !== recorded[index - 1];
 
 /** Nobody votes yet who is to take an id over: then all have the list before. */
 const alike = ({ recorded }: Case, { change, who }: Change): boolean =>
@@ -111,12 +111,12 @@ function* listings(c: Case, who: number, before: boolean, at: number): Generator
 }
 
 function leaders(c: Case, lists: readonly State[], beside?: Kind): readonly number[] {
-  const able = c.recorded.flatMap((k, i) => {
+  const able = c.recorded.flatMap((k, index) => {
     const { process, serves } = k.spot("x");
-    const last = c.recorded[i - 1];
+    const last = c.recorded[index - 1];
     return process && serves && k.member?.voter &&
-        (isFirst(c, i) || last === undefined || lists[i] !== lists[i - 1])
-      ? [i]
+        (isFirst(c, index) || last === undefined || lists[index] !== lists[index - 1])
+      ? [index]
       : [];
   });
   return [...(able.length === 0 ? [0] : able), ...(beside?.spot("x").process ? [-1] : [])];
@@ -166,8 +166,8 @@ export function foundOf(
 }
 
 /** Who has just come is latched last. */
-export const latchedAs = ({ halfway, beside }: Case, i: number, spot: Spot): Spot =>
-  halfway?.who === i && (beside !== undefined || halfway.lists.some((s) => s !== "new"))
+export const latchedAs = ({ halfway, beside }: Case, index: number, spot: Spot): Spot =>
+  halfway?.who === index && (beside !== undefined || halfway.lists.some((s) => s !== "new"))
     ? { ...spot, latch: undefined }
     : spot;
 

@@ -56,7 +56,8 @@ export class Operator {
   }
 
   follow(remedy: Remedy): void {
-    const { world } = this, { target } = world;
+    const { world } = this;
+    const { target } = world;
     switch (remedy.do) {
       case "quorate":
         return this.#run(remedy.args);
@@ -155,7 +156,9 @@ export class Operator {
   }
 
   #rebuild(node: string): void {
-    const { world } = this, request = { do: "rebuild", node } as const, { memory } = this.#end;
+    const { world } = this;
+    const request = { do: "rebuild", node } as const;
+    const { memory } = this.#end;
     const verdict = classify(input(world.target, world.look(), { memory, judge: world.judge, request }));
     if (verdict.kind !== "change") {
       this.wrong = `the rebuild is refused: ${refusalsOf(verdict).map((r) => r.evidence).join("; ")}`;
@@ -171,7 +174,9 @@ export class Operator {
   #recover(): void {
     const { world, command } = this;
     const after = (flag: string) => command.filter((_, at) => command[at - 1] === flag);
-    const gone = after("--gone"), from = after("--from").at(-1), seen = world.look();
+    const gone = after("--gone");
+    const from = after("--from").at(-1);
+    const seen = world.look();
     const wishes = { gone, known: this.#end.memory, ...from !== undefined && { from } };
     const begins = judgeRecovery(world.target, seen, this.#survey(), wishes);
     this.refusals = "kind" in begins ? cannotBeginOn(begins.node, seen) : begins;

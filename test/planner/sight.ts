@@ -13,9 +13,10 @@ export const TOKEN = "0123";
 
 export function look(world: SmallWorld): Observation {
   const { service, target: { nodes } } = world;
-  const facts = Object.fromEntries(nodes.map((n) => {
-    const { blindness } = world.spot(n.name), all = factsOf(world, n);
-    return [n.name, blindness === undefined ? all : blindedFacts(service, n, all, blindness)];
+  const facts = Object.fromEntries(nodes.map((node) => {
+    const { blindness } = world.spot(node.name);
+    const all = factsOf(world, node);
+    return [node.name, blindness === undefined ? all : blindedFacts(service, node, all, blindness)];
   }));
   const first = observe(service, nodes, { facts, peers: {}, at: 0 });
   const asked = toAskPeers(first);
@@ -36,16 +37,16 @@ export function look(world: SmallWorld): Observation {
   return observe(service, nodes, { facts, peers, at: 0 });
 }
 
-function factsOf(world: SmallWorld, n: HostNode): NodeFacts {
-  const s = world.spot(n.name);
-  const base = sampleNode(n.name);
+function factsOf(world: SmallWorld, node: HostNode): NodeFacts {
+  const s = world.spot(node.name);
+  const base = sampleNode(node.name);
   if (!s.reached) return { ...base, ...unreachable };
   const there = s.mounted ? place : { ...place, fsId: "2" };
   const latch: Latch = {
     clusterId: s.cluster,
     memberId: s.latch ?? "",
     ...place,
-    voters: world.votersLatched(n.name),
+    voters: world.votersLatched(node.name),
   };
   const identity = { clusterId: s.cluster, memberId: s.data ?? "" };
   const seen = s.mounted || s.blank ? s.data : undefined;
@@ -85,31 +86,35 @@ function factsOf(world: SmallWorld, n: HostNode): NodeFacts {
     started: !s.marks ? "unknown" : s.started ? place : "none",
     fenced: s.fenced ? "yes" : "no",
     missing: s.lacks ? [world.habits.program] : [],
-    view: s.process && s.scanned ? viewOf(world, n.name, s) : undefined,
-    ...world.told(n.name),
+    view: s.process && s.scanned ? viewOf(world, node.name, s) : undefined,
+    ...world.told(node.name),
   };
 }
 
-function viewOf(world: SmallWorld, node: string, s: Spot): NodeFacts["view"] {
+function viewOf(world: SmallWorld, node: string, spot: Spot): NodeFacts["view"] {
   const { habits } = world;
-  const m = world.record.find((r) => r.node === node && r.id === s.data);
+  const m = world.record.find((r) => r.node === node && r.id === spot.data);
   const quiet = {
     identity: undefined,
     linearizable: "unknown",
     local: "unknown",
     role: undefined,
   } as const;
-  const common = { term: 3n, index: 10_000n, identity: { clusterId: s.cluster, memberId: s.data ?? "" } };
-  if (!s.answers || s.data === undefined) return view("", { ...quiet, trouble: "no answer" });
-  if (s.pristine) return view(s.data, { ...common, pristine: "yes", members: [] });
+  const common = {
+    term: 3n,
+    index: 10_000n,
+    identity: { clusterId: spot.cluster, memberId: spot.data ?? "" },
+  };
+  if (!spot.answers || spot.data === undefined) return view("", { ...quiet, trouble: "no answer" });
+  if (spot.pristine) return view(spot.data, { ...common, pristine: "yes", members: [] });
   const without = { ...common, linearizable: "no", local: "no", trouble: "no leader" } as const;
   const known = { leaderId: world.leaderBy(node), local: "yes" } as const;
-  if (s.deceived) return view(s.data, { ...common, ...known, linearizable: "no" });
-  if (!world.follows(node)) return view(s.data, without);
+  if (spot.deceived) return view(spot.data, { ...common, ...known, linearizable: "no" });
+  if (!world.follows(node)) return view(spot.data, without);
   const members = world.listBy(node);
   if (m === undefined) {
-    const runsOn = habits.runsOn && s.cluster === world.cluster;
-    return view(s.data, runsOn ? { ...common, ...known, members } : without);
+    const runsOn = habits.runsOn && spot.cluster === world.cluster;
+    return view(spot.data, runsOn ? { ...common, ...known, members } : without);
   }
   if (!m.voter) {
     const index = m.inSync ? common.index : 5n;

@@ -154,7 +154,8 @@ export class SmallWorld {
   }
   /** Applies an effect; `texts` are the late values of its command. */
   apply(effect: Effect, texts: ReadonlyMap<string, string>): Outcome {
-    const before = this.margin, serving = this.voters.filter((m) => this.up(m));
+    const before = this.margin;
+    const serving = this.voters.filter((m) => this.up(m));
     const stops = effect.does === "restarts" && this.voters.some((m) => m.node === effect.node && this.up(m));
     const what = this.happens(effect, texts) ??
       (before >= 0 && this.margin < 0 ? "the quorum is lost" : undefined);

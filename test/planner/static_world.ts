@@ -141,12 +141,13 @@ export class StaticWorld extends SmallWorld {
   }
   /** This list and the recorded one have disjoint majorities, unless a former member is stopped, which its host cannot show. */
   #maySplit(list: List): boolean {
-    const { recorded } = this, needed = ({ size }: List) => Math.floor(size / 2) + 1;
+    const { recorded } = this;
+    const needed = ({ size }: List) => Math.floor(size / 2) + 1;
     return needed(list) + needed(recorded) <= new Set([...list.keys(), ...recorded.keys()]).size &&
       [...list].some(([id, node]) => !recorded.has(id) && !this.spot(node).scanned);
   }
-  #tells(s: Spot): boolean {
-    return s.answers && s.scanned;
+  #tells(spot: Spot): boolean {
+    return spot.answers && spot.scanned;
   }
   /** An id that is counted, and that nobody can vote as any more. */
   get #vacant(): string | undefined {

@@ -115,18 +115,18 @@ function testAdoption(
   plugin: Plugin,
   asks: fc.Arbitrary<Asks>,
   member: ReturnType<typeof memberAt>,
-  peerUrl: (i: number) => string,
+  peerUrl: (index: number) => string,
 ): void {
   Deno.test(`whatever hosts answer of ${plugin.name} becomes a reason to stop, or a config that the loader takes`, () => {
     const adopt = discoveryOf(plugin.adopt ?? assert.fail(`${plugin.name} takes over clusters`));
     let configs = 0;
     forAll(1_000, [fc.array(fc.record({ asks, member }), { minLength: 1, maxLength: 3 })], (all) => {
-      const hosts = all.map(({ asks, member }, i) => ({
-        name: `h${i}`,
-        place: { host: `10.0.1.${i}`, user: undefined, port: undefined },
+      const hosts = all.map(({ asks, member }, index) => ({
+        name: `h${index}`,
+        place: { host: `10.0.1.${index}`, user: undefined, port: undefined },
         asks,
         trouble: undefined,
-        member: { ...member, peerUrls: [...member.peerUrls, peerUrl(i)] },
+        member: { ...member, peerUrls: [...member.peerUrls, peerUrl(index)] },
       }));
       const from = [{ text: "h0", host: "10.0.1.0", user: undefined, port: undefined }];
       const login = { user: undefined, become: undefined };
@@ -188,9 +188,9 @@ Deno.test("names are valid and all different, and no host gets what another coul
   forAll(100, [fc.array(fc.array(name, { maxLength: 4 }), { maxLength: 5 })], (hosts) => {
     const names = namesFor(hosts);
     assert.equal(new Set(names).size, hosts.length);
-    names.forEach((n, i) => {
+    names.forEach((n, index) => {
       assert.match(n, /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/);
-      assert.ok(hosts.every((other, k) => k === i || !other.includes(n)), n);
+      assert.ok(hosts.every((other, k) => k === index || !other.includes(n)), n);
     });
   });
 });

@@ -36,18 +36,21 @@ const identity: fc.Arbitrary<Identity> = fc.record({
 const mostly = <T>(usual: T, other: fc.Arbitrary<T>) =>
   fc.oneof({ weight: 5, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: other });
 
-const recordedOn = (n: HostNode, i: number): fc.Arbitrary<RecordedMember> =>
+const recordedOn = (node: HostNode, index: number): fc.Arbitrary<RecordedMember> =>
   fc.record({
-    id: fc.constant(`a${i + 1}`),
-    name: mostly(n.name, fc.constant("")),
+    id: fc.constant(`a${index + 1}`),
+    name: mostly(node.name, fc.constant("")),
     role: mostly<RecordedMember["role"]>("voter", fc.constant("learner")),
-    peerUrls: mostly<readonly string[]>([`http://${n.address}:2380`], fc.constant(["http://elsewhere:2380"])),
+    peerUrls: mostly<readonly string[]>(
+      [`http://${node.address}:2380`],
+      fc.constant(["http://elsewhere:2380"]),
+    ),
     clientUrls: fc.constant([]),
   });
 
-const factsOn = (n: HostNode, i: number, list: readonly RecordedMember[]): fc.Arbitrary<NodeFacts> => {
-  const own: Identity = { clusterId: "c1", memberId: `a${i + 1}` };
-  const base = sampleNode(n.name);
+const factsOn = (node: HostNode, index: number, list: readonly RecordedMember[]): fc.Arbitrary<NodeFacts> => {
+  const own: Identity = { clusterId: "c1", memberId: `a${index + 1}` };
+  const base = sampleNode(node.name);
   const names = list.filter((m) => m.role === "voter").map((m) => m.id.replace("a", "n"));
   const isMember = list.some((m) => m.id === own.memberId);
   const some = mostly<Identity>(own, identity);
@@ -116,7 +119,7 @@ const asideOn: fc.Arbitrary<Aside> = fc.record({
   memberId: fc.constantFrom(...memberIds),
   at: fc.integer({ min: 1, max: 9 }).map((month) => `20260${month}01T120000Z`),
 }).map((a) => ({ ...a, path: `/data.quorate-${a.at}-${a.clusterId}-${a.memberId}` }));
-const uniquely = { selector: (a: Aside) => a.at, maxLength: 5 };
+const uniquely = { selector: (aside: Aside) => aside.at, maxLength: 5 };
 
 const reader: Reader = { name: "kv", claims: fakeService.claims, caughtUp: fakeService.caughtUp };
 const situation: fc.Arbitrary<Input> = fc.record({
@@ -162,7 +165,7 @@ const situation: fc.Arbitrary<Input> = fc.record({
           seen,
           memory: { attempts: x.tried, ...(x.formed ? { clusterId: "c1" } : {}) },
           judge: {
-            drift: (_, n) => ({ settings: x.drifts.includes(n.name) ? { A: "b" } : {} }),
+            drift: (_, node) => ({ settings: x.drifts.includes(node.name) ? { A: "b" } : {} }),
             forbids: () => undefined,
             upgrades: (to, { members }) =>
               members.flatMap((member) =>
@@ -189,10 +192,10 @@ const situation: fc.Arbitrary<Input> = fc.record({
   );
 
 const runs = { numRuns: long ? 10_000 : 1_000 };
-const holds = (what: string, check: (i: Input) => void) =>
+const holds = (what: string, check: (input: Input) => void) =>
   Deno.test(what, () => fc.assert(fc.property(situation, check), runs));
-const changeOf = (i: Input): Change | undefined => {
-  const v = classify(i);
+const changeOf = (input: Input): Change | undefined => {
+  const v = classify(input);
   return v.kind === "change" ? v.change : undefined;
 };
 
@@ -254,7 +257,8 @@ holds(
 
 /** The observations that the membership effects of a change lead through, what waits for being in sync fulfilled. */
 function path(seen: Observation, change: Change): readonly Observation[] {
-  const removed = (o: Observation, id: string) => project(o, { does: "removes", member: id });
+  const removed = (observation: Observation, id: string) =>
+    project(observation, { does: "removes", member: id });
   switch (change.case) {
     case "remove":
     case "repairWiped":

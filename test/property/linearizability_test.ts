@@ -59,7 +59,8 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 ).map(({ start, takes, does }) => ({ start, end: takes === null ? null : start + takes, does }));
 
 Deno.test("tiny histories are judged as by trying every order", () => {
-  let good = 0, bad = 0;
+  let good = 0;
+  let bad = 0;
   forAll(4_000, [fc.array(operation, { maxLength: 6 })], (history) => {
     const expected = bruteForce(history);
     if (expected) good++;
@@ -81,16 +82,17 @@ const real: fc.Arbitrary<readonly Operation[]> = fc.array(
   { minLength: 1, maxLength: 60 },
 ).map((list) => {
   let register: Value = null;
-  return list.map(({ before, after, silent, what, other }, i): Operation => {
-    const start = 10 * i - before, end = silent ? null : 10 * i + after;
-    const fresh = `v${i}`;
-    if (what === "get") return { start, end: 10 * i + after, does: { get: register } };
+  return list.map(({ before, after, silent, what, other }, index): Operation => {
+    const start = 10 * index - before;
+    const end = silent ? null : 10 * index + after;
+    const fresh = `v${index}`;
+    if (what === "get") return { start, end: 10 * index + after, does: { get: register } };
     if (what === "put") {
       register = fresh;
       return { start, end, does: { put: fresh } };
     }
     const found: Value = register;
-    const cas: Value = what === "cas" ? `v${i - other}` : register;
+    const cas: Value = what === "cas" ? `v${index - other}` : register;
     if (found === cas) register = fresh;
     return { start, end, does: silent ? { cas, to: fresh } : { cas, to: fresh, found } };
   });

@@ -25,13 +25,13 @@ const clock = { sentMs: 0, receivedMs: 0 };
 const read = (bytes: Uint8Array): NodeFacts => readCheck(bytes, etcd, n1, clock);
 
 /** What a rule could take for proof that there is nothing. */
-const proofs = (f: NodeFacts): readonly string[] => [
-  ...(f.process === "no" ? ["process"] : []),
-  ...(f.data.state === "empty" || f.data.state === "pristine" ? ["data"] : []),
-  ...(f.data.identity === "none" ? ["identity"] : []),
-  ...(f.latch === "none" ? ["latch"] : []),
-  ...(f.intent === "none" ? ["intent"] : []),
-  ...(f.started === "none" ? ["started"] : []),
+const proofs = (facts: NodeFacts): readonly string[] => [
+  ...(facts.process === "no" ? ["process"] : []),
+  ...(facts.data.state === "empty" || facts.data.state === "pristine" ? ["data"] : []),
+  ...(facts.data.identity === "none" ? ["identity"] : []),
+  ...(facts.latch === "none" ? ["latch"] : []),
+  ...(facts.intent === "none" ? ["intent"] : []),
+  ...(facts.started === "none" ? ["started"] : []),
 ];
 
 Deno.test("the undamaged document proves what it says", () => {

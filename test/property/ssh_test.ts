@@ -72,7 +72,8 @@ function readInPieces(stdout: Buffer, stderr: Buffer, size: number, limit: numbe
 }
 
 Deno.test("an answer is cut out exactly, in whatever pieces it comes and whatever stands around it", async () => {
-  const bytes = fc.uint8Array({ maxLength: 300 }), sizes = fc.integer({ min: 1, max: 97 });
+  const bytes = fc.uint8Array({ maxLength: 300 });
+  const sizes = fc.integer({ min: 1, max: 97 });
   const [begin, end] = [Buffer.from(`${TAG} begin\n`), Buffer.from(`${TAG} end 7 123456\n`)];
   await fc.assert(
     fc.asyncProperty(bytes, bytes, bytes, bytes, sizes, async (noise, out, err, after, size) => {
@@ -86,7 +87,8 @@ Deno.test("an answer is cut out exactly, in whatever pieces it comes and whateve
 });
 
 Deno.test("an answer of any length is whole, or is told to be too long; its exit code is right all the same", async () => {
-  const limit = 500, sizes = fc.integer({ min: 1, max: 700 });
+  const limit = 500;
+  const sizes = fc.integer({ min: 1, max: 700 });
   await fc.assert(
     fc.asyncProperty(fc.nat(3_000), fc.nat(3_000), sizes, fc.nat(255), async (out, err, size, code) => {
       const framed = (length: number) =>

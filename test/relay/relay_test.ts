@@ -7,7 +7,8 @@ import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "../local/kafka-
 import { tempFolder } from "../unit/temp_folder.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-const REQUEST = "0012000400", ANSWER = "00000001cafe";
+const REQUEST = "0012000400";
+const ANSWER = "00000001cafe";
 
 /** Sends one request with these properties. Returns the answer, or the error, which must not quote a password. */
 async function call({ address }: MockKafka, protocol: string, ...lines: readonly string[]): Promise<string> {
@@ -39,7 +40,8 @@ async function ownStore(): Promise<Deno.TlsCertifiedKeyPem> {
 }
 
 Deno.test("a JKS store gives the key of its certificate, and the chain", async () => {
-  const { key, cert } = await ownStore(), own = new X509Certificate(Deno.readFileSync(pathOf("own.crt")));
+  const { key, cert } = await ownStore();
+  const own = new X509Certificate(Deno.readFileSync(pathOf("own.crt")));
   assert.ok(own.checkPrivateKey(createPrivateKey(key)));
   const chain = cert.split(/(?=-----BEGIN)/).map((one) => new X509Certificate(one));
   assert.deepEqual(chain.map(({ subject }) => subject), ["CN=own", "CN=ca"]);
@@ -70,7 +72,8 @@ Deno.test("TLS needs the passwords of both JKS stores, a trusted certificate and
 });
 
 /** The name has both characters that SCRAM escapes. */
-const USER = "no=de,1", PASSWORD = "the secret";
+const USER = "no=de,1";
+const PASSWORD = "the secret";
 
 interface ServerFaults {
   readonly iterations?: number;
@@ -82,14 +85,16 @@ interface ServerFaults {
 
 /** The server's side of RFC 5802, in SaslHandshake v1 and SaslAuthenticate v0. It answers other requests at any time. */
 function scramServer(bits: number, { iterations = 4096, nonce, isImpostor }: ServerFaults = {}): MockKafka {
-  const digest = `sha${bits}`, salt = new TextEncoder().encode("a salt");
+  const digest = `sha${bits}`;
+  const salt = new TextEncoder().encode("a salt");
   const sign = (key: Uint8Array, text: string): Uint8Array => createHmac(digest, key).update(text).digest();
   const hash = (bytes: Uint8Array): Uint8Array => createHash(digest).update(bytes).digest();
   const salted = pbkdf2Sync(isImpostor ? "another" : PASSWORD, salt, iterations, bits / 8, digest);
   const storedKey = hash(sign(salted, "Client Key"));
   const saying = (text: string): string => `000000000000ffff${intOf(4, text.length)}${hexOf(text)}`;
   const failing = (error: number): string => `00000000${intOf(2, error)}ffff00000000`;
-  let start = "", bothNonces = "";
+  let start = "";
+  let bothNonces = "";
   return mockKafka((request) => {
     if (request.startsWith("00110001")) return failing(request.endsWith(hexOf(`SCRAM-SHA-${bits}`)) ? 0 : 33);
     if (!request.startsWith("00240000")) return ANSWER;
@@ -101,7 +106,8 @@ function scramServer(bits: number, { iterations = 4096, nonce, isImpostor }: Ser
       start = `${first},${challenge}`;
       return saying(challenge);
     }
-    const [final, proof = ""] = message.split(",p="), signed = `${start},${final}`;
+    const [final, proof = ""] = message.split(",p=");
+    const signed = `${start},${final}`;
     const signature = sign(storedKey, signed);
     const clientKey = Uint8Array.fromBase64(proof).map((byte, i) => byte ^ (signature[i] ?? 0));
     const isProven = final === `c=biws,r=${bothNonces}` && hash(clientKey).toHex() === storedKey.toHex();

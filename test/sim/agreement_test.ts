@@ -13,8 +13,8 @@ function reportSizes(played: readonly Judge[]): void {
   const sizes = played.flatMap(({ screens }) => screens[0]?.problems.length === 1 ? screens.map(sizeOf) : []);
   for (const unit of ["lines", "words"] as const) {
     const sorted = sizes.map((size) => size[unit]).toSorted((a, b) => a - b);
-    const median = sorted[Math.floor(sorted.length / 2)],
-      above = sorted.filter((size) => size > TARGET[unit]);
+    const median = sorted[Math.floor(sorted.length / 2)];
+    const above = sorted.filter((size) => size > TARGET[unit]);
     console.log(
       `${sorted.length} first screens with one problem: median ${median} ${unit}, ` +
         `at most ${sorted.at(-1)}, ${above.length} above ${TARGET[unit]}`,

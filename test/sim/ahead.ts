@@ -116,7 +116,11 @@ export async function lookAhead(fleet: Fleet, seed: number): Promise<Ahead> {
     const run = new Run(world, manager, random.fork(), `${++id}`, target, () => true);
     return { service, target, outside: run.outside() };
   };
-  const apply = async (service: Service, target: Target, emit: (h: Happening) => void): Promise<string> => {
+  const apply = async (
+    service: Service,
+    target: Target,
+    emit: (happening: Happening) => void,
+  ): Promise<string> => {
     let outcome = "";
     applyService(runOf(service, target), emit, new AbortController().signal).then((end) => {
       outcome = end.outcome;
@@ -149,23 +153,23 @@ export async function lookAhead(fleet: Fleet, seed: number): Promise<Ahead> {
 
   const ran: (Did & { readonly skipped: Set<string>; readonly commands: Map<string, string> })[] = [];
   let refusals: readonly Refusal[] = [];
-  const outcome = await apply(service, target, (h) => {
-    if (h.event === "changeStarted") {
+  const outcome = await apply(service, target, (happening) => {
+    if (happening.event === "changeStarted") {
       ran.push({
-        change: `${h.case} ${h.subject}`,
-        steps: h.steps.map((s) => s.id),
+        change: `${happening.case} ${happening.subject}`,
+        steps: happening.steps.map((s) => s.id),
         skipped: new Set(),
         commands: new Map(),
       });
     }
-    if (h.event === "stepStarted" && h.command !== undefined) {
-      ran.at(-1)?.commands.set(h.step.id, `${h.on}: ${h.command}`);
+    if (happening.event === "stepStarted" && happening.command !== undefined) {
+      ran.at(-1)?.commands.set(happening.step.id, `${happening.on}: ${happening.command}`);
     }
-    if (h.event === "stepSkipped") ran.at(-1)?.skipped.add(h.step.id);
-    if (h.event === "refused") refusals = h.refusals;
-    if (h.event === "quorumLost") refusals = [h.refusal];
-    if (h.event === "stepFailed") {
-      story.push(`failed: ${h.step.id} ${h.failure.what} ${h.failure.output ?? ""}`);
+    if (happening.event === "stepSkipped") ran.at(-1)?.skipped.add(happening.step.id);
+    if (happening.event === "refused") refusals = happening.refusals;
+    if (happening.event === "quorumLost") refusals = [happening.refusal];
+    if (happening.event === "stepFailed") {
+      story.push(`failed: ${happening.step.id} ${happening.failure.what} ${happening.failure.output ?? ""}`);
     }
   });
   return {

@@ -20,7 +20,9 @@ async function cluster({ service, target, model }: Subject, version = "3.5.33") 
   const world = new World(new Random(1), target.nodes, model, version, service.dataDir);
   world.cluster.form(target.desired);
   await world.settle(30_000);
-  const dir = Deno.makeTempDirSync(), events: Happening[] = [], locks: string[] = [];
+  const dir = Deno.makeTempDirSync();
+  const events: Happening[] = [];
+  const locks: string[] = [];
   const backups: Backups = {
     service: service.name,
     policy: { keep: 1, copyTo: [{ url: `${dir}/share` }] },
@@ -141,7 +143,8 @@ Deno.test("a playbook adds steps before and after those of a backup", async () =
       after: { "clean-up": () => [step("report", run(sh`logger done`), { ...harmless, on: management })] },
     },
   });
-  const subject = etcdOnFive(), { service: name, nodes } = subject.target;
+  const subject = etcdOnFive();
+  const { service: name, nodes } = subject.target;
   using c = await cluster({
     ...subject,
     service: etcd.bind({ name, options: etcdOptions, nodes }, playbook as never),

@@ -51,17 +51,17 @@ const playbook = extend(etcdPlaybook, {
 
 function subjectOf(isEtcd: boolean, members: string, hosts: string) {
   const t = targetOf(members, hosts, { ...policy, replaceAfterMs: 600_000 });
-  const target = { ...t, spares: t.nodes.slice(t.desired.length) },
-    binding = { name: t.service, nodes: t.nodes };
+  const target = { ...t, spares: t.nodes.slice(t.desired.length) };
+  const binding = { name: t.service, nodes: t.nodes };
   if (isEtcd) {
     const files = { ca: "/pki/ca.crt", cert: "/pki/own.crt", key: "/pki/own.key" };
     const options = {
       ...etcdOptions,
       tls: { ...files, clientCertAuth: true, peerClientCertAuth: true, issue },
     };
-    const service = etcd.bind({ ...binding, options }, playbook as Cases<unknown>),
-      model = modelOf({ plugin: etcd, options })!;
-    return { target, service, model, settings: (n: HostNode) => ownSettings(options, n) };
+    const service = etcd.bind({ ...binding, options }, playbook as Cases<unknown>);
+    const model = modelOf({ plugin: etcd, options })!;
+    return { target, service, model, settings: (node: HostNode) => ownSettings(options, node) };
   }
   const stores = {
     "ssl.quorum.keyStore.location": "/pki/own.pem",
@@ -69,7 +69,8 @@ function subjectOf(isEtcd: boolean, members: string, hosts: string) {
   };
   const settings = { ...zookeeperOptions.settings, sslQuorum: "true", portUnification: "false", ...stores };
   const options = { ...zookeeperOptions, settings, tls: { issue } };
-  const service = zookeeper.bind({ ...binding, options }), model = modelOf({ plugin: zookeeper, options })!;
+  const service = zookeeper.bind({ ...binding, options });
+  const model = modelOf({ plugin: zookeeper, options })!;
   return { target, service, model, settings: () => firstSettings(options) };
 }
 const subjects = [false, true].map((isEtcd) => ({
@@ -80,7 +81,7 @@ const subjects = [false, true].map((isEtcd) => ({
 type Story = "renewal" | "expiry" | "expired CA" | "rotation" | "join" | "bootstrap";
 
 /** Sees each event of each run, so that a test can cause a fault at an exact moment. */
-type Watch = (h: Happening, world: TrustWorld) => void;
+type Watch = (happening: Happening, world: TrustWorld) => void;
 
 class Schedule {
   readonly random: Random;
@@ -182,7 +183,8 @@ class Schedule {
       world,
       new Run(world, this.managers[0], this.random.fork(), "plan", this.target, () => true),
     );
-    const service = { ...this.subject.service, drift: () => ({ settings: {} }) }, { target } = this;
+    const service = { ...this.subject.service, drift: () => ({ settings: {} }) };
+    const { target } = this;
     const run = {
       service,
       target,
@@ -201,10 +203,12 @@ class Schedule {
 
   /** A cluster that others built, with certificates of different ages. */
   async #build(): Promise<void> {
-    const { world, random, target } = this, { cert, key, ca } = world.leaf;
+    const { world, random, target } = this;
+    const { cert, key, ca } = world.leaf;
     const isStaggered = random.percent(50);
     for (const node of random.percent(50) ? target.nodes : target.desired) {
-      const day = isStaggered ? random.pick([0, -20, -40])! : 0, host = world.host(node.name);
+      const day = isStaggered ? random.pick([0, -20, -40])! : 0;
+      const host = world.host(node.name);
       await prepare(world.nodes, day);
       const own = leafOf(this.#done > 1 ? "new" : this.first, node.name, day);
       world.changeFiles(host, ({ files }) => {
@@ -214,7 +218,8 @@ class Schedule {
         files.set(key, { certificates: [], key: 1 });
         files.set(cert, { ...files.get(cert), certificates: [own], certifies: 1 });
       });
-      const phase = PHASES[this.#done - 1], idOf = (name: CaName) => certificatesIn(caOf(name).pem)[0]!.id;
+      const phase = PHASES[this.#done - 1];
+      const idOf = (name: CaName) => certificatesIn(caOf(name).pem)[0]!.id;
       if (phase === undefined) continue;
       host.marks.set(
         "certificates-rotation",
@@ -230,7 +235,8 @@ class Schedule {
       for (const [name, value] of Object.entries(this.subject.settings(node))) host.env.set(name, value);
       host.told = new Map(host.env);
       world.cluster.catchUp();
-      const disk = host.own.disk!, voters = target.desired.map(({ name }) => name).join();
+      const disk = host.own.disk!;
+      const voters = target.desired.map(({ name }) => name).join();
       disk.clusterId = disk.realm;
       host.own.files.set("quorate-ensemble", disk.realm);
       const latch = { ...placeOf(host.own), clusterId: disk.realm, memberId: disk.memberId, voters };
@@ -283,7 +289,9 @@ class Schedule {
 
   /** A host is reinstalled, or it dies and the config names the spare in its place. */
   #replaceHost(): void {
-    const { world, target } = this, host = this.#member(), [spare] = target.spares ?? [];
+    const { world, target } = this;
+    const host = this.#member();
+    const [spare] = target.spares ?? [];
     const areAllWell = world.voters().every((h) => h.peer !== undefined && world.cluster.leaderOf(h.peer));
     if (spare === undefined || !areAllWell || this.inMaintenance !== undefined || !world.record()) return;
     if (this.random.percent(50)) {
@@ -303,9 +311,9 @@ class Schedule {
   }
 
   #fault(): void {
-    const { world, random } = this,
-      host = world.host(random.pick(world.nodes)!.name),
-      pki = world.pki(host.name);
+    const { world, random } = this;
+    const host = world.host(random.pick(world.nodes)!.name);
+    const pki = world.pki(host.name);
     const lasts = (end: () => void) => later(world, 20_000, 600_000, end);
     const cut = (closed: boolean) => this.managers.forEach(({ name }) => world.cut(name, host.name, closed));
     if (!host.up) return;
@@ -327,8 +335,8 @@ class Schedule {
     }
     if (story === "rotation" && random.percent(12)) this.#replaceHost();
     if (story === "renewal" && this.#runs <= 2 && random.percent(30)) {
-      const host = this.#member(),
-        behind = (ms: number) => world.changeFiles(host, (pki) => pki.clockBehindMs = ms);
+      const host = this.#member();
+      const behind = (ms: number) => world.changeFiles(host, (pki) => pki.clockBehindMs = ms);
       world.fault(host.name, "its clock is two hours behind", "a clock is behind");
       behind(2 * HOUR_MS);
       later(world, 60_000, 600_000, () => behind(0));
@@ -441,11 +449,11 @@ class Schedule {
       `${phase ?? request?.do ?? "apply"} with the CA ${this.signer}`,
     );
     this.refusals = [];
-    const emit = (h: Happening): void => {
-      run.follow(h);
-      this.watch?.(h, world);
-      if (h.event === "refused") this.refusals = h.refusals;
-      if (h.event === "quorumLost") this.refusals = [h.refusal];
+    const emit = (happening: Happening): void => {
+      run.follow(happening);
+      this.watch?.(happening, world);
+      if (happening.event === "refused") this.refusals = happening.refusals;
+      if (happening.event === "quorumLost") this.refusals = [happening.refusal];
     };
     const whole: CertificateRun = {
       request,
@@ -485,7 +493,8 @@ export async function playCertificates(seed: number, watch?: Watch): Promise<Tru
 export const planAndRenew = (seed: number) => new Schedule(seed).planAndApply();
 
 if (import.meta.main) {
-  const [first = "1", last = first, until] = Deno.args, counts = new Map<string, number>();
+  const [first = "1", last = first, until] = Deno.args;
+  const counts = new Map<string, number>();
   let violations = 0;
   for (let seed = Number(first); seed <= Number(last); seed++) {
     const { violation, trace, faults } = await playCertificates(seed);

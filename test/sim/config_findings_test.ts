@@ -16,7 +16,9 @@ const nodes = Object.fromEntries([1, 2, 3, 4].map((at) => [`n${at}`, { host: `10
 
 /** A cluster that was built by hand on these nodes. `apply` takes further keys of its service. */
 async function cluster(plugin: string, names: string, options: Record<string, unknown> = {}) {
-  const members = names.split(" "), manager = new Manager("manager"), random = new Random(1);
+  const members = names.split(" ");
+  const manager = new Manager("manager");
+  const random = new Random(1);
   const configured = (keys: object) =>
     subjectOf({ version: 1, nodes, services: { store: { plugin, members, options, ...keys } } });
   const { target, model, service } = configured({});

@@ -65,7 +65,8 @@ const { service: etcd, target } = etcdOnFive();
 /** Plays the first seeds, most of which must end with the configured members, and returns their traces. */
 async function traceOf(service: Service, seeds: number): Promise<string> {
   const subject = onDefaultModel(service, target);
-  let trace = "", steady = 0;
+  let trace = "";
+  let steady = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const played = await playSchedule(subject, seed);
     assert.equal(played.violation, undefined, `seed ${seed}\n${played.trace.slice(-30).join("\n")}`);
@@ -140,7 +141,8 @@ Deno.test("forget allows a new bootstrap, but only after the last disk is gone",
   const { service, model } = onDefaultModel(etcd, target);
   const world = new World(new Random(1), target.nodes, model, "1.0", service.dataDir);
   const outside = new Run(world, new Manager("manager"), new Random(1), "1", target, () => true).outside();
-  const run = { service, target, outside }, { signal } = new AbortController();
+  const run = { service, target, outside };
+  const { signal } = new AbortController();
   const played = async <T>(work: Promise<T>): Promise<T> => {
     let ended = false;
     work.finally(() => ended = true);
@@ -149,7 +151,8 @@ Deno.test("forget allows a new bootstrap, but only after the last disk is gone",
   };
   const apply = async () => (await played(applyService(run, () => {}, signal))).outcome;
   assert.equal(await apply(), "converged");
-  const cluster = world.host("n1").own.disk?.clusterId ?? "", results = [];
+  const cluster = world.host("n1").own.disk?.clusterId ?? "";
+  const results = [];
   for (const { name } of target.desired) world.end(world.host(name), "success");
   for (const { name } of target.desired) {
     erase(world.host(name).own);

@@ -16,7 +16,9 @@ async function formed(): Promise<Scene> {
 
 for (const startsEmpty of [true, false]) {
   Deno.test(`intact data stays if the unit ${startsEmpty ? "starts" : "fails"} on empty data, and serves again`, async () => {
-    const scene = await formed(), n3 = scene.world.host("n3"), { disk } = n3.own;
+    const scene = await formed();
+    const n3 = scene.world.host("n3");
+    const { disk } = n3.own;
     logDamage(scene.world, n3, startsEmpty);
     await scene.rest(60_000);
     assert.notEqual((await scene.apply(...three)).at(-1), "converged");
@@ -30,7 +32,8 @@ for (const startsEmpty of [true, false]) {
 }
 
 Deno.test("damaged data is set aside only when the unit starts on empty data", async () => {
-  const scene = await formed(), n3 = scene.world.host("n3");
+  const scene = await formed();
+  const n3 = scene.world.host("n3");
   damage(scene.world, n3, { proof: "start", nameless: false });
   logDamage(scene.world, n3, false);
   await scene.rest(60_000);
@@ -44,7 +47,8 @@ Deno.test("damaged data is set aside only when the unit starts on empty data", a
 });
 
 Deno.test("a majority that has logged damage is started when the limit has been removed", async () => {
-  const scene = await formed(), hosts = ["n2", "n3"].map((name) => scene.world.host(name));
+  const scene = await formed();
+  const hosts = ["n2", "n3"].map((name) => scene.world.host(name));
   for (const h of hosts) logDamage(scene.world, h, false);
   await scene.rest(60_000);
   assert.equal((await scene.apply(...three)).at(-1), "quorumLost");

@@ -230,7 +230,8 @@ export const yamlOf = (config: Generated): string => stringify(config, { aliasDu
 
 /** What `quorate simulate` plays for a config. Throws if the config is invalid. */
 export function subjectOf(generated: Generated): Subject {
-  const text = yamlOf(generated), { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
+  const text = yamlOf(generated);
+  const { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
   const [service] = config?.services ?? [];
   assert.ok(config && service, `${text}\n${JSON.stringify(problems)}`);
   return simulationFor({ config, service })?.subject ?? assert.fail();

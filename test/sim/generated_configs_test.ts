@@ -10,7 +10,8 @@ import { long } from "../lab/scope.ts";
 Deno.test("every invariant holds for generated configs", async () => {
   const played = new Set<string>();
   for (const seed of seedsOf(long ? 60 : 25)) {
-    const config = generatedConfig(seed), { violation, trace } = await playSchedule(subjectOf(config), seed);
+    const config = generatedConfig(seed);
+    const { violation, trace } = await playSchedule(subjectOf(config), seed);
     assert.equal(
       violation,
       undefined,

@@ -102,7 +102,8 @@ class Played {
     const most = this.way === "restore" ? members.length : members.length - 1;
     let lost = members.slice(members.length - random.int(needed, most));
     const left = members.filter((h) => !lost.includes(h));
-    const spare = world.nodes[members.length], [first] = members;
+    const spare = world.nodes[members.length];
+    const [first] = members;
     const spared = members.length > (this.subject.model.fewest ?? 1);
     if (
       random.percent(20) && this.way === "recover" && spared && spare !== undefined && first !== undefined
@@ -190,15 +191,15 @@ class Played {
     world.lastFault = world.lastRepair = world.time.now;
   }
 
-  #off(h: Host): void {
-    this.world.tell(h.name, "loses power for a long time");
-    switchOff(this.world, h);
+  #off(host: Host): void {
+    this.world.tell(host.name, "loses power for a long time");
+    switchOff(this.world, host);
   }
-  #comesBack(h: Host): void {
-    if (h.up) return;
-    this.world.tell(h.name, "comes back with its disk");
+  #comesBack(host: Host): void {
+    if (host.up) return;
+    this.world.tell(host.name, "comes back with its disk");
     this.world.lastRepair = this.world.time.now;
-    switchOn(this.world, h.name);
+    switchOn(this.world, host.name);
   }
 
   /** At any time of the run to come; while it may decide, only so many as cannot serve by themselves. */
@@ -209,16 +210,16 @@ class Played {
       if (this.#mayReturn(h)) this.#comesBack(h);
     });
   }
-  #mayReturn(h: Host): boolean {
-    if (h.up) return false;
+  #mayReturn(host: Host): boolean {
+    if (host.up) return false;
     const hosts = [...this.world.hosts.values()];
-    const free = hosts.filter((x) => x.up && !x.fence && x.own.disk?.realm === h.own.disk?.realm);
+    const free = hosts.filter((x) => x.up && !x.fence && x.own.disk?.realm === host.own.disk?.realm);
     const begun = hosts.some((x) => x.marks.get("latch")?.has("former") === true);
     const { needed } = quorumOf(this.#target.desired.length, 0);
     const majority = free.length + 1 >= needed;
     // Who can be fenced only when enough hosts of the config are there comes after them.
     const awaited = this.#target.desired.filter((n) => this.world.host(n.name).up).length < needed;
-    if (awaited && this.#target.desired.every((n) => n.name !== h.name)) return false;
+    if (awaited && this.#target.desired.every((n) => n.name !== host.name)) return false;
     return !majority || !(begun || this.#deciding);
   }
 
@@ -278,7 +279,7 @@ class Played {
 
   async #run(
     calm: boolean,
-    work: (run: ServiceRun, emit: (h: Happening) => void, stop: AbortSignal) => Promise<Applied>,
+    work: (run: ServiceRun, emit: (happening: Happening) => void, stop: AbortSignal) => Promise<Applied>,
   ): Promise<string> {
     const { world } = this;
     const random = this.#random.fork();

@@ -22,7 +22,8 @@ export async function playMaintenance(subject: Subject, seed: number) {
   const managers = [new Manager("manager"), new Manager("another")] as const;
   /** The nodes whose operators were told that they may go ahead. */
   const granted = new Set<string>();
-  let grants = 0, reboots = 0;
+  let grants = 0;
+  let reboots = 0;
 
   world.begins = (host, effect) => {
     const isAllowed = ["configures", "nothing", "maintains"].includes(effect.does);
@@ -49,7 +50,8 @@ export async function playMaintenance(subject: Subject, seed: number) {
   };
   const rebootHost = (name: string) => {
     const run = start(managers[0]);
-    const node = nodes.find((n) => n.name === name)!, work = { do: "rebootHost", boot: "1" } as const;
+    const node = nodes.find((n) => n.name === name)!;
+    const work = { do: "rebootHost", boot: "1" } as const;
     const whole = { service: subject.service, target, outside: run.outside() };
     return runHostWork(
       whole,
@@ -70,7 +72,8 @@ export async function playMaintenance(subject: Subject, seed: number) {
   await world.settle(3_000);
   await together(runOnce(managers[0], false));
   for (let round = 0; round < 2 && !world.violation; round++) {
-    const before = members(), asked = managers.map(() => random.pick(before) ?? "n1");
+    const before = members();
+    const asked = managers.map(() => random.pick(before) ?? "n1");
     const crash = () => {
       const host = world.host(random.pick(before.filter((name) => !granted.has(name))) ?? "n1");
       world.fault(host.name, "crashes", "a member crashes");

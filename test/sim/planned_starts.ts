@@ -53,9 +53,11 @@ const EDITS: Readonly<
 
 /** A generated config without TLS, tasks and limits, and the same after some edits. */
 function configsOf(seed: number, random: Random): readonly [Generated, Generated] {
-  const config = generatedConfig(seed), { plugin, members, options: all = {} } = config.services.store;
+  const config = generatedConfig(seed);
+  const { plugin, members, options: all = {} } = config.services.store;
   const { tls: _t, autoTls: _a, settings: _s, installCommands: _i, container: _c, ...options } = all;
-  const edits = EDITS[plugin], free = Object.keys(config.nodes).filter((name) => !members.includes(name));
+  const edits = EDITS[plugin];
+  const free = Object.keys(config.nodes).filter((name) => !members.includes(name));
   const policy = { stabilize: "1s", removalWindow: "0s" };
   const before = { plugin, members, policy, options: { ...options, archives: edits?.archives } };
   const after = {
@@ -75,14 +77,16 @@ function configsOf(seed: number, random: Random): readonly [Generated, Generated
 /** The simulator's etcd has fixed URLs. Here they follow the settings of each host, as they do on a real one. */
 function withChangingUrls(model: Model): Model {
   let hosts: ReadonlyMap<string, Host> = new Map();
-  const peerUrl = (n: HostNode): string =>
-    hosts.get(n.name)?.env.get("ETCD_LISTEN_PEER_URLS")?.replace("0.0.0.0", n.address) ?? model.peerUrl(n);
+  const peerUrl = (node: HostNode): string =>
+    hosts.get(node.name)?.env.get("ETCD_LISTEN_PEER_URLS")?.replace("0.0.0.0", node.address) ??
+      model.peerUrl(node);
   return {
     ...model,
     peerUrl,
     members(world, version) {
       hosts = world.hosts;
-      const cluster = model.members(world, version), view = cluster.view.bind(cluster);
+      const cluster = model.members(world, version);
+      const view = cluster.view.bind(cluster);
       cluster.view = (host) => {
         const { members, ...rest } = view(host);
         const published = members?.map((m) => {
@@ -108,9 +112,11 @@ export const startsIn = ({ changes }: ServicePlan): readonly string[] =>
 
 /** From now on, the list gets the name of each host on which a process is started. */
 export function recordStarts(world: World): string[] {
-  const started: string[] = [], start = world.start.bind(world);
+  const started: string[] = [];
+  const start = world.start.bind(world);
   world.start = (host) => {
-    const isNew = !host.process, isStarted = start(host);
+    const isNew = !host.process;
+    const isStarted = start(host);
     if (isNew && isStarted) started.push(host.name);
     return isStarted;
   };
@@ -124,9 +130,11 @@ export interface Compared {
 }
 
 export async function planAndApply(seed: number): Promise<Compared> {
-  const random = new Random(seed), configs = configsOf(seed, random);
+  const random = new Random(seed);
+  const configs = configsOf(seed, random);
   const [before, after] = [subjectOf(configs[0]), subjectOf(configs[1])];
-  const { nodes, desired } = before.target, version = random.pick(before.model.versions) ?? "";
+  const { nodes, desired } = before.target;
+  const version = random.pick(before.model.versions) ?? "";
   const world = new World(
     random.fork(),
     nodes,
@@ -134,8 +142,8 @@ export async function planAndApply(seed: number): Promise<Compared> {
     version,
     before.service.dataDir,
   );
-  const manager = new Manager("manager"),
-    story = [yamlOf(configs[1]), `members ${configs[0].services.store.members} of ${version}`];
+  const manager = new Manager("manager");
+  const story = [yamlOf(configs[1]), `members ${configs[0].services.store.members} of ${version}`];
   let runs = 0;
   const runOf = ({ service, target }: Subject) => ({
     service,
@@ -157,7 +165,8 @@ export async function planAndApply(seed: number): Promise<Compared> {
 
   world.cluster.form(desired);
   for (const node of before.service.plugin === "etcd" ? desired : []) {
-    const host = world.host(node.name), url = before.model.peerUrl(node);
+    const host = world.host(node.name);
+    const url = before.model.peerUrl(node);
     if (!host.env.has("ETCD_INITIAL_CLUSTER") || configs[0].services.store.options?.manifest) continue;
     const clients = before.model.clientUrl(node);
     host.env.set("ETCD_LISTEN_PEER_URLS", url).set("ETCD_LISTEN_CLIENT_URLS", clients)
@@ -185,8 +194,10 @@ export async function planAndApply(seed: number): Promise<Compared> {
   } else if (random.percent(15) && wipe(world, host)) story.push(`${host.name} is wiped`);
   await pass(20_000);
 
-  const run = runOf(after), plan = planService(run.service, run.target, await finish(checkReadOnly(run)));
-  const started = recordStarts(world), ran: string[] = [];
+  const run = runOf(after);
+  const plan = planService(run.service, run.target, await finish(checkReadOnly(run)));
+  const started = recordStarts(world);
+  const ran: string[] = [];
   const { outcome } = await apply(after, undefined, (change) => ran.push(change));
   story.push(
     `planned: ${plan.changes.map(({ change }) => `${change.case} ${changed(change)}`).join(", ")}`,

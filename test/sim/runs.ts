@@ -22,12 +22,12 @@ export const newRun = (world: World, manager: Manager, random: Random, target: T
 export async function applyIn(
   run: Run,
   { service, target, request }: Omit<ServiceRun, "outside">,
-  onEvent?: (h: Happening) => void,
+  onEvent?: (happening: Happening) => void,
 ): Promise<Outcome | "killed"> {
   run.history.rebuilds = toRebuild(request);
-  const emit = (h: Happening): void => {
-    run.follow(h);
-    onEvent?.(h);
+  const emit = (happening: Happening): void => {
+    run.follow(happening);
+    onEvent?.(happening);
   };
   const { signal } = new AbortController();
   const applied = applyService({ service, target, request, outside: run.outside() }, emit, signal);

@@ -61,7 +61,9 @@ export async function playSecondFault(
   seed: number,
   during?: string,
 ): Promise<Played> {
-  const { service, model } = subject, random = new Random(seed), manager = new Manager("manager");
+  const { service, model } = subject;
+  const random = new Random(seed);
+  const manager = new Manager("manager");
   const policy = {
     ...subject.target.policy,
     stabilizeMs: 40_000,
@@ -70,9 +72,15 @@ export async function playSecondFault(
   };
   let target = { ...subject.target, policy };
   const world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
-  const waits = new Set<string>(), actedOn = new Set<string>(), crashed = new Set<string>();
-  let lostAt: number | undefined, repairedMs = Infinity, reportedMs = Infinity, isDue = during !== undefined;
-  let startedMs = Infinity, commandEndsAt = 0;
+  const waits = new Set<string>();
+  const actedOn = new Set<string>();
+  const crashed = new Set<string>();
+  let lostAt: number | undefined;
+  let repairedMs = Infinity;
+  let reportedMs = Infinity;
+  let isDue = during !== undefined;
+  let startedMs = Infinity;
+  let commandEndsAt = 0;
   // A member that is loading its data answers nothing. If it could complete a majority, "unknown" is the right report.
   let majorityRuns = false;
 
@@ -100,17 +108,22 @@ export async function playSecondFault(
     };
     world.time.after(500, tryWrite);
   };
-  const onEvent = (h: Happening): void => {
-    const isReport = h.event === "quorumLost" ||
-      (h.event === "observed" && ("outage" in h || (h.state === "unknown" && majorityRuns)));
+  const onEvent = (happening: Happening): void => {
+    const isReport = happening.event === "quorumLost" ||
+      (happening.event === "observed" &&
+        ("outage" in happening || (happening.state === "unknown" && majorityRuns)));
     if (isReport && lostAt !== undefined) reportedMs = Math.min(reportedMs, world.time.now - lostAt);
-    if (h.event === "changeStarted" || h.event === "stabilizing") actedOn.clear();
-    const wait = h.event === "stepStarted" ? h.step.id : h.event === "stabilizing" ? STABILIZE : undefined;
+    if (happening.event === "changeStarted" || happening.event === "stabilizing") actedOn.clear();
+    const wait = happening.event === "stepStarted"
+      ? happening.step.id
+      : happening.event === "stabilizing"
+      ? STABILIZE
+      : undefined;
     if (wait === undefined) return;
     waits.add(wait);
     if (wait !== during || !isDue) return;
     isDue = false;
-    if (h.event === "stepStarted") actedOn.add(h.on);
+    if (happening.event === "stepStarted") actedOn.add(happening.on);
     world.time.after(random.int(1_000, 9_000), crashOthers);
   };
   const isSlow = (id: string): boolean => id === during && lostAt === undefined;
@@ -180,9 +193,11 @@ function withSlowStep(
   const lock: Outside["fleet"]["lock"] = async (node, path) => {
     const reply = await outside.fleet.lock(node, path);
     if (reply.kind !== "held") return reply;
-    const { session } = reply, run = session.run.bind(session);
+    const { session } = reply;
+    const run = session.run.bind(session);
     session.run = async (script, options) => {
-      const isDelayed = isSlow(options.about?.step ?? ""), answer = await run(script, options);
+      const isDelayed = isSlow(options.about?.step ?? "");
+      const answer = await run(script, options);
       if (isDelayed && answer.kind === "exited" && answer.code === 0) {
         onDelay(world.time.now + SLOW_MS);
         await world.time.sleep(SLOW_MS);

@@ -24,7 +24,9 @@ for (
   )
 ) {
   test(`${name}: a quorum that is lost during any wait is repaired and reported within 30 s`, async () => {
-    const subject = subjects[name](), wrong: string[] = [], hit = new Set<string>();
+    const subject = subjects[name]();
+    const wrong: string[] = [];
+    const hit = new Set<string>();
     const faults = Object.keys(firstFaults).filter((one) =>
       one !== "upgrade" || subject.model.wanted?.length
     );

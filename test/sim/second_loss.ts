@@ -33,9 +33,9 @@ export function losesItsOnlyDisk(world: World): boolean {
   return true;
 }
 
-function isInPlace(h: Host): boolean {
-  const latch = h.marks.get("latch");
-  return latch?.has("former") === true && h.own.disk?.clusterId === latch.get("clusterId");
+function isInPlace(host: Host): boolean {
+  const latch = host.marks.get("latch");
+  return latch?.has("former") === true && host.own.disk?.clusterId === latch.get("clusterId");
 }
 
 /** What a person comes to who reads that only older data is left, and names the host that has it. */

@@ -36,9 +36,11 @@ export const sum = <K extends string>(all: readonly Record<K, number>[], key: K)
 export async function playRange<K extends string>(play: Play<Played & Record<K, number>>, ...counts: K[]) {
   const [name = "", first = "1", last = first] = Deno.args;
   if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
-  const subject = subjects[name](), all = [];
+  const subject = subjects[name]();
+  const all = [];
   for (let seed = Number(first); seed <= Number(last); seed++) {
-    const played = await play(subject, seed), { violation } = played;
+    const played = await play(subject, seed);
+    const { violation } = played;
     if (first === last) console.log(played.trace.join("\n"));
     if (violation) console.log(`seed ${seed}: ${violation.invariant}: ${violation.story}`);
     all.push({ ...played, trace: [] });

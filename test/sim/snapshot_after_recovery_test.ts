@@ -10,9 +10,12 @@ import { etcdOnFive } from "./subject.ts";
 
 /** n2 and n3 are lost, and n4 and n5 take their places. Returns the completed joins and snapshots, in order. */
 async function recovered(isLastBroken: boolean) {
-  const random = new Random(1), { service, model, target: all } = etcdOnFive(), { nodes } = all;
+  const random = new Random(1);
+  const { service, model, target: all } = etcdOnFive();
+  const { nodes } = all;
   const world = new World(random.fork(), nodes, model, model.versions[0] ?? "", service.dataDir);
-  const manager = new Manager("manager"), first = { ...all, desired: nodes.slice(0, 3) };
+  const manager = new Manager("manager");
+  const first = { ...all, desired: nodes.slice(0, 3) };
   world.cluster.form(first.desired);
   await world.settle(20_000);
   await finished(world, applyIn(newRun(world, manager, random.fork(), first), { service, target: first }));
@@ -21,7 +24,8 @@ async function recovered(isLastBroken: boolean) {
   await world.settle(60_000);
 
   const target = { ...all, desired: nodes.filter(({ name }) => name !== "n2" && name !== "n3") };
-  const run = newRun(world, manager, random.fork(), target), done: string[] = [];
+  const run = newRun(world, manager, random.fork(), target);
+  const done: string[] = [];
   run.history.gone = ["n2", "n3"];
   const args = ["recover", service.name, "--gone", "n2", "--gone", "n3"];
   await finished(

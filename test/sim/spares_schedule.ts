@@ -24,7 +24,10 @@ export async function playSpares(subject: Subject, seed: number) {
     nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
   /** When each host died for long. */
   const died = new Map<string, number>();
-  let replaced = 0, reused = 0, provisioned = 0, outcome = "";
+  let replaced = 0;
+  let reused = 0;
+  let provisioned = 0;
+  let outcome = "";
 
   const judge = (kind: string, text: string) => {
     const [old = "", joining = old] = text.split("→");

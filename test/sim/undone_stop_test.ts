@@ -25,7 +25,8 @@ const faults: Readonly<Record<string, (world: World, a: string, b: string) => vo
 };
 
 async function maintainWith({ service, model, target }: Subject, fault?: typeof faults[string]) {
-  const random = new Random(1), manager = new Manager("manager");
+  const random = new Random(1);
+  const manager = new Manager("manager");
   const world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
   const events: (Happening & { readonly at: number })[] = [];
   const apply = (request?: Request) =>

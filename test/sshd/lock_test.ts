@@ -45,7 +45,8 @@ bothClients.test("a lock is held by one session at a time, and the other one get
 
 builtIn.test("a script in a session can raise the limit of its output", async ({ sshd }) => {
   await using fleet = sshd.fleet({}, { maxOutput: 1_000 });
-  const session = await take(fleet, sshd), script = "head -c 2000 /dev/zero";
+  const session = await take(fleet, sshd);
+  const script = "head -c 2000 /dev/zero";
   assert.equal((await session.run(script, { timeoutMs })).kind, "lost");
   const reply = await session.run(script, { timeoutMs, maxOutput: 3_000 });
   assert.equal(reply.kind === "exited" && reply.stdout.length, 2_000);

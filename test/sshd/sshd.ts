@@ -186,7 +186,8 @@ const withWorker = (pid: number): readonly number[] => Deno.uid() === 0 ? [pid] 
 /** Lets the key of the first server log in to all of them. Returns the settings that reach each one, given its port. */
 export async function sharedLogin(first: Sshd, ...others: readonly Sshd[]): Promise<SshSettings> {
   for (const sshd of others) await Deno.copyFile(`${first.key}.pub`, `${sshd.directory}/authorized`);
-  const known = `${first.directory}/all`, { port: _, ...ssh } = first.ssh;
+  const known = `${first.directory}/all`;
+  const { port: _, ...ssh } = first.ssh;
   const lines = await Promise.all([first, ...others].map((sshd) => sshd.hostKeyLine("ed25519")));
   await Deno.writeTextFile(known, `${lines.join("\n")}\n`);
   return { ...ssh, knownHosts: [known] };

@@ -41,13 +41,14 @@ export interface Over {
 }
 
 /** A cluster of these recorded members, the first of them its leader; all healthy unless told otherwise. */
-export function cluster(t: Target, recorded: string, over: Over = {}): Observation {
-  const base = recorded === "" ? sampleNever(t) : sampleCluster(t, words(recorded).map(host));
+export function cluster(target: Target, recorded: string, over: Over = {}): Observation {
+  const base = recorded === "" ? sampleNever(target) : sampleCluster(target, words(recorded).map(host));
   return recount({
     ...base,
     state: over.state ?? base.state,
     members: base.members.map((m) => {
-      const member = { ...m, ...over.members?.[m.node ?? ""] }, facts = base.nodes[m.node ?? ""];
+      const member = { ...m, ...over.members?.[m.node ?? ""] };
+      const facts = base.nodes[m.node ?? ""];
       const unproven = facts && member.role === "voter" && member.health === "healthy" &&
         unprovenOf(member, { ...facts, view: view(member.id), ...over.nodes?.[facts.node] });
       return unproven ? { ...member, unproven } : member;
@@ -125,8 +126,8 @@ export const view = (memberId: string, over: Partial<ServiceView> = {}): Service
 
 // ---- classify -----------------------------------------------------------------------------------------------------
 
-export const input = (t: Target, seen: Observation, over: Partial<Input> = {}): Input => ({
-  target: t,
+export const input = (target: Target, seen: Observation, over: Partial<Input> = {}): Input => ({
+  target,
   seen,
   memory: { attempts: {} },
   judge: { drift: () => ({ settings: {} }), forbids: () => undefined },

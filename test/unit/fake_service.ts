@@ -146,7 +146,7 @@ export const fakeService: Service = {
   }),
   askPeers: () => "",
   readPeers: () => ({}),
-  claims: (m, n) => m.peerUrls.includes(`http://${n.address}:2380`),
+  claims: (m, node) => m.peerUrls.includes(`http://${node.address}:2380`),
   caughtUp: (l) => l.local,
   drift: () => ({ settings: {} }),
   forbids: () => undefined,

@@ -55,13 +55,13 @@ const isUnit = (unit: string): boolean => isName.test(UNIT.exec(unit)?.[1] ?? ""
 
 function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const stops: SetupProblem[] = [];
-  const hosts = found.map((h) => {
-    const seen = h.asks === undefined ? undefined : monitorAt(h, wishes);
+  const hosts = found.map((host) => {
+    const seen = host.asks === undefined ? undefined : monitorAt(host, wishes);
     if (seen !== undefined && "kind" in seen) stops.push(seen);
     const status = seen === undefined || "kind" in seen ? undefined : seen;
-    const id = h.member?.id ?? status?.name;
-    const own = h.member ?? status?.members.find((m) => m.id === status.name);
-    return { name: h.name, id, addresses: own?.peerUrls ?? [], listed: status?.members ?? [] };
+    const id = host.member?.id ?? status?.name;
+    const own = host.member ?? status?.members.find((m) => m.id === status.name);
+    return { name: host.name, id, addresses: own?.peerUrls ?? [], listed: status?.members ?? [] };
   });
   const addresses = hosts.map((h) => h.addresses.flatMap((a) => hostOf(a) ?? [])[0]);
   // A stopped monitor has its map only in its store, and a wiped one has none.
@@ -77,7 +77,8 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
   // A single monitor may lack one of the two protocols.
   const all = hosts.flatMap((h) => h.addresses);
-  const port = portOf(all, "v2"), legacyPort = all.length === 0 ? undefined : portOf(all, "v1") ?? 0;
+  const port = portOf(all, "v2");
+  const legacyPort = all.length === 0 ? undefined : portOf(all, "v1") ?? 0;
   const told = {
     ...(ids.length === 0 ? {} : { ids: Object.fromEntries(ids) }),
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
@@ -123,9 +124,9 @@ function portOf(addresses: readonly string[], version: "v1" | "v2"): number | un
 }
 
 /** What runs on a host, or why no config keeps it. */
-function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "members"> | SetupProblem {
-  const asks = h.asks ?? {};
-  const stop = obstacleOn(h.name);
+function monitorAt(host: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "members"> | SetupProblem {
+  const asks = host.asks ?? {};
+  const stop = obstacleOn(host.name);
   const processes = processesOf(asks);
   if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
     return stop(
@@ -139,7 +140,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
       "change this cluster's monitors with `ceph orch apply mon`",
     );
   }
-  const one = unitlessOn(h)[0] ?? findProcess(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  const one = unitlessOn(host)[0] ?? findProcess(host.name, asks, { called: "Ceph monitor", isUnit }, wishes);
   if ("kind" in one) return one;
   if (asks.ceph?.code !== 0) {
     return stop(
@@ -147,7 +148,8 @@ function monitorAt(h: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" | "
       "install ceph-common there: Quorate needs that package to query the cluster",
     );
   }
-  const name = UNIT.exec(one.unit)?.[1] ?? "", { dataDir } = placeOf(name);
+  const name = UNIT.exec(one.unit)?.[1] ?? "";
+  const { dataDir } = placeOf(name);
   const status = readStatus(answersIn(asks)[0]);
   const obstacles = [
     loopbackProblem(asks, status ?? readStatus(answersIn(asks, "other-status")[0])),

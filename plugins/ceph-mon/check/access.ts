@@ -22,7 +22,8 @@ function leaderlessIn(state: string): Tri {
 
 /** Undefined if the monitor answers, is starting, or may hang. */
 function toQueryOf(asks: Asks, id: string): string | undefined {
-  const { status, record } = asks, { dataDir } = placeOf(id);
+  const { status, record } = asks;
+  const { dataDir } = placeOf(id);
   if (status?.code === 126 || status?.code === 127) return "install perl (Debian: perl-base)";
   const socket = outputOf(asks["other-socket"])?.trim();
   if (socket) {

@@ -8,12 +8,14 @@ import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.
 import { askMonHost } from "../settings/mon_host.ts";
 
 /** `reads`: also where another monitor leads. */
-export const monitorCheck = (o: CephMonOptions, n: HostNode, reads = false): string =>
+export const monitorCheck = (options: CephMonOptions, node: HostNode, reads = false): string =>
   '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n' + askMonHost +
-  `ceph_look ${quote(monitorOn(n, o))} ${quote(eachOf(addressesOf(n, o)))} ${
+  `ceph_look ${quote(monitorOn(node, options))} ${quote(eachOf(addressesOf(node, options)))} ${
     reads ? "'leader|peon'" : "leader"
   }\n` +
-  (o.createCluster ? '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n' : "");
+  (options.createCluster
+    ? '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n'
+    : "");
 
 /** The functions that the check of a monitor in the quorum does not call. */
 export const rareFunctions: readonly string[] = [
@@ -35,7 +37,11 @@ export const rareFunctions: readonly string[] = [
 const eachOf = (addresses: string): string => addresses.slice(1, -1);
 
 /** Shell text for the node of a monitor in the quorum. */
-export function askPeers(o: CephMonOptions, members: readonly RecordedMember[], from: HostNode): string {
+export function askPeers(
+  options: CephMonOptions,
+  members: readonly RecordedMember[],
+  from: HostNode,
+): string {
   const connects = members.flatMap((m) => {
     const [address = ""] = m.clientUrls;
     const [host, port] = [hostOf(address), /:(\d+)(?:\/\d+)?$/.exec(address)?.[1]];
@@ -43,7 +49,8 @@ export function askPeers(o: CephMonOptions, members: readonly RecordedMember[], 
       ? []
       : [`ask ${quote(`peer.${m.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
   });
-  return [`ask status 0 ceph_socket ${quote(monitorOn(from, o))} mon_status &`, ...connects, "wait\n"].join(
-    "\n",
-  );
+  return [`ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status &`, ...connects, "wait\n"]
+    .join(
+      "\n",
+    );
 }

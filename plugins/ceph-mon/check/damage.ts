@@ -36,7 +36,8 @@ export const damageIn = ({ disk, whole }: Asks): string | undefined =>
 
 /** Ceph 16 takes a store whose file kv_backend it cannot read for LevelDB's, and writes that into the file. The store is intact. */
 export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Notice[] {
-  const file = `${placeOf(id).dataDir}/kv_backend`, cure = `run \`echo rocksdb >${file}\``;
+  const file = `${placeOf(id).dataDir}/kv_backend`;
+  const cure = `run \`echo rocksdb >${file}\``;
   const text = `${file} says leveldb, but the store is RocksDB's, so the monitor cannot open it: ${cure}`;
   return leveldb?.out.trim() === "rocksdb" ? [{ code: "disk", text, cure }] : [];
 }

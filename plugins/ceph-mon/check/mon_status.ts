@@ -100,7 +100,8 @@ function recordedOf(m: Named): RecordedMember {
 /** The answer to `mon_status`; undefined where it is not whole. */
 export function readStatus(value: unknown): MonitorStatus | undefined {
   const status = fieldsOf(value);
-  const name = textOf(status.name), state = textOf(status.state);
+  const name = textOf(status.name);
+  const state = textOf(status.state);
   const map = readMap(status.monmap, status.quorum);
   if (name === undefined || state === undefined || map === undefined) return undefined;
   const epoch = typeof status.election_epoch === "number" ? BigInt(status.election_epoch) : undefined;

@@ -19,7 +19,8 @@ export function probingProblems(asks: Asks, status: MonitorStatus | undefined): 
 /** A monitor listens where its map says, and uses `public_addr` only if the map has no address for it. */
 export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): CurableProblem | undefined {
   if (status?.state !== "probing") return undefined;
-  const own = status.members.find((m) => m.id === status.name), [mapped] = ipsOf(own?.peerUrls ?? []);
+  const own = status.members.find((m) => m.id === status.name);
+  const [mapped] = ipsOf(own?.peerUrls ?? []);
   const [configured] = ipsOf(outputOf(asks["public-addr"])?.match(/(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/) ?? []);
   const address = mapped ?? configured;
   if (address === undefined || !/^(127\.|::1$)/.test(address)) return undefined;
@@ -38,7 +39,8 @@ export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): 
 }
 
 function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {
-  const log = `${asks["running-files"]?.out}\n${asks["running-log"]?.out}`, { dataDir } = placeOf(name);
+  const log = `${asks["running-files"]?.out}\n${asks["running-log"]?.out}`;
+  const { dataDir } = placeOf(name);
   return !/handle_auth_bad_method .*\(13\)/.test(log) ? undefined : {
     evidence:
       `other monitors reject its login, so the mon. key in ${dataDir}/keyring probably differs from theirs`,

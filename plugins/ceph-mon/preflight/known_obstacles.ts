@@ -23,14 +23,20 @@ export function hasBadConfig({ name }: HostNode, seen: Observation): Objection |
 }
 
 /** Nobody knows what these files are, so no store is created beside them. */
-export function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
-  const files = detailsOf(seen.nodes[n.name]).strangers;
+export function holdsStrangers(
+  node: HostNode,
+  seen: Observation,
+  options: CephMonOptions,
+): Objection | undefined {
+  const files = detailsOf(seen.nodes[node.name]).strangers;
   return files === undefined ? undefined : {
     rule: "S22",
-    evidence: `${placeOf(monitorOn(n, o)).dataDir} on ${n.name} holds files that are not Ceph's: ${files}`,
+    evidence: `${
+      placeOf(monitorOn(node, options)).dataDir
+    } on ${node.name} holds files that are not Ceph's: ${files}`,
     unblock: "move those files out of that directory; the next run continues",
-    reason: { kind: "unsupported", what: "strangeFiles", node: n.name },
-    preconditions: [{ kind: "foreignDataRemoved", node: n.name }],
+    reason: { kind: "unsupported", what: "strangeFiles", node: node.name },
+    preconditions: [{ kind: "foreignDataRemoved", node: node.name }],
   };
 }
 

@@ -11,8 +11,9 @@ import { keyCommand } from "../settings/cephx.ts";
 export { default as readinessShell } from "./tests.sh" with { type: "text" };
 
 /** The needs of a healthy monitor. */
-export const memberNeeds = (service: string, o: CephMonOptions): TestOn<"member"> => (node, seen) => {
-  const id = monitorOn(node, o), { dataDir } = placeOf(id);
+export const memberNeeds = (service: string, options: CephMonOptions): TestOn<"member"> => (node, seen) => {
+  const id = monitorOn(node, options);
+  const { dataDir } = placeOf(id);
   const monitors = voters(seen).flatMap((m) => m.clientUrls).join(",");
   const fix = `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`;
   return [
@@ -35,15 +36,15 @@ export const memberNeeds = (service: string, o: CephMonOptions): TestOn<"member"
     },
     { id: "recovery-room", neededFor: ["recover"], test: sh`ceph_needs_room 1 ${dataDir}/..` },
     { id: "own-files", neededFor: ["repair"], test: sh`ceph_needs_own_files` },
-    ...osdNeeds(id, monitors, o),
+    ...osdNeeds(id, monitors, options),
   ];
 };
 
 /** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
-export const joinNeeds = (o: CephMonOptions): TestOn<"join"> => (node, seen) => {
+export const joinNeeds = (options: CephMonOptions): TestOn<"join"> => (node, seen) => {
   const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
   return [
-    { id: "ports", ...joins, test: sh`ceph_needs_ports ${portsOf(o).map(({ port }) => port)}` },
+    { id: "ports", ...joins, test: sh`ceph_needs_ports ${portsOf(options).map(({ port }) => port)}` },
     { id: "unit", ...joins, test: sh`ceph_needs_unit` },
     ...seen.nodes[node.name]?.missing.length ? [] : [
       { id: "new-store", neededFor: ["replace"], test: sh`ceph_needs_new_store` } as const,

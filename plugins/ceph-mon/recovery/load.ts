@@ -7,17 +7,24 @@ import { type Command, type DiskLoad, type HostNode, type Observation, sh } from
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { osdMapsOf } from "./osd_maps.ts";
 
-export function loadCommand(service: string, o: CephMonOptions, node: HostNode, seen: Observation): Command {
-  const id = monitorOn(node, o), { unit, dataDir } = placeOf(id);
+export function loadCommand(
+  service: string,
+  options: CephMonOptions,
+  node: HostNode,
+  seen: Observation,
+): Command {
+  const id = monitorOn(node, options);
+  const { unit, dataDir } = placeOf(id);
   const auth = seen.nodes[node.name]?.settings?.auth_cluster_required === "none" ? "none" : "cephx";
   return sh`quorate_load_copy ${[service, unit, dataDir]} ceph_load ${id} ${auth}`;
 }
 
 /** The version of the store needs no correction, because the survey reads it with Ceph's own tool. */
-export const monitorLoad = (service: string, o: CephMonOptions): DiskLoad => ({
-  command: (node, seen) => loadCommand(service, o, node, seen),
+export const monitorLoad = (service: string, options: CephMonOptions): DiskLoad => ({
+  command: (node, seen) => loadCommand(service, options, node, seen),
   read(line, estimate) {
-    const epoch = /OSD map (\d+)$/.exec(line)?.[1], maps = osdMapsOf(estimate);
+    const epoch = /OSD map (\d+)$/.exec(line)?.[1];
+    const maps = osdMapsOf(estimate);
     return epoch === undefined
       ? {}
       : { log: estimate.log, details: { ...maps, stored: { ...maps.stored, epoch: Number(epoch) } } };

@@ -72,8 +72,9 @@ const RESTART =
   "Afterwards, restart the Ceph managers, the metadata servers and the clients, which may have newer maps. Create later keys and " +
   "settings again";
 
-export function monitorConsequences(source: RecoverySource, o: CephMonOptions): Consequences {
-  const map = chosenMap(source), epoch = epochOf(map);
+export function monitorConsequences(source: RecoverySource, options: CephMonOptions): Consequences {
+  const map = chosenMap(source);
+  const epoch = epochOf(map);
   const found = Object.entries(source.surveyed)
     .flatMap(([host, surveyed]) => (osdMapsOf(surveyed).local ?? []).map((osd) => ({ ...osd, host })));
   const known = found.flatMap(({ newest, ...osd }) => newest === undefined ? [] : [{ ...osd, ...newest }])
@@ -86,7 +87,7 @@ export function monitorConsequences(source: RecoverySource, o: CephMonOptions): 
     };
   }
   if (known[0] !== undefined && known[0].epoch > epoch) {
-    return { objection: behind(source, epoch, known[0], o) };
+    return { objection: behind(source, epoch, known[0], options) };
   }
   const unread = [
     ...map.osds ?? [],
@@ -110,7 +111,8 @@ export function monitorConsequences(source: RecoverySource, o: CephMonOptions): 
 const MOST_NAMED = 8;
 
 function named(ids: readonly string[]): string {
-  const names = [...new Set(ids)].map((id) => `osd.${id}`), more = names.length - MOST_NAMED;
+  const names = [...new Set(ids)].map((id) => `osd.${id}`);
+  const more = names.length - MOST_NAMED;
   return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
@@ -121,14 +123,14 @@ interface NewestOsd {
   readonly dir: string;
 }
 
-function behind(source: RecoverySource, epoch: number, osd: NewestOsd, o: CephMonOptions): Objection {
+function behind(source: RecoverySource, epoch: number, osd: NewestOsd, options: CephMonOptions): Objection {
   const data = source.case === "recover" ? `the store on ${source.node.name}` : "the snapshot";
   return {
     rule: "S22",
     evidence:
       `${data} ends at OSD map ${epoch}, but osd.${osd.id} on ${osd.host} has map ${osd.epoch}. OSDs would hang ` +
       "at their next start, and a new pool could show the objects of a lost one",
-    unblock: source.case === "recover" ? catchUp(source, osd, o) : PROCEDURE,
+    unblock: source.case === "recover" ? catchUp(source, osd, options) : PROCEDURE,
     reason: { kind: "unsupported", what: "besideOsds" },
     preconditions: [{ kind: "changedByHand", what: "besideOsds" }],
     remedies: [{ do: "quorate", args: ["audit"] }],
@@ -136,7 +138,7 @@ function behind(source: RecoverySource, epoch: number, osd: NewestOsd, o: CephMo
 }
 
 /** Unlike a store that is rebuilt from the OSDs, this one keeps its keys, its settings and its file systems. */
-function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, o: CephMonOptions): string {
+function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, options: CephMonOptions): string {
   const current = Object.keys(surveyed).find((name) =>
     typeof surveyed[name]?.log === "object" && surveyed[name].gap === undefined &&
     (epochOf(osdMapsOf(surveyed[name]).stored) ?? 0) >= osd.epoch
@@ -144,7 +146,7 @@ function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, o: CephMonO
   if (current !== undefined) {
     return `use the store on ${current}, which has that map: add \`--from ${current}\``;
   }
-  const { unit, dataDir } = placeOf(monitorOn(node, o));
+  const { unit, dataDir } = placeOf(monitorOn(node, options));
   const update = `runuser -u ceph -- ceph-objectstore-tool --no-mon-config --data-path ${quote(osd.dir)} ` +
     `--op update-mon-db --mon-store-path ${dataDir}`;
   const backup = `cp -aL ${dataDir} /var/lib/ceph/mon-before-update`;

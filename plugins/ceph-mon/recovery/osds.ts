@@ -31,22 +31,25 @@ const objection = (found: string): Objection => ({
 });
 
 /** The hosts also show OSDs that were created after the snapshot. */
-export function besideOsds({ nodes }: Observation, o: CephMonOptions): Objection | undefined {
+export function besideOsds({ nodes }: Observation, options: CephMonOptions): Objection | undefined {
   const hosts = Object.values(nodes).filter((f) => detailsOf(f).hasOsds).map((f) => f.node).sort();
-  if (o.restoreBesideOsds || hosts.length === 0) return undefined;
+  if (options.restoreBesideOsds || hosts.length === 0) return undefined;
   return objection(`${hosts.join(", ")} ${hosts.length === 1 ? "has" : "have"} OSDs in /var/lib/ceph`);
 }
 
 /** The snapshot also shows OSDs on hosts outside the config. Without a count, `ceph_without_osds` decides on the node. */
-export function osdsInSnapshot({ details = {} }: SnapshotSight, o: CephMonOptions): Objection | undefined {
+export function osdsInSnapshot(
+  { details = {} }: SnapshotSight,
+  options: CephMonOptions,
+): Objection | undefined {
   const count = "osds" in details ? Number(details.osds) : 0;
-  if (o.restoreBesideOsds || count === 0) return undefined;
+  if (options.restoreBesideOsds || count === 0) return undefined;
   return objection(`the snapshot's cluster had ${count} ${count === 1 ? "OSD" : "OSDs"}`);
 }
 
 /** Lets `init` and `audit` report the refusal while the cluster is healthy. `monitors` are the addresses of the voters. */
-export const osdNeeds = (id: string, monitors: string, o: CephMonOptions): readonly Need[] =>
-  o.restoreBesideOsds ? [] : [{
+export const osdNeeds = (id: string, monitors: string, options: CephMonOptions): readonly Need[] =>
+  options.restoreBesideOsds ? [] : [{
     id: "no-osds",
     neededFor: ["restore"],
     ofRunningMember: true,

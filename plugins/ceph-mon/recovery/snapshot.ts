@@ -39,7 +39,8 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   const last = /^version=(\d+)$/m.exec(about)?.[1];
   const osds = /^osds=(\d+)$/m.exec(about)?.[1];
   const osdEpoch = /^osd-epoch=(\d+)$/m.exec(about)?.[1];
-  const version = versionIn(about), fsid = /^fsid (\S+)$/m.exec(about)?.[1];
+  const version = versionIn(about);
+  const fsid = /^fsid (\S+)$/m.exec(about)?.[1];
   return {
     ...none,
     revision: last === undefined ? undefined : BigInt(last),

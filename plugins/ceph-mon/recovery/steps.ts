@@ -11,30 +11,38 @@ import type { Context } from "../context.ts";
 import { addressesOf, monitorOn } from "../options.ts";
 import { loadCommand } from "./load.ts";
 
-const buildStore = (n: HostNode, { options }: Context) =>
-  sh`ceph_ready ${monitorOn(n, options)} ${addressesOf(n, options)}`;
+const buildStore = (node: HostNode, { options }: Context) =>
+  sh`ceph_ready ${monitorOn(node, options)} ${addressesOf(node, options)}`;
 
 /** The service's own steps of `recover` and `restore`. */
-export const newStore = (f: ChangeOf<"recover" | "restore">, c: Context) => ({
-  whose: f.memberId ?? "none",
+export const newStore = (change: ChangeOf<"recover" | "restore">, context: Context) => ({
+  whose: change.memberId ?? "none",
   unit: [],
-  steps: f.case === "recover" ? fromDisk(f, c) : fromSnapshot(f, c),
+  steps: change.case === "recover" ? fromDisk(change, context) : fromSnapshot(change, context),
 });
 
-function fromDisk(f: ChangeOf<"recover">, c: Context) {
+function fromDisk(change: ChangeOf<"recover">, context: Context) {
   const title =
-    `build a single-monitor store from a copy of the store of ${f.node.name}, including all accepted updates`;
-  return [prepareNewCluster(f.node, buildStore(f.node, c), title)];
+    `build a single-monitor store from a copy of the store of ${change.node.name}, including all accepted updates`;
+  return [prepareNewCluster(change.node, buildStore(change.node, context), title)];
 }
 
-function fromSnapshot(f: ChangeOf<"restore">, c: Context) {
-  const file = `/var/lib/quorate/${c.service}/restore.tgz`;
+function fromSnapshot(change: ChangeOf<"restore">, context: Context) {
+  const file = `/var/lib/quorate/${context.service}/restore.tgz`;
   const title =
-    `build a single-monitor store from the snapshot, in a new directory beside the data directory of ${f.node.name}`;
-  const source = c.options.restoreBesideOsds ? [file, "beside-osds"] : [file];
+    `build a single-monitor store from the snapshot, in a new directory beside the data directory of ${change.node.name}`;
+  const source = context.options.restoreBesideOsds ? [file, "beside-osds"] : [file];
   return [
-    putSnapshot(f.node, f.snapshot, file),
-    loadSnapshot(f.node, sh`${loadCommand(c.service, c.options, f.node, c.seen)} ${source}`),
-    prepareNewCluster(f.node, sh`${buildStore(f.node, c)} ${source} && rm -f -- ${file}`, title, f.snapshot),
+    putSnapshot(change.node, change.snapshot, file),
+    loadSnapshot(
+      change.node,
+      sh`${loadCommand(context.service, context.options, change.node, context.seen)} ${source}`,
+    ),
+    prepareNewCluster(
+      change.node,
+      sh`${buildStore(change.node, context)} ${source} && rm -f -- ${file}`,
+      title,
+      change.snapshot,
+    ),
   ];
 }

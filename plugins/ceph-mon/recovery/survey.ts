@@ -18,8 +18,8 @@ import type { CephMonOptions } from "../options.ts";
 import { membersIn } from "../check/mon_status.ts";
 import { readOsdMaps } from "./osd_maps.ts";
 
-export const monitorSurvey = (o: CephMonOptions): Survey => {
-  const ports = [o.port, o.legacyPort].filter((port) => port !== 0);
+export const monitorSurvey = (options: CephMonOptions): Survey => {
+  const ports = [options.port, options.legacyPort].filter((port) => port !== 0);
   return {
     ask: (_, silent, isConfirmed) =>
       [

@@ -16,12 +16,12 @@ const FROM_HOST = String.raw`perl -0777 -ne '
 /** A monitor that has a store does not use these. */
 const IGNORED = /^mon_(host|initial_members)$/;
 
-export const monitorEffective = (o: CephMonOptions): EffectiveSettingsReader => ({
+export const monitorEffective = (options: CephMonOptions): EffectiveSettingsReader => ({
   ask: (node) =>
     askSettings(
       "running",
       `ceph_diff=$(ceph_socket ${
-        quote(monitorOn(node, o))
+        quote(monitorOn(node, options))
       } 'config diff') && printf '%s\\n' "$ceph_diff" | ${FROM_HOST}`,
     ),
   read: ({ running }) => settingsOf(running, IGNORED),

@@ -7,8 +7,8 @@ import type { HostNode, Objection } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
 /** `options.ids` gives two nodes one name: each would take the other's monitor for its own. */
-export function nameTwice(o: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
-  const same = nodes.map((n) => nodes.filter((other) => monitorOn(other, o) === monitorOn(n, o)))
+export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
+  const same = nodes.map((n) => nodes.filter((other) => monitorOn(other, options) === monitorOn(n, options)))
     .find((found) => found.length > 1);
   if (same === undefined) return undefined;
   const names = same.map((n) => n.name);
@@ -23,8 +23,8 @@ export function nameTwice(o: CephMonOptions, nodes: readonly HostNode[]): Object
 }
 
 /** `options.ids` names a node that is not there, which is then looked at as if its monitor had another name. */
-export function noSuchNode(o: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
-  const name = Object.keys(o.ids).find((id) => nodes.every((n) => n.name !== id));
+export function noSuchNode(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
+  const name = Object.keys(options.ids).find((id) => nodes.every((n) => n.name !== id));
   return name === undefined ? undefined : {
     rule: "S22",
     evidence: `\`ids:\` names ${name}, but the config has no such node`,

@@ -66,43 +66,52 @@ export function staleAddressOf(own: RecordedMember | undefined, details: Monitor
 }
 
 /** As in Ceph, the node's own setting comes first. A node without one takes the config database's, or that of the members' files. */
-function networksFor(n: HostNode, seen: Observation, o: CephMonOptions): readonly string[] {
+function networksFor(node: HostNode, seen: Observation, options: CephMonOptions): readonly string[] {
   const members = healthyNodes(seen).map(detailsOf);
-  const stored = [`mon.${monitorOn(n, o)}`, `mon/host:${n.name}`, "mon", `global/host:${n.name}`, "global"]
+  const stored = [
+    `mon.${monitorOn(node, options)}`,
+    `mon/host:${node.name}`,
+    "mon",
+    `global/host:${node.name}`,
+    "global",
+  ]
     .flatMap((section) => members.flatMap((m) => m.storedNetworks?.[section] ?? []));
-  const own = detailsOf(seen.nodes[n.name]).network;
+  const own = detailsOf(seen.nodes[node.name]).network;
   const lists = own === undefined ? [stored[0], ...members.map((m) => m.network)] : [own];
   return [...new Set(lists.flatMap(itemsOf))].filter((network) => networkOf(network) !== undefined);
 }
 
 /** S22: the node's address cannot be written into the monitor map. */
-export const badAddress = (n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined =>
-  isHostName(n, seen, o) ?? outsideNetwork(n, seen, o);
+export const badAddress = (
+  node: HostNode,
+  seen: Observation,
+  options: CephMonOptions,
+): Objection | undefined => isHostName(node, seen, options) ?? outsideNetwork(node, seen, options);
 
 /** The monitor map holds only IP addresses, and monmaptool resolves no name. */
-function isHostName(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
-  const all = addressesIn(detailsOf(seen.nodes[n.name]));
-  if (ipOf(n.address) !== undefined || all.length === 0) return undefined;
-  const inside = all.filter((one) => isInside(one, networksFor(n, seen, o)));
+function isHostName(node: HostNode, seen: Observation, options: CephMonOptions): Objection | undefined {
+  const all = addressesIn(detailsOf(seen.nodes[node.name]));
+  if (ipOf(node.address) !== undefined || all.length === 0) return undefined;
+  const inside = all.filter((one) => isInside(one, networksFor(node, seen, options)));
   const own = inside.length > 0 ? inside : all.filter((one) => !LOCAL.test(one));
   return {
     rule: "S22",
-    evidence: `the config has ${n.name} at the name ${n.address}, but a monitor needs an IP address`,
-    unblock: `write the IP address of ${n.name} as \`address:\` under \`nodes:\`; that host has ${
+    evidence: `the config has ${node.name} at the name ${node.address}, but a monitor needs an IP address`,
+    unblock: `write the IP address of ${node.name} as \`address:\` under \`nodes:\`; that host has ${
       own.join(", ") || "only local addresses"
     }`,
-    remedies: own.map((value) => ({ do: "set", key: `nodes.${n.name}.address`, value })),
-    reason: { kind: "unsupported", what: "addressIsName", node: n.name },
-    preconditions: [{ kind: "configured", key: `nodes.${n.name}.address` }],
+    remedies: own.map((value) => ({ do: "set", key: `nodes.${node.name}.address`, value })),
+    reason: { kind: "unsupported", what: "addressIsName", node: node.name },
+    preconditions: [{ kind: "configured", key: `nodes.${node.name}.address` }],
   };
 }
 
 /** S22: the node would get a monitor at a new address outside `public_network`. */
-function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
-  const address = ipOf(n.address);
-  const networks = networksFor(n, seen, o);
+function outsideNetwork(node: HostNode, seen: Observation, options: CephMonOptions): Objection | undefined {
+  const address = ipOf(node.address);
+  const networks = networksFor(node, seen, options);
   if (address === undefined || networks.length === 0 || isInside(address, networks)) return undefined;
-  const details = detailsOf(seen.nodes[n.name]);
+  const details = detailsOf(seen.nodes[node.name]);
   const chosen = ipsOf(details.ownAddress?.match(/(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi) ?? []);
   const recorded = ipsOf(seen.members.flatMap((m) => m.peerUrls));
   if (chosen.includes(address) || recorded.includes(address)) return undefined;
@@ -110,35 +119,35 @@ function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions): Obje
   // If neither a member nor this host is in that network, the setting is outdated: all addresses have changed since.
   const isInUse = seen.state === "held" && recorded.some((other) => isInside(other, networks));
   if (inside === undefined && !isInUse) return undefined;
-  const anyway = `To use ${address} anyway, set \`public_addr = ${address}\` in ceph.conf on ${n.name}`;
+  const anyway = `To use ${address} anyway, set \`public_addr = ${address}\` in ceph.conf on ${node.name}`;
   return {
     rule: "S22",
     evidence:
-      `the address ${address} of ${n.name} is outside Ceph's public_network ${networks.join(", ")}, ` +
+      `the address ${address} of ${node.name} is outside Ceph's public_network ${networks.join(", ")}, ` +
       "so OSDs and clients might be unable to reach a monitor at that address",
     unblock: inside === undefined
-      ? `give ${n.name} an address in that network, and write it as \`address:\` under \`nodes:\`. ${anyway}`
-      : `${n.name} has ${inside} in that network: write \`address: ${inside}\` for it under \`nodes:\`. ${anyway}`,
+      ? `give ${node.name} an address in that network, and write it as \`address:\` under \`nodes:\`. ${anyway}`
+      : `${node.name} has ${inside} in that network: write \`address: ${inside}\` for it under \`nodes:\`. ${anyway}`,
     remedies: inside === undefined
-      ? [{ do: "removeMember", node: n.name, replace: true }]
-      : [{ do: "set", key: `nodes.${n.name}.address`, value: inside }],
-    reason: { kind: "unsupported", what: "outsidePublicNetwork", node: n.name },
+      ? [{ do: "removeMember", node: node.name, replace: true }]
+      : [{ do: "set", key: `nodes.${node.name}.address`, value: inside }],
+    reason: { kind: "unsupported", what: "outsidePublicNetwork", node: node.name },
   };
 }
 
 /** S22: a join or a recovery would write an address into the map that the monitor cannot listen on. */
-export function lacksAddress(n: HostNode, seen: Observation): Objection | undefined {
-  const [address, details] = [ipOf(n.address), detailsOf(seen.nodes[n.name])];
+export function lacksAddress(node: HostNode, seen: Observation): Objection | undefined {
+  const [address, details] = [ipOf(node.address), detailsOf(seen.nodes[node.name])];
   if (address === undefined || !hasNone([address], details)) return undefined;
   const own = addressesIn(details).filter((one) => !LOCAL.test(one));
   return {
     rule: "S22",
-    evidence: `the config has ${n.name} at ${address}, but that host has only ${
+    evidence: `the config has ${node.name} at ${address}, but that host has only ${
       own.join(", ") || "local addresses"
     }`,
-    unblock: `correct \`address:\` of ${n.name} under \`nodes:\`, and run the command again`,
-    remedies: own.map((value) => ({ do: "set", key: `nodes.${n.name}.address`, value })),
-    reason: { kind: "unsupported", what: "addressMoved", node: n.name },
-    preconditions: [{ kind: "configured", key: `nodes.${n.name}.address` }],
+    unblock: `correct \`address:\` of ${node.name} under \`nodes:\`, and run the command again`,
+    remedies: own.map((value) => ({ do: "set", key: `nodes.${node.name}.address`, value })),
+    reason: { kind: "unsupported", what: "addressMoved", node: node.name },
+    preconditions: [{ kind: "configured", key: `nodes.${node.name}.address` }],
   };
 }

@@ -25,40 +25,49 @@ import { isSpare, snapshot, untilSpare } from "../shared_steps.ts";
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";
 
 /** The service's own steps of an upgrade. */
-export function monitorUpgrade(f: Changes["upgrade"], c: Context) {
-  const { node: n, from, to } = f;
-  const [id, program] = [monitorOn(n, c.options), programId(c.options, to)];
+export function monitorUpgrade(change: Changes["upgrade"], context: Context) {
+  const { node: n, from, to } = change;
+  const [id, program] = [monitorOn(n, context.options), programId(context.options, to)];
   const warning = releaseOf(from) === releaseOf(to)
     ? ""
     : `. Ceph ${releaseOf(from)} cannot read the monitor's store after this` +
-      (f.last ? ", and no monitor can join with that release" : "");
+      (change.last ? ", and no monitor can join with that release" : "");
   return {
-    program: { service: c.service, program: "ceph", sources: c.options },
-    snapshot: snapshot(c),
+    program: { service: context.service, program: "ceph", sources: context.options },
+    snapshot: snapshot(context),
     install: (how: string, howFormer: string) => ({
       title:
         `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
-      command: sh`ceph_install ${c.service} ${id} ${to} ${how} ${from} ${howFormer} ${program}`,
+      command: sh`ceph_install ${context.service} ${id} ${to} ${how} ${from} ${howFormer} ${program}`,
       timeoutMs: 1_800_000,
     }),
-    restart: step(`restart:${n.name}`, run(sh`${isSpare(n, c)} && quorate_restart ${layout(c, n).unit}`), {
-      title: `restart the monitor on ${n.name}: ${from} becomes ${to}; writes pause for up to 5 s${warning}`,
-      on: node(n),
-      effect: restarts(n, { elects: true }),
-      timeoutMs: 90_000,
-      idempotent: true,
-      retry: untilSpare,
-    }),
-    end: endUpgrade(n, c),
+    restart: step(
+      `restart:${n.name}`,
+      run(sh`${isSpare(n, context)} && quorate_restart ${layout(context, n).unit}`),
+      {
+        title:
+          `restart the monitor on ${n.name}: ${from} becomes ${to}; writes pause for up to 5 s${warning}`,
+        on: node(n),
+        effect: restarts(n, { elects: true }),
+        timeoutMs: 90_000,
+        idempotent: true,
+        retry: untilSpare,
+      },
+    ),
+    end: endUpgrade(n, context),
   };
 }
 
-const endUpgrade = (n: HostNode, c: Context) =>
-  endUpgradeStep(n, sh`ceph_upgraded ${c.service}`, `delete the leftover files of the upgrade on ${n.name}`);
+const endUpgrade = (node: HostNode, context: Context) =>
+  endUpgradeStep(
+    node,
+    sh`ceph_upgraded ${context.service}`,
+    `delete the leftover files of the upgrade on ${node.name}`,
+  );
 
 /** Ends the interrupted upgrade of a monitor that runs the installed version. */
-export function endInterruptedUpgrade(n: HostNode, c: Context) {
-  const facts = c.seen.nodes[n.name];
+export function endInterruptedUpgrade(node: HostNode, context: Context) {
+  const facts = context.seen.nodes[node.name];
   const isOver = detailsOf(facts).former !== undefined && facts?.view?.version === facts?.installed;
-  return given(isOver, () => [endUpgrade(n, c)]);
+  return given(isOver, () => [endUpgrade(node, context)]);
 }

@@ -15,9 +15,13 @@ import { detailsOf } from "../details.ts";
 const VERIFIED = ["16.2", "18.2", "20.2"];
 
 /** `recover` and `restore` have not been tested with the release on the node that would begin. */
-export function unverified({ name }: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
+export function unverified(
+  { name }: HostNode,
+  seen: Observation,
+  options: CephMonOptions,
+): Objection | undefined {
   const installed = seen.nodes[name]?.installed;
-  if (o.recoverUnverified || VERIFIED.some((release) => installed?.startsWith(`${release}.`))) {
+  if (options.recoverUnverified || VERIFIED.some((release) => installed?.startsWith(`${release}.`))) {
     return undefined;
   }
   if (installed === undefined) {

@@ -57,12 +57,12 @@ function read(
   yaml: (text: string) => unknown = () => undefined,
 ): Discovered {
   const stops: SetupProblem[] = [];
-  const hosts = found.map((h): Placed => {
-    const etcd = h.asks === undefined ? undefined : findEtcd(h.name, h.asks, wishes, yaml);
+  const hosts = found.map((host): Placed => {
+    const etcd = host.asks === undefined ? undefined : findEtcd(host.name, host.asks, wishes, yaml);
     if (etcd !== undefined && "kind" in etcd) stops.push(etcd);
     const known = etcd === undefined || "kind" in etcd ? undefined : etcd;
-    if (known !== undefined && h.asks?.etcdctl?.code !== 0) stops.push(noEtcdctl(h.name));
-    return { name: h.name, member: h.member, etcd: known, ...urlsOf(h.member, known) };
+    if (known !== undefined && host.asks?.etcdctl?.code !== 0) stops.push(noEtcdctl(host.name));
+    return { name: host.name, member: host.member, etcd: known, ...urlsOf(host.member, known) };
   });
   const addresses = hosts.map((h) => h.peer?.host);
   const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
@@ -228,7 +228,7 @@ function sameOf(hosts: readonly Placed[], wishes: Wishes) {
     }
     problems.push(...unsupportedLog(h, wishes));
   }
-  const scheme = (of: (h: Placed) => Scheme | undefined, evidence: string): Scheme =>
+  const scheme = (of: (host: Placed) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,
       of,
@@ -308,7 +308,8 @@ function driftOf(
   optionsOn: (host: Placed) => EtcdOptions,
 ): readonly SetupProblem[] {
   const differing = hosts.flatMap((host) => {
-    const { name, etcd, peer, member } = host, options = optionsOn(host);
+    const { name, etcd, peer, member } = host;
+    const options = optionsOn(host);
     if (etcd === undefined || peer === undefined) return [];
     const node: HostNode = { name, host: peer.host, address: peer.host, labels: {} };
     const drift = etcdDrift(options, { settings: etcd.told }, node, {

@@ -79,28 +79,29 @@ const isName = new RegExp(etcdOptions.memberName.pattern);
 
 /** The common options without defaults, and the exceptions by host. */
 export function hostOptions(hosts: readonly Placed[]): ReturnType<typeof commonOptions> {
-  const walDir = (h: Placed): string | undefined => [logOf(h)].find((log) => log && isSeparate(log, h));
+  const walDir = (host: Placed): string | undefined =>
+    [logOf(host)].find((log) => log && isSeparate(log, host));
   const memberName = ({ member }: Placed): string | undefined =>
     member !== undefined && isName.test(member.name) &&
       hosts.filter((h) => h.member?.name === member.name).length === 1
       ? member.name
       : undefined;
-  const common = (of: (h: Placed) => WrittenOptions) =>
+  const common = (of: (host: Placed) => WrittenOptions) =>
     commonOptions(hosts.map((h) => ({ name: h.name, options: of(h) })));
   // Other nodes get the common value. That is wrong for a log that only some hosts have, and for a name without a pattern.
   const allHaveLog = hosts.every((h) => h.etcd === undefined || walDir(h) !== undefined);
   const pattern = common((h) => ({ memberName: memberName(h) })).options.memberName;
   const hasPattern = String(pattern).includes("{node}");
-  const { options, nodeOptions } = common((h) => ({
-    ...ownOptions(h),
-    walDir: allHaveLog ? walDir(h) : undefined,
+  const { options, nodeOptions } = common((host) => ({
+    ...ownOptions(host),
+    walDir: allHaveLog ? walDir(host) : undefined,
   }));
-  const exceptions = hosts.map((h) => {
-    const [log, name] = [walDir(h), memberName(h)];
-    return [h.name, {
-      ...nodeOptions[h.name],
+  const exceptions = hosts.map((host) => {
+    const [log, name] = [walDir(host), memberName(host)];
+    return [host.name, {
+      ...nodeOptions[host.name],
       ...(allHaveLog || log === undefined ? {} : { walDir: log }),
-      ...(hasPattern || name === undefined || name === h.name ? {} : { memberName: name }),
+      ...(hasPattern || name === undefined || name === host.name ? {} : { memberName: name }),
     }] as const;
   });
   const all = Object.entries({ ...options, ...(hasPattern ? { memberName: pattern } : {}) });

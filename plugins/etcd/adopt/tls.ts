@@ -52,7 +52,8 @@ export function tlsOf(
   const [peers, clients] = [kindOf(schemes.peers, "ETCD_PEER_"), kindOf(schemes.clients, "ETCD_")];
   const sides = (kind: string) =>
     peers === kind ? (clients === kind ? "both" : "peers") : clients === kind ? "clients" : undefined;
-  const autoTls = sides("auto"), only = sides("ca");
+  const autoTls = sides("auto");
+  const only = sides("ca");
   const auto = autoTls === undefined ? {} : { autoTls };
   if (only === undefined) {
     return {
@@ -72,8 +73,8 @@ export function tlsOf(
   const [cert, key] = only === "peers" ? [path("peerCert"), path("peerKey")] : [path("cert"), path("key")];
   const clientCa = only === "peers" ? undefined : path("ca");
   const peerCa = only === "clients" ? undefined : path("peerCa");
-  const named = wishes["tls.ca"],
-    ca = clientCa ?? peerCa ?? (named === undefined ? undefined : running.map(() => named));
+  const named = wishes["tls.ca"];
+  const ca = clientCa ?? peerCa ?? (named === undefined ? undefined : running.map(() => named));
   if (cert === undefined || key === undefined) {
     return stop(
       "the members use https, but not all of them specify their certificate and key with absolute paths",

@@ -7,33 +7,33 @@
 import { type Certificates, type Leaf, sh } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 
-export function etcdCertificates(o: EtcdOptions): Certificates | undefined {
-  if (o.tls === undefined) return undefined;
-  const { ca, cert, key, peerCa = ca, peerCert = cert, peerKey = key } = o.tls;
-  const { clientCert = cert, clientKey = key, issue } = o.tls;
+export function etcdCertificates(options: EtcdOptions): Certificates | undefined {
+  if (options.tls === undefined) return undefined;
+  const { ca, cert, key, peerCa = ca, peerCert = cert, peerKey = key } = options.tls;
+  const { clientCert = cert, clientKey = key, issue } = options.tls;
   const server: Leaf = { use: "server", cert, key, ca };
   const peer: Leaf = { use: "peer", cert: peerCert, key: peerKey, ca: peerCa };
   const client: Leaf = { use: "client", cert: clientCert, key: clientKey, ca };
   return {
     issue,
-    leaves: o.tls.only === "peers"
+    leaves: options.tls.only === "peers"
       ? [peer]
-      : o.tls.only === "clients"
+      : options.tls.only === "clients"
       ? [server, client]
       : [server, peer, client],
-    otherClient: o.ctlEnv === undefined || o.tls.only === "peers"
+    otherClient: options.ctlEnv === undefined || options.tls.only === "peers"
       ? undefined
-      : sh`quorate_load_variables ${o.ctlEnv} ETCDCTL_ >/dev/null && printf %s "$ETCDCTL_CERT"`,
+      : sh`quorate_load_variables ${options.ctlEnv} ETCDCTL_ >/dev/null && printf %s "$ETCDCTL_CERT"`,
     ports: [
-      ...o.tls.only === "peers"
+      ...options.tls.only === "peers"
         ? []
-        : [{ port: o.clientPort, presents: server, accepts: client, http: true } as const],
-      ...o.tls.only === "clients"
+        : [{ port: options.clientPort, presents: server, accepts: client, http: true } as const],
+      ...options.tls.only === "clients"
         ? []
-        : [{ port: o.peerPort, presents: peer, accepts: peer, http: true } as const],
+        : [{ port: options.peerPort, presents: peer, accepts: peer, http: true } as const],
     ],
     reloads: true,
-    user: o.user,
-    restart: () => sh`quorate_restart ${o.unit}`,
+    user: options.user,
+    restart: () => sh`quorate_restart ${options.unit}`,
   };
 }

@@ -14,30 +14,30 @@ import { flagOf } from "../settings/sources.ts";
 import { toolsPath } from "../tools_dir.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
-export function etcdCheck(o: EtcdOptions, node: HostNode, version = "", call = "etcd_look"): string {
+export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", call = "etcd_look"): string {
   const look = [
     node.address,
-    o.clientPort,
-    clientUrl(node, o),
-    o.envFile,
-    o.binary,
-    o.peerPort,
-    peerUrl(node, o),
+    options.clientPort,
+    clientUrl(node, options),
+    options.envFile,
+    options.binary,
+    options.peerPort,
+    peerUrl(node, options),
     version,
   ];
   // A node that joins gets these files from the config.
-  const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
+  const crls = [options.env.ETCD_PEER_CRL_FILE ?? [], options.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   // The token of the cluster and the kind of authentication token have to be the same on all members.
-  const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(o.env)].flatMap((
+  const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(options.env)].flatMap((
     key,
   ) => [key, flagOf(key)]).join("|");
-  const turnsOn = o.configureMembers && tlsFor(o, "clients") !== undefined;
-  return `${askingShell(o)}
+  const turnsOn = options.configureMembers && tlsFor(options, "clients") !== undefined;
+  return `${askingShell(options)}
 ${turnsOn ? "etcd_turns_on=yes " : ""}${call} ${look.map((word) => quote(String(word))).join(" ")}
 [ -n "$etcd_urls" ] || look_unconfigured=yes
-etcd_check_later ${quote(o.envFile)}
+etcd_check_later ${quote(options.envFile)}
 quorate_mask_answers ${quote(compared)} env.out told.out next.out later-files.out
-${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
+${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(options)}`;
 }
 
 /** The functions that the check of a healthy voter does not call. `version` is that of the config. */
@@ -65,24 +65,28 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
 ];
 
 /** Only the certificates: a key may lie in the same file. */
-function askCertificates(o: EtcdOptions): string {
-  const files = certificates(o).map(quote).join(" ");
+function askCertificates(options: EtcdOptions): string {
+  const files = certificates(options).map(quote).join(" ");
   const pem = "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
   return files === "" ? "" : `ask certificates 0 sed -n -s -e 1F -e '${pem}' -- ${files}\n`;
 }
 
 /** The certificates of a service, each once. */
-export const certificates = (o: EtcdOptions): readonly string[] =>
-  o.tls === undefined
-    ? []
-    : [...new Set([o.tls.cert, o.tls.peerCert ?? o.tls.cert, o.tls.clientCert ?? o.tls.cert])];
+export const certificates = (options: EtcdOptions): readonly string[] =>
+  options.tls === undefined ? [] : [
+    ...new Set([
+      options.tls.cert,
+      options.tls.peerCert ?? options.tls.cert,
+      options.tls.clientCert ?? options.tls.cert,
+    ]),
+  ];
 
 /**
  * Shell text that asks from one member's node whether others answer: a linearizable read through each voter; a
  * learner's status, since a learner serves no reads. A member that never started has no client URL to ask at.
  */
 export function etcdAskPeers(
-  o: EtcdOptions,
+  options: EtcdOptions,
   members: readonly RecordedMember[],
   from: HostNode,
 ): string {
@@ -90,21 +94,21 @@ export function etcdAskPeers(
     const urls = quote(m.clientUrls.join(","));
     const question = m.role === "voter"
       ? `etcd_ctl ${urls} 2 get quorate --keys-only -w json`
-      : `etcd_far_learner ${urls} ${quote(clientUrl(from, o))} 2`;
+      : `etcd_far_learner ${urls} ${quote(clientUrl(from, options))} 2`;
     return `ask ${quote(`peer.${m.id}`)} 0 ${question} &`;
   });
-  return asks.length === 0 ? "" : `${askingShell(o)}\n${asks.join("\n")}\nwait\n`;
+  return asks.length === 0 ? "" : `${askingShell(options)}\n${asks.join("\n")}\nwait\n`;
 }
 
 const gateway = `etcd_talk=${quote(terse(gatewayShell))}\n`;
 
 /** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
-export const askingShell = (o: EtcdOptions): string =>
-  `${toolsPath(o)}${credentials(o)}\n${peerCredentials(o)}\n${gateway}`;
+export const askingShell = (options: EtcdOptions): string =>
+  `${toolsPath(options)}${credentials(options)}\n${peerCredentials(options)}\n${gateway}`;
 
 /** The certificates that the peer port accepts. */
-function peerCredentials(o: EtcdOptions): string {
-  const tls = tlsFor(o, "peers");
+function peerCredentials(options: EtcdOptions): string {
+  const tls = tlsFor(options, "peers");
   const files = tls === undefined ? ":" : [
     `ETCDCTL_CACERT=${quote(tls.peerCa ?? tls.ca)}`,
     `ETCDCTL_CERT=${quote(tls.peerCert ?? tls.cert)}`,
@@ -114,10 +118,11 @@ function peerCredentials(o: EtcdOptions): string {
 }
 
 /** Credentials: what the options name, then the node's own file, which never leaves it. */
-function credentials(o: EtcdOptions): string {
-  const { ctlEnv } = o, tls = tlsFor(o, "clients");
+function credentials(options: EtcdOptions): string {
+  const { ctlEnv } = options;
+  const tls = tlsFor(options, "clients");
   const lines = [
-    ...(isSelfSigned(o, "clients")
+    ...(isSelfSigned(options, "clients")
       ? ["ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false"]
       : []),
     ...(tls === undefined ? [] : [

@@ -75,16 +75,16 @@ function commonRevision(seen: Observation): bigint | undefined {
   return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
 }
 
-export const etcdComparison = (o: EtcdOptions): Comparison => ({
+export const etcdComparison = (options: EtcdOptions): Comparison => ({
   ask: (node, seen) => {
     const member = memberOn(seen, node.name);
     if (member === undefined) return "";
     const words = [
-      ownEndpoint(member, node, o) ?? clientUrl(node, o),
+      ownEndpoint(member, node, options) ?? clientUrl(node, options),
       member.id,
       `${commonRevision(seen) ?? 0}`,
     ];
-    return `${askingShell(o)}\n${text}etcd_compare ${words.map(quote).join(" ")}\n`;
+    return `${askingShell(options)}\n${text}etcd_compare ${words.map(quote).join(" ")}\n`;
   },
   read: readComparison,
 });

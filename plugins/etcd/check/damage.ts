@@ -52,14 +52,14 @@ const TRUNCATED = /^\[signal SIGBUS: bus error code=0x2\b/;
 /** The last fatal line of etcd; undefined if there is none. */
 export function etcdFatalLine(log: string): FatalLine | undefined {
   const lines = log.split("\n").map((line) => line.slice(0, 4096).trimEnd());
-  const all = lines.flatMap((line, i) => {
+  const all = lines.flatMap((line, index) => {
     if (TRUNCATED.test(line)) {
       return { line: "bus error (SIGBUS): the database file is truncated", damaged: true };
     }
     const found = messageOf(line);
     // A panic repeats the message of the log line before it, without the error.
     const logged = line.startsWith("panic: ") &&
-      lines.slice(Math.max(0, i - 3), i).map(messageOf).some((before) =>
+      lines.slice(Math.max(0, index - 3), index).map(messageOf).some((before) =>
         found !== undefined && before?.startsWith(found)
       );
     return found === undefined || logged ? [] : judged(found);

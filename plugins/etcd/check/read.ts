@@ -98,9 +98,13 @@ export function readEtcd(
 }
 
 /** A node that has never run has no setting yet. */
-const logInUse = (told: EtcdSettings, view: ServiceView | undefined, o: EtcdOptions): string | undefined =>
+const logInUse = (
+  told: EtcdSettings,
+  view: ServiceView | undefined,
+  options: EtcdOptions,
+): string | undefined =>
   inEffect(told, "ETCD_WAL_DIR")?.value ??
-    (view?.identity !== undefined && view.pristine === "no" ? `${o.dataDir}/member/wal` : undefined);
+    (view?.identity !== undefined && view.pristine === "no" ? `${options.dataDir}/member/wal` : undefined);
 
 const isLocal = (url: string): boolean =>
   /^[a-z]+:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(url);
@@ -285,8 +289,8 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
 export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
   return Object.fromEntries(members.map((m) => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
 }
-function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
-  if (asked === undefined) return m.name === "" && m.clientUrls.length === 0 ? "no" : "unknown";
+function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
+  if (asked === undefined) return member.name === "" && member.clientUrls.length === 0 ? "no" : "unknown";
   if (asked.code === "timedOut") return "no";
   if (asked.code !== 0) {
     if (asked.err.includes("etcdserver: permission denied")) return "yes";
@@ -295,11 +299,11 @@ function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
     const own = /x509|tls: |certificate|authentication handshake|user name is empty|auth token|cannot read/;
     return silent.test(asked.err) && !own.test(asked.err) ? "no" : "unknown";
   }
-  if (m.role === "voter") {
-    return identityOf(objectOf(parseJson(asked.out)).header)?.memberId === m.id ? "yes" : "unknown";
+  if (member.role === "voter") {
+    return identityOf(objectOf(parseJson(asked.out)).header)?.memberId === member.id ? "yes" : "unknown";
   }
   // One of its URLs is enough; the others may be for other networks.
   const statuses = listOf(parseJson(asked.out)).map((e) => objectOf(objectOf(e).Status));
-  const own = statuses.find((s) => identityOf(s.header)?.memberId === m.id);
+  const own = statuses.find((s) => identityOf(s.header)?.memberId === member.id);
   return own === undefined ? "unknown" : localOf({}, own);
 }

@@ -16,23 +16,27 @@ export function unreadFileNotices(
   asks: Asks,
   told: EtcdSettings,
   node: HostNode,
-  o: EtcdOptions,
+  options: EtcdOptions,
 ): readonly Notice[] {
-  if (configFileOf(told) !== undefined || !isUnread(outputOf(asks.unit) ?? "", o.envFile)) return [];
+  if (configFileOf(told) !== undefined || !isUnread(outputOf(asks.unit) ?? "", options.envFile)) return [];
   if (asks.told?.code !== 0) return [];
-  const keys = lacking(new Map(assignmentsIn(asks.told)), node, o);
+  const keys = lacking(new Map(assignmentsIn(asks.told)), node, options);
   return keys.length === 0 ? [] : [{
     code: "unit",
-    text: `${o.unit} does not read ${o.envFile}, so Quorate cannot set ${keys.join(", ")}. ` +
-      `Add EnvironmentFile=-${o.envFile} to the unit, or pass these settings in the unit`,
+    text: `${options.unit} does not read ${options.envFile}, so Quorate cannot set ${keys.join(", ")}. ` +
+      `Add EnvironmentFile=-${options.envFile} to the unit, or pass these settings in the unit`,
   }];
 }
 
 /** `given` has the flags and variables that etcd gets. A flag overrides the file anyway, and warnings.ts reports that. */
-function lacking(given: ReadonlyMap<string, string>, node: HostNode, o: EtcdOptions): readonly string[] {
+function lacking(
+  given: ReadonlyMap<string, string>,
+  node: HostNode,
+  options: EtcdOptions,
+): readonly string[] {
   // Without `configureMembers`, only a node that joins gets settings. It has no address to listen on yet.
-  if (!o.configureMembers && (given.has(LISTEN_PEER) || given.has(LISTEN_CLIENT))) return [];
-  return Object.entries(ownSettings(o, node)).filter(([key, wanted]) => {
+  if (!options.configureMembers && (given.has(LISTEN_PEER) || given.has(LISTEN_CLIENT))) return [];
+  return Object.entries(ownSettings(options, node)).filter(([key, wanted]) => {
     const names = [key, otherName(key) ?? key];
     if (names.some((name) => given.has(flagOf(name)))) return false;
     const value = names.map((name) => given.get(name)).find((one) => one !== undefined);

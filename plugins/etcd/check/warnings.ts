@@ -71,8 +71,10 @@ export function startFaults(
   told: EtcdSettings,
   options: EtcdOptions,
 ): readonly string[] {
-  const { unit, envFile } = options, version = parseVersion(program);
-  const alone = aloneBy(told, options), moves = movesBy(told, options);
+  const { unit, envFile } = options;
+  const version = parseVersion(program);
+  const alone = aloneBy(told, options);
+  const moves = movesBy(told, options);
   const ends = version === undefined ? [] : rejectedBy(version, told);
   return [
     alone &&
@@ -93,7 +95,8 @@ function settingNotices(
   told: EtcdSettings,
   options: EtcdOptions,
 ): readonly Notice[] {
-  const version = parseVersion(program), layout = layoutProblem(told, options);
+  const version = parseVersion(program);
+  const layout = layoutProblem(told, options);
   const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.setting);
   const texts = [
     ...startFaults(program, told, options),
@@ -115,8 +118,8 @@ const passes = (unit: string, told: EtcdSettings, key: string): string =>
   `${unit} passes ${flagOf(key)}=${flagged(told, key)}`;
 
 /** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
-function overriddenCa(o: EtcdOptions): readonly string[] {
-  const [tls, file] = [tlsFor(o, "clients"), o.env.ETCD_TRUSTED_CA_FILE];
+function overriddenCa(options: EtcdOptions): readonly string[] {
+  const [tls, file] = [tlsFor(options, "clients"), options.env.ETCD_TRUSTED_CA_FILE];
   if (tls === undefined || file === undefined || file === tls.ca) return [];
   if (file === "none" && !tls.clientCertAuth) return [];
   return [
@@ -126,28 +129,30 @@ function overriddenCa(o: EtcdOptions): readonly string[] {
 }
 
 /** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */
-function plainPeersByFlag(told: EtcdSettings, o: EtcdOptions): readonly string[] {
+function plainPeersByFlag(told: EtcdSettings, options: EtcdOptions): readonly string[] {
   const urls = flagged(told, "ETCD_LISTEN_PEER_URLS");
-  return !o.configureMembers || tlsFor(o, "peers") === undefined || !urls?.startsWith("http:") ? [] : [
-    `peers connect without TLS, because ${o.unit} passes --listen-peer-urls=${urls}: move that flag into ${o.envFile} ` +
-    `as ETCD_LISTEN_PEER_URLS, and restart etcd (${ONE_AT_A_TIME}). The next run then turns TLS on`,
-  ];
+  return !options.configureMembers || tlsFor(options, "peers") === undefined || !urls?.startsWith("http:")
+    ? []
+    : [
+      `peers connect without TLS, because ${options.unit} passes --listen-peer-urls=${urls}: move that flag into ${options.envFile} ` +
+      `as ETCD_LISTEN_PEER_URLS, and restart etcd (${ONE_AT_A_TIME}). The next run then turns TLS on`,
+    ];
 }
 
 /** The settings of the config that have no effect. Of a list of URLs only the scheme counts, because hosts may name other addresses. */
-function overriddenByLaterFile(told: EtcdSettings, o: EtcdOptions): readonly string[] {
-  if (!o.configureMembers || configFileOf(told) !== undefined) return [];
+function overriddenByLaterFile(told: EtcdSettings, options: EtcdOptions): readonly string[] {
+  if (!options.configureMembers || configFileOf(told) !== undefined) return [];
   const later = (key: string): string | undefined => told[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
-    tlsFor(o, side) !== undefined && later(key)?.includes("https:") === false;
+    tlsFor(options, side) !== undefined && later(key)?.includes("https:") === false;
   const keys = [
-    ...Object.entries(o.env).flatMap(([key, wanted]) => (later(key) ?? wanted) === wanted ? [] : key),
+    ...Object.entries(options.env).flatMap(([key, wanted]) => (later(key) ?? wanted) === wanted ? [] : key),
     ...isPlain(LISTEN_PEER, "peers") ? [LISTEN_PEER] : [],
     ...isPlain(LISTEN_CLIENT, "clients") ? [LISTEN_CLIENT] : [],
   ];
   return [...new Set(keys)].map((key) =>
-    `the config's ${key} has no effect, because ${o.unit} reads another file after ${o.envFile} that sets it. ` +
-    `Move that line into ${o.envFile}; \`systemctl cat ${o.unit}\` lists the files`
+    `the config's ${key} has no effect, because ${options.unit} reads another file after ${options.envFile} that sets it. ` +
+    `Move that line into ${options.envFile}; \`systemctl cat ${options.unit}\` lists the files`
   );
 }
 

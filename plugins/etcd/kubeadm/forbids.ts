@@ -126,7 +126,8 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
       `move that file out of the kubelet's manifest folder on ${name}`,
     );
   }
-  const on = options[ON_NODE] ?? (() => options), own = ownDirectory(name, on(name), on(""));
+  const on = options[ON_NODE] ?? (() => options);
+  const own = ownDirectory(name, on(name), on(""));
   if (own !== undefined) return own;
   const flaw = manifest && flawOf(manifest, options.dataDir);
   return flaw === undefined ? undefined : unsupported(
@@ -138,9 +139,12 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
 }
 
 /** Also asked before a restart, which must not stop a member that would stay down. */
-export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions): Objection | undefined {
-  const { name } = n, facts = seen.nodes[name], pod = podOf(facts), path = options.manifest ?? "";
-  const stuck = cannotStop(n, seen, options);
+export function cannotStart(node: HostNode, seen: Observation, options: EtcdOptions): Objection | undefined {
+  const { name } = node;
+  const facts = seen.nodes[name];
+  const pod = podOf(facts);
+  const path = options.manifest ?? "";
+  const stuck = cannotStop(node, seen, options);
   if (pod === undefined || stuck !== undefined) return stuck;
   // `kubeadm join` needs a cluster that serves.
   if (pod.manifest === undefined && seen.state !== "held") {
@@ -189,22 +193,23 @@ export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions
   );
 }
 
-function cannotJoin(n: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
-  const facts = nodes[n.name], { noCertificate } = detailsOf(facts);
+function cannotJoin(node: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
+  const facts = nodes[node.name];
+  const { noCertificate } = detailsOf(facts);
   const url = podOf(facts)?.manifest?.flags["--initial-advertise-peer-urls"];
-  const otherUrl = url === undefined || url === peerUrl(n, options) ? undefined : unsupported(
+  const otherUrl = url === undefined || url === peerUrl(node, options) ? undefined : unsupported(
     "peerUrl",
-    n.name,
-    `the manifest on ${n.name} has the peer URL ${url}, but the config says ${peerUrl(n, options)}`,
-    `correct the address of ${n.name} in the config, or the peer URL in the manifest`,
+    node.name,
+    `the manifest on ${node.name} has the peer URL ${url}, but the config says ${peerUrl(node, options)}`,
+    `correct the address of ${node.name} in the config, or the peer URL in the manifest`,
   );
   const uncertified = noCertificate === undefined || options.tls?.issue !== undefined
     ? undefined
     : unsupported(
       "certificate",
-      n.name,
-      `${n.name} has no certificate at ${noCertificate}`,
-      `run \`kubeadm init phase certs\` for etcd-server, etcd-peer and etcd-healthcheck-client on ${n.name}`,
+      node.name,
+      `${node.name} has no certificate at ${noCertificate}`,
+      `run \`kubeadm init phase certs\` for etcd-server, etcd-peer and etcd-healthcheck-client on ${node.name}`,
     );
   return allObjections([otherUrl, uncertified]);
 }

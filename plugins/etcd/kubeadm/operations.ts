@@ -63,22 +63,22 @@ function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<
   ]);
 }
 
-const stage = (n: HostNode, c: Context) => [
-  ...clearLatch(n, c.seen, layout(c)),
+const stage = (node: HostNode, context: Context) => [
+  ...clearLatch(node, context.seen, layout(context)),
   {
     ...stageNode(
-      n,
-      layout(c),
-      sh`quorate_clear_remains ${c.options.dataDir} etcd_pod_disk_id ${c.options.unit} etcd 'member/*' && quorate_stage ${c.service} ${c.options.unit} ${c.options.dataDir}`,
+      node,
+      layout(context),
+      sh`quorate_clear_remains ${context.options.dataDir} etcd_pod_disk_id ${context.options.unit} etcd 'member/*' && quorate_stage ${context.service} ${context.options.unit} ${context.options.dataDir}`,
     ),
-    title: `prepare ${n.name}: remove the fence, and create an empty data directory`,
+    title: `prepare ${node.name}: remove the fence, and create an empty data directory`,
   },
 ];
 
-const configure = (n: HostNode, c: Context) => [
+const configure = (n: HostNode, context: Context) => [
   step(
     `configure:${n.name}`,
-    run(sh`etcd_pod_configure ${derived("initialCluster")} && quorate_enable ${c.options.unit}`),
+    run(sh`etcd_pod_configure ${derived("initialCluster")} && quorate_enable ${context.options.unit}`),
     {
       title: `write the live member list into the manifest on ${n.name}`,
       on: node(n),
@@ -90,24 +90,36 @@ const configure = (n: HostNode, c: Context) => [
 ];
 
 /** The seal restarts the member, so it is written before the member gets its vote. */
-function catchUp(n: HostNode, c: Context) {
-  const timeoutMs = Math.max(c.joinTimeoutMs, LISTEN_MS);
-  return [waitInSync(n, timeoutMs), seal(`seal:${n.name}`, n, c), waitInSyncAgain(n, timeoutMs)];
+function catchUp(node: HostNode, context: Context) {
+  const timeoutMs = Math.max(context.joinTimeoutMs, LISTEN_MS);
+  return [
+    waitInSync(node, timeoutMs),
+    seal(`seal:${node.name}`, node, context),
+    waitInSyncAgain(node, timeoutMs),
+  ];
 }
 
-function resume(n: HostNode, c: Context, change: ChangeOf<"bootstrap" | "restart" | "repairCrashed">) {
+function resume(
+  node: HostNode,
+  context: Context,
+  change: ChangeOf<"bootstrap" | "restart" | "repairCrashed">,
+) {
   if (change.case !== "repairCrashed") {
-    return cannotStart(n, c.seen, c.options) ? [] : [{ ...startTogether(n, c), timeoutMs: RESTART_MS }];
+    return cannotStart(node, context.seen, context.options)
+      ? []
+      : [{ ...startTogether(node, context), timeoutMs: RESTART_MS }];
   }
   // A member that is down anyway is sealed without a further restart.
-  const manifest = podOf(c.seen.nodes[n.name])?.manifest;
-  const seals = c.options.configureMembers && manifest !== undefined && !isSealed(manifest);
-  const command = seals ? sh`quorate_enable ${c.options.unit} && etcd_pod_seal ${c.options.unit}` : undefined;
-  return [{ ...startOwn(n, c.seen, layout(c), command), timeoutMs: RESTART_MS }];
+  const manifest = podOf(context.seen.nodes[node.name])?.manifest;
+  const seals = context.options.configureMembers && manifest !== undefined && !isSealed(manifest);
+  const command = seals
+    ? sh`quorate_enable ${context.options.unit} && etcd_pod_seal ${context.options.unit}`
+    : undefined;
+  return [{ ...startOwn(node, context.seen, layout(context), command), timeoutMs: RESTART_MS }];
 }
 
 /** The seal is the only setting that Quorate keeps in a manifest. */
-const reconfigure = (n: HostNode, c: Context) => [seal(`restart:${n.name}`, n, c)];
+const reconfigure = (node: HostNode, context: Context) => [seal(`restart:${node.name}`, node, context)];
 
 const seal = (id: string, n: HostNode, { options }: Context) =>
   step(id, run(sh`etcd_pod_seal ${options.unit}`), {
@@ -141,9 +153,11 @@ const operations = {
 type Recovery = ChangeOf<"recover" | "restore">;
 
 /** The data of an impostor is set aside after the latch names the new cluster, and then has its own id again. */
-const { fenceAll, activate } = q.recoveryPhases(layout, (f: Recovery, c: Context) => {
-  const whose = f.case === "restore" ? podOf(c.seen.nodes[f.node.name])?.impostorId : undefined;
-  return { ...newCluster(f, c), ...whose === undefined ? {} : { whose } };
+const { fenceAll, activate } = q.recoveryPhases(layout, (recovery: Recovery, context: Context) => {
+  const whose = recovery.case === "restore"
+    ? podOf(context.seen.nodes[recovery.node.name])?.impostorId
+    : undefined;
+  return { ...newCluster(recovery, context), ...whose === undefined ? {} : { whose } };
 });
 
 /** The phases of etcd in kubeadm's static pods. */
@@ -152,9 +166,9 @@ export const kubeadmPhases = {
   ...recoveryPhases,
   fenceAll,
   activate,
-  checkTools: (f: Recovery) => [canBump(f.node)],
-  referToKubeadm: (f: ChangeOf<"bootstrap" | "upgrade" | "downgrade">) => [
-    step("refuse", refuse(f.case === "bootstrap" ? NO_BOOTSTRAP : NO_UPGRADE)),
+  checkTools: (recovery: Recovery) => [canBump(recovery.node)],
+  referToKubeadm: (change: ChangeOf<"bootstrap" | "upgrade" | "downgrade">) => [
+    step("refuse", refuse(change.case === "bootstrap" ? NO_BOOTSTRAP : NO_UPGRADE)),
   ],
 };
 

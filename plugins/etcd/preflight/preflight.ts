@@ -39,35 +39,36 @@ import { inEffect } from "../settings/effective.ts";
 import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
 
-const alone = (n: HostNode, c: Cluster): string =>
-  peerUrlsToJoin(n, c).map((url) => `${nameToJoin(n, c)}=${url}`).join(",");
+const alone = (node: HostNode, cluster: Cluster): string =>
+  peerUrlsToJoin(node, cluster).map((url) => `${nameToJoin(node, cluster)}=${url}`).join(",");
 
 /** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
-function keptFiles(n: HostNode, c: Cluster): Settings {
-  const written = settingsToJoin(n, c, undefined), there = c.seen.nodes[n.name]?.settings ?? {};
+function keptFiles(node: HostNode, cluster: Cluster): Settings {
+  const written = settingsToJoin(node, cluster, undefined);
+  const there = cluster.seen.nodes[node.name]?.settings ?? {};
   return Object.fromEntries(
-    Object.entries(ownSettings({ ...c.options, env: {} }, n))
+    Object.entries(ownSettings({ ...cluster.options, env: {} }, node))
       .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
       .map(([key, path]) => [key, inEffect(there, key)?.value ?? path]),
   );
 }
 
 /** The URLs and the certificates with which a node is going to start. */
-export const settingsAtStart = (n: HostNode, c: Cluster): Settings => ({
-  ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrlsToJoin(n, c).join(","),
-  ...settingsToJoin(n, c, undefined),
-  ...keptFiles(n, c),
+export const settingsAtStart = (node: HostNode, cluster: Cluster): Settings => ({
+  ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrlsToJoin(node, cluster).join(","),
+  ...settingsToJoin(node, cluster, undefined),
+  ...keptFiles(node, cluster),
 });
 
-export function preflight(n: HostNode, c: Context, change: Change) {
-  const { options: o, seen } = c;
+export function preflight(n: HostNode, context: Context, change: Change) {
+  const { options: o, seen } = context;
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const settings = initialSettings(n, c, "new", alone(n, c), versionToStart(n, c))
-    .concat(settingWords(keptFiles(n, c)));
+  const settings = initialSettings(n, context, "new", alone(n, context), versionToStart(n, context))
+    .concat(settingWords(keptFiles(n, context)));
   return [
-    ...writeUnit(n, c),
+    ...writeUnit(n, context),
     ...readdress(n, seen, o),
     ...given(peers.length > 0 && n, (at) => [
       step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
@@ -86,12 +87,12 @@ export function preflight(n: HostNode, c: Context, change: Change) {
  * Tests that a running member could start again. There is no test start in a container, nor half-way through an upgrade, whose own
  * steps test the binary and roll back.
  */
-export const restartPreflightOf = (o: EtcdOptions): TestOn<"restart"> => (n, seen, settings) => {
-  const isContained = o.manifest !== undefined || o.container;
-  const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
-  const binary = hasTestStart ? o.binary : isContained ? "container" : "";
-  const now = inTransition(o, seen);
-  return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
-    clientUrl(n, now)
-  } ${hasTestStart ? settingWords(settings) : []}`;
+export const restartPreflightOf = (options: EtcdOptions): TestOn<"restart"> => (node, seen, settings) => {
+  const isContained = options.manifest !== undefined || options.container;
+  const hasTestStart = !isContained && detailsOf(seen.nodes[node.name]).former === undefined;
+  const binary = hasTestStart ? options.binary : isContained ? "container" : "";
+  const now = inTransition(options, seen);
+  return sh`etcd_can_return ${binary} ${options.envFile} ${memberName(node.name, options)} ${
+    peerUrl(node, now)
+  } ${clientUrl(node, now)} ${hasTestStart ? settingWords(settings) : []}`;
 };

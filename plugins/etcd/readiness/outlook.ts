@@ -15,24 +15,26 @@ import { spaceDetails } from "../tasks/space.ts";
 
 const NO_FSYNC = "ETCD_UNSAFE_NO_FSYNC";
 
-export function etcdOutlook(o: EtcdOptions, facts: NodeFacts, seen: Observation): Outlook {
-  const { manifest } = podOf(facts) ?? {}, told = manifest?.flags ?? facts.settings;
+export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observation): Outlook {
+  const { manifest } = podOf(facts) ?? {};
+  const told = manifest?.flags ?? facts.settings;
   const { peerUrls = [], clientUrls = [] } = memberOn(seen, facts.node) ?? {};
   const usesTls = [...peerUrls, ...clientUrls].some((url) => url.startsWith("https:"));
   if (told === undefined) return { usesTls };
-  const { space } = spaceDetails(facts), noFsync = inEffect(told, NO_FSYNC);
+  const { space } = spaceDetails(facts);
+  const noFsync = inEffect(told, NO_FSYNC);
   const alarm = { name: "NOSPACE", unblock: "" };
   return {
     usesTls,
     emptyStart: emptyStart(told, seen.members.length),
     startFaults: manifest === undefined
-      ? startFaults(facts.installed ?? facts.view?.version, told, o)
+      ? startFaults(facts.installed ?? facts.view?.version, told, options)
       : forcesNewCluster(manifest)
       ? [
-        `at its next start etcd would remove all other members: remove --force-new-cluster from ${o.manifest}`,
+        `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
       ]
       : [],
-    unflushed: isOn(noFsync?.value ?? o.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
+    unflushed: isOn(noFsync?.value ?? options.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
     whenFull: space && {
       details: { ...facts.details, space: { ...space, size: space.quota } },
       notices: [{ code: "alarm", text: "the alarm NOSPACE is raised", alarm }],

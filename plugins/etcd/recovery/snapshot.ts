@@ -24,7 +24,8 @@ const DATABASE =
 /** Reads a snapshot, or a copy of `member/snap/db`; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const damaged = (hash: string | undefined, damage: string) => ({ revision: undefined, hash, damage });
-  const hasSum = file.size % SECTOR === SUM && file.size > SUM, length = file.size - (hasSum ? SUM : 0);
+  const hasSum = file.size % SECTOR === SUM && file.size > SUM;
+  const length = file.size - (hasSum ? SUM : 0);
   const tree = length % SECTOR === 0 ? await treeOf(file, length) : undefined;
   if (!hasSum && (tree === undefined || tree.pages * BigInt(tree.pageSize) > length)) {
     return damaged(undefined, "it was cut off, or is not a snapshot or a database of etcd");
@@ -121,7 +122,8 @@ async function compactedIn(tree: Tree): Promise<bigint> {
 
 /** The first change at or after each power of two. A change is never rewritten, and only a compaction removes it. */
 async function landmarksOf(tree: Tree, revision: bigint): Promise<SnapshotSight["landmarks"]> {
-  const root = await bucketIn(tree, "key"), found: Record<string, { at: number; digest: string }> = {};
+  const root = await bucketIn(tree, "key");
+  const found: Record<string, { at: number; digest: string }> = {};
   for (let from = 2n; from <= revision; from *= 2n) {
     const change = await firstChange(tree, root, from, { left: MOST_PAGES });
     if (change !== undefined) {
@@ -133,7 +135,8 @@ async function landmarksOf(tree: Tree, revision: bigint): Promise<SnapshotSight[
 
 /** The changes of one transaction share a revision, and a compaction may remove only some. So the sub revision is the fraction. */
 function positionOf(key: Uint8Array): number {
-  const view = viewOf(key), sub = key.length < 17 ? 0 : Number(view.getBigUint64(9));
+  const view = viewOf(key);
+  const sub = key.length < 17 ? 0 : Number(view.getBigUint64(9));
   return Number(view.getBigUint64(0)) + Math.min(sub, 2 ** 20 - 1) / 2 ** 20;
 }
 
@@ -252,23 +255,26 @@ async function pageAt({ file, pageSize, end }: Tree, id: bigint): Promise<Page |
 function pageOf(bytes: Uint8Array): Page | undefined {
   if (bytes.length < HEADER) return undefined;
   const view = viewOf(bytes);
-  const flags = view.getUint16(8, true), count = view.getUint16(10, true);
+  const flags = view.getUint16(8, true);
+  const count = view.getUint16(10, true);
   return (flags !== LEAF && flags !== BRANCH) || HEADER + count * ELEMENT > bytes.length
     ? undefined
     : { leaf: flags === LEAF, count, bytes, view };
 }
-function leafAt({ bytes, view }: Page, i: number) {
-  const at = HEADER + i * ELEMENT;
+function leafAt({ bytes, view }: Page, index: number) {
+  const at = HEADER + index * ELEMENT;
   const from = at + view.getUint32(at + 4, true);
-  const middle = from + view.getUint32(at + 8, true), end = middle + view.getUint32(at + 12, true);
+  const middle = from + view.getUint32(at + 8, true);
+  const end = middle + view.getUint32(at + 12, true);
   return end > bytes.length
     ? undefined
     : { key: bytes.subarray(from, middle), value: bytes.subarray(middle, end) };
 }
-function branchAt({ bytes, view, count }: Page, i: number) {
-  if (i < 0 || i >= count) return undefined;
-  const at = HEADER + i * ELEMENT;
-  const from = at + view.getUint32(at, true), end = from + view.getUint32(at + 4, true);
+function branchAt({ bytes, view, count }: Page, index: number) {
+  if (index < 0 || index >= count) return undefined;
+  const at = HEADER + index * ELEMENT;
+  const from = at + view.getUint32(at, true);
+  const end = from + view.getUint32(at + 4, true);
   return end > bytes.length
     ? undefined
     : { key: bytes.subarray(from, end), child: view.getBigUint64(at + 8, true) };

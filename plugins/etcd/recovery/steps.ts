@@ -36,39 +36,41 @@ const REPLAY_MS = 3_600_000;
 type Recovery = ChangeOf<"recover" | "restore">;
 
 /** Calls a shell function that prepares a new cluster from the node's disk. */
-function fromDisk(prepare: q.Command, f: Recovery, c: Context): q.Command {
-  const { node: n, token } = f, o = c.options, end = f.case === "recover" ? f.loadedEnd : undefined;
+function fromDisk(prepare: q.Command, recovery: Recovery, context: Context): q.Command {
+  const { node: n, token } = recovery;
+  const o = context.options;
+  const end = recovery.case === "recover" ? recovery.loadedEnd : undefined;
   const loaded = end === undefined
     ? sh``
     : sh`etcd_loaded_term=${`${end.term}`} etcd_loaded_index=${`${end.index}`} && `;
   const words = sh`${o.unit} ${o.dataDir} ${o.binary} ${n.name} ${peerUrl(n, o)} ${token}`;
-  return withTemporaryClient(f, c, sh`${loaded}${prepare} ${words}`);
+  return withTemporaryClient(recovery, context, sh`${loaded}${prepare} ${words}`);
 }
 
 /** A restore has written the unit and prepared its data before anything is fenced. */
-export function newCluster(f: Recovery, c: Context) {
-  const title = `prepare a new cluster from the data of ${f.node.name}, in a separate directory`;
-  const isFromDisk = f.case === "recover";
+export function newCluster(recovery: Recovery, context: Context) {
+  const title = `prepare a new cluster from the data of ${recovery.node.name}, in a separate directory`;
+  const isFromDisk = recovery.case === "recover";
   return {
-    whose: f.memberId ?? "none",
-    unit: given(isFromDisk, () => writeUnit(f.node, c)),
+    whose: recovery.memberId ?? "none",
+    unit: given(isFromDisk, () => writeUnit(recovery.node, context)),
     steps: given(
       isFromDisk,
-      () => [prepareNewCluster(f.node, fromDisk(sh`etcd_ready_disk`, f, c), title)],
+      () => [prepareNewCluster(recovery.node, fromDisk(sh`etcd_ready_disk`, recovery, context), title)],
     ),
-    ...startWithLog(c),
+    ...startWithLog(context),
   };
 }
 
 const { fenceAll, prepareData, activate, startAlone } = q.recoveryPhases(layout, newCluster);
 
 export const recoveryPhases = {
-  writeUnit: (f: Recovery, c: Context) => writeUnit(f.node, c),
-  readdress: (f: Recovery, c: Context) => atNewAddress(f.node, c),
+  writeUnit: (recovery: Recovery, context: Context) => writeUnit(recovery.node, context),
+  readdress: (recovery: Recovery, context: Context) => atNewAddress(recovery.node, context),
   /** Tests a copy before anything is fenced. That copy is used if nothing has been written since. */
-  rehearse: (f: ChangeOf<"recover">, c: Context) =>
-    given(!f.decided && f.node, (n) => [
-      step(`rehearse:${n.name}`, run(fromDisk(sh`etcd_rehearse`, f, c)), {
+  rehearse: (change: ChangeOf<"recover">, context: Context) =>
+    given(!change.decided && change.node, (n) => [
+      step(`rehearse:${n.name}`, run(fromDisk(sh`etcd_rehearse`, change, context)), {
         title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
         on: node(n),
         effect: nothing,
@@ -76,7 +78,7 @@ export const recoveryPhases = {
         timeoutMs: REPLAY_MS,
       }),
     ]),
-  configureAlone: (f: Recovery, c: Context) => configureAlone(f.node, c),
+  configureAlone: (recovery: Recovery, context: Context) => configureAlone(recovery.node, context),
   unpackSnapshot,
   fenceAll,
   prepareData,
@@ -113,10 +115,11 @@ function bump({ ageMs = 0 }: KeptSnapshot) {
 }
 
 /** A host that never was a member has no settings yet. Those of a former member stay as they are. */
-function configureAlone(n: HostNode, c: Context) {
-  const o = c.options, facts = c.seen.nodes[n.name];
+function configureAlone(n: HostNode, context: Context) {
+  const o = context.options;
+  const facts = context.seen.nodes[n.name];
   return given(facts?.latch === "none" && facts.data.state !== "present", () => {
-    const alone = { ...c, seen: { ...c.seen, members: [] } };
+    const alone = { ...context, seen: { ...context.seen, members: [] } };
     const cluster = `${memberName(n.name, o)}=${peerUrl(n, o)}`;
     const settings = initialSettings(n, alone, "existing", cluster, facts?.installed);
     const command = sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${settings}`;
@@ -131,15 +134,21 @@ function configureAlone(n: HostNode, c: Context) {
   });
 }
 
-function unpackSnapshot(f: ChangeOf<"restore">, c: Context) {
-  const { node: n, token, snapshot } = f, { service, options: o } = c;
-  const file = `/var/lib/quorate/${service}/restore.db`, url = peerUrl(n, o);
+function unpackSnapshot(change: ChangeOf<"restore">, context: Context) {
+  const { node: n, token, snapshot } = change;
+  const { service, options: o } = context;
+  const file = `/var/lib/quorate/${service}/restore.db`;
+  const url = peerUrl(n, o);
   const words = sh`${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`;
   return [
     putSnapshot(n, snapshot, file),
     prepareNewCluster(
       n,
-      withTemporaryClient(f, c, sh`etcd_temporary_binary=${o.binary} && etcd_ready_snapshot ${words}`),
+      withTemporaryClient(
+        change,
+        context,
+        sh`etcd_temporary_binary=${o.binary} && etcd_ready_snapshot ${words}`,
+      ),
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
       snapshot,
     ),

@@ -27,20 +27,20 @@ import { type EtcdOptions, portsOn } from "../options.ts";
 import { storedMembers } from "../check/member_list.ts";
 import { versionSaid } from "../versions/version.ts";
 
-export const etcdSurvey = (o: EtcdOptions): Survey => ({
+export const etcdSurvey = (options: EtcdOptions): Survey => ({
   ask: (_, silent) =>
     [
-      toolsPath(o),
+      toolsPath(options),
       'ask log 0 etcd_log_survey "$dir" &',
       'ask ahead 0 etcd_snaps_ahead "$dir" &',
       'ask ages 0 etcd_data_ages "$dir" &',
       'ask v2 0 etcd_has_v2_keys "$dir" &',
       'ask members 0 etcd_disk_members "$dir" &',
       'ask revision 0 etcd_database_revision "$dir/member/snap/db" &',
-      `ask errors 0 etcd_database_errors ${quote(o.unit)} "$dir/member/snap/db" &`,
-      `ask version 0 etcd_version 3 ${quote(o.binary)} &`,
+      `ask errors 0 etcd_database_errors ${quote(options.unit)} "$dir/member/snap/db" &`,
+      `ask version 0 etcd_version 3 ${quote(options.binary)} &`,
       'ask ready 0 quorate_ready "$dir" etcd_disk_id &',
-      ...silent.flatMap((node) => askHosts([node], portsOn(node, o))),
+      ...silent.flatMap((node) => askHosts([node], portsOn(node, options))),
       "wait",
     ].join("\n"),
   read: (asks, silent) => ({
@@ -55,8 +55,8 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
   }),
 });
 
-export const etcdLoad = (service: string, o: EtcdOptions): DiskLoad => ({
-  command: () => sh`etcd_load ${service} ${o.unit} ${o.dataDir} ${o.binary}`,
+export const etcdLoad = (service: string, options: EtcdOptions): DiskLoad => ({
+  command: () => sh`etcd_load ${service} ${options.unit} ${options.dataDir} ${options.binary}`,
   read(line) {
     const [, term, index] = /term (\d+), index (\d+)$/.exec(line) ?? [];
     return term === undefined || index === undefined

@@ -46,7 +46,7 @@ interface Stale {
 export function readStale(
   { addresses }: Asks,
   told: EtcdSettings,
-  n: HostNode,
+  node: HostNode,
   own: RecordedMember | undefined,
 ): Stale {
   if (addresses?.code !== 0) return { all: [], recorded: undefined };
@@ -57,7 +57,7 @@ export function readStale(
   const hostsOf = (keys: readonly string[]) =>
     keys.flatMap((key) => urlsOf(inEffect(told, key))).flatMap((url) => hostIn(url) ?? []);
   // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
-  const address = canonicalIp(n.address) ?? n.address;
+  const address = canonicalIp(node.address) ?? node.address;
   const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
   const recorded = peers.every((host) => host !== address && isGone(host)) ? peers[0] : undefined;
   const listens = lines.includes("nonlocal") ? [] : hostsOf(LISTEN).filter(isGone);
@@ -81,18 +81,18 @@ interface Correction extends Setting {
 }
 
 /** The settings that name an address that the host no longer has. */
-function correctionsOf(told: EtcdSettings, n: HostNode, o: EtcdOptions): readonly Correction[] {
+function correctionsOf(told: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] {
   const stale = told[STALE]?.split(",") ?? [];
-  const address = canonicalIp(n.address);
+  const address = canonicalIp(node.address);
   // etcd binds to addresses only. A wildcard in place of the old one would expose the member more than before.
   const bind = address === undefined
-    ? (o.configureMembers ? told[RESOLVED] : undefined)
+    ? (options.configureMembers ? told[RESOLVED] : undefined)
     : stale.includes(address)
     ? undefined
     : address;
   return [...LISTEN, ...ADVERTISE].flatMap((key) => {
     const setting = inEffect(told, key);
-    const to = LISTEN.includes(key) ? bind : address ?? n.address;
+    const to = LISTEN.includes(key) ? bind : address ?? node.address;
     const isStale = (url: string): boolean => stale.includes(hostIn(url) ?? "") && hostIn(url) !== to;
     if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
     const moved = urlsOf(setting).map((url) =>
@@ -111,17 +111,20 @@ const isWritable = ({ by, wanted }: Correction, told: EtcdSettings): boolean =>
   (by === "envFile" || by === "unit");
 
 /** Corrections that only an operator can make. A member with data ignores its initial peer URL, and one that joins gets it from us. */
-const manual = (told: EtcdSettings, n: HostNode, o: EtcdOptions): readonly Correction[] =>
-  correctionsOf(told, n, o).filter((one) => !isWritable(one, told) && !one.key.startsWith("ETCD_INITIAL_"));
+const manual = (told: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] =>
+  correctionsOf(told, node, options).filter((one) =>
+    !isWritable(one, told) && !one.key.startsWith("ETCD_INITIAL_")
+  );
 
 /** The address that keeps a member from serving although Quorate starts it. */
 export const lastingAddress = (
   stale: Stale,
   told: EtcdSettings,
-  n: HostNode,
-  o: EtcdOptions,
+  node: HostNode,
+  options: EtcdOptions,
 ): string | undefined =>
-  stale.recorded ?? (!o.configureMembers || manual(told, n, o).length > 0 ? stale.all[0] : undefined);
+  stale.recorded ??
+    (!options.configureMembers || manual(told, node, options).length > 0 ? stale.all[0] : undefined);
 
 /** The member listens on an address that its host has lost, and Quorate replaces all such settings before it starts the member. */
 export const correctsAtStart = (settings: EtcdSettings, host: HostNode, options: EtcdOptions): boolean =>
@@ -129,14 +132,14 @@ export const correctsAtStart = (settings: EtcdSettings, host: HostNode, options:
   correctionsOf(settings, host, options).some(({ key }) => LISTEN.includes(key));
 
 /** Writes the node's address in place of those that its host no longer has. No steps if there are none. */
-export function readdress(n: HostNode, seen: Observation, o: EtcdOptions) {
+export function readdress(n: HostNode, seen: Observation, options: EtcdOptions) {
   const told = seen.nodes[n.name]?.settings ?? {};
-  const words = correctionsOf(told, n, o).filter((one) => isWritable(one, told)).map(({ key, wanted = "" }) =>
-    text`${key}=${wanted}`
-  );
+  const words = correctionsOf(told, n, options).filter((one) => isWritable(one, told)).map((
+    { key, wanted = "" },
+  ) => text`${key}=${wanted}`);
   return given(words.length > 0 && n, (at) => [
-    step(`readdress:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${words}`), {
-      title: `write the new address of ${n.name}, ${n.address}, into ${o.envFile}`,
+    step(`readdress:${n.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${words}`), {
+      title: `write the new address of ${n.name}, ${n.address}, into ${options.envFile}`,
       on: node(at),
       effect: configures(n, "unchanged"),
       idempotent: true,
@@ -145,22 +148,22 @@ export function readdress(n: HostNode, seen: Observation, o: EtcdOptions) {
 }
 
 /** The same before an existing member is started: only if Quorate owns its settings. The address may be away only for a while. */
-export const updateOwnAddress = (n: HostNode, seen: Observation, o: EtcdOptions) =>
-  o.configureMembers ? readdress(n, seen, o) : [];
+export const updateOwnAddress = (node: HostNode, seen: Observation, options: EtcdOptions) =>
+  options.configureMembers ? readdress(node, seen, options) : [];
 
 /** Refuses to start a new member, or a new cluster, on a node with an old address that Quorate cannot replace. */
-export function staleSettings(o: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+export function staleSettings(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   const begins = change.case === "recover" || change.case === "restore";
   const nodes = begins ? [change.node, ...change.others] : start?.how === "join" ? [start.node] : [];
-  const [first, ...others] = nodes.map((n) => {
-    const told = seen.nodes[n.name]?.settings ?? {};
-    return { n, told, todo: manual(told, n, o) };
+  const [first, ...others] = nodes.map((node) => {
+    const told = seen.nodes[node.name]?.settings ?? {};
+    return { n: node, told, todo: manual(told, node, options) };
   });
   if (first === undefined || first.todo.length === 0) return undefined;
   // The other nodes join next, so the operator can edit all of them at once.
   const edits = [first, ...others].flatMap(({ n, told, todo }) =>
-    [...Map.groupBy(todo, (one) => placeOf(one, told, o))].map(([place, settings]) =>
+    [...Map.groupBy(todo, (one) => placeOf(one, told, options))].map(([place, settings]) =>
       settings.every(({ wanted }) => wanted !== undefined)
         ? `on ${n.name}, in ${place}: set ${
           settings.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ")

@@ -16,19 +16,19 @@ import type { EtcdOptions } from "../options.ts";
  * that will start: some variables have other names in other versions.
  */
 export const initialSettings = (
-  n: HostNode,
+  node: HostNode,
   c: Cluster,
   state: "new" | "existing",
   cluster: string | Extract<Arg, { readonly late: string }>,
   program: string | undefined,
 ): readonly Arg[] => [
-  text`ETCD_NAME=${nameToJoin(n, c)}`,
+  text`ETCD_NAME=${nameToJoin(node, c)}`,
   text`ETCD_DATA_DIR=${c.options.dataDir}`,
   ...(c.options.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${c.options.walDir}`]),
-  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrlsToJoin(n, c).join(",")}`,
+  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrlsToJoin(node, c).join(",")}`,
   text`ETCD_INITIAL_CLUSTER=${cluster}`,
   text`ETCD_INITIAL_CLUSTER_STATE=${state}`,
-  ...settingWords(settingsToJoin(n, c, program)),
+  ...settingWords(settingsToJoin(node, c, program)),
 ];
 
 /** `KEY=value` words for the environment file. */
@@ -36,9 +36,9 @@ export const settingWords = (settings: Readonly<Record<string, string>>): readon
   Object.entries(settings).map(([key, value]) => text`${key}=${value}`);
 
 /** Keeps etcd from starting on an empty disk. If no flag sets these keys, the command need not search the unit for one. */
-export function sealCommand(n: HostNode, { seen, options: o }: Context): Command {
-  const keys = sealed(o, n);
-  const settings = seen.nodes[n.name]?.settings;
+export function sealCommand(node: HostNode, { seen, options: o }: Context): Command {
+  const keys = sealed(o, node);
+  const settings = seen.nodes[node.name]?.settings;
   return settings !== undefined && !needsMore(settings) &&
       Object.keys(keys).every((key) => flagged(settings, key) === undefined)
     ? sh`quorate_set_keys ${o.envFile} ${settingWords(keys)}`
@@ -46,7 +46,7 @@ export function sealCommand(n: HostNode, { seen, options: o }: Context): Command
 }
 
 /** The unit of a node that has only the binary. An exit code is not restarted: that is for `repairCrashed` to judge. */
-export const unitFile = (o: EtcdOptions): string =>
+export const unitFile = (options: EtcdOptions): string =>
   `[Unit]
 Description=etcd (kept by Quorate)
 Wants=network-online.target
@@ -54,9 +54,9 @@ After=network-online.target
 
 [Service]
 Type=notify
-User=${o.user}
-EnvironmentFile=-${unitFilePath(o.envFile)}
-ExecStart=${unitCommand([o.binary])}
+User=${options.user}
+EnvironmentFile=-${unitFilePath(options.envFile)}
+ExecStart=${unitCommand([options.binary])}
 Restart=on-abnormal
 RestartSec=1
 LimitNOFILE=65536

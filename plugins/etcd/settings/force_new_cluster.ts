@@ -68,12 +68,16 @@ export function wouldLeave(options: EtcdOptions, change: Change, seen: Observati
 }
 
 /** Before a stopped member is started. No steps if its environment file does not say it. */
-export const clearForceNewCluster = (n: HostNode, seen: Observation, o: EtcdOptions) =>
-  given(isWritable(seen.nodes[n.name]?.settings ?? {}, o) && n, (at) => [
-    step(`together:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${`${FORCE}=false`}`), {
-      title: `set ${FORCE}=false on ${n.name}: etcd would remove all other members`,
-      on: node(at),
-      effect: configures(n, "unchanged"),
-      idempotent: true,
-    }),
+export const clearForceNewCluster = (n: HostNode, seen: Observation, options: EtcdOptions) =>
+  given(isWritable(seen.nodes[n.name]?.settings ?? {}, options) && n, (at) => [
+    step(
+      `together:${n.name}`,
+      run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${`${FORCE}=false`}`),
+      {
+        title: `set ${FORCE}=false on ${n.name}: etcd would remove all other members`,
+        on: node(at),
+        effect: configures(n, "unchanged"),
+        idempotent: true,
+      },
+    ),
   ]);

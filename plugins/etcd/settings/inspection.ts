@@ -51,12 +51,12 @@ const WITHOUT_FLAG = ["ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY", "ETCD_CLIENT_DEBUG
  * etcd maps each variable to a flag, and only logs one that has none. With `--version` it parses its flags and exits, so it reports an
  * unknown name or a bad value without a start. `version` is that of the config: a setting may be meant for an upgrade that is due.
  */
-export const etcdSettingsTest = (o: EtcdOptions, version: string | undefined): SettingsTest => ({
+export const etcdSettingsTest = (options: EtcdOptions, version: string | undefined): SettingsTest => ({
   option: "options.env",
-  keys: Object.keys(o.env).flatMap((key) => [key, otherName(key) ?? []].flat()),
+  keys: Object.keys(options.env).flatMap((key) => [key, otherName(key) ?? []].flat()),
   ask(_, settings) {
-    if (o.container || o.manifest !== undefined) return "";
-    const etcd = `etcd_run 10 ${quote(o.binary)}`;
+    if (options.container || options.manifest !== undefined) return "";
+    const etcd = `etcd_run 10 ${quote(options.binary)}`;
     return [
       `ask help 0 ${etcd} --help`,
       `ask command 0 sv_show 5 "$unit" ExecStart`,
@@ -70,7 +70,7 @@ export const etcdSettingsTest = (o: EtcdOptions, version: string | undefined): S
     if (help === null) {
       return {
         untested: asks.help
-          ? `${o.binary} does not run: ${lastErrorOf(asks.help)}`
+          ? `${options.binary} does not run: ${lastErrorOf(asks.help)}`
           : "it runs in a container",
       };
     }
@@ -78,8 +78,8 @@ export const etcdSettingsTest = (o: EtcdOptions, version: string | undefined): S
     const isReadElsewhere = (key: string): boolean =>
       WITHOUT_FLAG.includes(key) || new RegExp(`\\$\\{?${key}\\b`).test(outputOf(asks.command) ?? "") ||
       (version !== undefined && isVersioned(key));
-    const keys = Object.keys(settings),
-      bad = keys.find((key) => /^invalid (boolean )?value /.test(errorOf(key)));
+    const keys = Object.keys(settings);
+    const bad = keys.find((key) => /^invalid (boolean )?value /.test(errorOf(key)));
     return {
       ignored: keys.filter((key) =>
         errorOf(key).startsWith("flag provided but not defined") && !isReadElsewhere(key)

@@ -54,8 +54,8 @@ export function restartWithoutWrapper(n: HostNode, { seen, options: { unit }, jo
   ]);
 }
 
-export const waitInSyncAgain = (n: HostNode, timeoutMs: number) =>
-  step(`wait-itself:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
-    title: `wait until ${n.name} is in sync again`,
+export const waitInSyncAgain = (node: HostNode, timeoutMs: number) =>
+  step(`wait-itself:${node.name}`, wait(any(caughtUp(node), all(voter(node), healthy(node)))), {
+    title: `wait until ${node.name} is in sync again`,
     timeoutMs,
   });

@@ -43,21 +43,23 @@ export function arePeersNarrow(peers: readonly Peer[], key: string): boolean {
 }
 
 /** The URLs of the peer that exposes the least, with the addresses and ports of the node. Undefined if no peer has the setting. */
-export function urlsLikePeers(j: Joiner, key: string): string | undefined {
+export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
   const exposure = (value: string): number => urlsIn(value).length + (isWide(value) ? 100 : 0);
-  const [model] = j.peers.flatMap((peer) => {
+  const [model] = joiner.peers.flatMap((peer) => {
     const value = valueOf(peer, key);
     return value === undefined ? [] : [{ peer, value }];
   }).sort((a, b) => exposure(a.value) - exposure(b.value));
   if (model === undefined) return undefined;
-  const { peer, value } = model, { node, options } = j;
+  const { peer, value } = model;
+  const { node, options } = joiner;
   const ports = new Map(
     [peerUrl, clientUrl].map((url) => [portIn(url(peer.node, options)), portIn(url(node, options))]),
   );
   const urls = urlsIn(value).flatMap((url) => {
     // A Unix socket has a path in place of a host.
     if (!url.startsWith("http")) return url;
-    const host = hostFor(j, peer, key, hostIn(url) ?? ""), port = portIn(url);
+    const host = hostFor(joiner, peer, key, hostIn(url) ?? "");
+    const port = portIn(url);
     if (host === undefined) return [];
     return `${url.slice(0, url.indexOf(":"))}://${host.includes(":") ? `[${host}]` : host}:${
       ports.get(port) ?? port

@@ -48,21 +48,24 @@ const names = (urls: readonly string[], url: string): boolean =>
   urls.some((one) => withScheme(one, "http") === withScheme(url, "http"));
 
 /** The node's entry in the member list, unless the node has got another address since. */
-const entryOf = (n: HostNode, { seen, options }: Cluster): Member | undefined =>
-  [memberOn(seen, n.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(n, options)));
+const entryOf = (node: HostNode, { seen, options }: Cluster): Member | undefined =>
+  [memberOn(seen, node.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(node, options)));
 
 /** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
-export function hasOwnSettings(n: HostNode, told: EtcdSettings, c: Cluster): boolean {
-  const url = peerUrl(n, c.options), advertised = inEffect(told, ADVERTISE_PEER)?.value;
+export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: Cluster): boolean {
+  const url = peerUrl(node, cluster.options);
+  const advertised = inEffect(told, ADVERTISE_PEER)?.value;
   const listens = urlsIn(inEffect(told, LISTEN_PEER)?.value);
   return listens.length > 0 && told[STALE] === undefined && (!isLocalOnly(listens) || isLocalOnly([url])) &&
-    (advertised === undefined ? entryOf(n, c) !== undefined : names(urlsIn(advertised), url));
+    (advertised === undefined ? entryOf(node, cluster) !== undefined : names(urlsIn(advertised), url));
 }
 
 /** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
-export function nameToJoin(n: HostNode, c: Cluster): string {
-  const { seen, options } = c, own = memberOn(seen, n.name), told = seen.nodes[n.name]?.settings ?? {};
-  const name = own?.name || (hasOwnSettings(n, told, c) && inEffect(told, "ETCD_NAME")?.value) || "";
+export function nameToJoin(n: HostNode, cluster: Cluster): string {
+  const { seen, options } = cluster;
+  const own = memberOn(seen, n.name);
+  const told = seen.nodes[n.name]?.settings ?? {};
+  const name = own?.name || (hasOwnSettings(n, told, cluster) && inEffect(told, "ETCD_NAME")?.value) || "";
   // A member that has run without its settings has published the default name.
   if (options.memberName !== undefined && told[UNHEARD] !== undefined) {
     return memberName(n.name, options);
@@ -75,22 +78,26 @@ export function nameToJoin(n: HostNode, c: Cluster): string {
 }
 
 /** A member may have peer URLs in several networks. The node's own is the first. */
-export function peerUrlsToJoin(n: HostNode, c: Cluster): readonly string[] {
-  const url = peerUrl(n, c.options), told = c.seen.nodes[n.name]?.settings ?? {};
-  const stated = entryOf(n, c)?.peerUrls ??
-    (hasOwnSettings(n, told, c) ? urlsIn(inEffect(told, ADVERTISE_PEER)?.value) : []);
-  const isKept = !c.options.configureMembers || configFileOf(told) !== undefined ||
+export function peerUrlsToJoin(node: HostNode, cluster: Cluster): readonly string[] {
+  const url = peerUrl(node, cluster.options);
+  const told = cluster.seen.nodes[node.name]?.settings ?? {};
+  const stated = entryOf(node, cluster)?.peerUrls ??
+    (hasOwnSettings(node, told, cluster) ? urlsIn(inEffect(told, ADVERTISE_PEER)?.value) : []);
+  const isKept = !cluster.options.configureMembers || configFileOf(told) !== undefined ||
     overriding(told, ADVERTISE_PEER) !== undefined;
   return isKept && stated.includes(url) ? [url, ...stated.filter((one) => one !== url)] : [url];
 }
 
 /** All but the settings of the first start. `program` is the version that will start: some variables have other names in others. */
-export function settingsToJoin(n: HostNode, c: Cluster, program: string | undefined): Settings {
-  const { seen, nodes, options: o } = c, facts = seen.nodes[n.name], told = facts?.settings ?? {};
-  const wanted = ownSettings({ ...o, env: named(o.env, parseVersion(program)) }, n);
-  const j: Joiner = { node: n, facts, peers: peersOf(n, seen, nodes), options: o };
-  const entry = entryOf(n, c), returns = entry !== undefined && entry.name !== "";
-  const isOwn = hasOwnSettings(n, told, c);
+export function settingsToJoin(node: HostNode, cluster: Cluster, program: string | undefined): Settings {
+  const { seen, nodes, options: o } = cluster;
+  const facts = seen.nodes[node.name];
+  const told = facts?.settings ?? {};
+  const wanted = ownSettings({ ...o, env: named(o.env, parseVersion(program)) }, node);
+  const j: Joiner = { node, facts, peers: peersOf(node, seen, nodes), options: o };
+  const entry = entryOf(node, cluster);
+  const returns = entry !== undefined && entry.name !== "";
+  const isOwn = hasOwnSettings(node, told, cluster);
   const own = (key: string): string | undefined => isOwn ? inEffect(told, key)?.value : undefined;
 
   const advertised = (): string | undefined => {
@@ -105,8 +112,8 @@ export function settingsToJoin(n: HostNode, c: Cluster, program: string | undefi
     }
     const like = urlsLikePeers(j, key);
     // The config's address is narrower than a wildcard, and enough for a new member.
-    const isEnough = !returns && isWide(like) && isIp(n.address) &&
-      urlsIn(own(ADVERTISE_CLIENT) ?? advertised()).every((url) => hostIn(url) === n.address);
+    const isEnough = !returns && isWide(like) && isIp(node.address) &&
+      urlsIn(own(ADVERTISE_CLIENT) ?? advertised()).every((url) => hostIn(url) === node.address);
     return isEnough ? undefined : like;
   };
   const stated = {
@@ -129,35 +136,39 @@ export function settingsToJoin(n: HostNode, c: Cluster, program: string | undefi
 }
 
 /** What all peers have besides the config. Their version may be another one, and TLS follows from the options. */
-function lostWithFile(j: Joiner, told: EtcdSettings, wanted: Settings): Settings {
+function lostWithFile(joiner: Joiner, told: EtcdSettings, wanted: Settings): Settings {
   const isFree = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
     !/^ETCD_(\w*AUTO_TLS|CONFIG_FILE)$/.test(key) &&
     !((otherName(key) ?? key) in wanted) && told[key] === undefined;
   const listeners = MORE_LISTENERS.filter((key) =>
-    isFree(key) && j.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
-  ).map((key) => [key, urlsLikePeers(j, key) ?? ""]).filter(([, value]) => value !== "");
-  return { ...sharedSettings(j.peers, isFree), ...Object.fromEntries(listeners) };
+    isFree(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
+  ).map((key) => [key, urlsLikePeers(joiner, key) ?? ""]).filter(([, value]) => value !== "");
+  return { ...sharedSettings(joiner.peers, isFree), ...Object.fromEntries(listeners) };
 }
 
 /**
  * For a member that has its data, and gets an address to listen on from nowhere: all that it needs. Otherwise nothing. Without
  * `configureMembers`, the peers must show that the environment file is the place for these settings.
  */
-export function lostSettings(n: HostNode, c: Cluster): Settings {
-  const { seen, nodes, options: o } = c, facts = seen.nodes[n.name], told = facts?.settings ?? {};
-  if (told[UNHEARD] === undefined || told[UNREAD] !== undefined || entryOf(n, c) === undefined) return {};
-  const peers = peersOf(n, seen, nodes);
+export function lostSettings(node: HostNode, cluster: Cluster): Settings {
+  const { seen, nodes, options: o } = cluster;
+  const facts = seen.nodes[node.name];
+  const told = facts?.settings ?? {};
+  if (told[UNHEARD] === undefined || told[UNREAD] !== undefined || entryOf(node, cluster) === undefined) {
+    return {};
+  }
+  const peers = peersOf(node, seen, nodes);
   const isInFile = o.configureMembers ||
     (peers.length > 0 && peers.every(({ settings }) => inFile(settings)));
-  if (!isInFile || isLocalOnly([peerUrl(n, o)])) return {};
+  if (!isInFile || isLocalOnly([peerUrl(node, o)])) return {};
   const all = {
-    ETCD_NAME: nameToJoin(n, c),
+    ETCD_NAME: nameToJoin(node, cluster),
     ETCD_DATA_DIR: o.dataDir,
     ...o.walDir !== undefined && { ETCD_WAL_DIR: o.walDir },
-    [ADVERTISE_PEER]: peerUrlsToJoin(n, c).join(","),
-    ...settingsToJoin(n, c, facts?.installed),
-    ...sealed(o, n),
+    [ADVERTISE_PEER]: peerUrlsToJoin(node, cluster).join(","),
+    ...settingsToJoin(node, cluster, facts?.installed),
+    ...sealed(o, node),
   };
   return Object.fromEntries(Object.entries(all).filter(([key]) => overriding(told, key) === undefined));
 }

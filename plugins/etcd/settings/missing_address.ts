@@ -11,7 +11,8 @@ export function movesToMissingAddress(
   { nodes }: Pick<Observation, "nodes">,
 ): Refusal | undefined {
   if (change.case !== "repairConfig" || change.peerUrl === undefined) return undefined;
-  const { name: node, address } = change.node, own = nodes[node]?.addresses?.all;
+  const { name: node, address } = change.node;
+  const own = nodes[node]?.addresses?.all;
   if (own === undefined) return undefined;
   const isMissing = (host: string | undefined): boolean => {
     const ip = canonicalIp(host ?? "");

@@ -37,16 +37,16 @@ import { otherName } from "../versions/settings.ts";
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
 
 /** A container does not get the variables of its unit. */
-function keepsItsFiles(n: HostNode, c: Cluster): boolean {
-  const facts = c.seen.nodes[n.name];
-  return !c.options.container && facts?.unit.load !== "not-found" &&
-    hasOwnSettings(n, facts?.settings ?? {}, c);
+function keepsItsFiles(node: HostNode, cluster: Cluster): boolean {
+  const facts = cluster.seen.nodes[node.name];
+  return !cluster.options.container && facts?.unit.load !== "not-found" &&
+    hasOwnSettings(node, facts?.settings ?? {}, cluster);
 }
 
 /** Of these settings, those that a join must write: a node's own spelling of a value stays. */
-export function toWrite(n: HostNode, c: Cluster, settings: Settings): Settings {
-  if (!keepsItsFiles(n, c)) return settings;
-  const told = c.seen.nodes[n.name]?.settings ?? {};
+export function toWrite(node: HostNode, cluster: Cluster, settings: Settings): Settings {
+  if (!keepsItsFiles(node, cluster)) return settings;
+  const told = cluster.seen.nodes[node.name]?.settings ?? {};
   return Object.fromEntries(
     Object.entries(settings).filter(([key, wanted]) => {
       const now = inEffect(told, key);
@@ -60,29 +60,32 @@ export function toWrite(n: HostNode, c: Cluster, settings: Settings): Settings {
 }
 
 /** An installer that numbers its hosts gives a successor the name of the member that leaves. That name is free after the replacement. */
-function keepsItsName(n: HostNode, { seen, desired }: Context): boolean {
-  const name = inEffect(seen.nodes[n.name]?.settings ?? {}, "ETCD_NAME")?.value;
+function keepsItsName(node: HostNode, { seen, desired }: Context): boolean {
+  const name = inEffect(seen.nodes[node.name]?.settings ?? {}, "ETCD_NAME")?.value;
   const holders = seen.members.filter((m) => m.name === name);
   return holders.length > 0 && holders.every((m) => desired.every((one) => one.name !== m.node));
 }
 
 /** Writes the settings with which a node joins `cluster`. `program` is the version that will start. */
 export function joinCommand(
-  n: HostNode,
-  c: Context,
+  node: HostNode,
+  context: Context,
   cluster: Extract<Arg, { readonly late: string }>,
   program: string | undefined,
 ): Command {
-  const { unit, envFile, dataDir, walDir } = c.options;
-  if (!keepsItsFiles(n, c)) {
-    return sh`etcd_set_keys ${unit} ${envFile} ${initialSettings(n, c, "existing", cluster, program)}`;
+  const { unit, envFile, dataDir, walDir } = context.options;
+  if (!keepsItsFiles(node, context)) {
+    return sh`etcd_set_keys ${unit} ${envFile} ${
+      initialSettings(node, context, "existing", cluster, program)
+    }`;
   }
-  const name = { ETCD_NAME: nameToJoin(n, c) }, peer = { [ADVERTISE_PEER]: peerUrlsToJoin(n, c).join(",") };
-  const lasting = toWrite(n, c, {
-    ...keepsItsName(n, c) ? {} : name,
+  const name = { ETCD_NAME: nameToJoin(node, context) };
+  const peer = { [ADVERTISE_PEER]: peerUrlsToJoin(node, context).join(",") };
+  const lasting = toWrite(node, context, {
+    ...keepsItsName(node, context) ? {} : name,
     ETCD_DATA_DIR: dataDir,
     ...walDir !== undefined && { ETCD_WAL_DIR: walDir },
-    ...settingsToJoin(n, c, program),
+    ...settingsToJoin(node, context, program),
   });
   const first = [...settingWords({ ...name, ...peer }), text`ETCD_INITIAL_CLUSTER=${cluster}`];
   return sh`etcd_amend ${unit} ${envFile} ${
@@ -91,11 +94,12 @@ export function joinCommand(
 }
 
 /** After its first start, which needs the list of all members, a learner must not start on an empty disk again. */
-export function sealStep(n: HostNode, c: Context) {
-  const isKept = keepsItsFiles(n, c), { unit, envFile, dataDir } = c.options;
-  const keys = settingWords({ ETCD_DATA_DIR: dataDir, ...sealed(c.options, n) });
+export function sealStep(n: HostNode, context: Context) {
+  const isKept = keepsItsFiles(n, context);
+  const { unit, envFile, dataDir } = context.options;
+  const keys = settingWords({ ETCD_DATA_DIR: dataDir, ...sealed(context.options, n) });
   const guard = sh`quorate_guard ${dataDir} && etcd_seal_if_unguarded ${unit} ${envFile} ${keys}`;
-  return step(`seal:${n.name}`, run(isKept ? guard : sealCommand(n, c)), {
+  return step(`seal:${n.name}`, run(isKept ? guard : sealCommand(n, context)), {
     title: isKept
       ? `install the start guard on ${n.name}`
       : `set initial-cluster-state=existing on ${n.name}`,

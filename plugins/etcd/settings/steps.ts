@@ -35,24 +35,24 @@ import { toWrite } from "./own_files.ts";
 import { configFileOf, IN_UNIT, overriding, UNREAD } from "./sources.ts";
 
 /** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
-export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"]) {
-  const { [FORMER]: _, ...settings } = f.settings;
-  const ctl = etcdctl(c.options, endpoints(c));
+export function reconfigure(n: HostNode, context: Context, change: Changes["repairConfig"]) {
+  const { [FORMER]: _, ...settings } = change.settings;
+  const ctl = etcdctl(context.options, endpoints(context));
   return [
-    ...given(f.peerUrl, (url) => [
-      step(`update:${n.name}`, run(sh`${ctl} member update ${f.member.id} --peer-urls=${url}`), {
+    ...given(change.peerUrl, (url) => [
+      step(`update:${n.name}`, run(sh`${ctl} member update ${change.member.id} --peer-urls=${url}`), {
         title: `record ${url} as the peer URL of ${n.name}`,
         on: node(n),
-        effect: { does: "updatesPeerUrl", member: f.member.id, peerUrl: url },
+        effect: { does: "updatesPeerUrl", member: change.member.id, peerUrl: url },
         idempotent: true,
       }),
     ]),
-    { ...write(n, c, settings), ...takeBack(n, c, f) },
+    { ...write(n, context, settings), ...takeBack(n, context, change) },
     {
-      ...restartStep(n, layout(c)),
+      ...restartStep(n, layout(context)),
       title: `restart etcd on ${n.name}`,
       timeoutMs: 90_000,
-      ...rollBackFrom(n, c, f.member.version),
+      ...rollBackFrom(n, context, change.member.version),
     },
   ];
 }
@@ -62,15 +62,15 @@ export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"])
  * that the config lists, so a wrong one would otherwise stay on the node after the operator has deleted it.
  */
 function takeBack(
-  n: HostNode,
+  node: HostNode,
   { options: o, seen }: Context,
-  f: Changes["repairConfig"],
+  change: Changes["repairConfig"],
 ): Pick<Step, "undo"> {
-  const there = seen.nodes[n.name]?.settings ?? {};
-  const keys = Object.keys(f.settings).filter((key) => key in o.env || (otherName(key) ?? "") in o.env);
+  const there = seen.nodes[node.name]?.settings ?? {};
+  const keys = Object.keys(change.settings).filter((key) => key in o.env || (otherName(key) ?? "") in o.env);
   // An upgrade has a rollback of its own.
-  const isUpgrading = detailsOf(seen.nodes[n.name]).former !== undefined;
-  if (keys.length === 0 || f.member.health !== "healthy" || isUpgrading) return {};
+  const isUpgrading = detailsOf(seen.nodes[node.name]).former !== undefined;
+  if (keys.length === 0 || change.member.health !== "healthy" || isUpgrading) return {};
   // etcd ignores an empty variable.
   const former = keys.map((
     key,
@@ -78,18 +78,18 @@ function takeBack(
   return {
     undo: {
       command: sh`etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(Object.fromEntries(former))}`,
-      if: not(running(n)),
-      effect: configures(n, "unchanged"),
+      if: not(running(node)),
+      effect: configures(node, "unchanged"),
     },
   };
 }
 
 /** Corrects drift that needs no restart: the leftovers of an upgrade, and settings that only matter at a start. */
-export function setForNextStart({ node: n, settings: drift }: Changes["repairConfig"], c: Context) {
+export function setForNextStart({ node: n, settings: drift }: Changes["repairConfig"], context: Context) {
   const { [FORMER]: leftover, ...settings } = drift;
   return [
-    ...removeLeftovers(n, c, leftover),
-    ...given(Object.keys(settings).length > 0, () => [write(n, c, settings, " before its next start")]),
+    ...removeLeftovers(n, context, leftover),
+    ...given(Object.keys(settings).length > 0, () => [write(n, context, settings, " before its next start")]),
   ];
 }
 
@@ -110,16 +110,16 @@ function write(n: HostNode, { options: o }: Context, settings: Readonly<Record<s
 }
 
 /** The settings that a change writes on a node, without those of a join's first start. */
-export function etcdWrites(change: Change, n: HostNode, c: Cluster): Settings {
-  const { settings: there = {}, installed } = c.seen.nodes[n.name] ?? {};
+export function etcdWrites(change: Change, node: HostNode, cluster: Cluster): Settings {
+  const { settings: there = {}, installed } = cluster.seen.nodes[node.name] ?? {};
   if (change.case === "repairConfig") {
     const { [FORMER]: _, ...settings } = change.settings;
     return settings;
   }
   if (configFileOf(there) !== undefined) return {};
   const all = change.case === "repairCrashed"
-    ? lostSettings(n, c)
-    : toWrite(n, c, settingsToJoin(n, c, installed));
+    ? lostSettings(node, cluster)
+    : toWrite(node, cluster, settingsToJoin(node, cluster, installed));
   return Object.fromEntries(
     Object.entries(all).filter(([key, value]) =>
       there[UNREAD] === undefined && overriding(there, key) === undefined && there[IN_UNIT + key] !== value
@@ -128,10 +128,11 @@ export function etcdWrites(change: Change, n: HostNode, c: Cluster): Settings {
 }
 
 /** Corrects the settings with which a stopped member would not start, or would leave its cluster. */
-export function repairSettings({ node: n }: Changes["repairCrashed"], c: Context) {
-  const { seen, options: o } = c, facts = seen.nodes[n.name];
+export function repairSettings({ node: n }: Changes["repairCrashed"], context: Context) {
+  const { seen, options: o } = context;
+  const facts = seen.nodes[n.name];
   // A host that was reinstalled may have kept the data and lost the settings.
-  const lost = settingWords(lostSettings(n, c));
+  const lost = settingWords(lostSettings(n, context));
   return [
     // An earlier version of Quorate may have written a variable beside a flag.
     ...unshadow(n, facts?.settings, o),

@@ -33,24 +33,24 @@ import { type EtcdSettings, isOn } from "./sources.ts";
 
 const isPlain = (url: string): boolean => url.startsWith("http:");
 const allPlain = (urls: readonly string[]): boolean => urls.length > 0 && urls.every(isPlain);
-const valueOn = (m: Member, { nodes }: Observation, key: string): string | undefined =>
-  inEffect(nodes[m.node ?? ""]?.settings ?? {}, key)?.value;
+const valueOn = (member: Member, { nodes }: Observation, key: string): string | undefined =>
+  inEffect(nodes[member.node ?? ""]?.settings ?? {}, key)?.value;
 
 /** The options for the next change. They are those of the config unless members still use http. */
-export function inTransition(o: EtcdOptions, seen: Observation | undefined): EtcdOptions {
-  if (o.tls === undefined || !o.configureMembers || seen === undefined) return o;
-  if (seen.state !== "held") return asConfigured(o, seen);
+export function inTransition(options: EtcdOptions, seen: Observation | undefined): EtcdOptions {
+  if (options.tls === undefined || !options.configureMembers || seen === undefined) return options;
+  if (seen.state !== "held") return asConfigured(options, seen);
   const { members } = seen;
-  const plainPeers = tlsFor(o, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
-  const plainClients = tlsFor(o, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
+  const plainPeers = tlsFor(options, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
+  const plainClients = tlsFor(options, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
   // Invented observations, as for `explain`, have http URLs and no settings.
   const isObserved = members.some((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS") !== undefined);
-  if (plainPeers.length + plainClients.length === 0 || !isObserved) return o;
-  const allCallTls = members.every((m) =>
-    m.health === "healthy" && valueOn(m, seen, "ETCD_PEER_CERT_FILE") &&
-    valueOn(m, seen, "ETCD_PEER_TRUSTED_CA_FILE")
+  if (plainPeers.length + plainClients.length === 0 || !isObserved) return options;
+  const allCallTls = members.every((member) =>
+    member.health === "healthy" && valueOn(member, seen, "ETCD_PEER_CERT_FILE") &&
+    valueOn(member, seen, "ETCD_PEER_TRUSTED_CA_FILE")
   );
-  const mayDrop = o.tls.plainClients === false &&
+  const mayDrop = options.tls.plainClients === false &&
     members.every((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS")?.includes("https:"));
   // A node that joins starts with http while any member has it, and switches like the others.
   const keeps = (plain: readonly Member[], isOver: boolean) => (name: string): boolean => {
@@ -59,7 +59,7 @@ export function inTransition(o: EtcdOptions, seen: Observation | undefined): Etc
   };
   const keepsClients = keeps(plainClients, mayDrop);
   return {
-    ...o,
+    ...options,
     [TRANSITION]: {
       hasPlainPeerUrl: keeps(plainPeers, allCallTls),
       // A member that has never started has no client URL yet.
@@ -70,7 +70,7 @@ export function inTransition(o: EtcdOptions, seen: Observation | undefined): Etc
 }
 
 /** Without a quorum, no member switches: a recovery starts a former member with the settings that it has. */
-function asConfigured(o: EtcdOptions, { nodes }: Observation): EtcdOptions {
+function asConfigured(options: EtcdOptions, { nodes }: Observation): EtcdOptions {
   const listensPlain = (key: string) => (name: string): boolean => {
     const facts = nodes[name];
     if (facts === undefined || (facts.latch === "none" && facts.data.state !== "present")) return false;
@@ -79,20 +79,21 @@ function asConfigured(o: EtcdOptions, { nodes }: Observation): EtcdOptions {
   const hasPlainPeerUrl = listensPlain("ETCD_LISTEN_PEER_URLS");
   const hasPlainClients = listensPlain("ETCD_LISTEN_CLIENT_URLS");
   const isUnfinished = Object.keys(nodes).some((name) =>
-    (tlsFor(o, "peers") && hasPlainPeerUrl(name)) || (tlsFor(o, "clients") && hasPlainClients(name))
+    (tlsFor(options, "peers") && hasPlainPeerUrl(name)) ||
+    (tlsFor(options, "clients") && hasPlainClients(name))
   );
-  return isUnfinished ? { ...o, [TRANSITION]: { hasPlainPeerUrl, hasPlainClients } } : o;
+  return isUnfinished ? { ...options, [TRANSITION]: { hasPlainPeerUrl, hasPlainClients } } : options;
 }
 
 /** Checks a member's files and connections before the restart that depends on them. No steps unless TLS is being turned on. */
 export function preflightTls(
   { node: n, settings, peerUrl }: Changes["repairConfig"],
-  o: EtcdOptions,
+  options: EtcdOptions,
   seen: Observation,
 ) {
-  const [clients, peers] = [tlsFor(o, "clients"), tlsFor(o, "peers")];
+  const [clients, peers] = [tlsFor(options, "clients"), tlsFor(options, "peers")];
   const usable = (use: string, ca: string, cert: string, key: string) =>
-    sh`etcd_tls_usable ${[o.unit, n.address, use, ca, cert, key]}`;
+    sh`etcd_tls_usable ${[options.unit, n.address, use, ca, cert, key]}`;
   const checks = [];
   if (clients !== undefined && "ETCD_CERT_FILE" in settings) {
     const { ca, cert, key, clientCert = cert, clientKey = key } = clients;
@@ -107,7 +108,7 @@ export function preflightTls(
     checks.push(usable("peer", peerCa, peerCert, peerKey));
     if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, peerCert, peerKey, ...switched]}`);
   }
-  return given(o[TRANSITION] !== undefined && checks.length > 0 && checks, (all) => [
+  return given(options[TRANSITION] !== undefined && checks.length > 0 && checks, (all) => [
     step(`check-tls:${n.name}`, run(all.reduce((before, one) => sh`${before} && ${one}`)), {
       title: `check the certificates of ${n.name}, and its TLS connections to the other members`,
       on: node(n),
@@ -118,19 +119,23 @@ export function preflightTls(
 }
 
 /** A member with a peer CA can neither call nor accept a peer that signs its own certificate, so they cannot switch one by one. */
-export function besideSelfSigned(o: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+export function besideSelfSigned(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
   const writes = startOf(change)?.how === "join" || (change.case === "repairConfig" && !change.latchOnly);
-  if (!writes || tlsFor(o, "peers") === undefined) return undefined;
-  const found = seen.members.find((m) =>
-    !allPlain(m.peerUrls) && isOn(valueOn(m, seen, "ETCD_PEER_AUTO_TLS")) &&
-    !valueOn(m, seen, "ETCD_PEER_CERT_FILE")
+  if (!writes || tlsFor(options, "peers") === undefined) return undefined;
+  const found = seen.members.find((member) =>
+    !allPlain(member.peerUrls) && isOn(valueOn(member, seen, "ETCD_PEER_AUTO_TLS")) &&
+    !valueOn(member, seen, "ETCD_PEER_CERT_FILE")
   );
   return found?.node === undefined ? undefined : {
     rule: "node",
     evidence:
       `${found.node} signs its own peer certificate, and a member with a peer CA would reject that certificate`,
     unblock: `first move the peers to http: set options.tls.only: clients, ${
-      isSelfSigned(o, "clients") ? "set options.autoTls: clients" : "remove options.autoTls"
+      isSelfSigned(options, "clients") ? "set options.autoTls: clients" : "remove options.autoTls"
     }, and run \`quorate apply\`. Then remove options.tls.only`,
     reason: { kind: "unsupported", what: "certificate", node: found.node },
     remedies: [{ do: "set", key: "options.tls.only", value: "clients" }],
@@ -138,8 +143,8 @@ export function besideSelfSigned(o: EtcdOptions, change: Change, seen: Observati
 }
 
 /** Reminds of the last phase, unless the config has decided. */
-export function plainClientsNotice(o: EtcdOptions, told: EtcdSettings | undefined): readonly Notice[] {
-  const tls = tlsFor(o, "clients");
+export function plainClientsNotice(options: EtcdOptions, told: EtcdSettings | undefined): readonly Notice[] {
+  const tls = tlsFor(options, "clients");
   const urls = inEffect(told ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
   const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));
   return tls === undefined || tls.plainClients !== undefined || !hasBoth ? [] : [{

@@ -21,8 +21,8 @@ export const etcdBackup: BackupCommands<Bound> = {
   },
   verify({ options, seen, node, dir, file }) {
     const o = inTransition(options.etcd, seen);
-    const own = o[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients"),
-      url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
+    const own = o[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients");
+    const url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
     // The snapshot has the cluster's users, and a client may be known only by its certificate.
     const tls = own === undefined ? [] : [`--cert-file=${own.cert}`, `--key-file=${own.key}`];
     if (own?.clientCertAuth) tls.push(`--trusted-ca-file=${own.ca}`, "--client-cert-auth");

@@ -152,7 +152,9 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
     };
   }
   return seen.members.flatMap((member) => {
-    const { node: name = "" } = member, host = seen.nodes[name], { space } = spaceDetails(host);
+    const { node: name = "" } = member;
+    const host = seen.nodes[name];
+    const { space } = spaceDetails(host);
     return (host && obstacle({ member, node: { name }, host }, space && { ...space, inUse: 0 })) ?? [];
   })[0];
 }
@@ -165,7 +167,8 @@ const onNode = (id: string, title: string, host: HostNode, command: Command): St
   step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
 
 function defragSteps(f: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
-  const client = clientOf(f.options, f.member, f.node), seconds = probeSeconds(f.seen.nodes[f.node.name]);
+  const client = clientOf(f.options, f.member, f.node);
+  const seconds = probeSeconds(f.seen.nodes[f.node.name]);
   const defrag = sh`etcd_defrag_durably ${f.options.etcd.dataDir} ${client}`;
   const command = seconds === undefined ? defrag : sh`${defrag} ${`${seconds}`}`;
   return [
@@ -201,7 +204,8 @@ const compact: Task<Bound> = {
     const blocked = compactionObstacle(facts);
     // After the quota was raised, only the alarm is left to clear.
     if (blocked !== undefined) return all.some(isFull) ? blocked : undefined;
-    const lastMs = facts.completedMs("compact"), ageMs = Math.abs(facts.nowMs - lastMs);
+    const lastMs = facts.completedMs("compact");
+    const ageMs = Math.abs(facts.nowMs - lastMs);
     const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > 1_800_000;
     // An operator may have deleted keys since the last compaction.
     const isStuck = ageMs > 30_000 && all.some(isFull) && !all.some(isReclaimable);

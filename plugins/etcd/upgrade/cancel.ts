@@ -32,12 +32,12 @@ import { detailsOf } from "../details.ts";
 import { cancellation } from "./path.ts";
 
 /** Puts the program that the member runs back on its disk. */
-export function takeBack(n: HostNode, c: Context) {
-  const { installed } = c.seen.nodes[n.name] ?? {};
-  return given(detailsOf(c.seen.nodes[n.name]).former, (former) => [
+export function takeBack(n: HostNode, context: Context) {
+  const { installed } = context.seen.nodes[n.name] ?? {};
+  return given(detailsOf(context.seen.nodes[n.name]).former, (former) => [
     step(
       `take-back:${n.name}`,
-      run(sh`etcd_give_up ${c.options.unit} ${c.options.binary} ${again(c, former)}`),
+      run(sh`etcd_give_up ${context.options.unit} ${context.options.binary} ${again(context, former)}`),
       {
         title:
           `reinstall etcd ${former}, the running version, on ${n.name}, so that the next start does not use ${installed}`,
@@ -55,18 +55,24 @@ export function takeBack(n: HostNode, c: Context) {
  * and 3.7.4). After it an earlier version cannot start any more, so it must not wait on a disk. Only 3.6 and later report a
  * downgrade, and only their etcdctl can cancel it. `but`: the node that is upgraded next.
  */
-export function cancelDowngrade(c: Context, but?: HostNode) {
-  const told = (n: HostNode): string | undefined => detailsOf(c.seen.nodes[n.name]).downgrade;
-  const on = c.nodes.filter((n) => told(n) !== undefined);
+export function cancelDowngrade(context: Context, but?: HostNode) {
+  const told = (node: HostNode): string | undefined => detailsOf(context.seen.nodes[node.name]).downgrade;
+  const on = context.nodes.filter((n) => told(n) !== undefined);
   return given(on.find((n) => n.name !== but?.name) ?? on[0], (at) => [
-    ...c.nodes.filter((n) => n.name !== but?.name && waits(n, c)).flatMap((n) => takeBack(n, c)),
+    ...context.nodes.filter((n) => n.name !== but?.name && waits(n, context)).flatMap((n) =>
+      takeBack(n, context)
+    ),
     // `|| true`: a downgrade ends by itself some seconds after its last member, and then there is nothing to cancel.
-    step(`cancel:${at.name}`, run(sh`${etcdctl(c.options, endpoints(c))} downgrade cancel || true`), {
-      title: `cancel the unfinished downgrade to ${told(at)}`,
-      on: node(at),
-      effect: nothing,
-      onlyIf: setting(at, "downgrade", told(at) ?? ""),
-    }),
+    step(
+      `cancel:${at.name}`,
+      run(sh`${etcdctl(context.options, endpoints(context))} downgrade cancel || true`),
+      {
+        title: `cancel the unfinished downgrade to ${told(at)}`,
+        on: node(at),
+        effect: nothing,
+        onlyIf: setting(at, "downgrade", told(at) ?? ""),
+      },
+    ),
     step("wait-cancelled", wait(all(...on.map((n) => not(setting(n, "downgrade", told(n) ?? ""))))), {
       title: "wait until no member reports the downgrade",
       timeoutMs: 60_000,

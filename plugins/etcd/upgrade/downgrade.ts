@@ -29,14 +29,19 @@ import type { Context } from "../context.ts";
 import { called, minorIn } from "./next_version.ts";
 
 /** Enables the downgrade to `minor`, and waits until all members have converted their data. */
-export function enableDowngrade(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, c: Context) {
+export function enableDowngrade(
+  minor: number,
+  { node: n, seen }: Facts<"downgrade", unknown>,
+  context: Context,
+) {
   const [to, form] = [called(minor), `${called(minor)}.0`];
-  const ctl = etcdctl(c.options, endpoints(c));
-  const nodes = c.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
+  const ctl = etcdctl(context.options, endpoints(context));
+  const nodes = context.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
   // etcdctl before 3.6 cannot do this, and may be installed on the first node already. Members come first: only they have a status.
   const at = minorIn(seen.nodes[n.name]?.installed) !== minor
     ? n
-    : [...nodes, ...c.nodes].find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ?? n;
+    : [...nodes, ...context.nodes].find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ??
+      n;
   return [
     step(`go-back:${n.name}`, run(sh`${ctl} downgrade validate ${to} && ${ctl} downgrade enable ${to}`), {
       title: `enable the downgrade of the cluster to ${to}`,
@@ -48,7 +53,7 @@ export function enableDowngrade(minor: number, { node: n, seen }: Facts<"downgra
     }),
     step(
       "wait-stored",
-      wait(all(...nodes.flatMap((one) => [healthy(one), ...converted(one, form, at, c)]))),
+      wait(all(...nodes.flatMap((one) => [healthy(one), ...converted(one, form, at, context)]))),
       {
         title: `wait until all members store their data in the format of ${to}`,
         timeoutMs: 120_000,
@@ -64,7 +69,8 @@ export function enableDowngrade(minor: number, { node: n, seen }: Facts<"downgra
  * etcdctl 3.5 prints neither. If the check of `n` has no other source, the later etcdctl on `at` asks for the status.
  */
 function converted(n: HostNode, form: string, at: HostNode, { seen, options }: Context): readonly Probe[] {
-  const facts = seen.nodes[n.name], member = memberOn(seen, n.name);
+  const facts = seen.nodes[n.name];
+  const member = memberOn(seen, n.name);
   const url = member && ownEndpoint(member, n, options);
   if (detailsOf(facts).stored !== undefined || minorIn(facts?.installed) !== 305 || url === undefined) {
     return [setting(n, "downgrade", form), setting(n, "stored", form)];

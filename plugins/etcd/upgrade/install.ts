@@ -39,33 +39,34 @@ const programsOf = ({ service, options }: Context): Programmed => ({
   sources: options,
 });
 
-const archiveOf = (version: string, c: Context): string => `${programFolder(programsOf(c), version)}.tar.gz`;
+const archiveOf = (version: string, context: Context): string =>
+  `${programFolder(programsOf(context), version)}.tar.gz`;
 
 /** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
-export const copyVersion = (n: HostNode, version: string, c: Context, from?: string) =>
+export const copyVersion = (node: HostNode, version: string, context: Context, from?: string) =>
   given(
-    sourceOf(c.options, version),
+    sourceOf(context.options, version),
     (source) =>
       source.by === "archive"
-        ? [bringFile(`bring:${n.name}`, n, source.file, archiveOf(version, c), `etcd ${version}`)]
+        ? [bringFile(`bring:${node.name}`, node, source.file, archiveOf(version, context), `etcd ${version}`)]
         : [
-          ...bringPackages(n, programsOf(c), version),
-          ...given(from, (old) => bringPackages(n, programsOf(c), old, ":former")),
+          ...bringPackages(node, programsOf(context), version),
+          ...given(from, (old) => bringPackages(node, programsOf(context), old, ":former")),
         ],
   );
 
 /** Installs what `copyVersion` has copied. */
-export const installVersion = (n: HostNode, version: string, c: Context, from?: string) =>
-  given(sourceOf(c.options, version), () => {
-    const { unit, dataDir, binary, envFile } = c.options;
-    const how = howToInstall(programsOf(c), version);
-    const former = from === undefined ? undefined : howToInstall(programsOf(c), from);
+export const installVersion = (n: HostNode, version: string, context: Context, from?: string) =>
+  given(sourceOf(context.options, version), () => {
+    const { unit, dataDir, binary, envFile } = context.options;
+    const how = howToInstall(programsOf(context), version);
+    const former = from === undefined ? undefined : howToInstall(programsOf(context), from);
     return [
       step(
         `install:${n.name}`,
         run(
           how === undefined
-            ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archiveOf(version, c)}`
+            ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archiveOf(version, context)}`
             : sh`etcd_install_by ${unit} ${dataDir} ${binary} ${version} ${envFile} ${how} ${former ?? []}`,
         ),
         {
@@ -93,9 +94,9 @@ export const startsIt = (n: HostNode, version: string, { seen, options }: Contex
 };
 
 /** The last arguments of `etcd_put_back`: the file with etcd's settings, and how to install the former version again. */
-export function again(c: Context, version: string): readonly string[] {
-  const how = howToInstall(programsOf(c), version);
-  return how === undefined ? [] : [c.options.envFile, how];
+export function again(context: Context, version: string): readonly string[] {
+  const how = howToInstall(programsOf(context), version);
+  return how === undefined ? [] : [context.options.envFile, how];
 }
 
 /**

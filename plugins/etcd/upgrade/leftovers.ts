@@ -38,15 +38,15 @@ export function leftover(
 }
 
 /** The steps for what {@linkcode leftover} has found. */
-export function removeLeftovers(n: HostNode, c: Context, what: string | undefined) {
-  const { installed } = c.seen.nodes[n.name] ?? {};
+export function removeLeftovers(node: HostNode, context: Context, what: string | undefined) {
+  const { installed } = context.seen.nodes[node.name] ?? {};
   switch (what) {
     case BACK:
-      return takeBack(n, c);
+      return takeBack(node, context);
     case WORKS:
-      return given(installed, (version) => [works(n, version, c)]);
+      return given(installed, (version) => [works(node, version, context)]);
     case CLEAN:
-      return [clean(n, c)];
+      return [clean(node, context)];
     default:
       return [];
   }

@@ -58,7 +58,7 @@ export function stageOf(running: readonly Version[], wanted: Wanted): Stage {
     return onPatch(running, lowest, patchBefore[next]) ??
       { ...programsOf(next, wanted), due: (v) => minorOf(v) === lowest };
   }
-  const above = (v: Version): boolean => exact !== undefined && below(exact, v);
+  const above = (version: Version): boolean => exact !== undefined && below(exact, version);
   return running.some(above)
     ? { minor, exact, due: above, down: true }
     : { minor, exact, due: (v) => exact !== undefined && below(v, exact) };
@@ -66,7 +66,8 @@ export function stageOf(running: readonly Version[], wanted: Wanted): Stage {
 
 /** The stage that brings members of this minor version to the required patch. Undefined if all have it. */
 function onPatch(running: readonly Version[], minor: number, least: Version | undefined): Stage | undefined {
-  const early = (v: Version): boolean => minorOf(v) === minor && least !== undefined && below(v, least);
+  const early = (version: Version): boolean =>
+    minorOf(version) === minor && least !== undefined && below(version, least);
   return running.some(early) ? { minor, least, due: early } : undefined;
 }
 
@@ -85,9 +86,9 @@ export function later({ minor }: Pick<Stage, "minor">, wanted: Wanted): readonly
   );
 }
 
-export const fits = (v: Version, { minor, exact, least }: Programs): boolean =>
-  minorOf(v) === minor && (exact === undefined || compareVersions(v, exact) === 0) &&
-  (least === undefined || !below(v, least));
+export const fits = (version: Version, { minor, exact, least }: Programs): boolean =>
+  minorOf(version) === minor && (exact === undefined || compareVersions(version, exact) === 0) &&
+  (least === undefined || !below(version, least));
 
 export const minorIn = (version: string | undefined): number | undefined => {
   const parsed = parseVersion(version);

@@ -26,46 +26,54 @@ function earlierMinor({ from, to }: Either): number | undefined {
 }
 
 /** For each other member, whether it already runs the new version. */
-const progress = (f: Either): readonly boolean[] =>
-  f.seen.members.filter((m) => m.id !== f.member.id).map(({ version }) =>
-    f.case === "upgrade"
-      ? isThere(version, f.from, f.to)
-      : version === f.to || (earlierMinor(f) !== undefined && minorIn(version) === earlierMinor(f))
+const progress = (change: Either): readonly boolean[] =>
+  change.seen.members.filter((m) => m.id !== change.member.id).map(({ version }) =>
+    change.case === "upgrade" ? isThere(version, change.from, change.to) : version === change.to ||
+      (earlierMinor(change) !== undefined && minorIn(version) === earlierMinor(change))
   );
-const isFirst = (f: Either): boolean => !progress(f).includes(true);
-const isLast = (f: Either): boolean =>
-  !progress(f).includes(false) && (f.case === "downgrade" || progress(f).length > 0);
+const isFirst = (change: Either): boolean => !progress(change).includes(true);
+const isLast = (change: Either): boolean =>
+  !progress(change).includes(false) && (change.case === "downgrade" || progress(change).length > 0);
 const isInstalled = ({ seen, node, to }: Either): boolean => seen.nodes[node.name]?.installed === to;
 
 export const upgradePhases = {
-  checkUnit: (f: Either, c: Context) => startsIt(f.node, f.to, c),
-  cancelDowngrade: (f: Upgrade, c: Context) => cancelDowngrade(c, f.node),
-  checkFiles: (f: Either, c: Context) =>
-    given(isFirst(f) && !isInstalled(f) && sourceOf(c.options, f.to), () => [
-      ...given(f.case === "upgrade", () => wholeWay(f.to, c.version, c)),
-      ...room(c),
+  checkUnit: (change: Either, context: Context) => startsIt(change.node, change.to, context),
+  cancelDowngrade: (change: Upgrade, context: Context) => cancelDowngrade(context, change.node),
+  checkFiles: (change: Either, context: Context) =>
+    given(isFirst(change) && !isInstalled(change) && sourceOf(context.options, change.to), () => [
+      ...given(change.case === "upgrade", () => wholeWay(change.to, context.version, context)),
+      ...room(context),
     ]),
   // An operator may have upgraded the first member, so each later member is checked too.
-  checkData: (f: Upgrade, c: Context) =>
-    isFirst(f) ? [...readable(f, c), ...written(f, c)] : readable(f, { ...c, nodes: [f.node] }),
-  snapshotOnce: (f: Either, c: Context) => given(isFirst(f), () => snapshot(c)),
-  copy: (f: Either, c: Context) => given(!isInstalled(f), () => copyVersion(f.node, f.to, c, f.from)),
+  checkData: (change: Upgrade, context: Context) =>
+    isFirst(change)
+      ? [...readable(change, context), ...written(change, context)]
+      : readable(change, { ...context, nodes: [change.node] }),
+  snapshotOnce: (change: Either, context: Context) => given(isFirst(change), () => snapshot(context)),
+  copy: (change: Either, context: Context) =>
+    given(!isInstalled(change), () => copyVersion(change.node, change.to, context, change.from)),
   // If one member already runs the earlier version, the downgrade is enabled.
-  enableDowngrade: (f: Downgrade, c: Context) =>
-    given(isFirst(f) && earlierMinor(f), (minor) => enableDowngrade(minor, f, c)),
-  install: (f: Either, c: Context) => given(!isInstalled(f), () => installVersion(f.node, f.to, c, f.from)),
-  prepareCluster: (f: Upgrade, c: Context) => [
-    ...given(isFirst(f), () => agreement(f, c)),
-    ...readAsVoters(f, c),
+  enableDowngrade: (change: Downgrade, context: Context) =>
+    given(isFirst(change) && earlierMinor(change), (minor) => enableDowngrade(minor, change, context)),
+  install: (change: Either, context: Context) =>
+    given(!isInstalled(change), () => installVersion(change.node, change.to, context, change.from)),
+  prepareCluster: (change: Upgrade, context: Context) => [
+    ...given(isFirst(change), () => agreement(change, context)),
+    ...readAsVoters(change, context),
   ],
-  adaptSettings: (f: Either, c: Context) => [
-    ...renameOn(f.node, f.to, c),
-    ...clearForceNewCluster(f.node, c.seen, c.options),
+  adaptSettings: (change: Either, context: Context) => [
+    ...renameOn(change.node, change.to, context),
+    ...clearForceNewCluster(change.node, context.seen, context.options),
   ],
-  switchVersion: (f: Either, c: Context) => [
-    ...yielded(f.member, c),
-    restarted(f, c, f.case === "upgrade" && isLast(f) ? lastOne(f.from, f.to) : ""),
-    waitSettled("wait-all", [f.node], c.seen),
+  switchVersion: (change: Either, context: Context) => [
+    ...yielded(change.member, context),
+    restarted(
+      change,
+      context,
+      change.case === "upgrade" && isLast(change) ? lastOne(change.from, change.to) : "",
+    ),
+    waitSettled("wait-all", [change.node], context.seen),
   ],
-  endUpgrade: (f: Either, c: Context) => isLast(f) ? cleaned(c) : [works(f.node, f.to, c)],
+  endUpgrade: (change: Either, context: Context) =>
+    isLast(change) ? cleaned(context) : [works(change.node, change.to, context)],
 };

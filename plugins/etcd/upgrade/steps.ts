@@ -45,22 +45,26 @@ import { versionForJoin } from "./version_to_install.ts";
 import { detailsOf } from "../details.ts";
 
 /** Only the leader's restart would stall writes, so it hands over first. */
-export const yielded = (m: Member, c: Context) =>
-  transfer(m, c).map((one) =>
+export const yielded = (member: Member, context: Context) =>
+  transfer(member, context).map((one) =>
     Object.freeze({ ...one, title: `${one.title}: writes stall for less than one election` })
   );
 
 /** Restarts a member with the program that is installed by then. The former program is put back if it does not get healthy. */
-export function restarted({ node: n, from, to, seen }: Facts<"upgrade", unknown>, c: Context, note = "") {
+export function restarted(
+  { node: n, from, to, seen }: Facts<"upgrade", unknown>,
+  context: Context,
+  note = "",
+) {
   const facts = seen.nodes[n.name];
-  return step(`restart:${n.name}`, run(sh`quorate_restart ${c.options.unit}`), {
+  return step(`restart:${n.name}`, run(sh`quorate_restart ${context.options.unit}`), {
     title: `restart etcd on ${n.name} while writes go on: ${from} becomes ${to}${note}`,
     on: node(n),
     effect: effect("restarts", n),
     idempotent: true,
     timeoutMs: 90_000,
     // If the operator's own tools installed the new program, there may be no former one.
-    ...goesBack(n, c, facts?.installed === to ? detailsOf(facts).former : from, to),
+    ...goesBack(n, context, facts?.installed === to ? detailsOf(facts).former : from, to),
   });
 }
 
@@ -71,10 +75,12 @@ export const room = ({ nodes, seen, options }: Context) =>
     options.binary.slice(0, options.binary.lastIndexOf("/")),
   );
 
-export const cleaned = (c: Context) =>
+export const cleaned = (context: Context) =>
   eachInLane(
-    c.nodes.filter(({ name }) => c.seen.nodes[name]?.reached && c.seen.members.some((m) => m.node === name)),
-    (one) => [clean(one, c)],
+    context.nodes.filter(({ name }) =>
+      context.seen.nodes[name]?.reached && context.seen.members.some((m) => m.node === name)
+    ),
+    (one) => [clean(one, context)],
   );
 
 /** Whether a member runs `to` or a later version. If `to` is another minor version than `from`, any patch of it counts. */
@@ -104,8 +110,17 @@ export const clean = (n: HostNode, { service, options }: Context) =>
   });
 
 /** Installs a version that fits the members on a new node. No etcd runs there, so the former program is deleted at once. */
-export const install = (n: HostNode, c: Context, version = versionForJoin(c.options, n, c.seen)) =>
-  given(version, (one) => [...copyVersion(n, one, c), ...installVersion(n, one, c), clean(n, c)]);
+export const install = (
+  node: HostNode,
+  context: Context,
+  version = versionForJoin(context.options, node, context.seen),
+) =>
+  given(
+    version,
+    (
+      one,
+    ) => [...copyVersion(node, one, context), ...installVersion(node, one, context), clean(node, context)],
+  );
 
 /** What the title adds if etcd cannot go back after this restart. */
 export function lastOne(from: string, to: string): string {
@@ -123,14 +138,14 @@ export function lastOne(from: string, to: string): string {
  * A cluster can only be downgraded to the minor version before its own. So `etcdctl downgrade validate` with that version
  * succeeds once the cluster version is the expected one. etcdctl has this command since 3.6, which is installed by then.
  */
-export const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: Context) => {
+export const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, context: Context) => {
   const next = parseVersion(to);
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
   return given(next !== undefined && minor >= 5 && next[1] > minor && n, (at) => [
     step(
       `agreed:${at.name}`,
-      run(sh`${etcdctl(c.options, endpoints(c))} downgrade validate ${`3.${minor - 1}`}`),
+      run(sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${minor - 1}`}`),
       {
         title: `wait until the cluster version is 3.${minor}`,
         on: node(at),
@@ -146,13 +161,13 @@ export const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: C
  * Starts a member with its own data, and waits until it is healthy. If it stopped during its upgrade and does not start, its
  * former binary is put back.
  */
-export function startOrRollBack(n: HostNode, c: Context) {
-  const facts = c.seen.nodes[n.name];
+export function startOrRollBack(node: HostNode, context: Context) {
+  const facts = context.seen.nodes[node.name];
   const { age } = detailsOf(facts);
   return [
-    Object.freeze({ ...startOwn(n, c.seen, layout(c)), ...stillGoesBack(n, c) }),
-    waitServed(n, c.seen, c.joinTimeoutMs, age),
-    ...given(age && facts?.installed, (version) => [works(n, version, c)]),
+    Object.freeze({ ...startOwn(node, context.seen, layout(context)), ...stillGoesBack(node, context) }),
+    waitServed(node, context.seen, context.joinTimeoutMs, age),
+    ...given(age && facts?.installed, (version) => [works(node, version, context)]),
   ];
 }
 
@@ -160,12 +175,12 @@ export function startOrRollBack(n: HostNode, c: Context) {
  * For a start in a later run. A program that has worked only gives way while other members run the former version: after that the
  * upgrade is over, and the member failed for another reason.
  */
-function stillGoesBack(n: HostNode, c: Context, putBack?: Command): Pick<Step, "undo"> {
-  const { installed } = c.seen.nodes[n.name] ?? {};
-  const { former: from, age } = detailsOf(c.seen.nodes[n.name]);
+function stillGoesBack(node: HostNode, context: Context, putBack?: Command): Pick<Step, "undo"> {
+  const { installed } = context.seen.nodes[node.name] ?? {};
+  const { former: from, age } = detailsOf(context.seen.nodes[node.name]);
   if (from === undefined || installed === undefined) return {};
-  const isUnderWay = versionsBeside(n, c.seen).some((v) => isLike(versionText(v), from, installed));
-  return age !== undefined || isUnderWay ? goesBack(n, c, from, installed, putBack) : {};
+  const isUnderWay = versionsBeside(node, context.seen).some((v) => isLike(versionText(v), from, installed));
+  return age !== undefined || isUnderWay ? goesBack(node, context, from, installed, putBack) : {};
 }
 
 /** Whether a member with `version` still runs what others ran before their change from `from` to `to`. */
@@ -176,9 +191,13 @@ export function isLike(version: string, from: string, to: string): boolean {
 }
 
 /** For a restart that takes a program that the member, which runs `version`, has never run. */
-export const rollBackFrom = (n: HostNode, c: Context, version: string | undefined): Pick<Step, "undo"> => {
-  const facts = c.seen.nodes[n.name];
-  return detailsOf(facts).former === version ? goesBack(n, c, version, facts?.installed) : {};
+export const rollBackFrom = (
+  node: HostNode,
+  context: Context,
+  version: string | undefined,
+): Pick<Step, "undo"> => {
+  const facts = context.seen.nodes[node.name];
+  return detailsOf(facts).former === version ? goesBack(node, context, version, facts?.installed) : {};
 };
 
 /**
@@ -187,10 +206,10 @@ export const rollBackFrom = (n: HostNode, c: Context, version: string | undefine
  * nothing: such a member serves no clients. The node itself looks again right
  * before, because an election may have brought the quorum back.
  */
-export function startTogetherOrRollBack(n: HostNode, c: Context) {
-  const { undo } = stillGoesBack(n, c, sh`etcd_put_back_unless_up`);
-  const back = undo && { undo: { ...undo, if: not(up(n)), effect: starts(n, "itself") } };
-  return Object.freeze({ ...startTogether(n, c), ...back });
+export function startTogetherOrRollBack(node: HostNode, context: Context) {
+  const { undo } = stillGoesBack(node, context, sh`etcd_put_back_unless_up`);
+  const back = undo && { undo: { ...undo, if: not(up(node)), effect: starts(node, "itself") } };
+  return Object.freeze({ ...startTogether(node, context), ...back });
 }
 
 /**
@@ -200,41 +219,41 @@ export function startTogetherOrRollBack(n: HostNode, c: Context) {
  * member has told its own.
  */
 function goesBack(
-  n: HostNode,
-  c: Context,
+  node: HostNode,
+  context: Context,
   from: string | undefined,
   to: string | undefined,
   putBack: Command = sh`etcd_put_back`,
 ): Pick<Step, "undo"> {
   const [former, next] = [parseVersion(from), parseVersion(to)];
   if (former === undefined || next === undefined || compareVersions(former, next) === 0) return {};
-  const { options } = c;
-  const others = versionsBeside(n, c.seen);
+  const { options } = context;
+  const others = versionsBeside(node, context.seen);
   const may = minorOf(next) <= minorOf(former) || others.some((v) => minorOf(v) === minorOf(former));
-  const asked = may ? sh`` : isStill(former, c);
+  const asked = may ? sh`` : isStill(former, context);
   if (asked === undefined) return {};
   return {
     undo: {
       command: sh`${asked}${putBack} ${options.unit} ${options.binary} ${
         programId(options, versionText(next))
-      } ${again(c, versionText(former))}`,
-      if: not(healthy(n)),
-      effect: effect("restarts", n),
+      } ${again(context, versionText(former))}`,
+      if: not(healthy(node)),
+      effect: effect("restarts", node),
     },
   };
 }
 
 /** Succeeds while the cluster version is still that of `former`; see {@linkcode agreement}. Undefined if it cannot be asked. */
-const isStill = (former: Version, c: Context) =>
-  c.seen.state !== "held" || minorOf(former) < 305
+const isStill = (former: Version, context: Context) =>
+  context.seen.state !== "held" || minorOf(former) < 305
     ? undefined
-    : sh`${etcdctl(c.options, endpoints(c))} downgrade validate ${`3.${former[1] - 1}`} && `;
+    : sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${former[1] - 1}`} && `;
 
 /** The versions that the other members run. If the quorum is lost: the versions that they would start with. */
-const versionsBeside = (n: HostNode, { state, members, nodes }: Observation): readonly Version[] =>
+const versionsBeside = (node: HostNode, { state, members, nodes }: Observation): readonly Version[] =>
   versionsIn(
     state === "held"
-      ? members.filter((m) => m.node !== n.name).map((m) => m.version)
-      : Object.values(nodes).filter((f) => f.node !== n.name && f.data.state === "present")
+      ? members.filter((m) => m.node !== node.name).map((m) => m.version)
+      : Object.values(nodes).filter((f) => f.node !== node.name && f.data.state === "present")
         .map((f) => f.view?.version ?? f.installed),
   );

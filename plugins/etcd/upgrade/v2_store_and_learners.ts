@@ -23,29 +23,30 @@ import { versionForJoin } from "./version_to_install.ts";
 import { minorIn } from "./next_version.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
-export const readable = ({ from, to }: Facts<"upgrade", unknown>, c: Context) =>
-  given(isTo306(from, to) && c, checks);
+export const readable = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
+  given(isTo306(from, to) && context, checks);
 
 /** See {@linkcode recorded}. */
-export const readAsVoters = ({ from, to }: Facts<"upgrade", unknown>, c: Context) =>
-  given(isTo306(from, to) && c, recorded);
+export const readAsVoters = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
+  given(isTo306(from, to) && context, recorded);
 
 const isTo306 = (from: string | undefined, to: string | undefined): boolean =>
   (minorIn(from) ?? 305) === 305 && (minorIn(to) ?? 306) === 306;
 
 /** The same before a new node joins members of 3.5 with 3.6: it gets their data, so it could do the same harm as an upgrade. */
-export function checkDataForJoin(n: HostNode, c: Context) {
-  const next = minorIn(versionForJoin(c.options, n, c.seen) ?? installedOn(n, c));
-  const older = c.seen.members.some((m) => m.node !== n.name && minorIn(m.version) === 305);
-  return given(next === 306 && older && c, prepared);
+export function checkDataForJoin(node: HostNode, context: Context) {
+  const next = minorIn(versionForJoin(context.options, node, context.seen) ?? installedOn(node, context));
+  const older = context.seen.members.some((m) => m.node !== node.name && minorIn(m.version) === 305);
+  return given(next === 306 && older && context, prepared);
 }
 
 /** The same before a member of 3.5 is restarted for its settings, and starts a 3.6 that somebody has installed. */
-export const checkDataForRestart = (n: HostNode, version: string | undefined, c: Context) =>
-  given(minorIn(version) === 305 && minorIn(installedOn(n, c)) === 306 && c, prepared);
+export const checkDataForRestart = (node: HostNode, version: string | undefined, context: Context) =>
+  given(minorIn(version) === 305 && minorIn(installedOn(node, context)) === 306 && context, prepared);
 
-const installedOn = (n: HostNode, { seen }: Context): string | undefined => seen.nodes[n.name]?.installed;
-const prepared = (c: Context) => [...checks(c), ...recorded(c)];
+const installedOn = (node: HostNode, { seen }: Context): string | undefined =>
+  seen.nodes[node.name]?.installed;
+const prepared = (context: Context) => [...checks(context), ...recorded(context)];
 
 const checks = ({ seen, nodes, options }: Context) => {
   const ids = seen.members.map((m) => m.id);
@@ -66,9 +67,9 @@ const checks = ({ seen, nodes, options }: Context) => {
  * takes such a voter for a learner, and does not start where it finds two. From 3.5.20 on a member writes another one again when
  * that one restarts, so what is missing depends on the order of the restarts (etcd-io/etcd#19557; seen with 3.5.12, 3.5.33, 3.6.17).
  */
-function recorded(c: Context) {
-  const ctl = etcdctl(c.options, endpoints(c));
-  const [first, ...others] = c.seen.members.filter((m) => m.role === "voter").map((m) =>
+function recorded(context: Context) {
+  const ctl = etcdctl(context.options, endpoints(context));
+  const [first, ...others] = context.seen.members.filter((m) => m.role === "voter").map((m) =>
     sh`${ctl} member update ${m.id} --peer-urls=${derived(`${URLS}${m.id}`)}`
   );
   return given(first, (one) => [
@@ -90,9 +91,9 @@ function recorded(c: Context) {
  * member tells all others that they were removed, and they exit (seen with 3.4.23, 3.5.33, 3.6.17;
  * CleanupZombieMembersIfNeeded in 3.5).
  */
-export const written = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: Context) =>
+export const written = ({ node: n, from, to }: Facts<"upgrade", unknown>, context: Context) =>
   given(minorIn(from) === 304 && minorIn(to) === 305 && n, (at) => {
-    const ctl = etcdctl(c.options, endpoints(c));
+    const ctl = etcdctl(context.options, endpoints(context));
     return [
       step(`write:${at.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {
         title: "write a key and delete it, so that etcd 3.5 does not replay earlier membership changes",

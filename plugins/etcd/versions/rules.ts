@@ -157,8 +157,9 @@ export function startOf(change: Change): { readonly node: HostNode; readonly how
   }
 }
 
-const changesMembers = (c: Change): boolean =>
-  c.case === "add" || c.case === "remove" || c.case === "replace" || c.case === "repairWiped";
+const changesMembers = (change: Change): boolean =>
+  change.case === "add" || change.case === "remove" || change.case === "replace" ||
+  change.case === "repairWiped";
 
 /** Why this change must not be made with the versions that are there, or undefined. */
 export function etcdForbids(change: Change, seen: Observation): Refusal | undefined {

@@ -59,11 +59,11 @@ function membersThen(change: Change, seen: Observation): readonly Member[] | und
  * The other members miss it, and no repair comes first: its host cannot be asked, or it has its data and stays stopped, as where
  * a person disabled its unit. One that could be started would have been by this time, and a wiped one joins again itself.
  */
-function isSilent(m: Member, seen: Observation): boolean {
-  const f = seen.nodes[m.node ?? ""];
+function isSilent(member: Member, seen: Observation): boolean {
+  const f = seen.nodes[member.node ?? ""];
   // systemd may start again and again one that ends each time: it is down also in a moment in which it runs.
   const isStopped = (f?.process === "no" || f?.unit.active === "activating") && f.data.state === "present";
-  return m.health === "unhealthy" && (f?.reached !== true || isStopped);
+  return member.health === "unhealthy" && (f?.reached !== true || isStopped);
 }
 
 function takesMajority({ version }: Member): boolean {

@@ -51,13 +51,16 @@ const hostIn = (url: string | undefined): string | undefined =>
 
 /** What runs on a host, or why no config describes it. */
 function controllerOn(name: string, all: Asks, wishes: Wishes) {
-  const running = q.findProcess(name, all, sought, wishes), stop = q.obstacleOn(name);
+  const running = q.findProcess(name, all, sought, wishes);
+  const stop = q.obstacleOn(name);
   if ("kind" in running) return running;
   const asks: Asks = Object.fromEntries(
     Object.entries(all).map(([key, asked]) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
   );
   const line = (key: string) => wishes[key] ?? q.linesOf(q.outputOf(asks[key]))[0];
-  const config = line("config"), home = line("home"), settings = settingsIn(asks);
+  const config = line("config");
+  const home = line("home");
+  const settings = settingsIn(asks);
   if (!q.isPath(config) || settings === undefined) {
     return stop(
       `${config ?? "its properties file"} cannot be read`,
@@ -83,7 +86,8 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
   const [listener = "CONTROLLER"] = listIn(settings["controller.listener.names"]?.toUpperCase());
   const urlIn = (key: string) =>
     listIn(settings[key]).find((one) => one.toUpperCase().startsWith(`${listener}:`));
-  const id = settings["node.id"], voters = listIn(settings["controller.quorum.voters"]);
+  const id = settings["node.id"];
+  const voters = listIn(settings["controller.quorum.voters"]);
   const own = [
     voters.find((one) => one.startsWith(`${id}@`)),
     urlIn("advertised.listeners"),

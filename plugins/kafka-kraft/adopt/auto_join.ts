@@ -44,16 +44,16 @@ export function forbidsRemoval(change: Change, seen: Observation, config: string
 }
 
 /** The first step of a removal. The file may have changed since the start, so the process is asked, by a voter if SSH fails. */
-export const checkAutoJoin = (m: Member, n: HostNode | undefined, seen: Observation) =>
-  given(m.health === "healthy" && n, (n) => [
+export const checkAutoJoin = (member: Member, n: HostNode | undefined, seen: Observation) =>
+  given(member.health === "healthy" && n, (n) => [
     step(
       `auto-join:${n.name}`,
-      run(sh`kafka_needs_no_auto_join ${m.peerUrls[0] ?? ""} ${nodeIdIn(m.id)} ${AUTO_JOIN_FIX}`),
+      run(sh`kafka_needs_no_auto_join ${member.peerUrls[0] ?? ""} ${nodeIdIn(member.id)} ${AUTO_JOIN_FIX}`),
       {
         title: `check that ${n.name} would not add itself again`,
         ...seen.nodes[n.name]?.reached
           ? { on: node(n), effect: preflightOn(n) }
-          : { on: anyVoter({ not: m.id }), effect: nothing },
+          : { on: anyVoter({ not: member.id }), effect: nothing },
         idempotent: true,
       },
     ),

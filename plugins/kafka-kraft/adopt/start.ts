@@ -16,7 +16,8 @@ export interface Format {
 
 /** A script may keep its flags in variables, so they count wherever they are. The most dangerous flag is reported. */
 export function formatIn({ command }: Asks): Format | undefined {
-  const lines = outputOf(command)?.split("\n") ?? [], at = lines.indexOf("format");
+  const lines = outputOf(command)?.split("\n") ?? [];
+  const at = lines.indexOf("format");
   if (at < 0) return undefined;
   const flags = ["--standalone", "--initial-controllers", "--no-initial-controllers"];
   return {
@@ -30,8 +31,8 @@ export function emptyStart(format: Format | undefined, isStatic: boolean) {
   if (format === undefined) {
     return { does: "exits", why: "Kafka refuses an empty disk, and its unit formats none" } as const;
   }
-  const { source, flag } = format,
-    runs = `${source} runs \`format${flag ? ` ${flag}` : ""}\` before the start`;
+  const { source, flag } = format;
+  const runs = `${source} runs \`format${flag ? ` ${flag}` : ""}\` before the start`;
   return flag === "--standalone"
     ? { does: "foundsCluster", why: `${runs}, which makes an empty disk a second cluster` } as const
     : flag === "--initial-controllers" || isStatic
@@ -48,24 +49,25 @@ export function overridesIn(asks: Asks): ReadonlyMap<string, string | undefined>
 
 /** Quorate reads and edits the properties file, so Kafka must use that file. The values that matter must not be overridden. */
 export function otherCommand(
-  n: HostNode,
+  node: HostNode,
   asks: Asks,
   settings: Readonly<Record<string, string>>,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Unsupported | undefined {
   const running = outputOf(asks.arguments)?.split("kafka.Kafka\0")[1]?.split("\0")[0];
-  const command = outputOf(asks.command), unit = `${o.unit} on ${n.name}`;
+  const command = outputOf(asks.command);
+  const unit = `${options.unit} on ${node.name}`;
   if (running === undefined && command === undefined) {
     const evidence = `the command line of ${unit} could not be read, or is not Kafka's`;
     return { what: "unreadable", evidence, unblock: "check `unit` under `options:`" };
   }
   // A script may compute the path. A node has a latch only after a check has seen the path in its process.
   const usesFile = running !== undefined
-    ? running === o.config || asks["same-config"] !== undefined
-    : !command?.trim() || command.includes(o.config) ||
+    ? running === options.config || asks["same-config"] !== undefined
+    : !command?.trim() || command.includes(options.config) ||
       (asks.latch?.code === 0 && !command.includes("other-file"));
   if (!usesFile) {
-    const evidence = `${unit} does not start Kafka with ${o.config}, so its settings are unknown`;
+    const evidence = `${unit} does not start Kafka with ${options.config}, so its settings are unknown`;
     return {
       what: "commandLine",
       evidence,
@@ -75,12 +77,12 @@ export function otherCommand(
   // Stale bootstrap servers do no harm to a voter, and Quorate rewrites that line.
   const [key, value] =
     [...overridesIn(asks)].filter(([key]) => !key.endsWith(".bootstrap.servers")).find(([key, value]) =>
-      Object.hasOwn(o.settings, key) ||
+      Object.hasOwn(options.settings, key) ||
       (value !== undefined && !/[$%]/.test(value) && value !== settings[key])
     ) ?? [];
   return key === undefined ? undefined : {
     what: "commandLine",
-    evidence: `${unit} starts Kafka with --override ${key}, but Quorate uses the value in ${o.config}`,
+    evidence: `${unit} starts Kafka with --override ${key}, but Quorate uses the value in ${options.config}`,
     unblock: value === undefined
       ? `delete ${key} from the command line, or from \`settings\``
       : `write ${key}=${value} into that file too; Kafka needs no restart`,

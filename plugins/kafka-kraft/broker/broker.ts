@@ -50,13 +50,13 @@ interface BrokerListener {
 }
 
 /** The broker's listeners that other nodes can connect to. The inter-broker one comes first, because the node has credentials for it. */
-export function brokerListeners(n: HostNode, settings: Settings): readonly BrokerListener[] {
+export function brokerListeners(node: HostNode, settings: Settings): readonly BrokerListener[] {
   const controllers = listIn(settings?.["controller.listener.names"]?.toUpperCase());
   const inner = settings?.["inter.broker.listener.name"] ?? settings?.["security.inter.broker.protocol"];
   const isInner = (name: string): boolean => name === (inner?.toUpperCase() ?? "PLAINTEXT");
   const advertised = listenersIn(settings?.["advertised.listeners"]);
   const isLocal = ({ host = "" }: Listener): boolean =>
-    /^(localhost$|127\.|::1$)/.test(host) && host !== n.address;
+    /^(localhost$|127\.|::1$)/.test(host) && host !== node.address;
   return listenersIn(settings?.listeners ?? "PLAINTEXT://:9092").flatMap((bound) => {
     const { name } = bound;
     if (controllers.includes(name) || isLocal(bound)) return [];
@@ -64,7 +64,7 @@ export function brokerListeners(n: HostNode, settings: Settings): readonly Broke
     const named = advertised.find((one) =>
       one.name === name && /^[\w.:-]+$/.test(one.host ?? "") && !isLocal(one)
     );
-    const address = ({ host = n.address, port }: Listener): string => endpoint(host, port);
+    const address = ({ host = node.address, port }: Listener): string => endpoint(host, port);
     return [{ name, bound: address(bound), advertised: address(named ?? bound) }];
   }).toSorted((a, b) => Number(isInner(b.name)) - Number(isInner(a.name)));
 }

@@ -18,7 +18,7 @@ const objection = ({ name }: Pick<HostNode, "name">, evidence: string, unblock: 
 export function forbidsWithBrokers(
   change: Change,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   const lapsed = Object.values(seen.nodes).find(({ node, settings }) =>
     isBroker(settings) && !isCombined(settings) && memberOn(seen, node)?.role === "voter"
@@ -26,19 +26,20 @@ export function forbidsWithBrokers(
   if (lapsed !== undefined) {
     return objection(
       { name: lapsed },
-      `${lapsed} is a voter, but ${o.config} there has process.roles=broker`,
+      `${lapsed} is a voter, but ${options.config} there has process.roles=broker`,
       "set process.roles=broker,controller again; change it only after the node has lost its vote",
     );
   }
   if (change.case !== "rebuild" || !combinedOn(change.node, seen)) return undefined;
-  const { name } = change.node, data = seen.nodes[name]?.data;
+  const { name } = change.node;
+  const data = seen.nodes[name]?.data;
   const isMissing = data?.state === "unknown" && data.identity === "none" && !data.unreadable;
   return objection(
     change.node,
     `${name} is also a broker, so Quorate neither fences it nor sets its data aside`,
     isMissing
       ? `mount the right disk on ${name}; if the data is gone for good, remove ${name} from \`members:\`, apply, and add it again`
-      : `run \`quorate maintain ${name}\`, move only ${o.dataDir}/__cluster_metadata-0 out of Kafka's directories, ` +
+      : `run \`quorate maintain ${name}\`, move only ${options.dataDir}/__cluster_metadata-0 out of Kafka's directories, ` +
         "and end the maintenance with `--done`",
   );
 }
@@ -47,7 +48,7 @@ export function forbidsJoin(
   n: HostNode,
   wanted: string | undefined,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   const { settings, data, process, unit } = seen.nodes[n.name] ?? {};
   if (!combinedOn(n, seen)) {
@@ -57,7 +58,7 @@ export function forbidsJoin(
     );
     return other === undefined || settings?.["process.roles"] !== undefined ? undefined : objection(
       n,
-      `${o.config} on ${n.name} has no process.roles, and ${other.node} is also a broker`,
+      `${options.config} on ${n.name} has no process.roles, and ${other.node} is also a broker`,
       "write that file first, with the settings of a broker or with process.roles=controller",
     );
   }
@@ -65,7 +66,7 @@ export function forbidsJoin(
     return objection(
       n,
       `${n.name} has process.roles=broker, and no data of this cluster`,
-      `set process.roles=broker,controller in ${o.config} there, and add the controller's listener`,
+      `set process.roles=broker,controller in ${options.config} there, and add the controller's listener`,
     );
   }
   const own = settings?.["node.id"];
@@ -73,7 +74,7 @@ export function forbidsJoin(
     return objection(
       n,
       `the broker on ${n.name} has node.id ${own}, but needs ${wanted}`,
-      `correct node.id in ${o.config} there, or \`ids\` under \`options:\``,
+      `correct node.id in ${options.config} there, or \`ids\` under \`options:\``,
     );
   }
   // A former voter that has crashed is started like a member. Any other stopped broker is the operator's.
@@ -82,7 +83,7 @@ export function forbidsJoin(
     ? objection(
       n,
       `the broker on ${n.name} is stopped`,
-      `start ${o.unit} on ${n.name}; it then gets its vote`,
+      `start ${options.unit} on ${n.name}; it then gets its vote`,
     )
     : undefined;
 }

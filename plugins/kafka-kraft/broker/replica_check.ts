@@ -54,37 +54,37 @@ const byHand = ({ purpose, tools }: Question): string =>
 /** The first command of the check. The node's own broker is asked first. */
 export function checkReplicas(
   purpose: Purpose,
-  n: HostNode,
+  node: HostNode,
   nodeId: string,
   nodes: readonly HostNode[],
   seen: Observation,
   home: string,
 ): Command {
-  const running = [n, ...nodes.filter(({ name }) => name !== n.name)]
+  const running = [node, ...nodes.filter(({ name }) => name !== node.name)]
     .map((one) => ({ one, facts: seen.nodes[one.name] }))
     .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
   // A node may not reach a public address, least of all its own.
   const offered = running.flatMap(({ one, facts }) =>
     brokerListeners(one, facts?.settings).flatMap(({ name, bound, advertised }) =>
-      [...new Set(one === n ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
+      [...new Set(one === node ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
     )
   );
-  const addresses = brokerListeners(n, seen.nodes[n.name]?.settings)
+  const addresses = brokerListeners(node, seen.nodes[node.name]?.settings)
     .flatMap((own) => offered.filter(({ name }) => name === own.name))
     .map(({ name, address }) => `${name}://${address}`);
   if (!/^\d+$/.test(nodeId) || addresses.length === 0) {
     return sh`quorate_refuse ${[
-      `the partitions of ${n.name} are unknown: no running broker under \`nodes:\` has a node.id and a listener for other nodes`,
-      `start a broker with such a listener, or use Kafka's own tools for ${n.name}`,
+      `the partitions of ${node.name} are unknown: no running broker under \`nodes:\` has a node.id and a listener for other nodes`,
+      `start a broker with such a listener, or use Kafka's own tools for ${node.name}`,
     ]}`;
   }
   return askPartitions({
     purpose,
-    node: n.name,
-    tools: { home, confluent: detailsOf(seen.nodes[n.name]).confluent },
+    node: node.name,
+    tools: { home, confluent: detailsOf(seen.nodes[node.name]).confluent },
     self: Number(nodeId),
     running: running.flatMap(({ facts }) => facts?.settings?.["node.id"] ?? []).map(Number),
-    dirs: logDirsIn(seen.nodes[n.name]?.settings),
+    dirs: logDirsIn(seen.nodes[node.name]?.settings),
     addresses,
     at: 0,
     attempt: 0,
@@ -105,7 +105,8 @@ export const judgeReplicas = (question: Question, output: Asked): Judgement =>
 
 function afterPartitions(question: Question, output: Asked): Judgement {
   const { addresses, at, self, dirs } = question;
-  const [clusterId, answer] = output.out.split("\n"), metadata = metadataIn(answer);
+  const [clusterId, answer] = output.out.split("\n");
+  const metadata = metadataIn(answer);
   if (metadata === undefined || metadata.clusterId !== clusterId) {
     const failed = at === 0 ? { ...question, error: q.lastErrorOf(output) } : question;
     return at + 1 < addresses.length
@@ -127,9 +128,9 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
     output.out.split("\n").filter((line) => line.startsWith(word)).map((line) => line.slice(word.length));
   const replies = linesOf("broker ");
   if (output.code !== 0 || replies.length !== brokers.length) return judgementOf(NOTHING_KNOWN, question);
-  const answering = brokers.map(({ id }, i) => ({
+  const answering = brokers.map(({ id }, index) => ({
     id,
-    answers: (replies[i] ?? "").split(" ").map(minimumsIn),
+    answers: (replies[index] ?? "").split(" ").map(minimumsIn),
   }))
     .filter(({ answers }) => !answers.includes(undefined));
   const finding = replicaVerdict(question.purpose, {
@@ -148,7 +149,8 @@ const NAMED = 8;
 const refused = (evidence: string, unblock: string): Judgement => ({ is: "refused", evidence, unblock });
 
 function judgementOf({ kind, partitions }: Finding, question: Question): Judgement {
-  const { node, attempt, addresses, error } = question, more = partitions.length - NAMED;
+  const { node, attempt, addresses, error } = question;
+  const more = partitions.length - NAMED;
   const names = partitions.slice(0, NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const tool = (name: string): string => toolIn(question.tools, name);
   switch (kind) {

@@ -87,30 +87,31 @@ function highestMinimums(minimums: readonly Minimum[]): ReadonlyMap<string, numb
 }
 
 /** Counts the other replicas. One that is offline although its broker answers is on a failed disk, and will not return. */
-function othersOf(p: Partition, { self, answering, running }: ReplicaFacts) {
-  const alive = p.replicas.filter((id) =>
-    id !== self && (answering.includes(id) ? !p.offline.includes(id) : running.includes(id))
+function othersOf(partition: Partition, { self, answering, running }: ReplicaFacts) {
+  const alive = partition.replicas.filter((id) =>
+    id !== self && (answering.includes(id) ? !partition.offline.includes(id) : running.includes(id))
   );
-  const inSync = alive.filter((id) => p.inSync.includes(id) && answering.includes(id)).length;
+  const inSync = alive.filter((id) => partition.inSync.includes(id) && answering.includes(id)).length;
   return { inSync, returning: alive.length - inSync };
 }
 
 /** `minimum` is 0 if no broker has named it. */
-function beforeStop(p: Partition, minimum: number, facts: ReplicaFacts): Kind | undefined {
-  if (!p.inSync.includes(facts.self)) return undefined;
+function beforeStop(partition: Partition, minimum: number, facts: ReplicaFacts): Kind | undefined {
+  if (!partition.inSync.includes(facts.self)) return undefined;
   if (minimum === 0) return "unknown";
-  if (p.replicas.length === 1) return "onlyReplica";
-  if (p.replicas.length <= minimum) return "everyReplicaRequired";
-  const { inSync, returning } = othersOf(p, facts);
+  if (partition.replicas.length === 1) return "onlyReplica";
+  if (partition.replicas.length <= minimum) return "everyReplicaRequired";
+  const { inSync, returning } = othersOf(partition, facts);
   if (inSync + returning < minimum) return "othersDown";
   return returning > 0 ? "othersBehind" : undefined;
 }
 
 /** A broker that returns empty as the last in-sync replica becomes the leader, and the other replicas then delete their records. */
-function beforeEmptyJoin(p: Partition, facts: ReplicaFacts): Kind | undefined {
+function beforeEmptyJoin(partition: Partition, facts: ReplicaFacts): Kind | undefined {
   const { self, listed, answering } = facts;
-  if (p.replicas.length === 1) return "lost";
-  if (p.inSync.includes(self) && listed.includes(self)) return "stillInSync";
-  const otherLeads = othersOf(p, facts).inSync > 0 && p.leader !== self && answering.includes(p.leader);
+  if (partition.replicas.length === 1) return "lost";
+  if (partition.inSync.includes(self) && listed.includes(self)) return "stillInSync";
+  const otherLeads = othersOf(partition, facts).inSync > 0 && partition.leader !== self &&
+    answering.includes(partition.leader);
   return otherLeads ? undefined : "noOtherLeader";
 }

@@ -14,18 +14,19 @@ import { isCombined, listIn } from "./broker.ts";
 import { dropOwnVote, hasBrokerData } from "./steps.ts";
 
 /** After an interrupted change, the file has the role and the process may not. */
-export function lacksRole(n: HostNode, c: Context): boolean {
-  const facts = c.seen.nodes[n.name];
-  return hasBrokerData(n, c) && (!isCombined(facts?.settings) || detailsOf(facts).restartDue === true);
+export function lacksRole(node: HostNode, context: Context): boolean {
+  const facts = context.seen.nodes[node.name];
+  return hasBrokerData(node, context) &&
+    (!isCombined(facts?.settings) || detailsOf(facts).restartDue === true);
 }
 
-function roleProperties(n: HostNode, { seen, options: o }: Context): readonly string[] {
-  const settings = seen.nodes[n.name]?.settings ?? {};
+function roleProperties(node: HostNode, { seen, options: o }: Context): readonly string[] {
+  const settings = seen.nodes[node.name]?.settings ?? {};
   const { listeners = "PLAINTEXT://:9092", "advertised.listeners": advertised } = settings;
   const withController = (list: string): string =>
     [
       ...listIn(list).filter((one) => !one.toUpperCase().startsWith(`${o.listener}:`)),
-      `${o.listener}://${endpointOf(n, o)}`,
+      `${o.listener}://${endpointOf(node, o)}`,
     ].join();
   return [
     "process.roles=broker,controller",
@@ -33,7 +34,7 @@ function roleProperties(n: HostNode, { seen, options: o }: Context): readonly st
     ...advertised === undefined ? [] : [`advertised.listeners=${withController(advertised)}`],
     // A controller does not start with a list that lacks it.
     ..."controller.quorum.voters" in settings ? ["controller.quorum.voters="] : [],
-    ...withoutAutoJoin(n, seen),
+    ...withoutAutoJoin(node, seen),
   ];
 }
 
@@ -44,38 +45,42 @@ const STARTING_MS = 60_000;
  * After one fetch has timed out, an observer of Kafka 3.9 asks only the bootstrap servers that it has started with (KAFKA-19354). If
  * the leader is not among them, it gets no more records until it is restarted.
  */
-function hasLostLeader(n: HostNode, c: Context): boolean {
-  const { view, activity } = c.seen.nodes[n.name] ?? {};
-  return hasBrokerData(n, c) && view?.linearizable === "no" && (activity?.ageMs ?? 0) > STARTING_MS;
+function hasLostLeader(node: HostNode, context: Context): boolean {
+  const { view, activity } = context.seen.nodes[node.name] ?? {};
+  return hasBrokerData(node, context) && view?.linearizable === "no" && (activity?.ageMs ?? 0) > STARTING_MS;
 }
 
-export const restartBroker = (n: HostNode, c: Context) => [
-  ...gainRole(n, c),
-  ...q.given(lacksRole(n, c) || hasLostLeader(n, c), () => [{
-    ...q.restartStep(n, layout(c), { elects: true }),
-    action: run(sh`${dropOwnVote(c)} && quorate_restart ${c.options.unit}`),
+export const restartBroker = (node: HostNode, context: Context) => [
+  ...gainRole(node, context),
+  ...q.given(lacksRole(node, context) || hasLostLeader(node, context), () => [{
+    ...q.restartStep(node, layout(context), { elects: true }),
+    action: run(sh`${dropOwnVote(context)} && quorate_restart ${context.options.unit}`),
   }]),
 ];
 
 /** If Kafka does not run with the new properties, the broker starts again with its former ones. */
-const gainRole = (n: HostNode, c: Context) =>
-  q.given(lacksRole(n, c) && c.options, ({ config, unit }) => [
-    step(`role:${n.name}`, run(sh`kafka_set_settings ${c.service} ${config} ${roleProperties(n, c)}`), {
-      title: `add the controller's role and listener to the broker on ${n.name}`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
-      idempotent: true,
-      undo: {
-        command: sh`kafka_take_back ${c.service} ${config} && quorate_start_own ${unit}`,
-        if: q.not(q.running(n)),
-        effect: q.starts(n, "itself"),
+const gainRole = (n: HostNode, context: Context) =>
+  q.given(lacksRole(n, context) && context.options, ({ config, unit }) => [
+    step(
+      `role:${n.name}`,
+      run(sh`kafka_set_settings ${context.service} ${config} ${roleProperties(n, context)}`),
+      {
+        title: `add the controller's role and listener to the broker on ${n.name}`,
+        on: node(n),
+        effect: q.configures(n, "unchanged"),
+        idempotent: true,
+        undo: {
+          command: sh`kafka_take_back ${context.service} ${config} && quorate_start_own ${unit}`,
+          if: q.not(q.running(n)),
+          effect: q.starts(n, "itself"),
+        },
       },
-    }),
+    ),
   ]);
 
-export const keepRole = (n: HostNode, c: Context) =>
-  q.given(lacksRole(n, c), () => [
-    step(`configured:${n.name}`, run(sh`quorate_unmark ${c.service} former-settings`), {
+export const keepRole = (n: HostNode, context: Context) =>
+  q.given(lacksRole(n, context), () => [
+    step(`configured:${n.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
       title: `record that ${n.name} runs with these properties`,
       on: node(n),
       effect: q.configures(n, "unchanged"),

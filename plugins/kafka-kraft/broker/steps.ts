@@ -18,59 +18,61 @@ import { checkReplicas } from "./replica_check.ts";
 
 /** Before every planned stop of a broker. */
 export function stopCheck(
-  n: HostNode,
+  node: HostNode,
   nodes: readonly HostNode[],
   seen: Observation,
   home: string,
 ): Command | undefined {
-  const settings = seen.nodes[n.name]?.settings;
+  const settings = seen.nodes[node.name]?.settings;
   return isBroker(settings)
-    ? checkReplicas("stop", n, settings?.["node.id"] ?? "", nodes, seen, home)
+    ? checkReplicas("stop", node, settings?.["node.id"] ?? "", nodes, seen, home)
     : undefined;
 }
 
 /** Kafka starts the controller first. The broker may still fail on new properties or a new release, and then ends the process. */
-export function waitBroker(n: HostNode, c: Context) {
-  const addresses = brokerListeners(n, c.seen.nodes[n.name]?.settings)
+export function waitBroker(n: HostNode, context: Context) {
+  const addresses = brokerListeners(n, context.seen.nodes[n.name]?.settings)
     .map(({ name, bound }) => `${name}://${bound}`);
-  return q.given(combinedOn(n, c.seen) && addresses.length > 0, () => [
-    step(`wait-broker:${n.name}`, run(sh`kafka_broker_serves ${c.options.unit} ${addresses}`), {
+  return q.given(combinedOn(n, context.seen) && addresses.length > 0, () => [
+    step(`wait-broker:${n.name}`, run(sh`kafka_broker_serves ${context.options.unit} ${addresses}`), {
       title: `wait until the broker on ${n.name} serves`,
       on: node(n),
       effect: q.nothing,
       idempotent: true,
-      retry: { forMs: c.joinTimeoutMs, everyMs: 1_000, when: "waiting: " },
+      retry: { forMs: context.joinTimeoutMs, everyMs: 1_000, when: "waiting: " },
       timeoutMs: 180_000,
     }),
   ]);
 }
 
 /** Whether the node is a broker of this cluster already, which only needs its vote. */
-export const hasBrokerData = (n: HostNode, { seen }: Context): boolean =>
-  combinedOn(n, seen) && seen.nodes[n.name]?.data.state === "present";
+export const hasBrokerData = (node: HostNode, { seen }: Context): boolean =>
+  combinedOn(node, seen) && seen.nodes[node.name]?.data.state === "present";
 
 /** Skips a check of a join if the node has started. On an empty disk, a process may be only the `format` of a unit that keeps restarting. */
 export function unlessStarted(
-  n: HostNode,
+  node: HostNode,
   { seen }: Context,
 ): { readonly unless: q.Probe } | { readonly idempotent: true } {
-  const facts = seen.nodes[n.name];
+  const facts = seen.nodes[node.name];
   return facts?.data.state === "present" || detailsOf(facts).joining
-    ? { unless: q.running(n) }
+    ? { unless: q.running(node) }
     : { idempotent: true };
 }
 
 /** The command that checks or formats the directories that hold only topics. */
 export function topicDirs(
   action: "check" | "format",
-  n: HostNode,
+  node: HostNode,
   nodeId: string,
   cluster: Arg,
-  c: Context,
+  context: Context,
 ): Command {
-  const { unit, dataDir } = c.options;
-  const dirs = logDirsIn(c.seen.nodes[n.name]?.settings).filter((dir) => dir !== dataDir.replace(/\/$/, ""));
-  return combinedOn(n, c.seen) && dirs.length > 0
+  const { unit, dataDir } = context.options;
+  const dirs = logDirsIn(context.seen.nodes[node.name]?.settings).filter((dir) =>
+    dir !== dataDir.replace(/\/$/, "")
+  );
+  return combinedOn(node, context.seen) && dirs.length > 0
     ? sh`kafka_topic_dirs ${action} ${unit} ${cluster} ${nodeId} ${dirs} && `
     : sh``;
 }
@@ -79,17 +81,23 @@ export function topicDirs(
  * A broker that returns empty as the last in-sync replica becomes the leader, and the other replicas then delete their records. An
  * `add` may be the rest of an interrupted repair; that repair had another broker to ask.
  */
-export function joinCheck(n: HostNode, nodeId: string, c: Context, isRepair: boolean) {
-  const hasOthers = c.nodes.some(({ name }) => name !== n.name && isBroker(c.seen.nodes[name]?.settings));
-  return q.given(combinedOn(n, c.seen) && !hasBrokerData(n, c) && (isRepair || hasOthers), () => [
-    step(`replicas:${n.name}`, run(checkReplicas("join", n, nodeId, c.nodes, c.seen, c.options.home)), {
-      title: `check that other brokers lead the partitions that ${n.name} has lost`,
-      on: node(n),
-      effect: q.preflightOn(n),
-      ...unlessStarted(n, c),
-      retry: { forMs: 120_000, everyMs: 2_000, when: "waiting: " },
-      timeoutMs: 180_000,
-    }),
+export function joinCheck(n: HostNode, nodeId: string, context: Context, isRepair: boolean) {
+  const hasOthers = context.nodes.some(({ name }) =>
+    name !== n.name && isBroker(context.seen.nodes[name]?.settings)
+  );
+  return q.given(combinedOn(n, context.seen) && !hasBrokerData(n, context) && (isRepair || hasOthers), () => [
+    step(
+      `replicas:${n.name}`,
+      run(checkReplicas("join", n, nodeId, context.nodes, context.seen, context.options.home)),
+      {
+        title: `check that other brokers lead the partitions that ${n.name} has lost`,
+        on: node(n),
+        effect: q.preflightOn(n),
+        ...unlessStarted(n, context),
+        retry: { forMs: 120_000, everyMs: 2_000, when: "waiting: " },
+        timeoutMs: 180_000,
+      },
+    ),
   ]);
 }
 
@@ -98,24 +106,31 @@ export const dropOwnVote = ({ options: o }: Context): Command =>
   sh`kafka_drop_own_vote ${o.unit} ${o.dataDir}`;
 
 /** The mark makes an observer a learner. A stopped one may know none of the present voters. */
-export function markBroker(n: HostNode, c: Context) {
-  const servers = joinsWithOwnList(n, c)
+export function markBroker(node: HostNode, context: Context) {
+  const servers = joinsWithOwnList(node, context)
     ? sh``
-    : sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("healthyEndpoints")} && `;
-  const mark = sh`kafka_mark_joining ${c.service} ${c.options.dataDir}`;
-  const facts = c.seen.nodes[n.name];
-  const lines = isCombined(facts?.settings) ? advertising(endpointOf(n, c.options), facts, c.options) : [];
-  const advertise = lines.length === 0 ? sh`` : sh`kafka_configure ${c.options.config} ${lines} && `;
-  return q.configureStep(n, layout(c), sh`${dropOwnVote(c)} && ${servers}${advertise}${mark}`, {
-    title: `mark the broker on ${n.name} as joining`,
-  });
+    : sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("healthyEndpoints")} && `;
+  const mark = sh`kafka_mark_joining ${context.service} ${context.options.dataDir}`;
+  const facts = context.seen.nodes[node.name];
+  const lines = isCombined(facts?.settings)
+    ? advertising(endpointOf(node, context.options), facts, context.options)
+    : [];
+  const advertise = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;
+  return q.configureStep(
+    node,
+    layout(context),
+    sh`${dropOwnVote(context)} && ${servers}${advertise}${mark}`,
+    {
+      title: `mark the broker on ${node.name} as joining`,
+    },
+  );
 }
 
 /** `retire` of a broker that has lost its vote. Its start guard stays: a `format` in its unit could found a second cluster. */
-export const release = (n: HostNode, c: Context) =>
+export const release = (n: HostNode, context: Context) =>
   step(
     `leave-latch:${n.name}`,
-    run(sh`${dropOwnVote(c)} && kafka_release ${c.service}`),
+    run(sh`${dropOwnVote(context)} && kafka_release ${context.service}`),
     {
       title: `delete the recorded member id on ${n.name} (latch); its broker keeps running`,
       on: node(n),

@@ -53,47 +53,55 @@ export function answersIn(asked: Asked | undefined): Answers {
 }
 
 /** FetchResponse v17. */
-function fetched(r: Reader): Leadership {
-  r.int32(); // throttle time
-  const error = r.int16();
-  r.int32(); // session
-  const [current] = r.structs(() => {
-    r.uuid();
-    return r.array(() => {
-      r.bytes(4 + 2 + 3 * 8); // partition, error and three offsets
-      r.structs(() => r.bytes(16)); // aborted transactions
-      r.int32(); // preferred replica
-      r.string(); // records
-      return r.tags().get(1);
+function fetched(reader: Reader): Leadership {
+  reader.int32(); // throttle time
+  const error = reader.int16();
+  reader.int32(); // session
+  const [current] = reader.structs(() => {
+    reader.uuid();
+    return reader.array(() => {
+      reader.bytes(4 + 2 + 3 * 8); // partition, error and three offsets
+      reader.structs(() => reader.bytes(16)); // aborted transactions
+      reader.int32(); // preferred replica
+      reader.string(); // records
+      return reader.tags().get(1);
     });
   }).flat();
-  r.tags();
+  reader.tags();
   const leader = current?.int32() ?? -1;
   return { error, leader: leader < 0 ? undefined : leader, epoch: current?.int32() };
 }
 
 /** DescribeQuorumResponse v2. */
-function described(r: Reader): Quorum | number | undefined {
+function described(reader: Reader): Quorum | number | undefined {
   const replica = (): Replica => {
-    const nodeId = r.int32(), id = `${nodeId}:${r.uuid()}`, logEnd = r.int64(), lastFetch = r.int64();
-    r.int64(); // last caught up
+    const nodeId = reader.int32();
+    const id = `${nodeId}:${reader.uuid()}`;
+    const logEnd = reader.int64();
+    const lastFetch = reader.int64();
+    reader.int64(); // last caught up
     return { id, nodeId, logEnd, lastFetch };
   };
-  const error = r.int16();
-  r.string();
-  const [partition] = r.structs(() => {
-    r.string();
-    return r.structs(() => {
-      r.int32();
-      const error = r.int16();
-      r.string();
-      const leader = r.int32(), epoch = r.int32(), highWatermark = r.int64();
-      const voters = r.structs(replica), observers = r.structs(replica);
+  const error = reader.int16();
+  reader.string();
+  const [partition] = reader.structs(() => {
+    reader.string();
+    return reader.structs(() => {
+      reader.int32();
+      const error = reader.int16();
+      reader.string();
+      const leader = reader.int32();
+      const epoch = reader.int32();
+      const highWatermark = reader.int64();
+      const voters = reader.structs(replica);
+      const observers = reader.structs(replica);
       return error === 0 ? { leader, epoch, highWatermark, voters, observers } : error;
     });
   }).flat();
-  const listener = () => [r.string(), endpoint(r.string(), r.int16() & 0xffff)] as const;
-  const endpoints = new Map(r.structs(() => [r.int32(), new Map(r.structs(listener))] as const));
-  r.tags();
+  const listener = () => [reader.string(), endpoint(reader.string(), reader.int16() & 0xffff)] as const;
+  const endpoints = new Map(
+    reader.structs(() => [reader.int32(), new Map(reader.structs(listener))] as const),
+  );
+  reader.tags();
   return error !== 0 ? error : typeof partition === "object" ? { ...partition, endpoints } : partition;
 }

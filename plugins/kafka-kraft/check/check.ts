@@ -7,15 +7,19 @@ import { type HostNode, quote, type RecordedMember } from "quorate";
 import { endpointOf, type KafkaKraftOptions } from "../options.ts";
 
 /** On a node that is meant for a controller, a port in use may be a cluster that the options do not describe (S1). */
-export function controllerCheck(o: KafkaKraftOptions, n: HostNode): string {
-  const port = o.port.toString(16).toUpperCase().padStart(4, "0");
-  const unlessMeant = Object.hasOwn(o.ids, n.name) ? "" : ` || [ ! -e ${quote(o.config)} ]`;
-  return `kafka_check ${[endpointOf(n, o), o.config, o.home].map(quote).join(" ")}\n` +
+export function controllerCheck(options: KafkaKraftOptions, node: HostNode): string {
+  const port = options.port.toString(16).toUpperCase().padStart(4, "0");
+  const unlessMeant = Object.hasOwn(options.ids, node.name) ? "" : ` || [ ! -e ${quote(options.config)} ]`;
+  return `kafka_check ${[endpointOf(node, options), options.config, options.home].map(quote).join(" ")}\n` +
     `[ -n "$pid" ]${unlessMeant} || ask port 0 kafka_listens ${port}\n`;
 }
 
 /** Eight pauses are 2 s, after which a follower would give up on the leader too (`controller.quorum.fetch.timeout.ms`). */
-export const askPeers = (o: KafkaKraftOptions, members: readonly RecordedMember[], from: HostNode): string =>
-  `ids=$(kafka_ids "$dir") && ask quorum 0 kafka_quorum ${quote(endpointOf(from, o))} "\${ids%% *}" 8 ${
+export const askPeers = (
+  options: KafkaKraftOptions,
+  members: readonly RecordedMember[],
+  from: HostNode,
+): string =>
+  `ids=$(kafka_ids "$dir") && ask quorum 0 kafka_quorum ${quote(endpointOf(from, options))} "\${ids%% *}" 8 ${
     members.map(({ id }) => quote(id)).join(" ")
   }\n`;

@@ -34,10 +34,10 @@ export const replicaIn = ({ voters, observers }: Quorum, id: string): Replica | 
 const isNewer = ({ first }: Progress, offset: bigint | undefined): boolean =>
   offset !== undefined && first.voters.every(({ logEnd }) => offset > logEnd);
 
-export const hasCommitted = (p: Progress): boolean => isNewer(p, p.last.highWatermark);
+export const hasCommitted = (progress: Progress): boolean => isNewer(progress, progress.last.highWatermark);
 
-export const hasReached = (p: Progress, id: string): boolean =>
-  hasCommitted(p) && isNewer(p, replicaIn(p.last, id)?.logEnd);
+export const hasReached = (progress: Progress, id: string): boolean =>
+  hasCommitted(progress) && isNewer(progress, replicaIn(progress.last, id)?.logEnd);
 
 /** A live replica fetches at least every 500 ms. The leader lists a dead observer for five more minutes. */
 const FETCHING_MS = 1_000n;

@@ -47,27 +47,32 @@ const NO_ANSWER: ServiceView = {
   trouble: undefined,
 };
 
-export function readController(asks: Asks, n: HostNode, o: KafkaKraftOptions): NodeReading {
-  const disk = diskOf(asks.disk), answers = answersIn(asks.quorum), settings = settingsIn(asks);
+export function readController(asks: Asks, node: HostNode, options: KafkaKraftOptions): NodeReading {
+  const disk = diskOf(asks.disk);
+  const answers = answersIn(asks.quorum);
+  const settings = settingsIn(asks);
   const quorum = [answers.last, answers.first].find((one) => typeof one === "object");
   const isStatic = quorum?.voters.some(({ id }) => isStaticId(id)) || undefined;
   const confluent = outputOf(asks.program)?.startsWith("share/") || undefined;
-  const features = featuresIn(asks, quorum, endpointOf(n, o), { home: o.home, confluent });
-  const unsupported = unsupportedOn(n, asks, o);
+  const features = featuresIn(asks, quorum, endpointOf(node, options), { home: options.home, confluent });
+  const unsupported = unsupportedOn(node, asks, options);
   // With these, the check cannot tell a healthy member from an unhealthy one.
   const isBlind = unsupported?.what === "idleInterval" || unsupported?.what === "listenerSecurity";
   const view = typeof disk === "object" && asks.quorum !== undefined
-    ? isBlind ? NO_ANSWER : withMarks(viewOf(answers, quorum, disk, asks.quorum, o), disk, asks, n, o)
-    : withoutData(asks, o);
+    ? isBlind
+      ? NO_ANSWER
+      : withMarks(viewOf(answers, quorum, disk, asks.quorum, options), disk, asks, node, options)
+    : withoutData(asks, options);
   const trouble = view?.linearizable === "yes" ? undefined : unsupported?.evidence ?? view?.trouble;
-  const joining = asks.joining?.code === 0, { log } = logOf(asks["log-end"]);
+  const joining = asks.joining?.code === 0;
+  const { log } = logOf(asks["log-end"]);
   const own = typeof disk === "object" ? view?.members?.find(({ id }) => id === disk.memberId) : undefined;
-  const advice = advertisingAdvice(n, own?.peerUrls[0], settings, o);
+  const advice = advertisingAdvice(node, own?.peerUrls[0], settings, options);
   const succession = successionIn(asks.successor, settings?.["node.id"]);
-  const { members: stored } = votersOf(asks.voters, o.listener);
+  const { members: stored } = votersOf(asks.voters, options.listener);
   const obstacles = settings === undefined || typeof disk !== "object" || asks.quorum === undefined ? [] : [
-    ...coldStartNotices(asks, settings, (quorum?.voters ?? stored)?.length, o),
-    ...missingList(asks, settings, o),
+    ...coldStartNotices(asks, settings, (quorum?.voters ?? stored)?.length, options),
+    ...missingList(asks, settings, options),
   ];
   return {
     view: view &&
@@ -145,9 +150,10 @@ function viewOf(
   quorum: Quorum | undefined,
   identity: Identity,
   asked: Asked,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): ServiceView {
-  const { own } = answers, { memberId } = identity;
+  const { own } = answers;
+  const { memberId } = identity;
   const failure = lastErrorOf(asked) ??
     (asked.code === 0 ? "an answer was incomplete" : "a request timed out");
   if (own === undefined) return { ...NO_ANSWER, trouble: failure };
@@ -165,7 +171,7 @@ function viewOf(
     ...answering,
     local: "yes",
     ...quorum && {
-      members: membersOf(quorum, o),
+      members: membersOf(quorum, options),
       leaderId: leaderOf(quorum)?.id,
       role: quorum.voters.some(({ id }) => id === memberId || id === staticIdOf(memberId))
         ? "voter"
@@ -200,23 +206,23 @@ const memberOf = (id: string, role: RecordedMember["role"], url: string | undefi
 };
 
 /** Observers are left out: the leader lists brokers, removed controllers and joining ones alike. */
-const membersOf = ({ voters, endpoints }: Quorum, o: KafkaKraftOptions): readonly RecordedMember[] =>
+const membersOf = ({ voters, endpoints }: Quorum, options: KafkaKraftOptions): readonly RecordedMember[] =>
   voters.toSorted((a, b) => a.nodeId - b.nodeId)
-    .map(({ id, nodeId }) => memberOf(id, "voter", endpoints.get(nodeId)?.get(o.listener)));
+    .map(({ id, nodeId }) => memberOf(id, "voter", endpoints.get(nodeId)?.get(options.listener)));
 
 /** What only Quorate's marks can tell: that an observer is joining, and whether a single voter is the cluster that was latched. */
 function withMarks(
   view: ServiceView,
   identity: Identity,
   asks: Asks,
-  n: HostNode,
-  o: KafkaKraftOptions,
+  node: HostNode,
+  options: KafkaKraftOptions,
 ): ServiceView {
   const { memberId } = identity;
   const isNamedBy = (mark: Asked | undefined): boolean =>
     outputOf(mark)?.split("\n").includes(`memberId=${memberId}`) === true;
   if (view.role !== "voter" && isNamedBy(asks.joining)) {
-    const learner = memberOf(memberId, "learner", endpointOf(n, o));
+    const learner = memberOf(memberId, "learner", endpointOf(node, options));
     return { ...view, identity, learner, role: "learner", local: view.local === "yes" ? "yes" : "no" };
   }
   // `format --standalone` on an empty disk makes a second quorum with the same cluster id.

@@ -22,7 +22,8 @@ export function settingsIn(asks: Asks): Settings | undefined {
     .map(([, key = "", value = ""]) => [key, value.replaceAll(/\\([^\\tnrfu])/g, "$1").trim()] as const);
   // This key is often overridden, and Quorate never changes a value that exists.
   const advertised = overridesIn(asks).get("advertised.listeners");
-  const all = Object.fromEntries(pairs), alias = all["broker.id"];
+  const all = Object.fromEntries(pairs);
+  const alias = all["broker.id"];
   return {
     ...alias && { "node.id": alias },
     ...all,
@@ -34,8 +35,13 @@ const NOT_YET = "Quorate does not support that yet, and changes nothing";
 const BY_HAND = "use Kafka's own tools for this cluster";
 
 /** The first reason why Quorate must not change this node. A node without a unit and a properties file has none. */
-export function unsupportedOn(n: HostNode, asks: Asks, o: KafkaKraftOptions): Unsupported | undefined {
-  const settings = settingsIn(asks), file = `${o.config} on ${n.name}`;
+export function unsupportedOn(
+  node: HostNode,
+  asks: Asks,
+  options: KafkaKraftOptions,
+): Unsupported | undefined {
+  const settings = settingsIn(asks);
+  const file = `${options.config} on ${node.name}`;
   if (settings === undefined) {
     const evidence = `${file} cannot be read: ${lastErrorOf(asks.settings) ?? "no answer"}`;
     return { what: "unreadable", evidence, unblock: "make the file readable" };
@@ -45,14 +51,16 @@ export function unsupportedOn(n: HostNode, asks: Asks, o: KafkaKraftOptions): Un
     const evidence = `Quorate cannot read ${escaped} in ${file}, because its value has a backslash`;
     return { what: "unreadable", evidence, unblock: "write the value on one line, without escapes" };
   }
-  return broker(n, asks, settings) ?? otherCommand(n, asks, settings, o) ?? otherQuorum(file, settings) ??
-    otherListener(n, file, settings, o) ?? otherDirectories(file, settings, o) ??
-    withoutLogin(n, asks, o);
+  return broker(node, asks, settings) ?? otherCommand(node, asks, settings, options) ??
+    otherQuorum(file, settings) ??
+    otherListener(node, file, settings, options) ?? otherDirectories(file, settings, options) ??
+    withoutLogin(node, asks, options);
 }
 
-function broker(n: HostNode, asks: Asks, settings: Settings): Unsupported | undefined {
+function broker(node: HostNode, asks: Asks, settings: Settings): Unsupported | undefined {
   if (isBroker(settings)) return undefined;
-  const roles = settings["process.roles"], found = outputOf(asks.broker)?.trim();
+  const roles = settings["process.roles"];
+  const found = outputOf(asks.broker)?.trim();
   const sign = roles !== undefined && roles !== "controller"
     ? `process.roles=${roles}`
     : roles === undefined && settings["log.dirs"] !== undefined
@@ -60,9 +68,9 @@ function broker(n: HostNode, asks: Asks, settings: Settings): Unsupported | unde
     : found && `it holds ${found}`;
   return !sign ? undefined : {
     what: "broker",
-    evidence: `${n.name} is not a dedicated controller (${sign}). ${NOT_YET}`,
+    evidence: `${node.name} is not a dedicated controller (${sign}). ${NOT_YET}`,
     unblock:
-      `${BY_HAND}; or, if the controller on ${n.name} is a separate process, correct \`unit\`, \`config\` and \`dataDir\``,
+      `${BY_HAND}; or, if the controller on ${node.name} is a separate process, correct \`unit\`, \`config\` and \`dataDir\``,
   };
 }
 
@@ -78,7 +86,7 @@ function otherQuorum(file: string, settings: Settings): Unsupported | undefined 
 }
 
 function otherListener(
-  n: HostNode,
+  node: HostNode,
   file: string,
   settings: Settings,
   { listener, port }: KafkaKraftOptions,
@@ -91,14 +99,14 @@ function otherListener(
   const key = keys.find((key) => {
     const address = entryIn(key);
     if (address === undefined) return key === "listeners" && key in settings;
-    const isLocal = /^\/\/(localhost|127\.|\[::1\])/.test(address) && !address.includes(n.address);
+    const isLocal = /^\/\/(localhost|127\.|\[::1\])/.test(address) && !address.includes(node.address);
     return isLocal || !address.endsWith(`:${port}`);
   }) ?? (name === listener ? undefined : "controller.listener.names");
   return key === undefined ? undefined : {
     what: "listener",
     evidence: `${file} sets ${key}=${
       settings[key]
-    }, but the config expects ${listener} at ${n.address}, port ${port}`,
+    }, but the config expects ${listener} at ${node.address}, port ${port}`,
     unblock: "correct `listener` and `port` under `options:`; or correct that line, which needs a restart",
     effect: {
       does: "restarts",
@@ -107,17 +115,23 @@ function otherListener(
   };
 }
 
-function otherDirectories(file: string, settings: Settings, o: KafkaKraftOptions): Unsupported | undefined {
+function otherDirectories(
+  file: string,
+  settings: Settings,
+  options: KafkaKraftOptions,
+): Unsupported | undefined {
   // A broker may have more directories for topics.
-  if (isBroker(settings) && metadataDirIn(settings)?.replace(/\/$/, "") === o.dataDir.replace(/\/$/, "")) {
+  if (
+    isBroker(settings) && metadataDirIn(settings)?.replace(/\/$/, "") === options.dataDir.replace(/\/$/, "")
+  ) {
     return undefined;
   }
   const key = ["log.dirs" in settings ? "log.dirs" : "log.dir", "metadata.log.dir"].find((key) =>
-    key in settings && settings[key]?.replace(/\/$/, "") !== o.dataDir.replace(/\/$/, "")
+    key in settings && settings[key]?.replace(/\/$/, "") !== options.dataDir.replace(/\/$/, "")
   );
   return key === undefined ? undefined : {
     what: "directories",
-    evidence: `${file} sets ${key}=${settings[key]}, but Quorate expects ${o.dataDir}`,
+    evidence: `${file} sets ${key}=${settings[key]}, but Quorate expects ${options.dataDir}`,
     unblock:
       "correct `dataDir` under `options:`. It names the directory of the metadata log, and a dedicated controller may have no other",
   };

@@ -15,32 +15,33 @@ export { default as readinessShell } from "./tests.sh" with { type: "text" };
 const kindOf = (seen: Observation): Command => isStatic(seen) ? sh`kafka_static=yes && ` : sh``;
 
 /** The needs of a healthy controller. */
-export const memberNeeds = (o: KafkaKraftOptions): TestOn<"member"> => (_node, seen) => [{
+export const memberNeeds = (options: KafkaKraftOptions): TestOn<"member"> => (_node, seen) => [{
   id: "tools",
   neededFor: ["repair"],
-  test: sh`${kindOf(seen)}kafka_needs_tools ${o.home}`,
+  test: sh`${kindOf(seen)}kafka_needs_tools ${options.home}`,
 }];
 
 /** The needs of a node that joins. */
-export const joinNeeds = (o: KafkaKraftOptions): TestOn<"join"> => ({ name }, seen) => {
+export const joinNeeds = (options: KafkaKraftOptions): TestOn<"join"> => ({ name }, seen) => {
   const joins = { neededFor: ["replace", "repair"], atBootstrap: true } as const;
   // Where there is a unit, the preflight's `format` tests the release before anything is written, and a repair saves a JVM.
   const release = seen.nodes[name]?.unit.load === "not-found" ? joins : { neededFor: ["replace"] } as const;
   return [
-    { id: "tools", ...joins, test: sh`kafka_find_tool ${o.home} kafka-storage >/dev/null` },
+    { id: "tools", ...joins, test: sh`kafka_find_tool ${options.home} kafka-storage >/dev/null` },
     { id: "java", ...joins, test: sh`kafka_needs_java` },
-    { id: "release", ...release, test: sh`kafka_needs_release ${o.home}` },
+    { id: "release", ...release, test: sh`kafka_needs_release ${options.home}` },
     { id: "unit", ...joins, test: sh`${kindOf(seen)}kafka_needs_unit` },
-    { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${o.user}` },
-    { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${o.port}` },
-    ...hasLogin(name, seen, o)
+    { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${options.user}` },
+    { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${options.port}` },
+    ...hasLogin(name, seen, options)
       ? [{ id: "login", neededFor: joins.neededFor, test: sh`kafka_can_log_in ${derived("leader")}` }]
       : [],
   ];
 };
 
 export const controllerOutlook: TestOn<"audit"> = (_node, _seen, facts) => {
-  const { settings = {} } = facts, { format } = detailsOf(facts);
+  const { settings = {} } = facts;
+  const { format } = detailsOf(facts);
   // The default map names every protocol, also those that no listener has.
   const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`;
   const tls = [...protocols.toUpperCase().matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)];

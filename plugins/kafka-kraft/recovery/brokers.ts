@@ -89,10 +89,12 @@ const IF_AHEAD =
   "A broker that is ahead will crash: then move __cluster_metadata-0 out of its log directories, keep " +
   "that copy, and start the broker. It gives up the topics that this log lacks";
 
-export function controllerConsequences(source: RecoverySource, o: KafkaKraftOptions): Consequences {
-  const chosen = source.surveyed[source.node.name], { cluster, registered } = brokersOf(chosen);
+export function controllerConsequences(source: RecoverySource, options: KafkaKraftOptions): Consequences {
+  const chosen = source.surveyed[source.node.name];
+  const { cluster, registered } = brokersOf(chosen);
   if (typeof chosen?.log !== "object") return {};
-  const { log } = chosen, surveys = Object.entries(source.surveyed);
+  const { log } = chosen;
+  const surveys = Object.entries(source.surveyed);
   const asked = surveys.map(([, one]) => brokersOf(one)).filter((one) => one.cluster === cluster)
     .flatMap((one) => one.registered ?? []);
   const onDisk = surveys.flatMap(([host, one]) =>
@@ -107,7 +109,7 @@ export function controllerConsequences(source: RecoverySource, o: KafkaKraftOpti
   const [newest] = known.filter(({ end }) => isAhead(end, log)).sort((a, b) =>
     Number(b.end.offset - a.end.offset)
   );
-  if (newest !== undefined) return { objection: behind(source, log, newest, o) };
+  if (newest !== undefined) return { objection: behind(source, log, newest, options) };
   const unread = all.filter(({ id }) => !known.some((one) => one.id === id));
   // A directory may be an old copy of a broker's, so the operator gets its path.
   const places = known.flatMap(({ place }) => place ?? []).join(", ");
@@ -135,7 +137,7 @@ function behind(
   { node, surveyed }: RecoverySource,
   log: LogEnd,
   broker: Sighting,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection {
   const [current] =
     Object.entries(surveyed).find(([, one]) =>
@@ -156,8 +158,8 @@ function behind(
       "topics and changes of partition leaders would be lost",
     unblock: current !== undefined
       ? `use the log on ${current}, which is not behind: add \`--from ${current}\``
-      : `bring back a controller with a newer log. If none is left, use the broker's log. On ${node.name}, stop ${o.unit}, ` +
-        `and move all files except quorum-state and quorate-recovery from ${o.dataDir}/__cluster_metadata-0 to a backup ` +
+      : `bring back a controller with a newer log. If none is left, use the broker's log. On ${node.name}, stop ${options.unit}, ` +
+        `and move all files except quorum-state and quorate-recovery from ${options.dataDir}/__cluster_metadata-0 to a backup ` +
         `directory. Copy all files except quorum-state from ${from} in their place, for the same owner. Then recover`,
     reason: { kind: "unsupported", what: "recover" },
     preconditions: [{ kind: "changedByHand", what: "recover" }],

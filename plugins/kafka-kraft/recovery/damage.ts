@@ -29,9 +29,9 @@ const GARBLED = /^(JsonParse|JsonEOF|MalformedInput|EOF)Exception/;
 const DAMAGED_COPY = [BAD_LOG, BAD_OFFSET, GARBLED].map(({ source }) => source.replaceAll("^", "")).join("|");
 
 /** The tests before an unattended rebuild. */
-export const damageTestsOf = (o: KafkaKraftOptions): TestOn<"rebuild"> => (n) => ({
-  data: sh`kafka_test_data ${o.home} ${o.listener} ${OPENING} ${DAMAGED_COPY}`,
-  emptyStart: sh`kafka_starts_empty ${o.home} ${o.config} ${n.address} ${o.port}`,
+export const damageTestsOf = (options: KafkaKraftOptions): TestOn<"rebuild"> => (n) => ({
+  data: sh`kafka_test_data ${options.home} ${options.listener} ${OPENING} ${DAMAGED_COPY}`,
+  emptyStart: sh`kafka_starts_empty ${options.home} ${options.config} ${n.address} ${options.port}`,
 });
 
 /** Finds the first fatal error in the journal of one start. */
@@ -39,7 +39,9 @@ export function fatalLine(log: string): FatalLine | undefined {
   const lines = log.split("\n").map((line) => line.trimEnd());
   const at = lines.findIndex((line) => FATAL.test(line));
   if (at < 0) return undefined;
-  const causes = causesIn(lines.slice(at + 1)), [outer] = causes, inner = causes.at(-1);
+  const causes = causesIn(lines.slice(at + 1));
+  const [outer] = causes;
+  const inner = causes.at(-1);
   if (outer === undefined || inner === undefined) return { line: lines[at] ?? "", damaged: false };
   const isDamage = BAD_LOG.test(inner) || BAD_OFFSET.test(inner) ||
     outer.includes(QUORUM_STATE) && GARBLED.test(inner);

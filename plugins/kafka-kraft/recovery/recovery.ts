@@ -26,8 +26,8 @@ const NOT_OFFICIAL = "Apache Kafka has no official recovery from a lost majority
 const BRING_BACK =
   "after a loss of the quorum, bring back a majority of the controllers with their disks, and do not format any of them";
 
-function prepare({ node: n, former }: Changes["recover"], c: Context) {
-  const { unit, dataDir, home, listener, port } = c.options;
+function prepare({ node: n, former }: Changes["recover"], context: Context) {
+  const { unit, dataDir, home, listener, port } = context.options;
   const latest = Math.max(0, ...former.map((id) => Number(id.split(".")[1] ?? 0)));
   return q.prepareNewCluster(
     n,
@@ -36,9 +36,10 @@ function prepare({ node: n, former }: Changes["recover"], c: Context) {
   );
 }
 
-function checkLog(f: Changes["recover"], c: Context) {
-  const { unit, dataDir, home } = c.options, n = f.node;
-  return q.given(!f.decided, () => [
+function checkLog(change: Changes["recover"], context: Context) {
+  const { unit, dataDir, home } = context.options;
+  const n = change.node;
+  return q.given(!change.decided, () => [
     q.step(
       `check-log:${n.name}`,
       q.run(sh`kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
@@ -47,15 +48,15 @@ function checkLog(f: Changes["recover"], c: Context) {
         on: q.node(n),
         effect: q.nothing,
         idempotent: true,
-        timeoutMs: prepare(f, c).timeoutMs,
+        timeoutMs: prepare(change, context).timeoutMs,
       },
     ),
   ]);
 }
 
 /** See load.sh. */
-export const controllerLoad = (service: string, o: KafkaKraftOptions): q.DiskLoad => ({
-  command: () => sh`quorate_load_copy ${[service, o.unit, o.dataDir]} kafka_load ${BRING_BACK}`,
+export const controllerLoad = (service: string, options: KafkaKraftOptions): q.DiskLoad => ({
+  command: () => sh`quorate_load_copy ${[service, options.unit, options.dataDir]} kafka_load ${BRING_BACK}`,
   read(line) {
     const [called, epoch = "", offset = ""] = /epoch (\d+), offset (\d+)$/.exec(line) ?? [];
     return called === undefined ? {} : { log: { term: BigInt(epoch), index: BigInt(offset), called } };
@@ -64,8 +65,12 @@ export const controllerLoad = (service: string, o: KafkaKraftOptions): q.DiskLoa
 
 export const recoveryPhases = {
   ...q.recoveryPhases(
-    (c: Context) => ({ ...layout(c), diskId: "kafka_recovery_id" }),
-    (f: Changes["recover"], c: Context) => ({ whose: f.memberId, unit: [], steps: [prepare(f, c)] }),
+    (context: Context) => ({ ...layout(context), diskId: "kafka_recovery_id" }),
+    (change: Changes["recover"], context: Context) => ({
+      whose: change.memberId,
+      unit: [],
+      steps: [prepare(change, context)],
+    }),
   ),
   checkLog,
   /** `forbids` says the same with more advice. `simulate` reads from the steps whether a service can be recovered. */
@@ -85,10 +90,11 @@ const refusal = (evidence: string, unblock = BRING_BACK): Objection => ({
 export function forbidsRecovery(
   { node: { name }, decided }: Extract<Change, { case: "recover" }>,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   const { installed, settings = {} } = seen.nodes[name] ?? {};
-  const all = Object.values(seen.nodes), broker = all.find((f) => isBroker(f.settings))?.node;
+  const all = Object.values(seen.nodes);
+  const broker = all.find((f) => isBroker(f.settings))?.node;
   const joiner = all.find((f) => hasAutoJoin(f.settings))?.node;
   const limit = broker !== undefined
     ? `${broker} is a broker too, and the method supports only dedicated controllers`
@@ -104,7 +110,7 @@ export function forbidsRecovery(
     }`
     : undefined;
   if (limit !== undefined) return refusal(`${NOT_OFFICIAL}, and Quorate's own does not apply: ${limit}`);
-  return o.unofficialRecovery === true ? undefined : {
+  return options.unofficialRecovery === true ? undefined : {
     ...refusal(
       `${NOT_OFFICIAL}, and the config does not allow Quorate's own`,
       `${BRING_BACK}. If that is impossible, read "A lost majority" in docs/kafka-kraft.md, and set ` +

@@ -47,14 +47,15 @@ const NO_HEADER = "0000000000";
 
 /** `kafka_last_voters`. A static quorum has no such record. Bytes that only look like one do not fill its length exactly. */
 export function votersOf(asked: Asked | undefined, listener: string): Pick<Surveyed, "members"> {
-  const hex = outputOf(asked) ?? "",
-    byte = (at: number): number => parseInt(hex.slice(2 * at, 2 * at + 2), 16);
+  const hex = outputOf(asked) ?? "";
+  const byte = (at: number): number => parseInt(hex.slice(2 * at, 2 * at + 2), 16);
   // The length is a zigzag varint.
   const [start, length] = byte(0) < 128 ? [1, byte(0) / 2] : [2, (byte(0) - 128 + byte(1) * 128) / 2];
   const members = decode(`${NO_HEADER}${hex.slice(2 * start, 2 * (start + length))}`, (r) => {
     r.int16();
     const voters = r.structs(() => {
-      const nodeId = r.int32(), id = `${nodeId}:${r.uuid()}`;
+      const nodeId = r.int32();
+      const id = `${nodeId}:${r.uuid()}`;
       const urls = r.structs(() => [r.string(), endpoint(r.string(), r.int16() & 0xffff)] as const)
         .flatMap(([name, url]) => name === listener ? [url] : []);
       r.bytes(4); // the versions of KRaft that it supports

@@ -25,11 +25,11 @@ export function coldStartNotices(
   asks: Asks,
   settings: Settings,
   voters: number | undefined,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): readonly Notice[] {
   const isAlone = (voters ?? listIn(settings["controller.quorum.voters"]).length) === 1;
   if (isAlone || !listIn(settings["process.roles"]).includes("controller")) return [];
-  return [...scram(asks, settings, o), ...authorizer(asks, settings, o)].map((
+  return [...scram(asks, settings, options), ...authorizer(asks, settings, options)].map((
     { evidence, unblock, isActive },
   ) =>
     isActive
@@ -49,28 +49,28 @@ export function coldStartNotices(
 }
 
 /** KAFKA-15513, seen on 4.4.0. `format --add-scram` does not help: the first leader writes those credentials. */
-function scram(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly ColdStartProblem[] {
-  const mechanism = scramIn(settings, o);
+function scram(asks: Asks, settings: Settings, options: KafkaKraftOptions): readonly ColdStartProblem[] {
+  const mechanism = scramIn(settings, options);
   return mechanism === undefined ? [] : [{
     evidence:
       `the controllers log in to each other with ${mechanism}, but Kafka loads SCRAM credentials only ` +
       "once a quorum exists, so until then it rejects even the right password (KAFKA-15513)",
     unblock:
-      `use client certificates or PLAIN between the controllers. For PLAIN, add it to sasl.enabled.mechanisms in ${o.config}, ` +
-      `write listener.name.${o.listener.toLowerCase()}.plain.sasl.jaas.config, set sasl.mechanism.controller.protocol=PLAIN`,
+      `use client certificates or PLAIN between the controllers. For PLAIN, add it to sasl.enabled.mechanisms in ${options.config}, ` +
+      `write listener.name.${options.listener.toLowerCase()}.plain.sasl.jaas.config, set sasl.mechanism.controller.protocol=PLAIN`,
     isActive: lastErrorOf(asks.quorum)?.includes("(SASL_AUTHENTICATION_FAILED)") === true,
   }];
 }
 
 /** Until it has loaded the ACLs, it throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
-function authorizer(asks: Asks, settings: Settings, o: KafkaKraftOptions): readonly ColdStartProblem[] {
+function authorizer(asks: Asks, settings: Settings, options: KafkaKraftOptions): readonly ColdStartProblem[] {
   const own = asks.authorizer && settingsIn({ settings: asks.authorizer }) || {};
   const users = own["super.users"] ?? "";
   const isSetElsewhere = users.includes("${") || overridesIn(asks).has("super.users");
   if (!own["authorizer.class.name"]?.endsWith(".StandardAuthorizer") || isSetElsewhere) return [];
   const isActive = answersIn(asks.quorum).own?.error === ERRORS.UNKNOWN_SERVER_ERROR;
   const hasBuilder = Object.keys(own).some((key) => key.endsWith("principal.builder.class"));
-  const principal = hasBuilder ? undefined : principalOf(asks, protocolIn(settings, o));
+  const principal = hasBuilder ? undefined : principalOf(asks, protocolIn(settings, options));
   if (principal === undefined ? !isActive : users.split(";").some((one) => one.trim() === principal)) {
     return [];
   }
@@ -78,11 +78,11 @@ function authorizer(asks: Asks, settings: Settings, o: KafkaKraftOptions): reado
   const finding = principal === undefined
     ? `the controller refuses its own principal, which may be missing from ${list}`
     : `the controllers reach each other as ${principal}, which is not in ${list}`;
-  const add = `add ${principal ?? "the principals of all controllers"} to super.users in ${o.config}`;
+  const add = `add ${principal ?? "the principals of all controllers"} to super.users in ${options.config}`;
   return [{
     evidence: `${finding}. Until a quorum exists, the authorizer admits only super users`,
     unblock: principal === ANONYMOUS
-      ? `give the listener ${o.listener} a login whose user is in super.users, or ${add} (separated by ";"; ` +
+      ? `give the listener ${options.listener} a login whose user is in super.users, or ${add} (separated by ";"; ` +
         "that gives all rights to every client without a login)"
       : `${add} (separated by ";")`,
     isActive,

@@ -23,18 +23,22 @@ import shell from "./security.sh" with { type: "text" };
 
 type Settings = NodeFacts["settings"];
 
-export const securityShell = (o: KafkaKraftOptions): string =>
+export const securityShell = (options: KafkaKraftOptions): string =>
   `kafka_site() {
-\tkafka_config=${quote(o.config)} kafka_home=${quote(o.home)} kafka_unit=${quote(o.unit)}
-\tkafka_listener=${quote(o.listener)} kafka_relay=${quote(relay)}
+\tkafka_config=${quote(options.config)} kafka_home=${quote(options.home)} kafka_unit=${quote(options.unit)}
+\tkafka_listener=${quote(options.listener)} kafka_relay=${quote(relay)}
 }
 ${shell}`;
 
 /** A controller that Quorate cannot log in to may be healthy, so it must not be repaired. */
-export function withoutLogin(n: HostNode, asks: Asks, o: KafkaKraftOptions): Unsupported | undefined {
+export function withoutLogin(
+  node: HostNode,
+  asks: Asks,
+  options: KafkaKraftOptions,
+): Unsupported | undefined {
   const { own, first } = answersIn(asks.quorum);
   if ([own?.error, first].includes(ERRORS.CLUSTER_AUTHORIZATION_FAILED)) {
-    const evidence = `the ACLs do not allow the principal of ${n.name} to read the quorum`;
+    const evidence = `the ACLs do not allow the principal of ${node.name} to read the quorum`;
     const unblock =
       "add it to super.users, or allow it ClusterAction, Describe, DescribeConfigs and Alter on the cluster";
     return { what: "listenerSecurity", evidence, unblock };
@@ -43,13 +47,13 @@ export function withoutLogin(n: HostNode, asks: Asks, o: KafkaKraftOptions): Uns
     .find((one) => one?.startsWith("cannot authenticate: "));
   return error === undefined ? undefined : {
     what: "listenerSecurity",
-    evidence: `${n.name} ${error}`,
-    unblock: `correct the security settings in ${o.config} on ${n.name}, or use Kafka's own tools`,
+    evidence: `${node.name} ${error}`,
+    unblock: `correct the security settings in ${options.config} on ${node.name}, or use Kafka's own tools`,
   };
 }
 
-const protocolOn = (node: string, seen: Observation, o: KafkaKraftOptions): string =>
-  protocolIn(seen.nodes[node]?.settings, o);
+const protocolOn = (node: string, seen: Observation, options: KafkaKraftOptions): string =>
+  protocolIn(seen.nodes[node]?.settings, options);
 
 /** The security protocol of the controllers' listener. */
 export function protocolIn(settings: Settings, { listener }: KafkaKraftOptions): string {
@@ -61,23 +65,25 @@ export function protocolIn(settings: Settings, { listener }: KafkaKraftOptions):
 }
 
 /** The SCRAM mechanism with which this node logs in to controllers, if it uses one. */
-export function scramIn(settings: Settings, o: KafkaKraftOptions): string | undefined {
+export function scramIn(settings: Settings, options: KafkaKraftOptions): string | undefined {
   const mechanism = settings?.["sasl.mechanism.controller.protocol"];
-  return protocolIn(settings, o).startsWith("SASL") && mechanism?.startsWith("SCRAM") ? mechanism : undefined;
+  return protocolIn(settings, options).startsWith("SASL") && mechanism?.startsWith("SCRAM")
+    ? mechanism
+    : undefined;
 }
 
 /** Whether the controllers' listener on this node uses TLS or SASL. */
-export const hasLogin = (node: string, seen: Observation, o: KafkaKraftOptions): boolean =>
-  protocolOn(node, seen, o) !== "PLAINTEXT";
+export const hasLogin = (node: string, seen: Observation, options: KafkaKraftOptions): boolean =>
+  protocolOn(node, seen, options) !== "PLAINTEXT";
 
 /** The leader must accept a joining node's credentials before any member changes (S12). */
-export const testLogin = (n: HostNode, { seen, options }: Context) =>
-  q.given(hasLogin(n.name, seen, options), () => [
-    q.step(`login:${n.name}`, q.run(q.sh`kafka_can_log_in ${q.derived("leader")}`), {
-      title: `check that the leader accepts the credentials of ${n.name}`,
-      on: q.node(n),
-      effect: q.preflightOn(n),
-      unless: q.running(n),
+export const testLogin = (node: HostNode, { seen, options }: Context) =>
+  q.given(hasLogin(node.name, seen, options), () => [
+    q.step(`login:${node.name}`, q.run(q.sh`kafka_can_log_in ${q.derived("leader")}`), {
+      title: `check that the leader accepts the credentials of ${node.name}`,
+      on: q.node(node),
+      effect: q.preflightOn(node),
+      unless: q.running(node),
     }),
   ]);
 
@@ -85,9 +91,9 @@ export const testLogin = (n: HostNode, { seen, options }: Context) =>
 function foundedWithScram(
   names: readonly string[],
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
-  const node = names.find((name) => scramIn(seen.nodes[name]?.settings, o) !== undefined);
+  const node = names.find((name) => scramIn(seen.nodes[name]?.settings, options) !== undefined);
   return node === undefined || seen.members.length > 0 ? undefined : {
     rule: "S22",
     evidence: `${node} logs in to controllers with SCRAM, but a new cluster has no SCRAM users`,
@@ -101,27 +107,27 @@ function foundedWithScram(
 export function cannotJoin(
   joining: readonly HostNode[],
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   const names = joining.map(({ name }) => name);
   const members = Object.keys(seen.nodes).filter((name) => q.memberOn(seen, name) !== undefined);
-  const model = [...members, ...names].find((name) => protocolOn(name, seen, o) !== "PLAINTEXT");
+  const model = [...members, ...names].find((name) => protocolOn(name, seen, options) !== "PLAINTEXT");
   if (model === undefined) return undefined;
-  const protocol = protocolOn(model, seen, o);
+  const protocol = protocolOn(model, seen, options);
   return q.allObjections(
-    names.filter((name) => protocolOn(name, seen, o) !== protocol).map((node) => ({
+    names.filter((name) => protocolOn(name, seen, options) !== protocol).map((node) => ({
       rule: "S22",
-      evidence: `the listener ${o.listener} uses ${protocol} on ${model}, but ${
-        protocolOn(node, seen, o)
+      evidence: `the listener ${options.listener} uses ${protocol} on ${model}, but ${
+        protocolOn(node, seen, options)
       } on ${node}`,
-      unblock: `put the security settings and the credentials of ${node} into ${o.config} there`,
+      unblock: `put the security settings and the credentials of ${node} into ${options.config} there`,
       reason: { kind: "unsupported", what: "listenerSecurity", node },
       preconditions: [{
         kind: "hostSetting",
         node,
         setting: "listener.security.protocol.map",
-        file: o.config,
+        file: options.config,
       }],
     })),
-  ) ?? foundedWithScram(names, seen, o);
+  ) ?? foundedWithScram(names, seen, options);
 }

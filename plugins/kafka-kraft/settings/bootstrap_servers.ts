@@ -13,12 +13,15 @@ import { endpoint } from "../options.ts";
 export const SERVERS = "controller.quorum.bootstrap.servers";
 
 /** The nodes that the list of `n` names. An entry that names no node is undefined. */
-function listedOn(n: HostNode, { seen, nodes, options: { port } }: Context): readonly (string | undefined)[] {
+function listedOn(
+  node: HostNode,
+  { seen, nodes, options: { port } }: Context,
+): readonly (string | undefined)[] {
   const spellings = ({ name, host, address }: HostNode): readonly string[] => [
     ...[name, host, address].map((one) => endpoint(one, port)),
     ...memberOn(seen, name)?.peerUrls ?? [],
   ];
-  return listIn(seen.nodes[n.name]?.settings?.[SERVERS])
+  return listIn(seen.nodes[node.name]?.settings?.[SERVERS])
     .map((entry) => nodes.find((one) => spellings(one).includes(entry))?.name);
 }
 
@@ -26,9 +29,9 @@ const serves = (seen: Observation, name: string): boolean =>
   memberOn(seen, name)?.role === "voter" && memberOn(seen, name)?.health === "healthy";
 
 /** The node's own list names all other voters that serve and stay. An observer of 3.9 may ask no others (KAFKA-19354). */
-function findsLeader(n: HostNode, c: Context): boolean {
-  const listed = listedOn(n, c);
-  const others = c.desired.filter(({ name }) => name !== n.name && serves(c.seen, name));
+function findsLeader(node: HostNode, context: Context): boolean {
+  const listed = listedOn(node, context);
+  const others = context.desired.filter(({ name }) => name !== node.name && serves(context.seen, name));
   return others.length > 0 && others.every(({ name }) => listed.includes(name));
 }
 
@@ -36,28 +39,32 @@ function findsLeader(n: HostNode, c: Context): boolean {
  * Whether a node can join with its own list. A controller of 3.9 that is cut off from the voters keeps raising its epoch. An observer
  * that asks it first stores that epoch, and then never accepts the real leader.
  */
-export function joinsWithOwnList(n: HostNode, c: Context): boolean {
+export function joinsWithOwnList(node: HostNode, context: Context): boolean {
   const mayMislead = (name: string | undefined): boolean => {
     if (name === undefined) return true;
-    if (name === n.name || serves(c.seen, name)) return false;
-    const facts = c.seen.nodes[name];
+    if (name === node.name || serves(context.seen, name)) return false;
+    const facts = context.seen.nodes[name];
     return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
   };
-  const hasPreVote = c.seen.members.every((m) =>
+  const hasPreVote = context.seen.members.every((m) =>
     m.version === undefined ? m.health !== "healthy" : parseInt(m.version) >= 4
   );
-  return findsLeader(n, c) && (hasPreVote || !listedOn(n, c).some(mayMislead));
+  return findsLeader(node, context) && (hasPreVote || !listedOn(node, context).some(mayMislead));
 }
 
 /** Whether a latch of this node leaves its list as it is. */
-export function keepsList(n: HostNode, c: Context): boolean {
+export function keepsList(node: HostNode, context: Context): boolean {
   // The facts are from before this node's join, which has shortened the list.
-  if (!serves(c.seen, n.name) && findsLeader(n, c) && !joinsWithOwnList(n, c)) return false;
-  const facts = c.seen.nodes[n.name], listed = listedOn(n, c), desired = c.desired.map(({ name }) => name);
+  if (!serves(context.seen, node.name) && findsLeader(node, context) && !joinsWithOwnList(node, context)) {
+    return false;
+  }
+  const facts = context.seen.nodes[node.name];
+  const listed = listedOn(node, context);
+  const desired = context.desired.map(({ name }) => name);
   const isDesired = (names: readonly (string | undefined)[]): boolean =>
     names.length === desired.length && desired.every((name) => names.includes(name));
-  const isAdoption = typeof facts?.latch !== "object" && memberOn(c.seen, n.name)?.role === "voter";
+  const isAdoption = typeof facts?.latch !== "object" && memberOn(context.seen, node.name)?.role === "voter";
   const isSameQuorum = typeof facts?.latch === "object" && isDesired(facts.latch.voters);
   return isAdoption || isDesired(listed) ||
-    (findsLeader(n, c) && (isSameQuorum || detailsOf(facts).generated !== undefined));
+    (findsLeader(node, context) && (isSameQuorum || detailsOf(facts).generated !== undefined));
 }

@@ -22,8 +22,9 @@ const IGNORED =
 
 const OVERRIDES = `sed -znE '/^--override$/{n;/\\n/!p}' "/proc/$pid/cmdline" | tr '\\000' '\\n'`;
 
-export const controllerEffective = (o: KafkaKraftOptions): EffectiveSettingsReader => ({
-  ask: () => askSettings("running", `${propertiesOf(o.config)} && echo && ${JAVA_FLAGS} && ${OVERRIDES}`),
+export const controllerEffective = (options: KafkaKraftOptions): EffectiveSettingsReader => ({
+  ask: () =>
+    askSettings("running", `${propertiesOf(options.config)} && echo && ${JAVA_FLAGS} && ${OVERRIDES}`),
   read: ({ running }) => settingsOf(running, IGNORED),
 });
 
@@ -31,13 +32,15 @@ export const controllerEffective = (o: KafkaKraftOptions): EffectiveSettingsRead
 const UNLISTED =
   /^(super\.users|allow\.everyone\.if\.no\.acl\.found|server\.max\.startup\.time\.ms|(unstable|config\.providers|rsm\.config|rlmm\.config|confluent)\..*)$/;
 
-export const controllerSettingsTest = (o: KafkaKraftOptions): SettingsTest => ({
+export const controllerSettingsTest = (options: KafkaKraftOptions): SettingsTest => ({
   option: "options.settings",
-  keys: Object.keys(o.settings),
+  keys: Object.keys(options.settings),
   ask(_, settings) {
     const pairs = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
-    return `ask keys 0 kafka_known_keys "$unit" ${quote(o.home)}\n` +
-      `ask rejected 0 kafka_rejects "$unit" ${[o.home, o.config, ...pairs].map(quote).join(" ")}\n`;
+    return `ask keys 0 kafka_known_keys "$unit" ${quote(options.home)}\n` +
+      `ask rejected 0 kafka_rejects "$unit" ${
+        [options.home, options.config, ...pairs].map(quote).join(" ")
+      }\n`;
   },
   read({ keys, rejected }, settings) {
     const known: readonly string[] = outputOf(keys)?.match(/.+/g) ?? [];

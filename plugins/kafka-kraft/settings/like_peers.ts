@@ -36,18 +36,20 @@ export const withShareable = (reading: NodeReading, { shareable }: Asks): NodeRe
   settings: reading.settings && { ...settingsOf(shareable), ...reading.settings },
 });
 
-const dedicatedPeers = (n: HostNode, { seen, nodes }: Cluster) =>
-  peersOf(n, seen, nodes).filter(({ settings }) => !isBroker(settings));
+const dedicatedPeers = (node: HostNode, { seen, nodes }: Cluster) =>
+  peersOf(node, seen, nodes).filter(({ settings }) => !isBroker(settings));
 
 /**
  * A new controller listens on its node's address, or in the network of its peers. One that returns also gets their wildcard, and
  * advertises the endpoint that the quorum has recorded.
  */
-export function listenersLikePeers(n: HostNode, c: Cluster): Settings {
-  const { listener, port } = c.options, own = endpointOf(n, c.options), member = memberOn(c.seen, n.name);
-  const hosts = dedicatedPeers(n, c).flatMap(({ node, settings }) => {
+export function listenersLikePeers(n: HostNode, cluster: Cluster): Settings {
+  const { listener, port } = cluster.options;
+  const own = endpointOf(n, cluster.options);
+  const member = memberOn(cluster.seen, n.name);
+  const hosts = dedicatedPeers(n, cluster).flatMap(({ node, settings }) => {
     const entry = listenersIn(settings.listeners).find(({ name }) => name === listener);
-    return entry === undefined ? [] : hostLike(entry.host ?? "", node, n, c.seen.nodes[n.name]) ?? [];
+    return entry === undefined ? [] : hostLike(entry.host ?? "", node, n, cluster.seen.nodes[n.name]) ?? [];
   });
   const host = hosts.find((one) => !isAnyAddress(one)) ?? (member?.role === "voter" ? hosts[0] : undefined);
   const recorded = member?.peerUrls.find((url) => url === endpoint(n.host, port));
@@ -59,13 +61,15 @@ export function listenersLikePeers(n: HostNode, c: Cluster): Settings {
 }
 
 /** For a voter whose file is gone. TLS and SASL need files and passwords, which only an operator can bring. */
-export function lostWithFile(n: HostNode, c: Cluster): Settings {
-  const there = c.seen.nodes[n.name]?.settings;
-  if (memberOn(c.seen, n.name)?.role !== "voter" || there?.["process.roles"] !== undefined) return {};
+export function lostWithFile(node: HostNode, cluster: Cluster): Settings {
+  const there = cluster.seen.nodes[node.name]?.settings;
+  if (memberOn(cluster.seen, node.name)?.role !== "voter" || there?.["process.roles"] !== undefined) {
+    return {};
+  }
   return sharedSettings(
-    dedicatedPeers(n, c),
+    dedicatedPeers(node, cluster),
     (key) =>
       new RegExp(kafkaKraftOptions.settings.keys).test(key) && !/ssl|sasl/.test(key) &&
-      !Object.hasOwn(c.options.settings, key) && there?.[key] === undefined,
+      !Object.hasOwn(cluster.options.settings, key) && there?.[key] === undefined,
   );
 }

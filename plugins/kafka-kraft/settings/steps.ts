@@ -20,7 +20,8 @@ import { propertiesToRejoin } from "../static/rejoin.ts";
 import { VOTERS } from "../static/voter_list.ts";
 import { rollback } from "../upgrade/steps.ts";
 
-const takeBack = (c: Context): Command => sh`kafka_take_back ${c.service} ${c.options.config}`;
+const takeBack = (context: Context): Command =>
+  sh`kafka_take_back ${context.service} ${context.options.config}`;
 
 const managed = (settings: Settings, { options }: Cluster): Settings =>
   Object.fromEntries(
@@ -28,21 +29,26 @@ const managed = (settings: Settings, { options }: Cluster): Settings =>
   );
 
 /** Quorate manages only the keys that the config lists. A wrong one is taken back, or it would stay after the operator has deleted it. */
-export function reconfigure(n: HostNode, c: Context, { settings }: q.ChangeOf<"repairConfig">) {
-  const changed = Object.entries(managed(settings, c));
-  const pairs = changed.map(([key, value]) => `${key}=${value}`), effect = q.configures(n, "unchanged");
+export function reconfigure(n: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
+  const changed = Object.entries(managed(settings, context));
+  const pairs = changed.map(([key, value]) => `${key}=${value}`);
+  const effect = q.configures(n, "unchanged");
   return [
-    step(`configure:${n.name}`, run(sh`kafka_set_settings ${c.service} ${c.options.config} ${pairs}`), {
-      title: `set ${changed.map(([key]) => key).join(", ") || "the former properties"} on ${n.name}`,
-      on: node(n),
-      effect,
-      idempotent: true,
-      undo: { command: takeBack(c), if: q.not(q.running(n)), effect },
-    }),
-    q.restartStep(n, layout(c), { elects: true }),
-    q.waitSettled("wait-restarted", [n], c.seen),
-    ...waitBroker(n, c),
-    step(`configured:${n.name}`, run(sh`quorate_unmark ${c.service} former-settings`), {
+    step(
+      `configure:${n.name}`,
+      run(sh`kafka_set_settings ${context.service} ${context.options.config} ${pairs}`),
+      {
+        title: `set ${changed.map(([key]) => key).join(", ") || "the former properties"} on ${n.name}`,
+        on: node(n),
+        effect,
+        idempotent: true,
+        undo: { command: takeBack(context), if: q.not(q.running(n)), effect },
+      },
+    ),
+    q.restartStep(n, layout(context), { elects: true }),
+    q.waitSettled("wait-restarted", [n], context.seen),
+    ...waitBroker(n, context),
+    step(`configured:${n.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
       title: `record that ${n.name} runs with these properties`,
       on: node(n),
       effect,
@@ -52,25 +58,25 @@ export function reconfigure(n: HostNode, c: Context, { settings }: q.ChangeOf<"r
 }
 
 /** A dedicated voter of a dynamic quorum has its data, and no properties. With TLS or SASL, only an operator can write them. */
-const hasLostItsFile = (n: HostNode, { seen, options }: Cluster): boolean =>
-  seen.state === "held" && !isStatic(seen) && seen.nodes[n.name]?.data.state === "present" &&
-  ["process.roles", "listeners"].every((key) => seen.nodes[n.name]?.settings?.[key] === undefined) &&
+const hasLostItsFile = (node: HostNode, { seen, options }: Cluster): boolean =>
+  seen.state === "held" && !isStatic(seen) && seen.nodes[node.name]?.data.state === "present" &&
+  ["process.roles", "listeners"].every((key) => seen.nodes[node.name]?.settings?.[key] === undefined) &&
   // Beside brokers, it may have been one too.
   q.voters(seen).every((m) => !isBroker(seen.nodes[m.node ?? ""]?.settings)) &&
-  cannotJoin([n], seen, options) === undefined;
+  cannotJoin([node], seen, options) === undefined;
 
 /** The disk has the id, whatever the config says. */
-function lostProperties(n: HostNode, c: Cluster): Settings {
-  const id = nodeIdIn(q.memberOn(c.seen, n.name)?.id ?? "");
-  return { ...propertiesToJoin(n, c), "node.id": id };
+function lostProperties(node: HostNode, cluster: Cluster): Settings {
+  const id = nodeIdIn(q.memberOn(cluster.seen, node.name)?.id ?? "");
+  return { ...propertiesToJoin(node, cluster), "node.id": id };
 }
 
-const restoreLostFile = (n: HostNode, c: Context) =>
-  q.given(hasLostItsFile(n, c), () => {
-    const pairs = Object.entries(lostProperties(n, c)).map(([key, value]) => `${key}=${value}`);
+const restoreLostFile = (n: HostNode, context: Context) =>
+  q.given(hasLostItsFile(n, context), () => {
+    const pairs = Object.entries(lostProperties(n, context)).map(([key, value]) => `${key}=${value}`);
     const servers = q.text`controller.quorum.bootstrap.servers=${q.derived("endpoints")}`;
     return [
-      step(`configure:${n.name}`, run(sh`kafka_configure ${c.options.config} ${pairs} ${servers}`), {
+      step(`configure:${n.name}`, run(sh`kafka_configure ${context.options.config} ${pairs} ${servers}`), {
         title: `restore the lost properties of ${n.name}`,
         on: node(n),
         effect: q.configures(n, "unchanged"),
@@ -91,26 +97,28 @@ const restoreId = (n: HostNode, { seen, options: o }: Context) =>
   ]);
 
 /** The properties that a change writes on a node, without the list of voters. */
-export function controllerWrites(change: q.Change, n: HostNode, c: Cluster): Settings {
+export function controllerWrites(change: q.Change, node: HostNode, cluster: Cluster): Settings {
   if (change.case === "repairConfig") {
     const id = change.settings[NODE_ID];
-    return { ...managed(change.settings, c), ...id !== undefined && { [NODE_ID]: id } };
+    return { ...managed(change.settings, cluster), ...id !== undefined && { [NODE_ID]: id } };
   }
-  if (isStatic(c.seen) && (change.case === "repairWiped" || change.case === "replace")) {
-    return propertiesToRejoin(change, c);
+  if (isStatic(cluster.seen) && (change.case === "repairWiped" || change.case === "replace")) {
+    return propertiesToRejoin(change, cluster);
   }
   if (change.case === "repairCrashed") {
-    return hasLostItsFile(n, c) ? lostProperties(n, c) : identityDrift(c.seen.nodes[n.name]);
+    return hasLostItsFile(node, cluster)
+      ? lostProperties(node, cluster)
+      : identityDrift(cluster.seen.nodes[node.name]);
   }
-  return propertiesToJoin(n, c);
+  return propertiesToJoin(node, cluster);
 }
 
 /** The properties or the release of an interrupted change may be the reason why the controller has stopped. */
-export const resume = (n: HostNode, c: Context) => [
-  ...restoreLostFile(n, c),
-  ...restoreId(n, c),
-  ...q.given(detailsOf(c.seen.nodes[n.name]).restartDue, () => [
-    step(`take-back:${n.name}`, run(takeBack(c)), {
+export const resume = (n: HostNode, context: Context) => [
+  ...restoreLostFile(n, context),
+  ...restoreId(n, context),
+  ...q.given(detailsOf(context.seen.nodes[n.name]).restartDue, () => [
+    step(`take-back:${n.name}`, run(takeBack(context)), {
       title: `take back the unfinished change of properties on ${n.name}`,
       on: node(n),
       effect: q.configures(n, "unchanged"),
@@ -118,29 +126,34 @@ export const resume = (n: HostNode, c: Context) => [
     }),
   ]),
   {
-    ...q.startOwn(n, c.seen, layout(c)),
-    ...rollback(n, c, detailsOf(c.seen.nodes[n.name]).former, c.seen.nodes[n.name]?.installed),
+    ...q.startOwn(n, context.seen, layout(context)),
+    ...rollback(
+      n,
+      context,
+      detailsOf(context.seen.nodes[n.name]).former,
+      context.seen.nodes[n.name]?.installed,
+    ),
   },
 ];
 
 /**
  * A latch is renewed whenever the voters change, so the bootstrap servers are written just before it. That needs no restart.
  */
-export const withBootstrapServers = (n: HostNode, c: Context, latch: Command): Command =>
-  c.seen.state === "held" && !isStatic(c.seen) && !keepsList(n, c)
-    ? sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("endpoints")} && ${latch}`
+export const withBootstrapServers = (node: HostNode, context: Context, latch: Command): Command =>
+  context.seen.state === "held" && !isStatic(context.seen) && !keepsList(node, context)
+    ? sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("endpoints")} && ${latch}`
     : latch;
 
 /** Writes what needs no restart: the id, and the end of a conversion. A latch causes no new check, so without this step the run would not see that the line is there. */
 export const addBootstrapServers = (
   { node: n, latchOnly, settings }: Omit<q.ChangeOf<"repairConfig">, "case">,
-  c: Context,
+  context: Context,
 ) => [
-  ...restoreId(n, c),
+  ...restoreId(n, context),
   ...q.given(latchOnly && "controller.quorum.bootstrap.servers" in settings, () => [
     step(
       `servers:${n.name}`,
-      run(sh`kafka_bootstrap_servers ${c.options.config} ${q.derived("endpoints")}`),
+      run(sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("endpoints")}`),
       {
         title: `set controller.quorum.bootstrap.servers on ${n.name}, for its next start`,
         on: node(n),

@@ -12,8 +12,8 @@ import { type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 
 const NAME = "advertise-controller";
 
-function linesFor({ node, peerUrls: [recorded] }: q.Member, seen: q.Observation, o: KafkaKraftOptions) {
-  return recorded === undefined ? [] : advertising(recorded, seen.nodes[node ?? ""], o);
+function linesFor({ node, peerUrls: [recorded] }: q.Member, seen: q.Observation, options: KafkaKraftOptions) {
+  return recorded === undefined ? [] : advertising(recorded, seen.nodes[node ?? ""], options);
 }
 
 /** It is also due in a quorum that is dynamic already, as long as the file has the voters. */
@@ -39,18 +39,19 @@ export const advertise: q.Task<Bound> = {
 /** A voter that would lose its endpoint with controller.quorum.voters. */
 export function unadvertised(
   seen: q.Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
   isPlanned: (task: string) => boolean,
 ): q.Problem & { readonly unblock: string } | undefined {
   for (const { node = "", peerUrls: [recorded] } of q.voters(seen)) {
-    const facts = seen.nodes[node], { overridesAdvertised } = detailsOf(facts);
-    const value = recorded === undefined ? undefined : advertisedWith(recorded, facts?.settings, o);
+    const facts = seen.nodes[node];
+    const { overridesAdvertised } = detailsOf(facts);
+    const value = recorded === undefined ? undefined : advertisedWith(recorded, facts?.settings, options);
     if (value === undefined || (isPlanned(NAME) && !overridesAdvertised)) continue;
     return {
       evidence: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
       unblock: overridesAdvertised
-        ? `use \`--override advertised.listeners=${value}\` in ${o.unit} on ${node}, and restart that controller: ${oneAtATime()}`
-        : `set advertised.listeners=${value} in ${o.config} on ${node}`,
+        ? `use \`--override advertised.listeners=${value}\` in ${options.unit} on ${node}, and restart that controller: ${oneAtATime()}`
+        : `set advertised.listeners=${value} in ${options.config} on ${node}`,
       ...overridesAdvertised && { effect: { does: "restarts", nodes: [node] } },
     };
   }
@@ -61,9 +62,11 @@ export function unadvertised(
 export function endpointChecks(
   { node: leader, seen, service, options }: q.Facts<"task", Bound>,
 ): readonly q.Step[] {
-  const { registered = {} } = detailsOf(seen.nodes[leader.name]), voters = q.voters(seen);
+  const { registered = {} } = detailsOf(seen.nodes[leader.name]);
+  const voters = q.voters(seen);
   return voters.flatMap((to) => {
-    const next = registered[nodeIdIn(to.id)], name = q.memberText(to);
+    const next = registered[nodeIdIn(to.id)];
+    const name = q.memberText(to);
     if (next === undefined || to.peerUrls.includes(next)) return [];
     const others = options.nodes.filter((n) => n.name !== to.node && voters.some((m) => m.node === n.name));
     const fix =

@@ -46,7 +46,7 @@ const LEAST_LEVEL = 21;
 /** What has to be upgraded before the quorum can become dynamic. */
 export function tooOldToConvert(
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Problem & { readonly unblock: string } | undefined {
   const old = voters(seen).find((m) => /^(3\.|4\.0\.)/.test(m.version ?? ""));
   if (old !== undefined) {
@@ -57,7 +57,7 @@ export function tooOldToConvert(
   }
   const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""];
   const { metadataLevel = LEAST_LEVEL, confluent, featuresVia } = detailsOf(leader);
-  const tool = toolIn({ home: o.home, confluent }, "features");
+  const tool = toolIn({ home: options.home, confluent }, "features");
   return metadataLevel >= LEAST_LEVEL ? undefined : {
     evidence: "metadata.version is below 3.9",
     unblock:
@@ -66,9 +66,9 @@ export function tooOldToConvert(
   };
 }
 
-function conversionAdvice(seen: Observation, o: KafkaKraftOptions): string {
-  const old = tooOldToConvert(seen, o);
-  const convert = o.convertStaticQuorum
+function conversionAdvice(seen: Observation, options: KafkaKraftOptions): string {
+  const old = tooOldToConvert(seen, options);
+  const convert = options.convertStaticQuorum
     ? "`quorate apply` makes the quorum dynamic"
     : "set `convertStaticQuorum: true` under `options:`, which cannot be undone";
   return old === undefined
@@ -84,20 +84,22 @@ const isRepair = (change: Change): change is Repair =>
 export function staticForbids(
   change: Change,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   if (!isStatic(seen)) return undefined;
-  if (isRepair(change)) return allObjections([...candidates(change, seen), unfitSuccessor(change, seen, o)]);
-  if (change.case === "retire") return maybeTheVoter(change, seen) ?? duplicateBroker(change, seen, o);
+  if (isRepair(change)) {
+    return allObjections([...candidates(change, seen), unfitSuccessor(change, seen, options)]);
+  }
+  if (change.case === "retire") return maybeTheVoter(change, seen) ?? duplicateBroker(change, seen, options);
   if (change.case !== "add" && change.case !== "remove" && change.case !== "replace") return undefined;
   const forCapacity =
     ". A server that only adds capacity needs no vote: leave it out of `members:`, set process.roles=broker there, " +
     `delete the controller's entry from its \`listeners\`, and format it with the cluster id ${seen.clusterId}`;
   const refusal = staticRefusal(
     "the quorum is static, so Kafka cannot change its voters",
-    conversionAdvice(seen, o) + (change.case === "add" ? forCapacity : ""),
+    conversionAdvice(seen, options) + (change.case === "add" ? forCapacity : ""),
   );
-  return o.convertStaticQuorum || tooOldToConvert(seen, o) ? refusal : {
+  return options.convertStaticQuorum || tooOldToConvert(seen, options) ? refusal : {
     ...refusal,
     preconditions: [],
     remedies: [{ do: "set", key: "options.convertStaticQuorum", value: true }],
@@ -118,20 +120,28 @@ const candidates = (change: Repair, seen: Observation): readonly Objection[] =>
     )
   );
 
-function unfitSuccessor(change: Repair, seen: Observation, o: KafkaKraftOptions): Objection | undefined {
+function unfitSuccessor(
+  change: Repair,
+  seen: Observation,
+  options: KafkaKraftOptions,
+): Objection | undefined {
   if (change.case === "rebuild") return undefined;
-  const { name } = change.node, id = nodeIdIn(change.member.id), old = memberText(change.member);
+  const { name } = change.node;
+  const id = nodeIdIn(change.member.id);
+  const old = memberText(change.member);
   const oldNode = change.case === "replace" ? change.oldNode : undefined;
   return allObjections([
-    !Object.hasOwn(o.ids, name) || o.ids[name] === id ? undefined : withRemedy(
+    !Object.hasOwn(options.ids, name) || options.ids[name] === id ? undefined : withRemedy(
       name,
-      `so ${name} needs the node.id of ${old}, but the config says ${o.ids[name]}`,
+      `so ${name} needs the node.id of ${old}, but the config says ${options.ids[name]}`,
       `delete ${name} from \`ids\` under \`options:\`; it then gets the id ${id}`,
       { do: "set", key: `options.ids.${name}`, value: id },
     ),
-    oldNode === undefined || oldNode.name === name ? undefined : duplicateBroker({ node: oldNode }, seen, o),
+    oldNode === undefined || oldNode.name === name
+      ? undefined
+      : duplicateBroker({ node: oldNode }, seen, options),
     voterList(seen) !== undefined ? undefined : staticRefusal(
-      `the quorum is static, and the leader's controller.quorum.voters cannot be read from ${o.config}`,
+      `the quorum is static, and the leader's controller.quorum.voters cannot be read from ${options.config}`,
       "make the leader's host reachable, or put that key into its file",
     ),
   ]);
@@ -139,7 +149,8 @@ function unfitSuccessor(change: Repair, seen: Observation, o: KafkaKraftOptions)
 
 /** Two disks have the id of a voter, and nothing shows which one counts. One that runs may be the voter. */
 function maybeTheVoter({ node: { name } }: ChangeOf<"retire">, seen: Observation): Objection | undefined {
-  const facts = seen.nodes[name], disk = facts?.data.identity;
+  const facts = seen.nodes[name];
+  const disk = facts?.data.identity;
   if (typeof disk !== "object" || facts?.process === "no") return undefined;
   return seen.members.every((m) => m.id !== staticIdOf(disk.memberId)) ? undefined : withRemedy(
     name,
@@ -153,12 +164,12 @@ function maybeTheVoter({ node: { name } }: ChangeOf<"retire">, seen: Observation
 function duplicateBroker(
   { node }: Pick<Repair, "node">,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   const facts = seen.nodes[node.name];
   if (!facts?.reached || !combinedOn(node, seen)) return undefined;
   if (facts.process === "no" && facts.unit.enabled !== "enabled") return undefined;
-  const command = `systemctl disable --now ${o.unit}`;
+  const command = `systemctl disable --now ${options.unit}`;
   return withRemedy(
     node.name,
     `and the broker on ${node.name} could vote under the same node.id as its successor`,
@@ -171,10 +182,12 @@ function duplicateBroker(
 export function unconfirmedRepair(
   change: Change,
   seen: Observation,
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Objection | undefined {
   if (!isStatic(seen) || !isRepair(change)) return undefined;
-  const { member, node } = change, id = nodeIdIn(member.id), isReplace = change.case === "replace";
+  const { member, node } = change;
+  const id = nodeIdIn(member.id);
+  const isReplace = change.case === "replace";
   // Advice asks whether any node could replace a member, and names the member's own node for that.
   if (isReplace && node.name === member.node) return undefined;
   const silent = unhealthyOthers(change, seen).filter((m) => !seen.nodes[m.node ?? ""]?.reached);
@@ -183,7 +196,7 @@ export function unconfirmedRepair(
       ? [
         `the former host of voter ${id} must never start Kafka again`,
         `every broker that is not under \`members:\` needs ${id}@${
-          endpointOf(node, o)
+          endpointOf(node, options)
         } in controller.quorum.voters, and a restart, ` +
         "or it loses the quorum when that voter leads; Quorate then changes and restarts the other controllers",
       ]

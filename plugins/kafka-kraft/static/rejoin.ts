@@ -33,37 +33,45 @@ function successionOf(
 }
 
 /** The properties that the node lacks. A node that has kept its file needs none. */
-export function propertiesToRejoin(f: Rejoin, c: Cluster): Settings {
-  const id = nodeIdIn(f.member.id), facts = c.seen.nodes[f.node.name], there = facts?.settings ?? {};
-  const succession = successionOf(f, c);
-  const own = succession === undefined && facts && (outdatedList(facts, c.seen)[VOTERS] ?? there[VOTERS]);
-  const list = own || (voterList(c.seen) ?? "");
+export function propertiesToRejoin(change: Rejoin, cluster: Cluster): Settings {
+  const id = nodeIdIn(change.member.id);
+  const facts = cluster.seen.nodes[change.node.name];
+  const there = facts?.settings ?? {};
+  const succession = successionOf(change, cluster);
+  const own = succession === undefined && facts &&
+    (outdatedList(facts, cluster.seen)[VOTERS] ?? there[VOTERS]);
+  const list = own || (voterList(cluster.seen) ?? "");
   const isComplete = there["process.roles"] !== undefined && there[VOTERS] !== undefined;
   const wanted = {
-    ...isComplete ? c.options.settings : propertiesToJoin(f.node, c),
+    ...isComplete ? cluster.options.settings : propertiesToJoin(change.node, cluster),
     "node.id": id,
     [VOTERS]: succession === undefined ? list : moved(list, id, succession),
   };
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => there[key] !== value));
 }
 
-const pairs = (f: Rejoin, c: Context): readonly string[] =>
-  Object.entries(propertiesToRejoin(f, c)).map(([key, value]) => `${key}=${value}`);
+const pairs = (change: Rejoin, context: Context): readonly string[] =>
+  Object.entries(propertiesToRejoin(change, context)).map(([key, value]) => `${key}=${value}`);
 
-function preflight(f: Rejoin, c: Context) {
-  const n = f.node, id = nodeIdIn(f.member.id);
+function preflight(change: Rejoin, context: Context) {
+  const n = change.node;
+  const id = nodeIdIn(change.member.id);
   return [
-    ...writeUnit(n, c),
-    ...testLogin(n, c),
-    ...joinCheck(n, id, c, true),
+    ...writeUnit(n, context),
+    ...testLogin(n, context),
+    ...joinCheck(n, id, context, true),
     step(
       `try:${n.name}`,
-      run(sh`${topicDirs("check", n, id, clusterId, c)}${format(c, clusterId, "static", pairs(f, c))}`),
+      run(
+        sh`${topicDirs("check", n, id, clusterId, context)}${
+          format(context, clusterId, "static", pairs(change, context))
+        }`,
+      ),
       {
         title: `check that Kafka runs on ${n.name}: format a temporary directory for voter ${id}`,
         on: node(n),
         effect: q.preflightOn(n),
-        ...unlessStarted(n, c),
+        ...unlessStarted(n, context),
         timeoutMs: FORMAT_MS,
       },
     ),
@@ -71,49 +79,59 @@ function preflight(f: Rejoin, c: Context) {
 }
 
 /** The proof and the new directory are one command, so no voter exists that the proof does not cover. */
-function configure(f: Rejoin, c: Context) {
-  const n = f.node, id = nodeIdIn(f.member.id), keys = pairs(f, c), succession = successionOf(f, c);
-  const proof = sh`kafka_others_follow ${q.derived("leader")} ${f.member.id} && `;
-  const write = keys.length === 0 ? sh`` : sh`kafka_configure ${c.options.config} ${keys} && `;
-  const { to, from } = succession ?? c.seen.nodes[n.name]?.tookOver ??
-    { to: endpointOf(n, c.options), from: [] };
-  const since = c.seen.nodes[c.seen.members.find((m) => m.leader)?.node ?? ""]?.view?.index ??
-    Object.values(c.seen.nodes).find(({ view }) => view?.index !== undefined)?.view?.index ?? 0n;
+function configure(change: Rejoin, context: Context) {
+  const n = change.node;
+  const id = nodeIdIn(change.member.id);
+  const keys = pairs(change, context);
+  const succession = successionOf(change, context);
+  const proof = sh`kafka_others_follow ${q.derived("leader")} ${change.member.id} && `;
+  const write = keys.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${keys} && `;
+  const { to, from } = succession ?? context.seen.nodes[n.name]?.tookOver ??
+    { to: endpointOf(n, context.options), from: [] };
+  const since = context.seen.nodes[context.seen.members.find((m) => m.leader)?.node ?? ""]?.view?.index ??
+    Object.values(context.seen.nodes).find(({ view }) => view?.index !== undefined)?.view?.index ?? 0n;
   const lines = [`voter=${id}`, `to=${to}`, `from=${from.join()}`, `since=${since}`];
-  const mark = sh`quorate_mark ${c.service} successor ${lines} && `;
-  const dirs = topicDirs("format", n, id, clusterId, c);
+  const mark = sh`quorate_mark ${context.service} successor ${lines} && `;
+  const dirs = topicDirs("format", n, id, clusterId, context);
   return step(
     `configure:${n.name}`,
-    run(sh`${proof}${dirs}${write}${mark}${activate(n, c, clusterId)} && quorate_enable ${c.options.unit}`),
+    run(
+      sh`${proof}${dirs}${write}${mark}${
+        activate(n, context, clusterId)
+      } && quorate_enable ${context.options.unit}`,
+    ),
     {
       title:
         `check that the others commit without voter ${id}, and move its formatted directory into place on ${n.name}`,
       on: node(n),
       effect: q.configures(n, "existing"),
-      ...unlessStarted(n, c),
+      ...unlessStarted(n, context),
     },
   );
 }
 
-const start = (n: HostNode, member: Member, c: Context) => ({
-  ...q.startExisting(n, layout(c)),
-  effect: q.starts(n, "existing", { inherits: member.id }),
+const start = (node: HostNode, member: Member, context: Context) => ({
+  ...q.startExisting(node, layout(context)),
+  effect: q.starts(node, "existing", { inherits: member.id }),
 });
 
 export const staticPhases = {
   preflightVoter: preflight,
   /** A dedicated controller whose host still answers must not return beside its successor. */
-  fenceOld: (f: ChangeOf<"replace">, c: Context) => {
-    const facts = c.seen.nodes[f.oldNode?.name ?? ""];
-    return q.given(facts?.reached && !facts.sharesProcess && f.oldNode, (n) => [q.fence(n, layout(c))]);
+  fenceOld: (change: ChangeOf<"replace">, context: Context) => {
+    const facts = context.seen.nodes[change.oldNode?.name ?? ""];
+    return q.given(
+      facts?.reached && !facts.sharesProcess && change.oldNode,
+      (n) => [q.fence(n, layout(context))],
+    );
   },
-  rejoinVoter: (f: Rejoin, c: Context) => [
+  rejoinVoter: (change: Rejoin, context: Context) => [
     // Until the voter has a log, its latch is what shows that the disk was wiped.
-    ...f.case === "replace" ? q.clearLatch(f.node, c.seen, layout(c)) : [],
-    stage(f.node, c),
-    configure(f, c),
-    start(f.node, f.member, c),
-    q.waitSettled("wait-joined", [f.node], c.seen),
-    ...waitBroker(f.node, c),
+    ...change.case === "replace" ? q.clearLatch(change.node, context.seen, layout(context)) : [],
+    stage(change.node, context),
+    configure(change, context),
+    start(change.node, change.member, context),
+    q.waitSettled("wait-joined", [change.node], context.seen),
+    ...waitBroker(change.node, context),
   ],
 };

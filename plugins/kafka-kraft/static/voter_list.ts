@@ -63,7 +63,8 @@ export const endpointsOf = (id: string, seen: Observation): readonly string[] =>
 
 /** The list that this node needs, if its own still names the former host of a voter. */
 export function outdatedList({ settings }: NodeFacts, seen: Observation): Settings {
-  const list = settings?.[VOTERS] ?? "", wanted = current(list, seen);
+  const list = settings?.[VOTERS] ?? "";
+  const wanted = current(list, seen);
   return wanted === list ? {} : { [VOTERS]: wanted };
 }
 
@@ -74,7 +75,7 @@ export function outdatedList({ settings }: NodeFacts, seen: Observation): Settin
 export function missingList(
   asks: Asks,
   settings: NodeFacts["settings"],
-  o: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): readonly Notice[] {
   const isStatic = asks.static !== undefined && asks.voters?.code === 1 &&
     !outputOf(asks.disk)?.endsWith(" blank\n");
@@ -83,7 +84,8 @@ export function missingList(
     code: "unit",
     text:
       `the controller knows no voters: its data is that of a static quorum (kraft.version=0), and ${VOTERS} is not set`,
-    cure: `put the former ${VOTERS}=ID@HOST:PORT,… back into ${o.config}, and restart the controller. ` +
+    cure:
+      `put the former ${VOTERS}=ID@HOST:PORT,… back into ${options.config}, and restart the controller. ` +
       "Bootstrap servers do not replace that list. Do not format anything",
     effect: { does: "restarts" },
   }];

@@ -37,11 +37,11 @@ export function readsMetadata([major, minor]: q.Version, seen: q.Observation): q
 }
 
 /** ApiVersionsResponse v4: the levels of metadata.version that are supported at most, and in force. */
-function levels(r: Reader) {
-  r.int16(); // error
-  r.structs(() => r.bytes(6)); // requests
-  r.int32(); // throttle time
-  const tags = r.tags();
+function levels(reader: Reader) {
+  reader.int16(); // error
+  reader.structs(() => reader.bytes(6)); // requests
+  reader.int32(); // throttle time
+  const tags = reader.tags();
   const [supported, finalized] = [tags.get(0), tags.get(2)].map((list) =>
     new Map(list?.structs(() => [list.string(), Math.max(list.int16(), list.int16())])).get(
       "metadata.version",
@@ -51,14 +51,14 @@ function levels(r: Reader) {
 }
 
 /** DescribeClusterResponse v1: the endpoints by node id. */
-function registrations(r: Reader): Readonly<Record<string, string>> {
-  r.bytes(6), r.string(), r.bytes(1), r.string(), r.int32(); // up to the leader's id
-  const entries = r.structs(() => {
-    const entry = [`${r.int32()}`, endpoint(r.string(), r.int32())] as const;
-    r.string(); // rack
+function registrations(reader: Reader): Readonly<Record<string, string>> {
+  reader.bytes(6), reader.string(), reader.bytes(1), reader.string(), reader.int32(); // up to the leader's id
+  const entries = reader.structs(() => {
+    const entry = [`${reader.int32()}`, endpoint(reader.string(), reader.int32())] as const;
+    reader.string(); // rack
     return entry;
   });
-  r.int32(), r.tags();
+  reader.int32(), reader.tags();
   return Object.fromEntries(entries);
 }
 

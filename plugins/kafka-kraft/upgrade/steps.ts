@@ -14,14 +14,14 @@ import type { KafkaKraftOptions } from "../options.ts";
 const RELEASES = ["3.9", "4.0", "4.1", "4.2", "4.3", "4.4"];
 const INSTALL_MS = 900_000;
 
-export const upgradeOf = (service: string, o: KafkaKraftOptions, nodes: readonly HostNode[]) => ({
+export const upgradeOf = (service: string, options: KafkaKraftOptions, nodes: readonly HostNode[]) => ({
   exchanged: (facts: q.NodeFacts) => ![undefined, facts.view?.version].includes(detailsOf(facts).former),
   upgrades: q.upgradesBy({
     called: "Kafka",
     paths: RELEASES.flatMap((from, at) => RELEASES.slice(at + 1).map((to) => [from, to] as const)),
     // Kafka does not raise metadata.version beyond a registered controller's release.
     mayGiveUp: true,
-    sources: o,
+    sources: options,
     ifSilent: "start it with a class path that names each jar, as kafka-server-start.sh does",
     ifFailed: (name) =>
       `find the error with \`quorate journal\`. To retry the same version, run \`rm /var/lib/quorate/${service}/failed\` on ${name}`,
@@ -31,47 +31,52 @@ export const upgradeOf = (service: string, o: KafkaKraftOptions, nodes: readonly
 const programOf = ({ service, options }: Context) => ({ service, program: "kafka", sources: options });
 
 /** The first arguments of the functions in install.sh. */
-const target = (c: Context, version: string): readonly string[] => {
-  const { unit, home, config } = c.options;
-  return [c.service, unit, home, config, version, q.howToInstall(programOf(c), version) ?? ""];
+const target = (context: Context, version: string): readonly string[] => {
+  const { unit, home, config } = context.options;
+  return [context.service, unit, home, config, version, q.howToInstall(programOf(context), version) ?? ""];
 };
 
 /** The undo of a step that starts the controller with another release than `from`. */
-export function rollback(n: HostNode, c: Context, from: string | undefined, to = ""): Pick<q.Step, "undo"> {
+export function rollback(
+  node: HostNode,
+  context: Context,
+  from: string | undefined,
+  to = "",
+): Pick<q.Step, "undo"> {
   if (from === undefined || from === to) return {};
-  const command = sh`kafka_roll_back ${target(c, from)} ${q.programId(c.options, to)}`;
-  return { undo: { command, if: q.not(q.healthy(n)), effect: q.restarts(n, { elects: true }) } };
+  const command = sh`kafka_roll_back ${target(context, from)} ${q.programId(context.options, to)}`;
+  return { undo: { command, if: q.not(q.healthy(node)), effect: q.restarts(node, { elects: true }) } };
 }
 
 /** The service's own steps of an upgrade, without the snapshot. */
-export function controllerUpgrade(f: q.Changes["upgrade" | "downgrade"], c: Context) {
+export function controllerUpgrade(f: q.Changes["upgrade" | "downgrade"], context: Context) {
   const { node: n, from, to } = f;
   const warning = f.last ? ` (the last controller: Quorate does not go back to ${from} after this)` : "";
   return {
-    program: programOf(c),
+    program: programOf(context),
     install: (_: string, howFormer: string) => ({
       title: `install Kafka ${to} on ${n.name}, without a restart`,
-      command: sh`kafka_upgrade ${target(c, to)} ${from} ${howFormer}`,
+      command: sh`kafka_upgrade ${target(context, to)} ${from} ${howFormer}`,
       timeoutMs: INSTALL_MS,
     }),
     restart: {
-      ...q.restartStep(n, layout(c), { elects: true }),
+      ...q.restartStep(n, layout(context), { elects: true }),
       title: `restart Kafka on ${n.name}: ${from} becomes ${to}${warning}`,
-      ...rollback(n, c, from, to),
+      ...rollback(n, context, from, to),
     },
     end: q.endUpgradeStep(
       n,
-      sh`kafka_end_upgrade ${target(c, to)}`,
+      sh`kafka_end_upgrade ${target(context, to)}`,
       `record that Kafka ${to} works on ${n.name}`,
     ),
   };
 }
 
 /** After an interruption, the release that a healthy controller runs is installed again. Its next start would run another unwatched. */
-export const endInterruptedUpgrade = (n: HostNode, version: string, c: Context) => [
-  ...q.bringPackages(n, programOf(c), version),
-  ...waitBroker(n, c),
-  step(`works:${n.name}`, run(sh`kafka_end_upgrade ${target(c, version)}`), {
+export const endInterruptedUpgrade = (n: HostNode, version: string, context: Context) => [
+  ...q.bringPackages(n, programOf(context), version),
+  ...waitBroker(n, context),
+  step(`works:${n.name}`, run(sh`kafka_end_upgrade ${target(context, version)}`), {
     title: `end the unfinished upgrade on ${n.name} with Kafka ${version}, which runs there`,
     on: node(n),
     effect: q.installs(n, version),

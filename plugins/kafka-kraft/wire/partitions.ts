@@ -38,11 +38,13 @@ export const metadataIn = (hex: string | undefined): Metadata | undefined =>
     const clusterId = r.string();
     r.int32(); // controller
     const topics = r.structs(() => {
-      const error = r.int16(), topic = r.string();
+      const error = r.int16();
+      const topic = r.string();
       r.bytes(1); // is internal
       const partitions = r.structs((): Partition => {
         r.int16(); // error
-        const index = r.int32(), leader = r.int32();
+        const index = r.int32();
+        const leader = r.int32();
         r.int32(); // the leader's epoch
         return { topic, index, leader, replicas: ids(), inSync: ids(), offline: ids() };
       });

@@ -4,7 +4,7 @@
  * @module
  */
 
-export function decode<T>(hex: string | undefined, body: (r: Reader) => T): T | undefined {
+export function decode<T>(hex: string | undefined, body: (reader: Reader) => T): T | undefined {
   if (hex === undefined || hex.length % 2 !== 0 || /[^0-9a-f]/.test(hex)) return undefined;
   const r = new Reader(Uint8Array.fromHex(hex));
   try {

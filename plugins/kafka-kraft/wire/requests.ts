@@ -19,22 +19,30 @@ export const HOLE = {
 
 const int = (bytes: number) => (value: number): string =>
   BigInt.asUintN(8 * bytes, BigInt(value)).toString(16).padStart(2 * bytes, "0");
-const int8 = int(1), int16 = int(2), int32 = int(4), int64 = int(8), uuid = int(16);
+const int8 = int(1);
+const int16 = int(2);
+const int32 = int(4);
+const int64 = int(8);
+const uuid = int(16);
 const varint = (n: number): string => n < 128 ? int8(n) : int8(n & 127 | 128) + varint(n >> 7);
 const utf8 = (text: string): string => new TextEncoder().encode(text).toHex();
 export const string = (text: string): string => varint(utf8(text).length / 2 + 1) + utf8(text);
 const array = (...elements: readonly string[]): string => varint(elements.length + 1) + elements.join("");
 
-const NULL = "00", FALSE = "00", NO_TAGS = "00";
+const NULL = "00";
+const FALSE = "00";
+const NO_TAGS = "00";
 const struct = (...fields: readonly string[]): string => fields.join("") + NO_TAGS;
 
-const CLIENT = "quorate", CORRELATION_ID = 1;
+const CLIENT = "quorate";
+const CORRELATION_ID = 1;
 const header = (key: number, version: number): string =>
   struct(int16(key), int16(version), int32(CORRELATION_ID), int16(CLIENT.length), utf8(CLIENT));
 const request = (key: number, version: number, ...fields: readonly string[]): string =>
   header(key, version) + struct(...fields);
 
-const TOPIC = 2, BROKER = 4;
+const TOPIC = 2;
+const BROKER = 4;
 export const AUTO_JOIN = "controller.quorum.auto.join.enable";
 
 /** DescribeConfigs v4 for one key of each resource, without synonyms or documentation. */

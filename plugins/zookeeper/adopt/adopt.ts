@@ -82,20 +82,20 @@ interface Peer {
 function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const read = found.map((h) => h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes));
   // A wiped disk has lost its myid too.
-  const servers = read.map((zk, i) =>
+  const servers = read.map((zk, index) =>
     zk === undefined || "kind" in zk
       ? undefined
       : zk.isStopped
-      ? { ...zk, myid: zk.myid ?? found[i]?.member?.id }
+      ? { ...zk, myid: zk.myid ?? found[index]?.member?.id }
       : zk
   );
   const running = servers.filter((zk) => zk !== undefined);
   const lists = running.map(addressesIn);
-  const hosts = found.map(({ name, member }, i): Placed => ({
+  const hosts = found.map(({ name, member }, index): Placed => ({
     name,
     member,
-    zk: servers[i],
-    ...placeOf(member, servers[i], lists),
+    zk: servers[index],
+    ...placeOf(member, servers[index], lists),
   }));
   const addresses = hosts.map((h) => isWildcard(h.peer?.host) ? undefined : h.peer?.host);
   // Line by line, because several lines may have the same key.
@@ -245,7 +245,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   const stopOn = (host: string, evidence: string, unblock: string) =>
     problems.push({ kind: "stop", host, evidence, unblock });
   const stop = (evidence: string, unblock: string) => problems.push({ kind: "stop", evidence, unblock });
-  const one = (of: (h: Placed) => string | undefined, evidence: string, unblock: string) =>
+  const one = (of: (host: Placed) => string | undefined, evidence: string, unblock: string) =>
     sameOn(hosts, of, (told) => stop(`${evidence}: ${told}`, unblock));
   const onAllOrNone = (
     has: (zk: Found) => boolean,
@@ -276,7 +276,11 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   const link = (option: string, path = "/PATH") =>
     `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
     `that the host uses, then add --option ${option}=${path}`;
-  const readOnlyUnless = (of: (h: Placed) => string | number | undefined, evidence: string, change: string) =>
+  const readOnlyUnless = (
+    of: (host: Placed) => string | number | undefined,
+    evidence: string,
+    change: string,
+  ) =>
     sameOn(
       hosts,
       of,

@@ -33,9 +33,9 @@ export function beforeItsName(
   gone: ZooKeeperOptions["goneServers"],
 ): Refusal | undefined {
   if (!isUnnamed(seen)) return undefined;
-  const serves = (m: Member): boolean =>
-    (m.health === "healthy" || m.diverged === true) && m.node !== undefined &&
-    seen.nodes[m.node]?.view?.identity?.memberId === m.id;
+  const serves = (member: Member): boolean =>
+    (member.health === "healthy" || member.diverged === true) && member.node !== undefined &&
+    seen.nodes[member.node]?.view?.identity?.memberId === member.id;
   // A stopped server brings no other ensemble's data along if it has none, or if `options.unnamedData` accounts for it. Its
   // latch would prove that the ensemble had a name, and so that the serving ones have lost its history.
   const isAccounted = ({ id, node = "" }: Member): boolean => {
@@ -46,7 +46,7 @@ export function beforeItsName(
   // A silent host may have the only real data, so only an operator can give it up. `init` never writes `goneServers`.
   const isSilent = ({ health, node = "" }: Member): boolean =>
     health === "unhealthy" && seen.nodes[node]?.reached === false;
-  const isGone = (m: Member): boolean => isSilent(m) && gone?.[m.node ?? ""] === m.id;
+  const isGone = (member: Member): boolean => isSilent(member) && gone?.[member.node ?? ""] === member.id;
   const away = seen.members.filter((m) =>
     m.role !== "observer" && !serves(m) && !isAccounted(m) && !isGone(m)
   );
@@ -88,14 +88,14 @@ export const isUnnamed = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).unnamed !== undefined);
 
 /** S3: an adopted ensemble gets its name with the first latch. The create does nothing if the name exists. */
-export function nameAdoptedEnsemble(n: HostNode, c: Context) {
-  const isFirst = Object.values(c.seen.nodes).every((f) => typeof f.latch === "string");
+export function nameAdoptedEnsemble(n: HostNode, context: Context) {
+  const isFirst = Object.values(context.seen.nodes).every((f) => typeof f.latch === "string");
   return given(
-    isUnnamed(c.seen) && isFirst && c.options.ensemble?.split(" "),
+    isUnnamed(context.seen) && isFirst && context.options.ensemble?.split(" "),
     ([name = "", highest = ""]) => [
       step(
         `name-ensemble:${n.name}`,
-        run(sh`zk_near ${clientWords(c)} && zk_adopt ${name} ${highest} ${nameAcl(c.options)}`),
+        run(sh`zk_near ${clientWords(context)} && zk_adopt ${name} ${highest} ${nameAcl(context.options)}`),
         {
           title:
             "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
@@ -109,8 +109,12 @@ export function nameAdoptedEnsemble(n: HostNode, c: Context) {
 }
 
 /** The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such a user, anybody. */
-export const nameAcl = (o: ZooKeeperOptions): string =>
-  isAuthenticated(o) ? "world:anyone:r,auth::rwa" : isStatic(o) ? "world:anyone:rw" : "world:anyone:r";
+export const nameAcl = (options: ZooKeeperOptions): string =>
+  isAuthenticated(options)
+    ? "world:anyone:r,auth::rwa"
+    : isStatic(options)
+    ? "world:anyone:rw"
+    : "world:anyone:r";
 
-export const isAuthenticated = (o: ZooKeeperOptions): boolean =>
-  o.clientSasl !== undefined || (isStatic(o) && o.auth !== undefined);
+export const isAuthenticated = (options: ZooKeeperOptions): boolean =>
+  options.clientSasl !== undefined || (isStatic(options) && options.auth !== undefined);

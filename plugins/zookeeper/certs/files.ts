@@ -8,13 +8,15 @@ import { type Certificates, type Leaf, sh } from "quorate";
 import { clientAddress, type ZooKeeperOptions } from "../options.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
 
-export function zookeeperCertificates(service: string, o: ZooKeeperOptions): Certificates | undefined {
+export function zookeeperCertificates(service: string, options: ZooKeeperOptions): Certificates | undefined {
   const stores = (use: Leaf["use"], prefix: string): readonly Leaf[] => {
-    const [cert, ca] = ["keyStore", "trustStore"].map((store) => o.settings[`${prefix}.${store}.location`]);
+    const [cert, ca] = ["keyStore", "trustStore"].map((store) =>
+      options.settings[`${prefix}.${store}.location`]
+    );
     return cert?.startsWith("/") && ca?.startsWith("/") ? [{ use, cert, key: cert, ca }] : [];
   };
   const [server, peer] = [stores("server", "ssl"), stores("peer", "ssl.quorum")];
-  const issue = o.tls?.issue;
+  const issue = options.tls?.issue;
   if (issue === undefined && server.length + peer.length === 0) return undefined;
   const at = (port: number) => (leaf: Leaf) => ({ port, presents: leaf, accepts: leaf });
   return {
@@ -22,13 +24,13 @@ export function zookeeperCertificates(service: string, o: ZooKeeperOptions): Cer
     leaves: [...server, ...peer],
     // Only the leader listens on the quorum port.
     ports: [
-      ...o.clientTls ? server.map(at(o.clientPort)) : [],
-      ...usesTls(o.settings) ? peer.map(at(o.electionPort)) : [],
+      ...options.clientTls ? server.map(at(options.clientPort)) : [],
+      ...usesTls(options.settings) ? peer.map(at(options.electionPort)) : [],
     ],
     reloads: false,
     // ZOOKEEPER-4992
     oneCaPerSubject: true,
-    user: o.user,
-    restart: (n) => sh`zk_restart ${service} ${o.unit} ${clientAddress(n, o)}`,
+    user: options.user,
+    restart: (n) => sh`zk_restart ${service} ${options.unit} ${clientAddress(n, options)}`,
   };
 }

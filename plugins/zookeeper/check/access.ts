@@ -28,7 +28,8 @@ const set = (option: string, value: string): string =>
 
 /** Undefined if the server answers, or may hang. */
 function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): string | undefined {
-  const { srvr, read } = asks, port = otherPortIn(asks);
+  const { srvr, read } = asks;
+  const port = otherPortIn(asks);
   if (port !== undefined) return set("clientPort", port);
   if (srvr === undefined || srvr.code === "timedOut") return undefined;
   if (srvr.code === 126 || srvr.code === 127) return `install ${clientTls ? "openssl" : "bash"}`;

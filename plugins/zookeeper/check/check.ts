@@ -18,27 +18,27 @@ import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
 export const checkShell: string = text;
 
 /** Shell text of ZooKeeper's part of the check on a node. */
-export function zookeeperCheck(o: ZooKeeperOptions, node: HostNode): string {
+export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): string {
   const look = [
     node.address,
-    o.clientPort,
-    o.config,
-    o.quorumPort,
-    o.electionPort,
-    o.classPath,
-    o.membership,
-    ...(o.auth === undefined ? [] : [o.auth]),
+    options.clientPort,
+    options.config,
+    options.quorumPort,
+    options.electionPort,
+    options.classPath,
+    options.membership,
+    ...(options.auth === undefined ? [] : [options.auth]),
   ];
   // A secret stays on the node, unless the config has it too, and has to be compared with it.
-  const hide = `quorate_mask_answers ${quote(Object.keys(o.settings).join("|"))} config.out\n`;
-  const given = givenName(o, node.name);
+  const hide = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
+  const given = givenName(options, node.name);
   return `zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${hide}${
     given && `${given}ask given-disk 0 zk_disk_id "$dir"\n`
   }`;
 }
 
 /** The functions that the check of a healthy server does not call with these options. */
-export const rareFunctions = (o: ZooKeeperOptions): readonly string[] => [
+export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   // The server is stopped, or does not serve.
   "zk_check_elsewhere",
   "zk_check_failure",
@@ -49,8 +49,8 @@ export const rareFunctions = (o: ZooKeeperOptions): readonly string[] => [
   "zk_log_range",
   // It is being upgraded.
   "zk_age",
-  ...o.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
-  ...o.clientPortBound ? [] : ["zk_listener"],
+  ...options.clientTls ? [] : ["zk_patience", "zk_reach_tls"],
+  ...options.clientPortBound ? [] : ["zk_listener"],
 ];
 
 /** A line of shell text with the name for the data in `options.unnamedData`, on one node or on all; empty if there is none. */

@@ -76,14 +76,14 @@ export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
   return { newestLog: { first, last: snapshot > last ? snapshot : last } };
 }
 
-export const zookeeperComparison = (o: ZooKeeperOptions): Comparison => ({
+export const zookeeperComparison = (options: ZooKeeperOptions): Comparison => ({
   ask(node, seen) {
     const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name)
       .flatMap((m) => m.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
     const host = detailsOf(seen.nodes[node.name]).wildcard === undefined ? node.address : "localhost";
     const [since, writes] = [newestZxid(seen), DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL];
-    const own = o.clientPortBound ? `"$(zk_listener ${o.clientPort})"` : quote(host);
-    const words = [own, ...[o.clientPort, writes, ...others].map((word) => quote(String(word)))];
+    const own = options.clientPortBound ? `"$(zk_listener ${options.clientPort})"` : quote(host);
+    const words = [own, ...[options.clientPort, writes, ...others].map((word) => quote(String(word)))];
     return `ask since 0 echo ${since}\nzk_compare ${words.join(" ")}\n`;
   },
   read: (asks) => [...digestsIn(asks), ...countsIn(asks)],

@@ -41,8 +41,10 @@ export function idNotices(
   node: HostNode | undefined,
   serves: boolean,
 ): readonly Notice[] {
-  const latched = /^memberId=(\d+)$/m.exec(outputOf(asks.latch) ?? "")?.[1], found = ownId(asks);
-  const listed = node && listedId(asks, options, node), { dataDir } = options;
+  const latched = /^memberId=(\d+)$/m.exec(outputOf(asks.latch) ?? "")?.[1];
+  const found = ownId(asks);
+  const listed = node && listedId(asks, options, node);
+  const { dataDir } = options;
   const mismatch = listed === undefined || listed === found || serves || !hasMemberData(asks)
     ? undefined
     : explained({ dataDir, found, listed }, latched);
@@ -61,7 +63,8 @@ export function idNotices(
 
 /** The latch shows which of the two files has changed. Undefined if it agrees with neither. */
 function explained(ids: Ids, latched: string | undefined): ReturnType<typeof idMismatch> | undefined {
-  const { dataDir, found, listed } = ids, { text, cure } = idMismatch(ids);
+  const { dataDir, found, listed } = ids;
+  const { text, cure } = idMismatch(ids);
   if (latched === undefined) return { text, cure };
   if (latched === listed) {
     return {

@@ -379,7 +379,7 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
 export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
   Object.fromEntries(members.map((m): [string, Tri] => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
 
-function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
+function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
   if (asked === undefined) return "unknown";
   if (asked.code === "timedOut") return "no";
   if (asked.code !== 0) {
@@ -389,5 +389,5 @@ function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
   if (asked.out === "") return "no";
   const session = readSession(asked.out);
   // Whether one without /quorate serves all that the ensemble holds is for its own node to say (`lacksHistory`).
-  return session?.server === m.id && session.own !== "none" ? "yes" : "unknown";
+  return session?.server === member.id && session.own !== "none" ? "yes" : "unknown";
 }

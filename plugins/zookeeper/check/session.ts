@@ -37,7 +37,8 @@ export function readSession(hex: string): Session | undefined {
   const [hello, own, config, ...more] = packetsOf(hex);
   if (hello === undefined || own === undefined || config === undefined) return undefined;
   // Protocol, timeout in milliseconds, session id: a server that lets nobody in answers with zeros.
-  const timeout = hello.slice(8, 16), id = hello.slice(16, 32);
+  const timeout = hello.slice(8, 16);
+  const id = hello.slice(16, 32);
   if (id.length < 16 || /^0*$/.test(timeout) || /^0*$/.test(id)) return undefined;
   return {
     server: String(parseInt(id.slice(0, 2), 16)),
@@ -52,7 +53,9 @@ export function readSession(hex: string): Session | undefined {
 }
 
 /** How `zk_packets` and `zk_dialog` number these requests. */
-const CLOSE = "00000003", WHO_AM_I = "00000006", GET_ACL = "00000007";
+const CLOSE = "00000003";
+const WHO_AM_I = "00000006";
+const GET_ACL = "00000007";
 const answerTo = (xid: string, packets: readonly string[]): string | undefined =>
   packets.find((packet) => packet.startsWith(xid));
 

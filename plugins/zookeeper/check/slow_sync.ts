@@ -14,7 +14,8 @@ const DISCONNECTED = /Was connected for (\d+)ms\. Sync state: (true|false)/g;
 export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): readonly Notice[] {
   const [, accepted, current] = /^(\d+) (\d+)$/m.exec(outputOf(asks.epochs) ?? "") ?? [];
   // 3000 ms is ZooKeeperServer.DEFAULT_TICK_TIME.
-  const ticks = Number(settings?.initLimit), limitMs = ticks * Number(settings?.tickTime ?? 3000);
+  const ticks = Number(settings?.initLimit);
+  const limitMs = ticks * Number(settings?.tickTime ?? 3000);
   if (asks.syncs === undefined || !(Number(accepted) > Number(current) && limitMs > 0)) return [];
   const log = `${asks["running-files"]?.out ?? ""}\n${asks["running-log"]?.out ?? ""}`;
   const [, lastedMs, synced] = [...log.matchAll(DISCONNECTED)].at(-1) ?? [];

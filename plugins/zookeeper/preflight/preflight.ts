@@ -36,17 +36,17 @@ const electionPorts = (seen: Observation, { name }: HostNode): readonly string[]
 
 /** Tests that a running server could start again. */
 export const restartPreflightOf =
-  (service: string, o: ZooKeeperOptions): TestOn<"restart"> => (n, seen, settings) =>
-    sh`zk_can_return ${service} ${o.config} ${o.quorumPort} ${`server.1=${
-      serverSpec(n, "participant", o)
-    }`} ${electionPorts(seen, n).join(" ")} ${settingWords(settings)}`;
+  (service: string, options: ZooKeeperOptions): TestOn<"restart"> => (node, seen, settings) =>
+    sh`zk_can_return ${service} ${options.config} ${options.quorumPort} ${`server.1=${
+      serverSpec(node, "participant", options)
+    }`} ${electionPorts(seen, node).join(" ")} ${settingWords(settings)}`;
 
-export function preflight(n: HostNode, c: Context) {
-  const { options: o, seen, service } = c;
+export function preflight(n: HostNode, context: Context) {
+  const { options: o, seen, service } = context;
   const peers = electionPorts(seen, n);
   const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
   return [
-    ...writeUnit(n, c),
+    ...writeUnit(n, context),
     ...given(peers.length > 0 && n, (at) => [
       step(
         `try:${at.name}`,
@@ -64,6 +64,6 @@ export function preflight(n: HostNode, c: Context) {
         },
       ),
     ]),
-    stageStep(n, c),
+    stageStep(n, context),
   ];
 }

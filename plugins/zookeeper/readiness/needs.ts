@@ -17,19 +17,28 @@ const REPLAYS = ["verify", "recover", "restore"] as const;
 const need = (id: string, neededFor: Need["neededFor"], test: Command): Need => ({ id, neededFor, test });
 
 /** The needs of a healthy member. */
-export function memberNeeds(service: string, o: ZooKeeperOptions): TestOn<"member"> {
-  const loads = sh`zk_needs_server ${o.java} ${o.classPath}`;
-  const agents = agentsIn(o);
-  const folders = o.dataLogDir === undefined ? [o.dataDir] : [o.dataDir, o.dataLogDir];
-  const client = [service, o.clientPort, o.java, o.classPath, ...o.auth === undefined ? [] : [o.auth]];
+export function memberNeeds(service: string, options: ZooKeeperOptions): TestOn<"member"> {
+  const loads = sh`zk_needs_server ${options.java} ${options.classPath}`;
+  const agents = agentsIn(options);
+  const folders = options.dataLogDir === undefined
+    ? [options.dataDir]
+    : [options.dataDir, options.dataLogDir];
+  const client = [
+    service,
+    options.clientPort,
+    options.java,
+    options.classPath,
+    ...options.auth === undefined ? [] : [options.auth],
+  ];
   return ({ name }, seen) => {
-    const isOtherVersion = !o.container && seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
+    const isOtherVersion = !options.container &&
+      seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
     return [
       need("jars", REPLAYS, loads),
       ...isOtherVersion
         ? [
           {
-            ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${o.classPath}`),
+            ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${options.classPath}`),
             ofRunningMember: true,
           } as const,
         ]
@@ -39,24 +48,24 @@ export function memberNeeds(service: string, o: ZooKeeperOptions): TestOn<"membe
       need("awk", ["recover"], sh`quorate_needs_programs '' awk`),
       need("recovery-room", ["recover"], sh`zk_needs_room`),
       need("own-files", ["repair"], sh`zk_needs_own_files ${folders}`),
-      ...isStatic(o) ? [] : [
+      ...isStatic(options) ? [] : [
         need(
           "config-folder",
           ["repair", "replace"],
-          sh`zk_needs_folder ${o.config.replace(/\/[^/]*$/, "")}`,
+          sh`zk_needs_folder ${options.config.replace(/\/[^/]*$/, "")}`,
         ),
       ],
       need(
         "write-permission",
         ["replace"],
-        sh`zk_near ${client} && zk_needs_write ${isStatic(o) ? "/quorate" : "/zookeeper/config"}`,
+        sh`zk_near ${client} && zk_needs_write ${isStatic(options) ? "/quorate" : "/zookeeper/config"}`,
       ),
     ];
   };
 }
 
 /** The needs of a node that joins. The rules report a missing Java. */
-export function joinNeeds(o: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
+export function joinNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
   const join = (id: string, test: Command): Need => ({
     ...need(id, ["replace", "repair"], test),
     atBootstrap: true,
@@ -66,28 +75,29 @@ export function joinNeeds(o: ZooKeeperOptions, facts: NodeFacts | undefined): re
       ? []
       : [join(id, sh`quorate_needs_files ${`copy ${path} (options.${option}) from a member`} ${path}`)];
   // A unit that Quorate writes starts ZooKeeper from the options. Any other may have a class path of its own.
-  const isBare = facts?.unit.load === "not-found", agents = agentsIn(o);
-  const loads = sh`zk_needs_loading ${o.java} ${o.classPath}`;
-  const settings = { ...facts?.settings, ...o.settings };
-  const stores = o.container || o.tls?.issue !== undefined || !usesTls(settings)
+  const isBare = facts?.unit.load === "not-found";
+  const agents = agentsIn(options);
+  const loads = sh`zk_needs_loading ${options.java} ${options.classPath}`;
+  const settings = { ...facts?.settings, ...options.settings };
+  const stores = options.container || options.tls?.issue !== undefined || !usesTls(settings)
     ? []
     : ["keyStore", "trustStore"].flatMap((store) => settings[`ssl.quorum.${store}.location`] ?? [])
       .filter((path) => path.startsWith("/"));
   return [
-    join("start", sh`zk_needs_start ${[o.clientPort, o.quorumPort, o.electionPort]}`),
-    ...o.container ? [] : [
-      join("installed", sh`zk_needs_jar ${o.classPath}`),
-      join("data-dir", sh`quorate_needs_data_dir ${o.user} version-2`),
+    join("start", sh`zk_needs_start ${[options.clientPort, options.quorumPort, options.electionPort]}`),
+    ...options.container ? [] : [
+      join("installed", sh`zk_needs_jar ${options.classPath}`),
+      join("data-dir", sh`quorate_needs_data_dir ${options.user} version-2`),
     ],
-    ...facts?.missing.includes(o.java)
+    ...facts?.missing.includes(options.java)
       ? []
       : [isBare ? join("jars", loads) : need("jars", ["replace"], loads)],
-    ...isBare && (o.clientTls || usesTls(o.settings))
-      ? [join("netty", sh`zk_needs_netty ${o.classPath}`)]
+    ...isBare && (options.clientTls || usesTls(options.settings))
+      ? [join("netty", sh`zk_needs_netty ${options.classPath}`)]
       : [],
     ...isBare && agents.length > 0 ? [join("agents", sh`zk_needs_agents ${agents}`)] : [],
-    ...files("auth", "auth", o.auth),
-    ...files("login", "clientSasl", o.clientSasl),
+    ...files("auth", "auth", options.auth),
+    ...files("login", "clientSasl", options.clientSasl),
     ...stores.length === 0
       ? []
       : [join("certificates", sh`quorate_needs_files ${NO_STORES} ${[...new Set(stores)]}`)],

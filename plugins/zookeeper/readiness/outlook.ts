@@ -8,24 +8,24 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { flagValue } from "../settings/java_flags.ts";
 import { usesTls } from "../settings/quorum_tls.ts";
 
-export function zookeeperOutlook(o: ZooKeeperOptions, { settings }: NodeFacts): Outlook {
-  const tls = o.clientTls === true || usesTls(settings ?? o.settings) ||
+export function zookeeperOutlook(options: ZooKeeperOptions, { settings }: NodeFacts): Outlook {
+  const tls = options.clientTls === true || usesTls(settings ?? options.settings) ||
     settings?.secureClientPort !== undefined;
   if (settings === undefined) return { usesTls: tls };
-  const value = (key: string): string | undefined => settings[key] ?? flagValue(o.jvm.split(" "), key);
+  const value = (key: string): string | undefined => settings[key] ?? flagValue(options.jvm.split(" "), key);
   const isOff = (key: string): boolean => value(key)?.toLowerCase() === "false";
   return {
     usesTls: tls,
     unflushed: value("forceSync") === "no" ? "forceSync=no" : undefined,
-    emptyStart: o.dataLogDir !== undefined && !isOff("datadir.autocreate")
+    emptyStart: options.dataLogDir !== undefined && !isOff("datadir.autocreate")
       ? {
         does: "votes",
         why:
-          `after the loss of ${o.dataLogDir} it starts from its snapshots: datadir.autocreate=false is not set`,
+          `after the loss of ${options.dataLogDir} it starts from its snapshots: datadir.autocreate=false is not set`,
       }
       : isOff("db.autocreate")
       ? { does: "exits", why: "with db.autocreate=false an empty server has no vote" }
-      : o.container
+      : options.container
       ? { does: "unknown", why: "an image may write myid at each start, and db.autocreate=false is not set" }
       : { does: "exits", why: "it exits without myid; if a tool puts myid back, it votes without its data" },
   };

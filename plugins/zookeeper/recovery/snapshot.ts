@@ -96,7 +96,8 @@ async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
       else controller.enqueue(new Uint8Array(bytes));
     },
   });
-  let magic = "", seal = "";
+  let magic = "";
+  let seal = "";
   for await (const bytes of packed.pipeThrough(new DecompressionStream("gzip"))) {
     magic += text(bytes.subarray(0, 4 - magic.length));
     seal = (seal + bytes.subarray(-SEAL.length / 2).toHex()).slice(-SEAL.length);

@@ -21,15 +21,15 @@ import {
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { addressing, listedIn } from "../settings/wildcard_address.ts";
 
-export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
-  const ports = [o.clientPort, o.electionPort];
+export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
+  const ports = [options.clientPort, options.electionPort];
   return {
     ask: (node, silent) =>
       [
         'ask log 0 zk_log_end "$dir" &',
         'ask gap 0 zk_log_gap "$dir" &',
         'ask age 0 zk_log_age "$dir"',
-        `ask list 0 zk_list_of ${quote(o.config)}`,
+        `ask list 0 zk_list_of ${quote(options.config)}`,
         'ask myid 0 cat -- "$dir/myid"',
         `ask node 0 echo ${quote(node.name)}`,
         'ask ready 0 quorate_ready "$dir" zk_disk_id &',
@@ -39,7 +39,7 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
     read: (asks, silent) => ({
       // The time of a log file says nothing about the last write before a gap.
       ...gapOf(asks.gap) ?? { ...logOf(asks.log), ...ageOf(asks.age) },
-      ...membersOf(asks, o, nodes),
+      ...membersOf(asks, options, nodes),
       ready: readyIn(asks.ready),
       ...hostsProbed(asks, silent),
     }),
@@ -76,9 +76,17 @@ function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefi
 }
 
 /** The list with which the server would start. */
-function membersOf(asks: Asks, o: ZooKeeperOptions, nodes: readonly HostNode[]): Pick<Surveyed, "members"> {
+function membersOf(
+  asks: Asks,
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+): Pick<Surveyed, "members"> {
   const node = nodes.find((n) => n.name === outputOf(asks.node)?.trim());
-  const listed = listedIn(asks, o.clientPort, (address) => nodes.some((n) => peerAddress(n, o) === address));
+  const listed = listedIn(
+    asks,
+    options.clientPort,
+    (address) => nodes.some((n) => peerAddress(n, options) === address),
+  );
   const members = addressing(asks, node)(listed);
   return members === undefined ? {} : { members };
 }

@@ -12,24 +12,24 @@ import { listText, RESTART, SERVERS } from "../static/server_list.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 /** What a server that is configured anew has in zoo.cfg, whatever was there before. */
-export const ownSettings = (o: ZooKeeperOptions): Readonly<Record<string, string>> => ({
-  reconfigEnabled: String(!isStatic(o)),
+export const ownSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> => ({
+  reconfigEnabled: String(!isStatic(options)),
   // Where the list is in zoo.cfg, so is the port; one that takes only TLS always is.
-  ...(o.clientTls
+  ...(options.clientTls
     ? {
-      secureClientPort: String(o.clientPort),
+      secureClientPort: String(options.clientPort),
       serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
     }
-    : isStatic(o)
-    ? { clientPort: String(o.clientPort) }
+    : isStatic(options)
+    ? { clientPort: String(options.clientPort) }
     : {}),
   // A server that once stood alone would serve without a quorum, and cannot be joined.
   standaloneEnabled: "false",
   // A server without data has no vote before a leader has brought it up to date, however it came to be started: a voter
   // that was wiped could elect itself together with one that is behind. Only a bootstrap lets one vote, by a file.
   "db.autocreate": "false",
-  ...o.settings,
-  ...amendedSettings(o),
+  ...options.settings,
+  ...amendedSettings(options),
 });
 
 /** A server whose log disk was lost would start with its snapshots alone, and vote without knowing what it has acknowledged. */
@@ -39,12 +39,12 @@ export const NO_NEW_FOLDERS = { "datadir.autocreate": "false" } as const;
  * What Quorate writes in place of configured values that would defeat it; `init --from` copies such values from zoo.cfg. A
  * static ensemble cannot change its members without `conf`. No server is restarted only for this difference.
  */
-function amendedSettings(o: ZooKeeperOptions): Readonly<Record<string, string>> {
-  const words = o.settings[WORDS];
-  const lacksConf = isStatic(o) && words?.split(",").every((word) => word !== "conf" && word !== "*");
+function amendedSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
+  const words = options.settings[WORDS];
+  const lacksConf = isStatic(options) && words?.split(",").every((word) => word !== "conf" && word !== "*");
   return {
     ...(lacksConf ? { [WORDS]: withConf([words]) } : {}),
-    ...(o.dataLogDir !== undefined && "datadir.autocreate" in o.settings ? NO_NEW_FOLDERS : {}),
+    ...(options.dataLogDir !== undefined && "datadir.autocreate" in options.settings ? NO_NEW_FOLDERS : {}),
   };
 }
 
@@ -56,19 +56,19 @@ export const wordsByFlag = ({ jvm }: ZooKeeperOptions): string | undefined =>
   flagValue(jvm.split(" "), WORDS);
 
 /** What it has where zoo.cfg says nothing else: a member that has lost its data keeps what a person wrote there. */
-export const defaultSettings = (o: ZooKeeperOptions): Readonly<Record<string, string>> =>
+export const defaultSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries({
       ...SAMPLE,
       // `conf` reports the list that a server works with, and `hash` its digests. The key overrides a flag of Java.
-      ...(isStatic(o) ? { [WORDS]: withConf([wordsByFlag(o) ?? "srvr,conf,hash"]) } : {}),
-    }).filter(([key]) => o.settings[key] === undefined),
+      ...(isStatic(options) ? { [WORDS]: withConf([wordsByFlag(options) ?? "srvr,conf,hash"]) } : {}),
+    }).filter(([key]) => options.settings[key] === undefined),
   );
 
 /** All of a server that has no zoo.cfg. */
-export const firstSettings = (o: ZooKeeperOptions): Readonly<Record<string, string>> => ({
-  ...defaultSettings(o),
-  ...ownSettings(o),
+export const firstSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> => ({
+  ...defaultSettings(options),
+  ...ownSettings(options),
 });
 
 /**
@@ -79,22 +79,22 @@ export const firstSettings = (o: ZooKeeperOptions): Readonly<Record<string, stri
  * restart that nobody asked for.
  */
 export function zookeeperDrift(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   facts: Pick<NodeFacts, "settings" | "details">,
   seen: Pick<Observation, "members" | "nodes">,
   list = listText(seen.members),
 ): Drift {
   const there = facts.settings;
   if (there === undefined) return { settings: {} };
-  const servers = isStatic(o) ? serversDrift(detailsOf(facts), seen, list) : {};
+  const servers = isStatic(options) ? serversDrift(detailsOf(facts), seen, list) : {};
   // While one goes by another list than the rest, who has left is counted, and who stays cannot be latched.
   const shared = servers[SERVERS] === undefined
     ? {}
     : { shared: true, found: { [SERVERS]: otherList(detailsOf(facts), list) } } as const;
-  if (!o.configureMembers) return { settings: servers, ...shared };
+  if (!options.configureMembers) return { settings: servers, ...shared };
   const due = detailsOf(facts).restartDue;
-  const amended = amendedSettings(o);
-  const differs = Object.entries(atThisMoment(o, facts, seen).settings)
+  const amended = amendedSettings(options);
+  const differs = Object.entries(atThisMoment(options, facts, seen).settings)
     .filter(([key, value]) => due || (there[key] !== value && there[key] !== (amended[key] ?? value)))
     .map(([key, value]) => [key, amended[key] ?? value] as const);
   const restart = due && differs.length === 0 ? { [RESTART]: "due" } : {};
@@ -106,12 +106,13 @@ export function zookeeperDrift(
  * static ensemble's list is on its way then, and has its own rules.
  */
 export const isElsewhere = (
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   node: HostNode,
   member: Pick<Member, "peerUrls">,
 ): boolean =>
-  !isStatic(o) && nodes.some((n) => n.name !== node.name && member.peerUrls.includes(peerAddress(n, o)));
+  !isStatic(options) &&
+  nodes.some((n) => n.name !== node.name && member.peerUrls.includes(peerAddress(n, options)));
 
 /**
  * A change of the list has not come to this server yet, or its zoo.cfg would have it start with another list. Nothing is

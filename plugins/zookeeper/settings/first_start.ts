@@ -26,7 +26,8 @@ export const placeSettings = (
   dataDir,
   ...(dataLogDir === undefined ? {} : { dataLogDir, ...NO_NEW_FOLDERS }),
 });
-export const ownWords = (o: ZooKeeperOptions) => settingWords({ ...placeSettings(o), ...ownSettings(o) });
+export const ownWords = (options: ZooKeeperOptions) =>
+  settingWords({ ...placeSettings(options), ...ownSettings(options) });
 
 /**
  * Leaders send whole snapshots: what they take for the latest changes may lack the rest where they once were observers
@@ -57,30 +58,35 @@ const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observat
   isTrue(flagValue(jvm.split(" "), "extendedTypesEnabled"));
 
 /** The last id that a server may have: one less where znodes may expire (`EphemeralType.validateServerId`). */
-export const lastId = (o: ZooKeeperOptions, seen: Pick<Observation, "nodes">): number =>
-  mayExpire(o, seen) ? 254 : 255;
+export const lastId = (options: ZooKeeperOptions, seen: Pick<Observation, "nodes">): number =>
+  mayExpire(options, seen) ? 254 : 255;
 
 /** For a server that joins or begins again: one that does not know of znodes that expire deletes them as soon as it leads. */
-export const keepingExpiring = (o: ZooKeeperOptions, seen: Pick<Observation, "nodes">): ZooKeeperOptions =>
-  mayExpire(o, seen) ? { ...o, settings: { extendedTypesEnabled: "true", ...o.settings } } : o;
+export const keepingExpiring = (
+  options: ZooKeeperOptions,
+  seen: Pick<Observation, "nodes">,
+): ZooKeeperOptions =>
+  mayExpire(options, seen)
+    ? { ...options, settings: { extendedTypesEnabled: "true", ...options.settings } }
+    : options;
 
 /**
  * Debian's package has no unit. Java ends with 143 when it is told to stop; any other exit code is not restarted: that is
  * for `repairCrashed` to judge.
  */
-export const unitFile = (o: ZooKeeperOptions, service: string): string =>
+export const unitFile = (options: ZooKeeperOptions, service: string): string =>
   `[Unit]
 Description=ZooKeeper (kept by Quorate)
 Wants=network-online.target
 After=network-online.target
 
 [Service]
-User=${o.user}
+User=${options.user}
 EnvironmentFile=-/var/lib/quorate/${service}/java.env
-ExecStart=${unitCommand([o.java])} ${OWN_FLAGS.join(" ")} ${
-    o.jvm === "" ? "" : `${o.jvm} `
-  }-cp ${o.classPath} \\
-  ${unitCommand(["org.apache.zookeeper.server.quorum.QuorumPeerMain", o.config])}
+ExecStart=${unitCommand([options.java])} ${OWN_FLAGS.join(" ")} ${
+    options.jvm === "" ? "" : `${options.jvm} `
+  }-cp ${options.classPath} \\
+  ${unitCommand(["org.apache.zookeeper.server.quorum.QuorumPeerMain", options.config])}
 SuccessExitStatus=143
 Restart=on-abnormal
 RestartSec=1

@@ -12,7 +12,7 @@ import { keysOf } from "./first_start.ts";
 import { toJoin } from "./quorum_tls.ts";
 
 export function zookeeperForecast(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   { node, facts, change, before, after }: PlannedStart,
 ): Forecast {
   const { restartDue: _, noConfig, ...details } = detailsOf(facts);
@@ -21,14 +21,14 @@ export function zookeeperForecast(
     (isSubject && ["add", "replace", "repairWiped"].includes(change.case));
   const settings = {
     ...facts.settings,
-    ...isNew && ownSettings(toJoin(o, node.name, before)),
+    ...isNew && ownSettings(toJoin(options, node.name, before)),
     // A change of the list is made alone.
     ...isSubject && change.case === "repairConfig" && !(SERVERS in change.settings) &&
       keysOf(change.settings),
   };
   const list = listText(after.members);
-  const getsList = isStatic(o) && change.case === "repairConfig" && details.servers === list;
-  const keepsList = isStatic(o) && change.case === "repairCrashed" && details.written !== undefined;
+  const getsList = isStatic(options) && change.case === "repairConfig" && details.servers === list;
+  const keepsList = isStatic(options) && change.case === "repairCrashed" && details.written !== undefined;
   // A stopped server has not read `/quorate`.
   const servers = Object.values(before.nodes).map((f) => detailsOf(f).servers).find((text) => text === list);
   return {

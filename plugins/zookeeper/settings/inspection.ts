@@ -24,8 +24,8 @@ import text from "./known_keys.sh" with { type: "text" };
 const IGNORED =
   /^((server|group|weight)\.\d+|dynamicConfigFile|peerType|clientPort(Address)?|-Dzookeeper\.(log|root\.logger).*|-D(?!zookeeper\.|jute\.|java\.security\.|javax\.).*)$/;
 
-export const zookeeperEffective = (o: ZooKeeperOptions): EffectiveSettingsReader => ({
-  ask: () => askSettings("running", `${propertiesOf(o.config)} && echo && ${JAVA_FLAGS}`),
+export const zookeeperEffective = (options: ZooKeeperOptions): EffectiveSettingsReader => ({
+  ask: () => askSettings("running", `${propertiesOf(options.config)} && echo && ${JAVA_FLAGS}`),
   read: ({ running }) => settingsOf(running, IGNORED),
 });
 
@@ -45,13 +45,13 @@ export const READ_DIRECTLY: readonly string[] =
 /** The rest of these names is the operator's, or a provider's. */
 const OPEN_ENDED = /^(authProvider|metricsProvider|superUser)\./;
 
-export const zookeeperSettingsTest = (o: ZooKeeperOptions): SettingsTest => ({
+export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest => ({
   option: "options.settings",
-  keys: Object.keys(o.settings),
+  keys: Object.keys(options.settings),
   ask: (_, settings) =>
-    o.container || Object.keys(settings).every((key) => READ_DIRECTLY.includes(key))
+    options.container || Object.keys(settings).every((key) => READ_DIRECTLY.includes(key))
       ? ""
-      : `${text}\nask keys 0 zk_known_keys ${quote(o.classPath)}\n`,
+      : `${text}\nask keys 0 zk_known_keys ${quote(options.classPath)}\n`,
   read({ keys }, settings) {
     const others = Object.keys(settings).filter((key) =>
       !READ_DIRECTLY.includes(key) && !OPEN_ENDED.test(key)

@@ -23,24 +23,28 @@ const ADDRESSES = ["admin.serverAddress", "metricsProvider.httpHost"];
 const LISTENERS = ["admin.enableServer", "admin.serverPort"];
 
 /** The options, with `clientPortBound` if every healthy server has a bound client port. */
-export function boundAsFound(o: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
+export function boundAsFound(options: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
   const bound = voters(seen).filter((m) => m.health === "healthy").map((m) => {
-    const facts = seen.nodes[m.node ?? ""], address = facts?.settings?.clientPortAddress;
+    const facts = seen.nodes[m.node ?? ""];
+    const address = facts?.settings?.clientPortAddress;
     return detailsOf(facts).boundInList ?? (address !== undefined && !isWildcard(address));
   });
-  return o.clientTls || bound.length === 0 || bound.includes(false) ? o : { ...o, clientPortBound: true };
+  return options.clientTls || bound.length === 0 || bound.includes(false)
+    ? options
+    : { ...options, clientPortBound: true };
 }
 
 /** The node has a voter, and the zoo.cfg that it ran with: that of a package lists no servers. */
-export function returnsWithItsFile(n: HostNode, seen: Observation): boolean {
-  const { noConfig, listed } = detailsOf(seen.nodes[n.name]);
-  return memberOn(seen, n.name)?.role === "voter" && !noConfig && listed !== undefined;
+export function returnsWithItsFile(node: HostNode, seen: Observation): boolean {
+  const { noConfig, listed } = detailsOf(seen.nodes[node.name]);
+  return memberOn(seen, node.name)?.role === "voter" && !noConfig && listed !== undefined;
 }
 
 /** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so only the config can bring it. */
 export function settingsLikePeers(n: HostNode, seen: Observation, nodes: readonly HostNode[]): Settings {
   if (returnsWithItsFile(n, seen)) return {};
-  const peers = peersOf(n, seen, nodes), [first] = peers;
+  const peers = peersOf(n, seen, nodes);
+  const [first] = peers;
   if (first === undefined) return {};
   const isFree = (key: string): boolean =>
     new RegExp(zookeeperOptions.settings.keys).test(key) && !/ssl|secure|unification/i.test(key);

@@ -17,14 +17,20 @@ import { ownSettings } from "./drift.ts";
 const NO_VOTE = "db.autocreate";
 
 /** The settings in the node's zoo.cfg, if that is the file of a static server: the file of a package lists no servers. */
-function ownFile(n: HostNode, seen: Observation, o: ZooKeeperOptions): Settings | undefined {
-  const facts = seen.nodes[n.name], { noConfig, listed } = detailsOf(facts);
-  return isStatic(o) && !noConfig && listed !== undefined ? facts?.settings : undefined;
+function ownFile(node: HostNode, seen: Observation, options: ZooKeeperOptions): Settings | undefined {
+  const facts = seen.nodes[node.name];
+  const { noConfig, listed } = detailsOf(facts);
+  return isStatic(options) && !noConfig && listed !== undefined ? facts?.settings : undefined;
 }
 
 /** Of the settings of a first start, those that have to be written into the node's zoo.cfg. */
-export function toWrite(n: HostNode, seen: Observation, o: ZooKeeperOptions, wanted: Settings): Settings {
-  const there = ownFile(n, seen, o);
+export function toWrite(
+  node: HostNode,
+  seen: Observation,
+  options: ZooKeeperOptions,
+  wanted: Settings,
+): Settings {
+  const there = ownFile(node, seen, options);
   if (there === undefined) return wanted;
   const isNeeded = (key: string, value: string): boolean => {
     const now = there[key];
@@ -41,21 +47,24 @@ export function toWrite(n: HostNode, seen: Observation, o: ZooKeeperOptions, wan
         return now !== value && voters(seen).length < 2;
       case "clientPort":
         return now === undefined
-          ? !Object.values(there).some((line) => line.startsWith(peerAddress(n, o)) && line.includes(";"))
+          ? !Object.values(there).some((line) =>
+            line.startsWith(peerAddress(node, options)) && line.includes(";")
+          )
           : now !== value;
       case "dataDir":
       case "dataLogDir":
         return now?.replace(/\/+$/, "") !== value;
       default:
-        return now !== value && (now === undefined || now !== o.settings[key]);
+        return now !== value && (now === undefined || now !== options.settings[key]);
     }
   };
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => isNeeded(key, value)));
 }
 
 /** Comes before `myid` is written, without which no server starts. */
-export function withoutVote(n: HostNode, { seen, options: o }: Context): Command {
-  const there = ownFile(n, seen, o), value = ownSettings(o)[NO_VOTE];
+export function withoutVote(node: HostNode, { seen, options: o }: Context): Command {
+  const there = ownFile(node, seen, o);
+  const value = ownSettings(o)[NO_VOTE];
   return there === undefined || there[NO_VOTE] === value
     ? sh``
     : sh`zk_first_start ${o.unit} ${o.config} ${`${NO_VOTE}=${value}`} && `;

@@ -27,8 +27,8 @@ interface Server {
   readonly restartDue?: true | undefined;
 }
 /** What this voter has in its zoo.cfg; undefined where that cannot be seen, or is lost: its server still runs with it. */
-const settingsOn = (m: Member, { nodes }: Seen): Server | undefined => {
-  const facts = nodes[m.node ?? ""];
+const settingsOn = (member: Member, { nodes }: Seen): Server | undefined => {
+  const facts = nodes[member.node ?? ""];
   const { noConfig, restartDue } = detailsOf(facts);
   return noConfig ? undefined : facts?.settings && { ...facts.settings, restartDue };
 };
@@ -37,43 +37,46 @@ const settingsOf = (seen: Seen): readonly (Server | undefined)[] =>
 
 /** The options with the settings that a server should have next; `own`: the facts of its node. */
 export function atThisMoment(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   own: Pick<NodeFacts, "settings" | "details">,
   seen: Seen,
 ): ZooKeeperOptions {
-  if (!isInRounds(o.settings)) return o;
+  if (!isInRounds(options.settings)) return options;
   // Lost, and written like that of a new server (`configuring`).
-  if (detailsOf(own).noConfig) return toJoin(o, "", seen);
+  if (detailsOf(own).noConfig) return toJoin(options, "", seen);
   const all = settingsOf(seen);
   // What differs then is refused (`unseenVoter`): one that is not seen may be in an earlier round.
-  if (all.includes(undefined) || all.every((s) => connects(s, o.settings))) return o;
+  if (all.includes(undefined) || all.every((s) => connects(s, options.settings))) return options;
   const takeBoth = all.every((s) => !s?.restartDue && isTrue(s?.portUnification));
-  return inBetween(o, takeBoth ? o.settings : own.settings ?? {});
+  return inBetween(options, takeBoth ? options.settings : own.settings ?? {});
 }
 
 /** The same for a server that starts without data: it has to find the others now, also where not all of them are seen. */
 export function toJoin(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   node: string,
   { members, nodes }: Seen,
 ): ZooKeeperOptions {
   const all = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
-  if (!isInRounds(o.settings)) return likeOthers(o, all.filter((s) => s !== undefined));
-  const isThrough = (s: Server) =>
-    connects(s, o.settings) && isTrue(s.portUnification) === isTrue(o.settings.portUnification);
+  if (!isInRounds(options.settings)) return likeOthers(options, all.filter((s) => s !== undefined));
+  const isThrough = (server: Server) =>
+    connects(server, options.settings) &&
+    isTrue(server.portUnification) === isTrue(options.settings.portUnification);
   const others = all.filter((s) => s !== undefined);
-  return others.every((s) => connects(s, o.settings)) &&
+  return others.every((s) => connects(s, options.settings)) &&
       (others.length === all.length || others.every(isThrough))
-    ? o
-    : inBetween(o, others[0] ?? {});
+    ? options
+    : inBetween(options, others[0] ?? {});
 }
 
 /** A switch in one step is refused for the members (`switchedAtOnce`). A server that made it alone could not reach them. */
-function likeOthers(o: ZooKeeperOptions, others: readonly Server[]): ZooKeeperOptions {
-  const { sslQuorum } = o.settings;
+function likeOthers(options: ZooKeeperOptions, others: readonly Server[]): ZooKeeperOptions {
+  const { sslQuorum } = options.settings;
   const isAlone = sslQuorum !== undefined && others.length > 0 &&
     others.every((s) => isTrue(s.sslQuorum) !== isTrue(sslQuorum));
-  return isAlone ? { ...o, settings: { ...o.settings, sslQuorum: String(!isTrue(sslQuorum)) } } : o;
+  return isAlone
+    ? { ...options, settings: { ...options.settings, sslQuorum: String(!isTrue(sslQuorum)) } }
+    : options;
 }
 
 /** It runs with this way to connect to others. */
@@ -81,9 +84,9 @@ const connects = (s: Server | undefined, wanted: Settings): boolean =>
   !s?.restartDue && isTrue(s?.sslQuorum) === isTrue(wanted.sslQuorum);
 
 /** A server that accepts both, and connects as these settings say. */
-const inBetween = (o: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
-  ...o,
-  settings: { ...o.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
+const inBetween = (options: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
+  ...options,
+  settings: { ...options.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
 });
 
 /** Whether a server with these settings connects with TLS, or accepts it. */
@@ -109,9 +112,9 @@ export const bySasl: Reaches = (from, to) =>
 
 /** A voter with which this node could not talk any more once its zoo.cfg says this. */
 export function cutOff(node: string, next: Settings, seen: Observation, reaches = byTls): string | undefined {
-  const other = voters(seen).find((m) => {
-    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
-    return m.node !== node && there !== undefined && !(reaches(next, there) && reaches(there, next));
+  const other = voters(seen).find((member) => {
+    const there = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
+    return member.node !== node && there !== undefined && !(reaches(next, there) && reaches(there, next));
   });
   return other?.node;
 }

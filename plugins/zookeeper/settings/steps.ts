@@ -30,81 +30,83 @@ import { usesTls } from "./quorum_tls.ts";
 
 const STORES = ["ssl.quorum.keyStore.location", "ssl.quorum.trustStore.location"] as const;
 
-const hasNoConfig = (n: HostNode, { seen }: Context): boolean =>
-  detailsOf(seen.nodes[n.name]).noConfig === true;
+const hasNoConfig = (node: HostNode, { seen }: Context): boolean =>
+  detailsOf(seen.nodes[node.name]).noConfig === true;
 
 /**
  * Puts the former values back if the server does not start with these settings. Quorate manages only the keys that the config
  * lists, so a wrong one would otherwise stay in zoo.cfg after the operator has deleted it.
  */
-export function takeBack(n: HostNode, c: Context, settings: Settings): Pick<Step, "undo"> {
-  const { latch, settings: there } = c.seen.nodes[n.name] ?? {};
+export function takeBack(node: HostNode, context: Context, settings: Settings): Pick<Step, "undo"> {
+  const { latch, settings: there } = context.seen.nodes[node.name] ?? {};
   // Without a latch, zoo.cfg may be that of a package, and lack the settings that protect the ensemble.
-  if (typeof latch !== "object" || there === undefined || hasNoConfig(n, c)) return {};
+  if (typeof latch !== "object" || there === undefined || hasNoConfig(node, context)) return {};
   // Some of these keep a server without data from voting.
-  const own = { ...ownSettings({ ...c.options, settings: {} }), ...NO_NEW_FOLDERS };
+  const own = { ...ownSettings({ ...context.options, settings: {} }), ...NO_NEW_FOLDERS };
   const former = Object.entries(settings).flatMap(([key, value]) => {
     const old = there[key];
-    if (!(key in c.options.settings) || key in own || old === value) return [];
+    if (!(key in context.options.settings) || key in own || old === value) return [];
     // The journal records the command, so it must not hold a password.
     return old === undefined ? [key] : PLAIN.test(old) && !mayBeSecret(key, old) ? [`${key}=${old}`] : [];
   });
   return former.length === 0 ? {} : {
     undo: {
-      command: sh`zk_take_back ${c.options.config} ${former}`,
-      if: not(running(n)),
-      effect: configures(n, "unchanged"),
+      command: sh`zk_take_back ${context.options.config} ${former}`,
+      if: not(running(node)),
+      effect: configures(node, "unchanged"),
     },
   };
 }
 
 /** For a member that has lost its data or its files. */
-export const configureAgain = (n: HostNode, c: Context) =>
-  step(`configure:${n.name}`, run(configureRecorded(n, c)), {
+export const configureAgain = (n: HostNode, context: Context) =>
+  step(`configure:${n.name}`, run(configureRecorded(n, context)), {
     title: `configure ${n.name} with its old id and the live list of servers`,
     on: node(n),
     effect: configures(n, "unchanged"),
     unless: running(n),
-    ...takeBack(n, c, c.options.settings),
+    ...takeBack(n, context, context.options.settings),
   });
 
 /** A host that has lost its system disk gets the files of a new one. Its data shows which member it is. */
-export const restoreLostFiles = (n: HostNode, c: Context) =>
-  hasNoConfig(n, c) ? [...stage(n, c), configureAgain(n, c)] : writeUnit(n, c);
+export const restoreLostFiles = (node: HostNode, context: Context) =>
+  hasNoConfig(node, context)
+    ? [...stage(node, context), configureAgain(node, context)]
+    : writeUnit(node, context);
 
 /** Writes settings into zoo.cfg. A lost file is written whole, because no server would start with these keys alone. */
-export function setKeys(n: HostNode, c: Context, settings: Settings, list?: Late): Command {
-  const o = c.options;
+export function setKeys(node: HostNode, context: Context, settings: Settings, list?: Late): Command {
+  const o = context.options;
   const stores = STORES.flatMap((key) => o.settings[key] ?? []);
   const set = sh`${
     usesTls(settings) ? sh`zk_can_tls ${o.unit} ${stores} && ` : sh``
-  }zk_set ${c.service} ${o.config}`;
-  return hasNoConfig(n, c)
-    ? sh`${set} && ${configureRecorded(n, c, list)}`
+  }zk_set ${context.service} ${o.config}`;
+  return hasNoConfig(node, context)
+    ? sh`${set} && ${configureRecorded(node, context, list)}`
     : sh`${set} ${settingWords(settings)}`;
 }
 
 /** The keys of zoo.cfg that a change writes on a node. */
 export function zookeeperWrites(
   change: Change,
-  n: HostNode,
+  node: HostNode,
   c: Pick<Context, "seen" | "nodes" | "options">,
 ): Settings {
-  const facts = c.seen.nodes[n.name];
+  const facts = c.seen.nodes[node.name];
   if (change.case === "repairConfig") return change.latchOnly ? {} : keysOf(change.settings);
   if (change.case === "repairCrashed" && !detailsOf(facts).noConfig) return {};
-  const { own, defaults } = keysToJoin(n, c);
+  const { own, defaults } = keysToJoin(node, c);
   return {
     ...Object.fromEntries(Object.entries(defaults).filter(([key]) => facts?.settings?.[key] === undefined)),
     ...own,
   };
 }
 
-export const writeSettings = (n: HostNode, c: Context, settings: Settings) =>
-  step(`configure:${n.name}`, run(setKeys(n, c, settings)), {
+export const writeSettings = (n: HostNode, context: Context, settings: Settings) =>
+  step(`configure:${n.name}`, run(setKeys(n, context, settings)), {
     title: `set ${Object.keys(keysOf(settings)).join(", ") || "nothing"} on ${n.name}`,
     on: node(n),
     effect: configures(n, "unchanged"),
     idempotent: true,
-    ...takeBack(n, c, settings),
+    ...takeBack(n, context, settings),
   });

@@ -126,16 +126,16 @@ export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]):
 
 /** Refuses a change that gives a server of a dynamic ensemble an address on which it cannot listen (S22). */
 export function ownAddressForbids(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
 ): Refusal | undefined {
-  if (isStatic(o)) return undefined;
+  if (isStatic(options)) return undefined;
   const listensOnAll = (name: string): boolean =>
     isTrue(
       seen.nodes[name]?.settings?.quorumListenOnAllIPs ??
-        (detailsOf(seen.nodes[name]).wildcard ? "" : o.settings.quorumListenOnAllIPs),
+        (detailsOf(seen.nodes[name]).wildcard ? "" : options.settings.quorumListenOnAllIPs),
     );
   const concerned = nodes.filter((n) => getsAddress(n.name, change, seen));
   const those = (why: ZooKeeperDetails["unusable"]) =>
@@ -169,8 +169,8 @@ export function ownAddressForbids(
     evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
     unblock: `set quorumListenOnAllIPs: "true" under options.settings${
       // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
-      seen.state === "held" && (seen.quorum.margin < 1 || !o.configureMembers)
-        ? `. Also ${withRestarts(`write quorumListenOnAllIPs=true into ${o.config}`, votersIn(seen))}`
+      seen.state === "held" && (seen.quorum.margin < 1 || !options.configureMembers)
+        ? `. Also ${withRestarts(`write quorumListenOnAllIPs=true into ${options.config}`, votersIn(seen))}`
         : ", and apply with the current members: Quorate restarts the servers one at a time"}. After those restarts, change the members`,
     reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
     remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],

@@ -36,7 +36,7 @@ type Advice =
 const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`, but a restart " +
   "for that setting causes an election, which the diverged server could win";
 
-export const nameOf = (m: Member): string => m.node ?? `the host of server ${m.id}`;
+export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
 /** Adds the pause to a refusal that `options.allowPause` would lift. */
 export const orPause = (stop: Refusal): Refusal => ({
@@ -51,15 +51,16 @@ export const orPause = (stop: Refusal): Refusal => ({
  * For lost hosts that no single change of the list can exclude. The servers that serve have every acknowledged write, and the old and
  * the new list are never in use together, because all of these servers stop before the first one starts.
  */
-export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
+export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): string {
   const up = voters(seen).filter((m) => m.health === "healthy");
   const ids = [
     ...Object.values(seen.nodes).map((f) => detailsOf(f).highest ?? 0),
     ...seen.members.map((m) => m.id),
   ];
   const lacksConf = up.some((m) => detailsOf(seen.nodes[m.node ?? ""]).running === undefined);
-  const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(o, seen)} there` : "";
-  const record = [seen.clusterId, Math.max(...ids.map(Number)), ...up.map((m) => serverLine(m, o))].join(" ");
+  const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(options, seen)} there` : "";
+  const record = [seen.clusterId, Math.max(...ids.map(Number)), ...up.map((m) => serverLine(m, options))]
+    .join(" ");
   return "keep the lost hosts powered off, and change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on " +
     `all of ${
       up.map(nameOf).join(", ")
@@ -72,14 +73,19 @@ export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
  * For the refused rebuild of a diverged member. S27 refuses all restarts and joins meanwhile, so Quorate cannot finish an interrupted
  * change of the list. If the recorded list can spare that member, an operator can. It stops first, so that no server copies its data.
  */
-export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Member): string | undefined {
-  const all = voters(seen), healthy = all.filter((m) => m.health === "healthy");
+export function finishByHand(
+  options: ZooKeeperOptions,
+  seen: Observation,
+  member: Member,
+): string | undefined {
+  const all = voters(seen);
+  const healthy = all.filter((m) => m.health === "healthy");
   // An unknown list may share no quorum with the recorded one.
-  const isAccountedFor = (m: Member): boolean => {
-    const facts = seen.nodes[m.node ?? ""];
+  const isAccountedFor = (member: Member): boolean => {
+    const facts = seen.nodes[member.node ?? ""];
     return facts?.reached === true &&
-      (m.diverged === true || toldLists(seen).has(m.id) ||
-        (facts.process === "no" && hasTheList(seen, m) === "yes"));
+      (member.diverged === true || toldLists(seen).has(member.id) ||
+        (facts.process === "no" && hasTheList(seen, member) === "yes"));
   };
   const recorded = new Set(all.map((m) => m.id));
   const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
@@ -94,7 +100,7 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
   }
   const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
-  const lines = all.map((m) => `\`${serverLine(m, o)}\``).join(", ");
+  const lines = all.map((m) => `\`${serverLine(m, options)}\``).join(", ");
   return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
     `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
     `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
@@ -103,53 +109,53 @@ export function finishByHand(o: ZooKeeperOptions, seen: Observation, member: Mem
 }
 
 /** The latches prove which list a lost server had, but they name it by its node (`hasTheList`). */
-export function toLearnItsList(o: ZooKeeperOptions, m: Member, seen: Observation): string {
+export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: Observation): string {
   const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
     typeof latch === "string" ? [] : latch.voters
   );
   const dropped = [...new Set(latched)].filter((name) => !(name in seen.nodes));
-  if (m.node === undefined && dropped.length > 0) {
+  if (member.node === undefined && dropped.length > 0) {
     return `put ${
       dropped.join(", ")
     } under \`nodes:\` again (not under \`members:\`), with the old address. The host need not exist`;
   }
-  return `make ${nameOf(m)} reachable${
-    isLost(seen, m) ? `. If it is gone for good, ${shrinkByHand(o, seen)}` : ""
+  return `make ${nameOf(member)} reachable${
+    isLost(seen, member) ? `. If it is gone for good, ${shrinkByHand(options, seen)}` : ""
   }`;
 }
 
 /** For a server that cannot be fenced because the list of `silent` is unknown. */
-export function toSpare(o: ZooKeeperOptions, seen: Observation, silent: Member): string {
-  if (seen.nodes[silent.node ?? ""]?.reached !== true) return toLearnItsList(o, silent, seen);
+export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Member): string {
+  if (seen.nodes[silent.node ?? ""]?.reached !== true) return toLearnItsList(options, silent, seen);
   if (!withholdsList(seen, silent)) {
     return `try again once \`quorate status\` shows no problem on ${nameOf(silent)}`;
   }
-  if (!voters(seen).some((m) => m.diverged)) return confByHand(o, seen);
+  if (!voters(seen).some((m) => m.diverged)) return confByHand(options, seen);
   // No change of the list by hand is safe either, because an unknown list may share no quorum with the new one.
   return `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}`;
 }
 
-const wordsWithConf = (o: ZooKeeperOptions, seen: Observation): string =>
-  withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)));
+const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
+  withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)));
 
 /** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */
-export const confByHand = (o: ZooKeeperOptions, seen: Observation): string =>
-  withRestarts(`write ${WORDS}=${wordsWithConf(o, seen)} into ${o.config}`, votersIn(seen));
+export const confByHand = (options: ZooKeeperOptions, seen: Observation): string =>
+  withRestarts(`write ${WORDS}=${wordsWithConf(options, seen)} into ${options.config}`, votersIn(seen));
 
 /** The line in zoo.cfg changes only if Quorate manages the settings of members, and may restart their servers. */
-export function allowConf(o: ZooKeeperOptions, seen: Observation): Advice {
-  const words = wordsWithConf(o, seen);
+export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice {
+  const words = wordsWithConf(options, seen);
   const set = `set ${WORDS}: "${words}" under options.settings`;
   const needsPause = !growsAgain(seen) && seen.quorum.healthy === seen.quorum.needed;
   if (voters(seen).length === 1 && needsPause) {
     return {
-      unblock: `${set}. Also ${confByHand(o, seen)}`,
+      unblock: `${set}. Also ${confByHand(options, seen)}`,
       preconditions: [{ kind: "hostSetting", setting: WORDS, value: words }],
     };
   }
   const also = [
-    ...(o.configureMembers ? [] : ["options.configureMembers: true"]),
-    ...(hasNoneToSpare(seen) && needsPause && !o.allowPause ? ["options.allowPause: true"] : []),
+    ...(options.configureMembers ? [] : ["options.configureMembers: true"]),
+    ...(hasNoneToSpare(seen) && needsPause && !options.allowPause ? ["options.allowPause: true"] : []),
   ];
   return {
     unblock: `allow the word conf: ${[set, ...also.map((key) => `set ${key}`)].join(", ")}, and apply. ` +

@@ -38,19 +38,19 @@ import { atLarge, lacksLeadersList, stillCounted } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
 ): Objection | undefined {
-  const stop = forbids(o, nodes, change, seen);
-  if (stop?.rule !== "S6" || o.allowPause) return stop;
+  const stop = forbids(options, nodes, change, seen);
+  if (stop?.rule !== "S6" || options.allowPause) return stop;
   // The pause is advised only if it lifts the refusal.
-  return forbids({ ...o, allowPause: true }, nodes, change, seen) === undefined ? orPause(stop) : stop;
+  return forbids({ ...options, allowPause: true }, nodes, change, seen) === undefined ? orPause(stop) : stop;
 }
 
 function forbids(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
   seen: Observation,
@@ -62,7 +62,7 @@ function forbids(
   }
   switch (change.case) {
     case "retire":
-      return stillCounted(o, change.node, seen);
+      return stillCounted(options, change.node, seen);
     case "task":
       // A requested stop or restart tests this on the node (`mustBeSpare`).
       return change.disturbs && change.requested === undefined && seen.quorum.voters >= 3
@@ -72,11 +72,11 @@ function forbids(
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
       if (seen.quorum.voters < 3) return undefined;
       const stop = missed(seen, change.member.id);
-      if (stop === undefined) return mayBeMissed(o, seen, change.member);
-      return { ...stop, unblock: finishByHand(o, seen, change.member) ?? stop.unblock };
+      if (stop === undefined) return mayBeMissed(options, seen, change.member);
+      return { ...stop, unblock: finishByHand(options, seen, change.member) ?? stop.unblock };
     }
     case "repairConfig":
-      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(o, seen) : undefined;
+      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(options, seen) : undefined;
       // Of fewer than three the engine's own rule has the better word.
       if (change.settings[SERVERS] === undefined) {
         return change.mayStop || seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
@@ -88,10 +88,10 @@ function forbids(
         [{
           list: voterIds(seen),
           whom: lateIds(seen, change.member),
-          pauses: pauses({ seen, nodes, options: o }),
+          pauses: pauses({ seen, nodes, options }),
         }],
         serving(seen),
-        retiredId(seen, nodes, o),
+        retiredId(seen, nodes, options),
       );
     case "add":
     case "remove":
@@ -99,12 +99,12 @@ function forbids(
       // Who does not vote yet is in nobody's list but its own, unless it takes an id over.
       if (change.case === "remove" && change.member.role !== "voter") {
         return atLarge(change.member, seen) ?? missed(seen, change.member.id) ??
-          mayBeMissed(o, seen, change.member);
+          mayBeMissed(options, seen, change.member);
       }
       // The costs of a change can be computed only if the list of every server is known.
       return fixed(seen) ?? allObjections([
-        unreadyServers(o, nodes, change, seen) ?? rolls(o, nodes, change, seen),
-        cannotYield(o, nodes, change, seen),
+        unreadyServers(options, nodes, change, seen) ?? rolls(options, nodes, change, seen),
+        cannotYield(options, nodes, change, seen),
       ]);
     default:
       return undefined;
@@ -117,7 +117,7 @@ const lateIds = (seen: Observation, also?: Member): Ids =>
 
 /** The lists that a change makes, one after the other. */
 function rolls(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Membership,
   seen: Observation,
@@ -125,31 +125,31 @@ function rolls(
   const now = voterIds(seen);
   const serve = serving(seen);
   const joining = change.case === "remove" ? undefined : memberOn(seen, change.node.name);
-  const id = joining?.id ?? derive("nextId", seen, o, nodes) ?? "the next";
+  const id = joining?.id ?? derive("nextId", seen, options, nodes) ?? "the next";
   // What was not finished is finished first, unless a server takes over the place that it has left.
-  const ghost = vacated(seen, nodes, o);
+  const ghost = vacated(seen, nodes, options);
   const takes = joining === undefined && id === ghost &&
     (change.case === "add" || (change.case === "replace" && !change.dead));
   const stop = takes ? apartOnceTaken(seen) : undefined;
   if (stop !== undefined) return stop;
   const roll = (list: Ids, leaving?: Member): Roll => ({
     list,
-    pauses: pauses({ seen, nodes, options: o }, leaving),
+    pauses: pauses({ seen, nodes, options }, leaving),
   });
   const through = (up: Ids, ...next: readonly Roll[]) => {
     const first = ghost === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
     return costs(seen, [...first, ...next], up, ghost);
   };
   // One that does not serve is fenced first, and then no list with it can do harm.
-  const leaves = (m: Member): Refusal | undefined =>
+  const leaves = (member: Member): Refusal | undefined =>
     fencedFirst(change, seen)
-      ? costs(seen, [roll(without(now, m.id), m)], without(serve, m.id), m.id)
-      : through(serve, roll(without(now, m.id), m));
+      ? costs(seen, [roll(without(now, member.id), member)], without(serve, member.id), member.id)
+      : through(serve, roll(without(now, member.id), member));
   switch (change.case) {
     case "add":
       return through(plus(serve, id), {
         list: plus(now, id),
-        pauses: pausesToGrow({ seen, nodes, options: o }),
+        pauses: pausesToGrow({ seen, nodes, options }),
       });
     case "remove": {
       const stop = leaves(change.member);

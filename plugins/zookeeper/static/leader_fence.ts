@@ -25,17 +25,21 @@ function lateElectors(fenced: Member, { seen, nodes, options }: Context): readon
 }
 
 /** Before the fence of `fenced`. */
-export const prepareElection = (fenced: Member, c: Context) =>
-  lateElectors(fenced, c).map((n) => writeList(`elect-list:${n.name}`, n, c));
+export const prepareElection = (fenced: Member, context: Context) =>
+  lateElectors(fenced, context).map((n) => writeList(`elect-list:${n.name}`, n, context));
 
 /** After the fence of `fenced`. */
-export const forceElection = (fenced: Member, c: Context) =>
-  lateElectors(fenced, c).map((n) =>
-    step(`elect:${n.name}`, run(through(c, sh`zk_anew ${c.service} ${c.options.unit} ${ELECTION_SECONDS}`)), {
-      title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
-      on: node(n),
-      effect: starts(n, "itself", { stopsFirst: true }),
-      timeoutMs: 120_000,
-      idempotent: true,
-    })
+export const forceElection = (fenced: Member, context: Context) =>
+  lateElectors(fenced, context).map((n) =>
+    step(
+      `elect:${n.name}`,
+      run(through(context, sh`zk_anew ${context.service} ${context.options.unit} ${ELECTION_SECONDS}`)),
+      {
+        title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
+        on: node(n),
+        effect: starts(n, "itself", { stopsFirst: true }),
+        timeoutMs: 120_000,
+        idempotent: true,
+      },
+    )
   );

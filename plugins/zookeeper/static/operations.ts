@@ -32,74 +32,80 @@ type Membership = ChangeOf<"add" | "remove" | "replace" | "repairWiped">;
 type Leaving = ChangeOf<"remove" | "replace">;
 type RepairConfig = ChangeOf<"repairConfig">;
 
-const votes = (m: Member): boolean => m.health === "healthy" && m.role === "voter";
+const votes = (member: Member): boolean => member.health === "healthy" && member.role === "voter";
 
-const isTakeover = (f: ChangeOf<"replace">, c: Context): boolean =>
-  f.dead && f.oldNode !== undefined && canVacate(c.seen, f.member, f.oldNode, c.nodes);
+const isTakeover = (change: ChangeOf<"replace">, context: Context): boolean =>
+  change.dead && change.oldNode !== undefined &&
+  canVacate(context.seen, change.member, change.oldNode, context.nodes);
 
 /** Only a takeover replaces a server in one change. Any other replacement begins with its `add` or its `remove`. */
-function firstPart(f: Membership, c: Context): Membership {
-  if (f.case !== "replace" || isTakeover(f, c)) return f;
-  return f.dead ? { case: "remove", member: f.member } : { case: "add", node: f.node };
+function firstPart(change: Membership, context: Context): Membership {
+  if (change.case !== "replace" || isTakeover(change, context)) return change;
+  return change.dead ? { case: "remove", member: change.member } : { case: "add", node: change.node };
 }
 
 /** The node of the member that leaves, if it can be reached. */
-function oldHost(f: Leaving, c: Context): HostNode | undefined {
-  const n = f.case === "remove" ? f.node : f.oldNode;
-  return n !== undefined && c.seen.nodes[n.name]?.reached ? n : undefined;
+function oldHost(change: Leaving, context: Context): HostNode | undefined {
+  const n = change.case === "remove" ? change.node : change.oldNode;
+  return n !== undefined && context.seen.nodes[n.name]?.reached ? n : undefined;
 }
 
-const isFenced = (f: Leaving | ChangeOf<"rebuild">, c: Context): boolean =>
-  f.case === "rebuild" || oldHost(f, c) !== undefined;
+const isFenced = (change: Leaving | ChangeOf<"rebuild">, context: Context): boolean =>
+  change.case === "rebuild" || oldHost(change, context) !== undefined;
 
 /** The phases of a static ensemble. */
 export const staticPhases = {
   ...dynamic,
-  snapshot: (f: Membership, c: Context) => dynamic.snapshot(firstPart(f, c), c),
-  settle: (f: Membership, c: Context) => dynamic.settle(firstPart(f, c), c),
-  preflight: (f: ChangeOf<"replace">, c: Context) => preflight(f.node, c),
+  snapshot: (change: Membership, context: Context) => dynamic.snapshot(firstPart(change, context), context),
+  settle: (change: Membership, context: Context) => dynamic.settle(firstPart(change, context), context),
+  preflight: (change: ChangeOf<"replace">, context: Context) => preflight(change.node, context),
 
-  finishRoll: (f: ChangeOf<"add" | "remove" | "replace">, c: Context) => {
-    if (f.case === "add" || (f.case === "replace" && !f.dead)) return finishRoll(c);
-    if (f.member.role !== "voter") return [];
-    if (votes(f.member) || oldHost(f, c) === undefined) return finishRoll(c);
+  finishRoll: (change: ChangeOf<"add" | "remove" | "replace">, context: Context) => {
+    if (change.case === "add" || (change.case === "replace" && !change.dead)) return finishRoll(context);
+    if (change.member.role !== "voter") return [];
+    if (votes(change.member) || oldHost(change, context) === undefined) return finishRoll(context);
     // After a fence, an interrupted change need not be finished: no server uses the fenced one's list (`shareQuorum`).
     // With a pause all members leave a leader that is no member, so that leader need not yield first.
-    return pauses(c, f.member) ? [] : yieldStray(c);
+    return pauses(context, change.member) ? [] : yieldStray(context);
   },
-  roll: (f: ChangeOf<"add" | "remove" | "replace">, c: Context) => {
-    const part = firstPart(f, c);
-    if (part.case === "add") return roll(c, undefined, part.node);
-    if (part.case === "replace") return roll(c, part.member, undefined, false);
-    return given(part.member.role === "voter", () => roll(c, part.member));
+  roll: (change: ChangeOf<"add" | "remove" | "replace">, context: Context) => {
+    const part = firstPart(change, context);
+    if (part.case === "add") return roll(context, undefined, part.node);
+    if (part.case === "replace") return roll(context, part.member, undefined, false);
+    return given(part.member.role === "voter", () => roll(context, part.member));
   },
 
-  stepDown: (f: Leaving, c: Context) => given(oldHost(f, c), (n) => yieldFirst(n, f.member, c)),
-  prepareElection: (f: Leaving | ChangeOf<"rebuild">, c: Context) =>
-    given(isFenced(f, c), () => prepareElection(f.member, c)),
-  fenceOld: (f: Leaving, c: Context) => given(oldHost(f, c), (n) => [q.fence(n, layout(c))]),
-  forceElection: (f: Leaving | ChangeOf<"rebuild">, c: Context) =>
-    given(isFenced(f, c), () => forceElection(f.member, c)),
-  setOldAside: (f: Leaving, c: Context) =>
-    given(oldHost(f, c), (n) => [q.setAside(n, f.member.id, layout(c))]),
+  stepDown: (change: Leaving, context: Context) =>
+    given(oldHost(change, context), (n) => yieldFirst(n, change.member, context)),
+  prepareElection: (change: Leaving | ChangeOf<"rebuild">, context: Context) =>
+    given(isFenced(change, context), () => prepareElection(change.member, context)),
+  fenceOld: (change: Leaving, context: Context) =>
+    given(oldHost(change, context), (n) => [q.fence(n, layout(context))]),
+  forceElection: (change: Leaving | ChangeOf<"rebuild">, context: Context) =>
+    given(isFenced(change, context), () => forceElection(change.member, context)),
+  setOldAside: (change: Leaving, context: Context) =>
+    given(oldHost(change, context), (n) => [q.setAside(n, change.member.id, layout(context))]),
   /** Once the dead server is fenced, the new one takes its id over (`vacated`). */
-  takeOverId: ({ node: n, member }: ChangeOf<"replace">, c: Context) => [
-    register(n, c, member.id),
-    configure(n, c),
-    q.startExisting(n, layout(c)),
-    q.waitInSync(n, c.joinTimeoutMs),
+  takeOverId: ({ node: n, member }: ChangeOf<"replace">, context: Context) => [
+    register(n, context, member.id),
+    configure(n, context),
+    q.startExisting(n, layout(context)),
+    q.waitInSync(n, context.joinTimeoutMs),
   ],
 
-  followLeader: (f: RepairConfig, c: Context) => followLeader(f.node, c),
-  reconfigure: ({ node: n, settings, mayStop }: RepairConfig, c: Context) =>
+  followLeader: (change: RepairConfig, context: Context) => followLeader(change.node, context),
+  reconfigure: ({ node: n, settings, mayStop }: RepairConfig, context: Context) =>
     // All servers without the recorded list get it, also those that will be removed: all must agree on who restarts last.
-    settings[SERVERS] !== undefined ? finishRoll(c, n) : [
-      { ...writeList(`configure:${n.name}`, n, c, settings), ...takeBack(n, c, settings) },
-      (mayStop ? restartWithPause : reload)(`restart:${n.name}`, n, c),
+    settings[SERVERS] !== undefined ? finishRoll(context, n) : [
+      { ...writeList(`configure:${n.name}`, n, context, settings), ...takeBack(n, context, settings) },
+      (mayStop ? restartWithPause : reload)(`restart:${n.name}`, n, context),
     ],
   /** During a pause a voter may be lost with an older list, and a latch would claim that it has the recorded one. */
-  latch: (f: ChangeOf<"bootstrap" | "repairConfig">, c: Context) =>
-    given(f.case === "bootstrap" || f.latchOnly || !f.mayStop, () => dynamic.latch(f, c)),
+  latch: (change: ChangeOf<"bootstrap" | "repairConfig">, context: Context) =>
+    given(
+      change.case === "bootstrap" || change.latchOnly || !change.mayStop,
+      () => dynamic.latch(change, context),
+    ),
 };
 
 /** No latch is written before all servers have the recorded list (`hasTheList`). */
@@ -114,22 +120,22 @@ export const staticTable = q.defineTable({
   operations,
   variants: {
     remove: {
-      voting: (f: ChangeOf<"remove">) => votes(f.member),
-      notVoting: (f: ChangeOf<"remove">) => !votes(f.member),
+      voting: (change: ChangeOf<"remove">) => votes(change.member),
+      notVoting: (change: ChangeOf<"remove">) => !votes(change.member),
     },
     replace: {
-      healthy: (f: ChangeOf<"replace">) => !f.dead,
+      healthy: (change: ChangeOf<"replace">) => !change.dead,
       dead: isTakeover,
-      deadWithoutTakeover: (f: ChangeOf<"replace">) => f.dead,
+      deadWithoutTakeover: (change: ChangeOf<"replace">) => change.dead,
     },
     repairConfig: {
       ...latchOnlyVariants,
       leadersList: needsOtherList,
-      withRestart: (f: RepairConfig) => !f.latchOnly,
+      withRestart: (change: RepairConfig) => !change.latchOnly,
     },
   },
   setUp: {
-    fits: (f) => isStatic(f.options.zookeeper),
+    fits: (change) => isStatic(change.options.zookeeper),
     otherwise:
       "this playbook is for a static ensemble, but the service has `membership: dynamic`: start from `quorate playbook zookeeper`",
     sampleOptions: { membership: "static" },

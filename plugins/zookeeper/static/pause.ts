@@ -47,12 +47,12 @@ function needsPause({ seen, nodes, options }: Situation, leaving?: Member): bool
 }
 
 /** The servers get the next list although the service stops during their restarts. */
-export const pauses = (s: Situation, leaving?: Member): boolean =>
-  growsAgain(s.seen) || (s.options.allowPause === true && needsPause(s, leaving));
+export const pauses = (situation: Situation, leaving?: Member): boolean =>
+  growsAgain(situation.seen) || (situation.options.allowPause === true && needsPause(situation, leaving));
 
 /** The same for the list with one more server, once all servers have the recorded list. */
-export const pausesToGrow = (s: Situation): boolean =>
-  growsAgain(s.seen) || (voters(s.seen).length === 2 && pauses(s));
+export const pausesToGrow = (situation: Situation): boolean =>
+  growsAgain(situation.seen) || (voters(situation.seen).length === 2 && pauses(situation));
 
 /** No server can be restarted without a pause, and no server is expected back from maintenance. */
 export const hasNoneToSpare = (seen: Observation): boolean =>
@@ -64,15 +64,15 @@ export const hasNoneToSpare = (seen: Observation): boolean =>
  * changed. Other settings wait, because a server that did not start with them would take the quorum with it. Without a
  * pause, the same two settings do not wait for a stable service (S30) if they finish or permit a repair.
  */
-export function withPause(drift: Drift, member: Member, s: Situation): Drift {
-  const { seen, options } = s;
+export function withPause(drift: Drift, member: Member, situation: Situation): Drift {
+  const { seen, options } = situation;
   const words = drift.settings[WORDS];
   const lacksConf = options.membership === "static" && member.health === "healthy" &&
     detailsOf(seen.nodes[member.node ?? ""]).running === undefined;
   if (words !== undefined && lacksConf && (growsAgain(seen) || options.allowPause && hasNoneToSpare(seen))) {
     return { settings: { [WORDS]: words }, mayStop: true };
   }
-  if (drift.shared) return pauses(s) ? { ...drift, mayStop: true } : { ...drift, repairs: true };
+  if (drift.shared) return pauses(situation) ? { ...drift, mayStop: true } : { ...drift, repairs: true };
   const hasFailedServer = voters(seen).some((m) => m.health === "unhealthy" && !m.maintenance);
   const permitsRepair = words !== undefined && lacksConf && hasFailedServer;
   return permitsRepair ? { settings: { [WORDS]: words }, repairs: true } : drift;

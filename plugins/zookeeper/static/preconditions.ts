@@ -34,7 +34,7 @@ export function fencedFirst(change: Membership, seen: Observation): boolean {
 }
 
 /** A latch with these voters says that all of them have had the list (`hasTheList`). */
-export function halfway(o: ZooKeeperOptions, seen: Observation): Refusal | undefined {
+export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal | undefined {
   const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
   if (late === undefined || !hasRecordedList(seen)) return undefined;
   return {
@@ -45,7 +45,7 @@ export function halfway(o: ZooKeeperOptions, seen: Observation): Refusal | undef
       } uses the list of servers recorded in /quorate, ` +
       "so Quorate cannot write a latch yet",
     unblock: withholdsList(seen, late)
-      ? confByHand(o, seen)
+      ? confByHand(options, seen)
       : "the next run continues once that server uses the recorded list",
     reason: { kind: "listNotSeen", member: late.id },
   };
@@ -73,13 +73,13 @@ export function fixed(seen: Observation): Refusal | undefined {
 
 /** What keeps each server from getting the new list. Of a server's objections, the later ones only follow from the first. */
 export function unreadyServers(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Membership,
   seen: Observation,
 ): Objection | undefined {
   const firstOf = (among: readonly Member[]): Objection | undefined =>
-    listUnread(o, change, seen, among) ?? unfinished(o, nodes, change, seen, among) ??
+    listUnread(options, change, seen, among) ?? unfinished(options, nodes, change, seen, among) ??
       isDown(change, seen, among);
   const first = firstOf(voters(seen));
   if (first === undefined) return undefined;
@@ -91,7 +91,7 @@ export function unreadyServers(
 
 /** Every server that stays gets the new list, and it has to be known which one it works with. */
 function listUnread(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   change: Membership,
   seen: Observation,
   among: readonly Member[],
@@ -103,7 +103,7 @@ function listUnread(
   if (away !== undefined) {
     const name = away.node ?? `server ${away.id}`;
     // Of two dead servers, each would keep the list from which the other one is removed.
-    const ifGone = leaves?.health === "unhealthy" ? shrinkByHand(o, seen) : "replace it first";
+    const ifGone = leaves?.health === "unhealthy" ? shrinkByHand(options, seen) : "replace it first";
     return {
       rule: "S24",
       evidence: `${name} cannot be reached, but it must get the new list of servers`,
@@ -143,7 +143,7 @@ function listUnread(
         rule: "S22",
         evidence:
           `${m.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
-        ...allowConf(o, seen),
+        ...allowConf(options, seen),
         reason: { kind: "unsupported", what: "confNotAllowed", node: m.node },
       };
     }
@@ -179,7 +179,7 @@ function isDown(change: Membership, seen: Observation, among: readonly Member[])
 
 /** One change at a time: every server works with the list that is recorded, but for one whose id is to be taken over. */
 function unfinished(
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Membership,
   seen: Observation,
@@ -187,7 +187,7 @@ function unfinished(
 ): Refusal | undefined {
   const leaves = leaver(change);
   // Those that can be given it are, as the first steps of this change.
-  const late = vacated(seen, nodes, o) !== undefined
+  const late = vacated(seen, nodes, options) !== undefined
     ? undefined
     : among.find((m) =>
       m.id !== leaves?.id && m.health !== "healthy" && hasTheList(seen, m) !== "yes" && !isLate(seen, m)
@@ -214,7 +214,7 @@ function unfinished(
           leaves.node ?? `server ${leaves.id}`
         } has the list of servers from the last change: ` +
         "with an older one it could become a second leader",
-      unblock: toLearnItsList(o, leaves, seen),
+      unblock: toLearnItsList(options, leaves, seen),
       reason: { kind: "listNotSeen", member: leaves.id },
     };
   }

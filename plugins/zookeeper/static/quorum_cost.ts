@@ -199,15 +199,19 @@ export function missed(seen: Observation, id: string): Refusal | undefined {
  * S24: `missed` judges only by the lists that are known. A restart is checked again on the node, but a fence is not. So no
  * server that may run is fenced while another one may need its vote by an older list.
  */
-export function mayBeMissed(o: ZooKeeperOptions, seen: Observation, m: Member): Refusal | undefined {
-  if (!hasRecordedList(seen) || seen.nodes[m.node ?? ""]?.process === "no") return undefined;
-  const silent = voters(seen).find((v) => v.id !== m.id && mayUseOlderList(seen, v));
+export function mayBeMissed(
+  options: ZooKeeperOptions,
+  seen: Observation,
+  member: Member,
+): Refusal | undefined {
+  if (!hasRecordedList(seen) || seen.nodes[member.node ?? ""]?.process === "no") return undefined;
+  const silent = voters(seen).find((v) => v.id !== member.id && mayUseOlderList(seen, v));
   return silent && {
     rule: "S24",
     evidence: `it is unknown which list of servers ${
       nameOf(silent)
-    } uses, so the quorum may need the vote of server ${m.id}`,
-    unblock: toSpare(o, seen, silent),
+    } uses, so the quorum may need the vote of server ${member.id}`,
+    unblock: toSpare(options, seen, silent),
     reason: { kind: "listNotSeen", member: silent.id },
   };
 }
@@ -217,9 +221,9 @@ export function mayBeMissed(o: ZooKeeperOptions, seen: Observation, m: Member): 
  * this that ails them is nothing that could be proven from outside.
  */
 function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string | undefined {
-  const others = voters(seen).filter((m) => {
-    const f = m.node === undefined ? undefined : seen.nodes[m.node];
-    return m.health === "unhealthy" && f?.process === "yes" && counted.has(m.id) &&
+  const others = voters(seen).filter((member) => {
+    const f = member.node === undefined ? undefined : seen.nodes[member.node];
+    return member.health === "unhealthy" && f?.process === "yes" && counted.has(member.id) &&
       detailsOf(f).written === listText(seen.members) && detailsOf(f).restartDue === undefined;
   });
   const former = seen.members.every((m) => m.id !== stray);

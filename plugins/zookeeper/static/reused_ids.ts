@@ -30,15 +30,15 @@ export function mayReuseId(seen: Observation): boolean {
   return seen.members.some((m) => m.role === "learner" && (isUnknown || isCounted(seen, m.id)));
 }
 
-export const needsLeadersList = (n: HostNode, seen: Observation): boolean =>
-  detailsOf(seen.nodes[n.name]).noConfig === true && mayReuseId(seen);
+export const needsLeadersList = (node: HostNode, seen: Observation): boolean =>
+  detailsOf(seen.nodes[node.name]).noConfig === true && mayReuseId(seen);
 
 /**
  * Whether the server that takes an id over must join with the leader's list. A majority of the next list serves, but some of
  * those servers run as observers, so too few would confirm the leader.
  */
-export function joinsWithLeadersList(n: HostNode, { seen, nodes, options }: Context): boolean {
-  const id = takesOver(n, seen, nodes, options);
+export function joinsWithLeadersList(node: HostNode, { seen, nodes, options }: Context): boolean {
+  const id = takesOver(node, seen, nodes, options);
   if (id === undefined || !idsIn(ledBy(seen) ?? "").includes(id)) return false;
   const others = voters(seen).filter((m) => m.id !== id);
   const isMajority = (ids: ReadonlySet<string>): boolean =>
@@ -47,23 +47,24 @@ export function joinsWithLeadersList(n: HostNode, { seen, nodes, options }: Cont
 }
 
 /** Whether a joining server gets the leader's list, or got such a list in an interrupted run. It needs a restart after its promotion. */
-export function joinsWithOlderList(n: HostNode, c: Context): boolean {
-  if (joinsWithLeadersList(n, c)) return true;
-  const { running, written } = detailsOf(c.seen.nodes[n.name]);
-  const isResumed = c.seen.nodes[n.name]?.process === "yes" &&
-    takesOver(n, c.seen, c.nodes, c.options) !== undefined;
+export function joinsWithOlderList(node: HostNode, context: Context): boolean {
+  if (joinsWithLeadersList(node, context)) return true;
+  const { running, written } = detailsOf(context.seen.nodes[node.name]);
+  const isResumed = context.seen.nodes[node.name]?.process === "yes" &&
+    takesOver(node, context.seen, context.nodes, context.options) !== undefined;
   return isResumed &&
     [running, written].some((list) =>
-      list !== undefined && voters(c.seen).some((m) => !idsIn(list).includes(m.id))
+      list !== undefined && voters(context.seen).some((m) => !idsIn(list).includes(m.id))
     );
 }
 
 /** Refuses the repair of a node that needs the leader's list while that list is unknown. */
-export function lacksLeadersList(n: HostNode, seen: Observation): Refusal | undefined {
-  if (!needsLeadersList(n, seen) || ledBy(seen) !== undefined) return undefined;
+export function lacksLeadersList(node: HostNode, seen: Observation): Refusal | undefined {
+  if (!needsLeadersList(node, seen) || ledBy(seen) !== undefined) return undefined;
   return {
     rule: "S24",
-    evidence: `${n.name} has lost its zoo.cfg during a join, and the leader's list of servers is unknown. ` +
+    evidence:
+      `${node.name} has lost its zoo.cfg during a join, and the leader's list of servers is unknown. ` +
       "With another list, it could help to elect a second leader",
     unblock: "make the leader's host reachable; its server must answer `conf`. The next run then continues",
     reason: { kind: "leaderNotSeen" },
@@ -74,26 +75,30 @@ export function lacksLeadersList(n: HostNode, seen: Observation): Refusal | unde
  * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server
  * would be given the id once that is free (`vacated`), and both would vote.
  */
-export function atLarge(m: Member, seen: Observation): Refusal | undefined {
-  const reached = m.node !== undefined && seen.nodes[m.node]?.reached === true;
-  const who = m.node ?? `the host of server ${m.id}`;
-  return reached || !isCounted(seen, m.id) ? undefined : {
+export function atLarge(member: Member, seen: Observation): Refusal | undefined {
+  const reached = member.node !== undefined && seen.nodes[member.node]?.reached === true;
+  const who = member.node ?? `the host of server ${member.id}`;
+  return reached || !isCounted(seen, member.id) ? undefined : {
     rule: "S24",
     evidence:
-      `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
+      `${who} cannot be reached, so it may still run as server ${member.id}, and other servers count that vote`,
     unblock:
       `bring ${who} back, so that Quorate can fence it. Alternatively, add the node to the members list again, so that it rejoins when it is back`,
-    reason: { kind: "memberSilent", member: m.id, node: m.node },
+    reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
 
 /** A former server that others count, or may: its vote is worth having until nobody does. */
-export function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observation): Refusal | undefined {
+export function stillCounted(
+  options: ZooKeeperOptions,
+  node: HostNode,
+  seen: Observation,
+): Refusal | undefined {
   const { view } = seen.nodes[node.name] ?? {};
   const id = view?.linearizable === "yes" ? view.identity?.memberId : undefined;
   if (id === undefined) return undefined;
   const counts = runningLists(seen).find((list) =>
-    addressIn(list, id)?.split("|").includes(peerAddress(node, o))
+    addressIn(list, id)?.split("|").includes(peerAddress(node, options))
   );
   // Of whom the others say nothing bad it may be the vote that holds the quorum.
   const silent = voters(seen).find((m) => mayUseOlderList(seen, m));

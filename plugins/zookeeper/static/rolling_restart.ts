@@ -43,35 +43,35 @@ import { formerLeader, isLate, restartRank, strayLeader, vacated } from "./serve
  * the leader is known only at its beginning. `withPause`: the service stops during the restarts.
  */
 export function roll(
-  c: Context,
+  context: Context,
   leaving?: Member,
   joined?: HostNode,
-  withPause = leaving === undefined ? pausesToGrow(c) : pauses(c, leaving),
+  withPause = leaving === undefined ? pausesToGrow(context) : pauses(context, leaving),
 ) {
-  if (!isStatic(c.options)) return [];
-  const stays = voters(c.seen).filter((m) => m.id !== leaving?.id)
-    .sort(inOrder(c));
-  const nodes = stays.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
+  if (!isStatic(context.options)) return [];
+  const stays = voters(context.seen).filter((m) => m.id !== leaving?.id)
+    .sort(inOrder(context));
+  const nodes = stays.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
   if (withPause) {
     const all = joined === undefined ? nodes : [...nodes, joined];
     return [
-      ...all.map((n) => writeList(`list:${n.name}`, n, c)),
-      ...nodes.map((n) => renew(`reload:${n.name}`, n, c)),
-      ...given(joined, (n) => [{
-        ...renew(`reload:${n.name}`, n, c),
-        title: `restart ZooKeeper on ${n.name}, unless it has started with this list of servers`,
+      ...all.map((n) => writeList(`list:${n.name}`, n, context)),
+      ...nodes.map((n) => renew(`reload:${n.name}`, n, context)),
+      ...given(joined, (node) => [{
+        ...renew(`reload:${node.name}`, node, context),
+        title: `restart ZooKeeper on ${node.name}, unless it has started with this list of servers`,
       }]),
     ];
   }
   // The leader remains the last one.
-  const outdated = joined !== undefined && joinsWithOlderList(joined, c)
+  const outdated = joined !== undefined && joinsWithOlderList(joined, context)
     ? nodes.toSpliced(-1, 0, joined)
     : nodes;
   return [
-    ...outdated.map((n) => writeList(`list:${n.name}`, n, c)),
-    ...outdated.flatMap((n) => [
-      reload(`reload:${n.name}`, n, c),
-      waitSettled(`wait-reloaded:${n.name}`, [n], c.seen, leaving),
+    ...outdated.map((n) => writeList(`list:${n.name}`, n, context)),
+    ...outdated.flatMap((node) => [
+      reload(`reload:${node.name}`, node, context),
+      waitSettled(`wait-reloaded:${node.name}`, [node], context.seen, leaving),
     ]),
   ];
 }
@@ -81,27 +81,30 @@ export function roll(
  * because a leader with an older list yet could lead beside those that go by the next one (`hasTheList`). There is nothing
  * to finish where the list has a place for one that takes it over. `also`: whose zoo.cfg differs in this, at least.
  */
-export function finishRoll(c: Context, also?: HostNode) {
-  if (!isStatic(c.options) || also === undefined && vacated(c.seen, c.nodes, c.options) !== undefined) {
+export function finishRoll(context: Context, also?: HostNode) {
+  if (
+    !isStatic(context.options) ||
+    also === undefined && vacated(context.seen, context.nodes, context.options) !== undefined
+  ) {
     return [];
   }
-  const late = voters(c.seen).filter((m) =>
-    m.node !== undefined && (m.node === also?.name || isLate(c.seen, m))
-  ).sort(inOrder(c));
-  const nodes = late.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
-  if (pauses(c)) {
+  const late = voters(context.seen).filter((m) =>
+    m.node !== undefined && (m.node === also?.name || isLate(context.seen, m))
+  ).sort(inOrder(context));
+  const nodes = late.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
+  if (pauses(context)) {
     return nodes.length === 0 ? [] : [
-      ...nodes.map((n) => writeList(`finish:${n.name}`, n, c)),
-      ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, c)),
-      waitSettled("wait-finished", nodes, c.seen),
+      ...nodes.map((n) => writeList(`finish:${n.name}`, n, context)),
+      ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, context)),
+      waitSettled("wait-finished", nodes, context.seen),
     ];
   }
   return [
-    ...(late.length === 0 ? [] : yieldStray(c)),
-    ...nodes.flatMap((n) => [
-      writeList(`finish:${n.name}`, n, c),
-      reload(`finish-reload:${n.name}`, n, c),
-      waitSettled(`wait-finished:${n.name}`, [n], c.seen),
+    ...(late.length === 0 ? [] : yieldStray(context)),
+    ...nodes.flatMap((node) => [
+      writeList(`finish:${node.name}`, node, context),
+      reload(`finish-reload:${node.name}`, node, context),
+      waitSettled(`wait-finished:${node.name}`, [node], context.seen),
     ]),
   ];
 }
@@ -111,7 +114,7 @@ export function finishRoll(c: Context, also?: HostNode) {
  * another server leads, its restart is refused on its node.
  */
 function inOrder({ seen }: Context): (a: Member, b: Member) => number {
-  const rank = (m: Member): number => restartRank(seen, m.id, m.health === "healthy");
+  const rank = (member: Member): number => restartRank(seen, member.id, member.health === "healthy");
   return (a, b) => rank(a) - rank(b) || Number(a.id) - Number(b.id);
 }
 
@@ -122,14 +125,14 @@ const notSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };
 export const writeList = <const Id extends string>(
   id: Id,
   n: HostNode,
-  c: Context,
+  context: Context,
   settings: Readonly<Record<string, string>> = {},
   list = listFor(n),
 ) =>
   step(
     id,
     run(
-      sh`${setKeys(n, c, settings, list)} && zk_servers ${c.options.config} ${list}`,
+      sh`${setKeys(n, context, settings, list)} && zk_servers ${context.options.config} ${list}`,
     ),
     {
       title: `write the list of servers${
@@ -141,14 +144,19 @@ export const writeList = <const Id extends string>(
     },
   );
 
-const reloadWith = (n: HostNode, c: Context, list: Late) =>
-  run(through(c, sh`zk_reload ${c.service} ${c.options.unit} ${memberId({ node: n.name })} ${list}`));
+const reloadWith = (node: HostNode, context: Context, list: Late) =>
+  run(
+    through(
+      context,
+      sh`zk_reload ${context.service} ${context.options.unit} ${memberId({ node: node.name })} ${list}`,
+    ),
+  );
 
 /** Restarts a server with what its zoo.cfg says, if the others can spare it. */
-export const reload = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
+export const reload = <const Id extends string>(id: Id, n: HostNode, context: Context) =>
   step(
     id,
-    reloadWith(n, c, listFor(n)),
+    reloadWith(n, context, listFor(n)),
     {
       title: `restart ZooKeeper on ${n.name}, once the other servers have a quorum without it`,
       on: node(n),
@@ -160,12 +168,12 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, c: Context)
   );
 
 /** The last check before a server is stopped. In a static ensemble, each server counts the majority by its own list. */
-export const mustBeSpare = (n: HostNode, c: Context) =>
+export const mustBeSpare = (n: HostNode, context: Context) =>
   step(
     `spare:${n.name}`,
     run(
-      isStatic(c.options)
-        ? through(c, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
+      isStatic(context.options)
+        ? through(context, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
         : sh`zk_keeps_log`,
     ),
     {
@@ -181,12 +189,16 @@ export const mustBeSpare = (n: HostNode, c: Context) =>
  * The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). It takes the list from
  * zoo.cfg, because a late value needs a quorum, and there is none after the first of these restarts.
  */
-const renew = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
-  pausing(id, n, through(c, sh`zk_renew ${c.service} ${c.options.unit} ${c.options.config}`));
+const renew = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
+  pausing(
+    id,
+    node,
+    through(context, sh`zk_renew ${context.service} ${context.options.unit} ${context.options.config}`),
+  );
 
 /** The same for a setting: the list may stay as it is. */
-export const restartWithPause = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
-  pausing(id, n, sh`zk_restart ${c.service} ${c.options.unit}`);
+export const restartWithPause = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
+  pausing(id, node, sh`zk_restart ${context.service} ${context.options.unit}`);
 
 const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command) =>
   step(id, run(command), {
@@ -201,9 +213,9 @@ const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command)
  * Nobody with a list that lacks the leader can follow it, and the roll would take the quorum away server by server. So a
  * leader that is to go is stopped first, while all still have it in their lists, until the others have elected another.
  */
-export const yieldFirst = (n: HostNode | undefined, m: Member, c: Context) =>
+export const yieldFirst = (n: HostNode | undefined, m: Member, context: Context) =>
   given(n, (at) => [
-    step(`yield:${at.name}`, run(through(c, sh`zk_yield ${c.options.unit}`)), {
+    step(`yield:${at.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
       title: `stop ZooKeeper on ${at.name}, so that another server becomes the leader before the removal`,
       on: node(at),
       effect: restarts(at, { elects: true }),
@@ -212,14 +224,14 @@ export const yieldFirst = (n: HostNode | undefined, m: Member, c: Context) =>
       retry: notSpared,
       timeoutMs: 150_000,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], c.seen),
+    waitSettled(`wait-yield:${at.name}`, [], context.seen),
   ]);
 
 /** The same where the record does not name the leader any more: a run was broken off, or an election came in between. */
-export const yieldStray = (c: Context) => {
-  const stray = strayLeader(c.seen);
-  return given(c.nodes.find((n) => n.name === stray), (at) => [
-    step(`yield:${at.name}`, run(through(c, sh`zk_yield ${c.options.unit}`)), {
+export const yieldStray = (context: Context) => {
+  const stray = strayLeader(context.seen);
+  return given(context.nodes.find((n) => n.name === stray), (at) => [
+    step(`yield:${at.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
       title:
         `stop ZooKeeper on ${at.name}, the leader, which is no longer a member: another server takes over`,
       on: node(at),
@@ -228,13 +240,13 @@ export const yieldStray = (c: Context) => {
       timeoutMs: 150_000,
       idempotent: true,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], c.seen),
+    waitSettled(`wait-yield:${at.name}`, [], context.seen),
   ]);
 };
 
 /** Restarts a server that finds no leader with the list that it was started with. It may find one with the list in its zoo.cfg. */
-export const restartLeaderless = (n: HostNode, c: Context) =>
-  step(`start:${n.name}`, run(through(c, sh`zk_anew ${c.service} ${c.options.unit}`)), {
+export const restartLeaderless = (n: HostNode, context: Context) =>
+  step(`start:${n.name}`, run(through(context, sh`zk_anew ${context.service} ${context.options.unit}`)), {
     title: `restart ZooKeeper on ${n.name} with the list of servers that is now in its zoo.cfg`,
     on: node(n),
     effect: starts(n, "itself"),
@@ -246,11 +258,11 @@ export const restartLeaderless = (n: HostNode, c: Context) =>
  * It serves nothing, and finds the leader by the list that this one works with (`listToJoin`). One that only answers late is
  * restarted only if the others can spare it.
  */
-export const followLeader = (n: HostNode, c: Context) => {
+export const followLeader = (n: HostNode, context: Context) => {
   const list = derived(`led:${n.name}`);
   return [
-    writeList(`configure:${n.name}`, n, c, {}, list),
-    step(`start:${n.name}`, reloadWith(n, c, list), {
+    writeList(`configure:${n.name}`, n, context, {}, list),
+    step(`start:${n.name}`, reloadWith(n, context, list), {
       title: `restart ZooKeeper on ${n.name} with the list of servers that the leader has`,
       on: node(n),
       effect: starts(n, "itself"),
@@ -258,8 +270,8 @@ export const followLeader = (n: HostNode, c: Context) => {
       timeoutMs: 120_000,
       idempotent: true,
     }),
-    formerLeader(c.seen) === undefined
-      ? waitSettled("wait-all", [n], c.seen)
+    formerLeader(context.seen) === undefined
+      ? waitSettled("wait-all", [n], context.seen)
       // No member leads before the one that does has given way (`yieldStray`), and that takes this server.
       : step("wait-all", wait(healthy(n)), {
         title: `wait until ${n.name} is healthy`,

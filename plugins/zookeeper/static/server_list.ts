@@ -29,7 +29,8 @@ import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
 /** The keys of a drift that are no settings: the list that a server is to get, and a restart that is due. */
-export const SERVERS = "servers", RESTART = "restart";
+export const SERVERS = "servers";
+export const RESTART = "restart";
 
 /** The voters of a list, comparable: `1=10.0.0.1:2888:3888 2=…`. */
 export const listText = (members: readonly Pick<RecordedMember, "id" | "role" | "peerUrls">[]): string =>
@@ -50,8 +51,8 @@ export function shareQuorum(a: ReadonlySet<string>, b: ReadonlySet<string>, ghos
 }
 
 /** A node's facts are as old as this observation: in a plan later changes are judged by what is expected. */
-const isNow = (f: NodeFacts, seen: Observation): boolean =>
-  (detailsOf(f).servers ?? detailsOf(f).running ?? listText(seen.members)) === listText(seen.members);
+const isNow = (facts: NodeFacts, seen: Observation): boolean =>
+  (detailsOf(facts).servers ?? detailsOf(facts).running ?? listText(seen.members)) === listText(seen.members);
 
 /**
  * The lists that voters work with; where a plan looks ahead, the one that is recorded then. Who does not run works with what
@@ -77,14 +78,14 @@ export const growsAgain = (seen: Observation): boolean =>
  * The same applies if the leader's list is two changes behind the record, and lacks this server. The two lists share no quorum
  * then. The leader's list is in use already, and an observer adds no vote to it.
  */
-export function listToJoin(seen: Observation, m: Member): string {
+export function listToJoin(seen: Observation, member: Member): string {
   const recorded = listText(seen.members);
-  const led = m.health === "healthy" ? undefined : ledBy(seen);
+  const led = member.health === "healthy" ? undefined : ledBy(seen);
   if (led === undefined) return recorded;
   if (formerLeader(seen) !== undefined) return led;
   const [ids, up] = [idsIn(recorded), voting(seen)];
   const counted = new Set(idsIn(led));
-  if (!counted.has(m.id) && !shareQuorum(counted, new Set(ids))) return led;
+  if (!counted.has(member.id) && !shareQuorum(counted, new Set(ids))) return led;
   return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? led : recorded;
 }
 /** The list that the leader works with, also where it is no member any more. */
@@ -97,22 +98,24 @@ export function ledBy(seen: Observation): string | undefined {
 /** By the id of the voter that works with it. */
 export const toldLists = (seen: Observation): ReadonlyMap<string, string> =>
   new Map(
-    voters(seen).flatMap((m) => {
-      const facts = m.node === undefined ? undefined : seen.nodes[m.node];
+    voters(seen).flatMap((member) => {
+      const facts = member.node === undefined ? undefined : seen.nodes[member.node];
       const list = facts === undefined ? undefined : listOf(facts);
-      return facts === undefined || list === undefined || !isNow(facts, seen) ? [] : [[m.id, list] as const];
+      return facts === undefined || list === undefined || !isNow(facts, seen)
+        ? []
+        : [[member.id, list] as const];
     }),
   );
-const listOf = (f: NodeFacts): string | undefined =>
-  detailsOf(f).running ?? (f.process === "no" ? detailsOf(f).written : undefined);
+const listOf = (facts: NodeFacts): string | undefined =>
+  detailsOf(facts).running ?? (facts.process === "no" ? detailsOf(facts).written : undefined);
 
 /**
  * The list of a voter that is to go: a leader that goes by one from before the last change could lead beside those that
  * go by the next one, with whom that list need not share a majority. Where it cannot be asked, the latches tell: all
  * servers have had the list before any of them is latched with its voters.
  */
-export function hasTheList(seen: Observation, m: Member): Tri {
-  const facts = m.node === undefined ? undefined : seen.nodes[m.node];
+export function hasTheList(seen: Observation, member: Member): Tri {
+  const facts = member.node === undefined ? undefined : seen.nodes[member.node];
   const list = facts?.reached ? listOf(facts) : undefined;
   // Where there is no list nobody goes by one.
   if (facts?.reached && facts.process === "no" && detailsOf(facts).written === undefined) {
@@ -123,7 +126,7 @@ export function hasTheList(seen: Observation, m: Member): Tri {
   }
   const names = voters(seen).map((v) => v.node).sort().join();
   const latches = voters(seen).flatMap((v) => {
-    const f = v === m || v.node === undefined ? undefined : seen.nodes[v.node];
+    const f = v === member || v.node === undefined ? undefined : seen.nodes[v.node];
     return f?.reached ? [f.latch] : [];
   });
   const all = latches.every((l) => typeof l === "object" && [...l.voters].sort().join() === names);
@@ -135,12 +138,12 @@ export const hasRecordedList = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
 
 /** Whether this voter may serve with a list that is neither known nor the recorded one. */
-export const mayUseOlderList = (seen: Observation, m: Member): boolean =>
-  m.health !== "unhealthy" && hasTheList(seen, m) === "unknown";
+export const mayUseOlderList = (seen: Observation, member: Member): boolean =>
+  member.health !== "unhealthy" && hasTheList(seen, member) === "unknown";
 
 /** Whether this server serves and does not answer `conf`. No later run learns its list then. */
-export function withholdsList(seen: Observation, m: Member): boolean {
-  const facts = seen.nodes[m.node ?? ""];
+export function withholdsList(seen: Observation, member: Member): boolean {
+  const facts = seen.nodes[member.node ?? ""];
   return facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
 }
 
@@ -177,13 +180,13 @@ export function restartRank(seen: Observation, id: string, serves: boolean): num
  * maybe because its list does not have the leader; to restart that one costs nothing, and helps where it was not started
  * with the recorded list since. One of which nothing is known may serve.
  */
-export function isLate(seen: Observation, m: Member): boolean {
-  const facts = m.node === undefined ? undefined : seen.nodes[m.node];
-  const list = hasTheList(seen, m);
+export function isLate(seen: Observation, member: Member): boolean {
+  const facts = member.node === undefined ? undefined : seen.nodes[member.node];
+  const list = hasTheList(seen, member);
   const there = detailsOf(facts);
-  return m.health === "healthy"
+  return member.health === "healthy"
     ? list === "no"
-    : m.health === "unhealthy" && facts?.reached === true && facts.process === "yes" && list !== "yes" &&
+    : member.health === "unhealthy" && facts?.reached === true && facts.process === "yes" && list !== "yes" &&
       (there.restartDue !== undefined || there.written !== listText(seen.members));
 }
 
@@ -193,13 +196,13 @@ export function isLate(seen: Observation, m: Member): boolean {
  */
 export const canVacate = (
   seen: Observation,
-  m: Member,
+  member: Member,
   host: HostNode | undefined,
   nodes: readonly HostNode[],
 ): boolean => {
   const f = host === undefined ? undefined : seen.nodes[host.name];
   return f?.reached === true && f.process !== "unknown" && f.data.state === "present" &&
-    typeof f.data.identity === "object" && f.data.identity.memberId === m.id &&
+    typeof f.data.identity === "object" && f.data.identity.memberId === member.id &&
     unseen(seen, nodes).length === 0 && freeIds(seen).length === 0;
 };
 
@@ -230,12 +233,12 @@ export const isCounted = (seen: Observation, id: string): boolean =>
 export function vacated(
   seen: Observation,
   nodes: readonly HostNode[],
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
 ): string | undefined {
   const [id, ...more] = freeIds(seen);
   if (id === undefined || more.length > 0) return undefined;
   // One that has begun to take it over was registered only because all this was seen.
-  return seen.members.some((m) => m.id === id) || isRetired(id, seen, nodes, o) ? id : undefined;
+  return seen.members.some((m) => m.id === id) || isRetired(id, seen, nodes, options) ? id : undefined;
 }
 
 /**
@@ -245,14 +248,19 @@ export function vacated(
 export const retiredId = (
   seen: Observation,
   nodes: readonly HostNode[],
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
 ): string | undefined =>
-  freeIds(seen).find((id) => seen.members.every((m) => m.id !== id) && isRetired(id, seen, nodes, o));
+  freeIds(seen).find((id) => seen.members.every((m) => m.id !== id) && isRetired(id, seen, nodes, options));
 
 /** Whether the server of this id is fenced and its data is set aside, and no other host can have data of that id. */
-function isRetired(id: string, seen: Observation, nodes: readonly HostNode[], o: ZooKeeperOptions): boolean {
+function isRetired(
+  id: string,
+  seen: Observation,
+  nodes: readonly HostNode[],
+  options: ZooKeeperOptions,
+): boolean {
   const hostOf = (addresses: string | undefined) =>
-    nodes.find((n) => addresses?.split("|").includes(peerAddress(n, o)))?.name;
+    nodes.find((n) => addresses?.split("|").includes(peerAddress(n, options)))?.name;
   // Some may have got a list without it before it was put away.
   const homes = runningLists(seen).flatMap((list) => addressIn(list, id) ?? []).map(hostOf);
   const gone = homes.every((home) => {
@@ -261,9 +269,9 @@ function isRetired(id: string, seen: Observation, nodes: readonly HostNode[], o:
       (f.fenced === "yes" || f.fenced === "no" && f.unit.enabled === "disabled") &&
       f.aside.some((a) => a.memberId === id && a.clusterId === seen.clusterId);
   });
-  const left = Object.values(seen.nodes).some((f) =>
-    f.view?.identity?.memberId === id ||
-    (typeof f.data.identity === "object" && f.data.identity.memberId === id)
+  const left = Object.values(seen.nodes).some((facts) =>
+    facts.view?.identity?.memberId === id ||
+    (typeof facts.data.identity === "object" && facts.data.identity.memberId === id)
   );
   return gone && !left && unseen(seen, nodes).length === 0;
 }
@@ -273,14 +281,14 @@ function isRetired(id: string, seen: Observation, nodes: readonly HostNode[], o:
  * and judged, and its registration asks for it by name.
  */
 export function takesOver(
-  n: HostNode,
+  node: HostNode,
   seen: Observation,
   nodes: readonly HostNode[],
-  o: ZooKeeperOptions,
+  options: ZooKeeperOptions,
 ): string | undefined {
-  const own = memberOn(seen, n.name);
+  const own = memberOn(seen, node.name);
   if (own !== undefined) return isCounted(seen, own.id) ? own.id : undefined;
-  const id = vacated(seen, nodes, o);
+  const id = vacated(seen, nodes, options);
   return seen.members.some((m) => m.id === id) ? undefined : id;
 }
 

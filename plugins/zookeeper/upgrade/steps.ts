@@ -41,56 +41,59 @@ const programOf = ({ service, options }: Context): Programmed => ({
 });
 
 /** The config may no longer name a former version, whose packages are still on the node. */
-const howToReinstall = (c: Context, version: string): string =>
-  howToInstall(programOf(c), version) ?? programFolder(programOf(c), version);
+const howToReinstall = (context: Context, version: string): string =>
+  howToInstall(programOf(context), version) ?? programFolder(programOf(context), version);
 
 /** The service's own steps of an upgrade. */
-export function serverUpgrade(f: Changes["upgrade" | "downgrade"], c: Context) {
-  const { node: n, member, from, to } = f;
-  const { unit, classPath, config } = c.options;
+export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context: Context) {
+  const { node: n, member, from, to } = change;
+  const { unit, classPath, config } = context.options;
   const impact = member.leader ? "the leader: writes stall for one election" : "a follower: writes go on";
-  const warning = f.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
+  const warning = change.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
   return {
-    program: programOf(c),
-    snapshot: snapshot(c),
+    program: programOf(context),
+    snapshot: snapshot(context),
     install: (how: string, howFormer: string) => ({
       title: `install ZooKeeper ${to} on ${n.name}, without a restart`,
-      command: sh`zk_install ${c.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
+      command:
+        sh`zk_install ${context.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
       timeoutMs: 900_000,
     }),
     restart: {
-      ...restart(n, c),
+      ...restart(n, context),
       title: `restart ZooKeeper on ${n.name}: ${from} becomes ${to} (${impact})${warning}`,
-      ...rollback(n, c, from, to),
+      ...rollback(n, context, from, to),
     },
-    end: endUpgrade(n, to, c),
+    end: endUpgrade(n, to, context),
   };
 }
 
-const endUpgrade = (n: HostNode, version: string, c: Context) =>
+const endUpgrade = (node: HostNode, version: string, context: Context) =>
   endUpgradeStep(
-    n,
-    settleCommand(n, version, c),
-    `record that ZooKeeper ${version} works on ${n.name}, and delete the previous packages`,
+    node,
+    settleCommand(node, version, context),
+    `record that ZooKeeper ${version} works on ${node.name}, and delete the previous packages`,
   );
 
-function settleCommand(n: HostNode, version: string, c: Context): Command {
-  const { unit, classPath, config } = c.options;
-  const [address, how] = [clientAddress(n, c.options), howToReinstall(c, version)];
-  return sh`zk_settle ${c.service} ${unit} ${address} ${classPath} ${version} ${config} ${how}`;
+function settleCommand(node: HostNode, version: string, context: Context): Command {
+  const { unit, classPath, config } = context.options;
+  const [address, how] = [clientAddress(node, context.options), howToReinstall(context, version)];
+  return sh`zk_settle ${context.service} ${unit} ${address} ${classPath} ${version} ${config} ${how}`;
 }
 
 /**
  * Ends the interrupted upgrade of a healthy server that runs `version`. Another installed version has never run, and the next
  * crash would start it unwatched. So `version` is installed again, and the upgrade starts over if the config still asks for it.
  */
-export function endInterruptedUpgrade(n: HostNode, version: string, c: Context) {
-  const { installed = "another version" } = c.seen.nodes[n.name] ?? {};
+export function endInterruptedUpgrade(n: HostNode, version: string, context: Context) {
+  const { installed = "another version" } = context.seen.nodes[n.name] ?? {};
   // It is the only step, so without an effect the node would not be checked again.
-  if (installed === version) return [{ ...endUpgrade(n, version, c), effect: configures(n, "unchanged") }];
+  if (installed === version) {
+    return [{ ...endUpgrade(n, version, context), effect: configures(n, "unchanged") }];
+  }
   return [
-    ...bringPackages(n, programOf(c), version),
-    step(`take-back:${n.name}`, run(settleCommand(n, version, c)), {
+    ...bringPackages(n, programOf(context), version),
+    step(`take-back:${n.name}`, run(settleCommand(n, version, context)), {
       title:
         `install ZooKeeper ${version} again on ${n.name}: that version is still running, and ${installed} never ran there`,
       on: node(n),
@@ -102,14 +105,14 @@ export function endInterruptedUpgrade(n: HostNode, version: string, c: Context) 
 }
 
 /** Starts a server on its own data. If it stopped during its upgrade and does not start, the former version is installed again. */
-export function startOrRollBack(n: HostNode, c: Context) {
-  const { installed } = c.seen.nodes[n.name] ?? {};
-  const { former, back: program, age } = detailsOf(c.seen.nodes[n.name]);
+export function startOrRollBack(n: HostNode, context: Context) {
+  const { installed } = context.seen.nodes[n.name] ?? {};
+  const { former, back: program, age } = detailsOf(context.seen.nodes[n.name]);
   if (former !== undefined && program !== undefined) {
     const [failed] = program.split(" ");
     return [
-      ...bringPackages(n, programOf(c), former),
-      step(`start:${n.name}`, run(rollbackCommand(c, former, program)), {
+      ...bringPackages(n, programOf(context), former),
+      step(`start:${n.name}`, run(rollbackCommand(context, former, program)), {
         title: `install ZooKeeper ${former} again on ${n.name} and restart it: ${failed} did not work`,
         on: node(n),
         effect: starts(n, "itself"),
@@ -117,29 +120,31 @@ export function startOrRollBack(n: HostNode, c: Context) {
         // It restarts the server, which may have become healthy since, while another one failed.
         onlyIf: not(healthy(n)),
       }),
-      waitSettled("wait-all", [n], c.seen),
+      waitSettled("wait-all", [n], context.seen),
     ];
   }
   return [
-    { ...startOwn(n, c), ...rollback(n, c, former, installed) },
-    waitServed(n, c.seen, c.joinTimeoutMs, age),
+    { ...startOwn(n, context), ...rollback(n, context, former, installed) },
+    waitServed(n, context.seen, context.joinTimeoutMs, age),
     ...given(
       former !== installed && former !== undefined && installed,
-      (version) => [endUpgrade(n, version, c)],
+      (version) => [endUpgrade(n, version, context)],
     ),
   ];
 }
 
-const rollbackCommand = (c: Context, former: string, program: string): Command =>
-  sh`zk_put_back ${c.service} ${c.options.unit} ${c.options.config} ${howToReinstall(c, former)} ${program}`;
+const rollbackCommand = (context: Context, former: string, program: string): Command =>
+  sh`zk_put_back ${context.service} ${context.options.unit} ${context.options.config} ${
+    howToReinstall(context, former)
+  } ${program}`;
 
 function rollback(
-  n: HostNode,
-  c: Context,
+  node: HostNode,
+  context: Context,
   from: string | undefined,
   to: string | undefined,
 ): Pick<Step, "undo"> {
   if (from === undefined || to === undefined || from === to) return {};
-  const command = rollbackCommand(c, from, programId(c.options, to));
-  return { undo: { command, if: not(healthy(n)), effect: effect("restarts", n) } };
+  const command = rollbackCommand(context, from, programId(context.options, to));
+  return { undo: { command, if: not(healthy(node)), effect: effect("restarts", node) } };
 }

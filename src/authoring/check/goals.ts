@@ -141,7 +141,8 @@ function asksForEmptyData(probe: Probe): boolean {
 /** A command that is the same for every member, and runs on another node, removes the wrong member or none. */
 function anonymousRemoval(subject: Subject): readonly Finding[] {
   const [one, other] = subject.target.desired.slice(-2).map((node) => {
-    const { seen } = sampleCase(subject.target, "remove"), member = memberOn(seen, node.name);
+    const { seen } = sampleCase(subject.target, "remove");
+    const member = memberOn(seen, node.name);
     const steps = member === undefined ? [] : stepsOf(subject, { case: "remove", member, node }, seen);
     return steps.find(({ effect, on }) =>
       effect.does === "removes" && !("node" in on && on.node === node.name)

@@ -106,12 +106,14 @@ interface Calls {
 
 /** The scripts must have no syntax error. Each name is reported once. */
 export function checkCalls(scripts: readonly Script[], service: Service): Calls {
-  const functions = functionsByKind(scripts, service), known = new Set(functions.function);
+  const functions = functionsByKind(scripts, service);
+  const known = new Set(functions.function);
   const declared = [...service.programs ?? []].map((path) => path.slice(path.lastIndexOf("/") + 1));
-  const findings = new Map<string, Finding>(), binaries = new Set<string>();
+  const findings = new Map<string, Finding>();
+  const binaries = new Set<string>();
   for (const script of scripts) {
-    const tree = parse(script.text),
-      commands = script.kind === "function" ? commandsIn(tree) : reachedIn(tree, script.text);
+    const tree = parse(script.text);
+    const commands = script.kind === "function" ? commandsIn(tree) : reachedIn(tree, script.text);
     const available = new Set([...functions[script.kind], ...definedIn(tree)]);
     const tested = commands.filter(([name]) => name === "command" || name === "type").flat();
     const calls = commands.flatMap((words) => callsOf(words));

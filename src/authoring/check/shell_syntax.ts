@@ -62,7 +62,8 @@ function parserFault(text: string): Fault | undefined {
 
 function findingOf({ name, text, kind }: Script, { line, message }: Fault): Finding {
   const lines = text.trimEnd().split("\n").slice(0, line).map((one) => one.trim());
-  const last = lines.at(-1) ?? "", key = `${name.split(/[. ]/).at(-1)}:`;
+  const last = lines.at(-1) ?? "";
+  const key = `${name.split(/[. ]/).at(-1)}:`;
   // The file has placeholders where the text has values, and a short line such as `done` may be anywhere.
   const fragments = [lines.slice(-2).join("\n"), ...lines.slice(-4).toReversed().flatMap(beginningsOf)]
     .filter((one) => one.length >= 8);

@@ -64,7 +64,7 @@ export function differences(
       observed: observed.state,
     }];
   }
-  const nameOf = (m: Member) => m.node ?? m.id;
+  const nameOf = (member: Member) => member.node ?? member.id;
   const names = new Set([...predicted.members, ...observed.members].map(nameOf));
   const members = [...names].flatMap((name): readonly Difference[] => {
     const [p, o] = [predicted, observed].map((seen) => seen.members.find((m) => nameOf(m) === name));
@@ -74,8 +74,8 @@ export function differences(
   return [...nodes, ...members];
 }
 
-const idOf = (f: NodeFacts): string | undefined =>
-  typeof f.data.identity === "string" ? undefined : f.data.identity.memberId;
+const idOf = (facts: NodeFacts): string | undefined =>
+  typeof facts.data.identity === "string" ? undefined : facts.data.identity.memberId;
 
 type Fields = Readonly<Record<string, unknown>>;
 /** A value that a prediction leaves open: a plan's `<id of n4>`, or whose data it will be. */
@@ -97,13 +97,13 @@ function compare(
   });
 }
 
-function nodeFields(f: NodeFacts, leaving: boolean): Fields {
-  const { data, latch, intent, started } = f;
-  const on = f.unit.active === "active" || f.unit.active === "activating" ? "on" : "off";
+function nodeFields(facts: NodeFacts, leaving: boolean): Fields {
+  const { data, latch, intent, started } = facts;
+  const on = facts.unit.active === "active" || facts.unit.active === "activating" ? "on" : "off";
   return {
-    "unit.load": f.unit.load,
-    "unit.enabled": f.unit.enabled,
-    ...(leaving ? {} : { "unit.active": on, process: f.process, fenced: f.fenced }),
+    "unit.load": facts.unit.load,
+    "unit.enabled": facts.unit.enabled,
+    ...(leaving ? {} : { "unit.active": on, process: facts.process, fenced: facts.fenced }),
     "data.state": data.state,
     "data.identity": typeof data.identity === "string" ? data.identity : data.identity.memberId,
     "data.place": data.place === undefined ? undefined : `${data.place.dataPath} ${data.place.fsId}`,

@@ -145,8 +145,10 @@ export async function settled(
 
 /** What did not come as predicted, one line each; a change that was not completed among it. */
 export function mismatches({ case: kind, outcome, why, steps, plan }: WatchedChange): readonly string[] {
-  const line = (where: string, d: Difference) =>
-    `${kind}, ${where}: ${d.field} is ${JSON.stringify(d.observed)}, not ${JSON.stringify(d.predicted)}`;
+  const line = (where: string, difference: Difference) =>
+    `${kind}, ${where}: ${difference.field} is ${JSON.stringify(difference.observed)}, not ${
+      JSON.stringify(difference.predicted)
+    }`;
   return [
     ...(isComplete(outcome) ? [] : [`${kind}: ${outcome}: ${why}`]),
     ...steps.flatMap((step) => step.differences.map((d) => line(`${step.step} (${step.does})`, d))),

@@ -87,7 +87,8 @@ export class Suite {
   }
 
   async #play({ steps, empty, installed, losesWrites, spoilsHosts }: Scenario): Promise<void> {
-    const { bed } = this, version = installed?.(this.adapter.simulator?.versions ?? []);
+    const { bed } = this;
+    const version = installed?.(this.adapter.simulator?.versions ?? []);
     if (this.#isSpoilt && !this.#isBroken && this.#members) await bed.mustHaveWrites(this.#members, true);
     if (this.#isBroken || this.#isSpoilt || version !== undefined || (empty && this.#members !== undefined)) {
       await bed.reset(version);
@@ -102,7 +103,8 @@ export class Suite {
   }
 
   async #begin(): Promise<Scene> {
-    const { bed } = this, members = this.#members ?? bed.hosts.slice(0, 3);
+    const { bed } = this;
+    const members = this.#members ?? bed.hosts.slice(0, 3);
     if (this.#members === undefined) {
       bed.configure(members, {});
       const { code, text } = await bed.run(["apply"]);
@@ -117,7 +119,8 @@ export class Suite {
   }
 
   async #judge(scene: Scene): Promise<void> {
-    const { bed } = this, { members, ids } = scene;
+    const { bed } = this;
+    const { members, ids } = scene;
     assert.equal(members.length, 3, "a scenario ends with three members");
     await bed.mustBe(members);
     await bed.mustHaveWrites(members, false);

@@ -105,20 +105,20 @@ export class WrongResult extends Error {
   }
 }
 
-async function run(s: Scene, line: string): Promise<Result> {
-  const result = await s.bed.run(
-    [...s.fill(line).matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
+async function run(scene: Scene, line: string): Promise<Result> {
+  const result = await scene.bed.run(
+    [...scene.fill(line).matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
   );
   for (const e of result.events) {
-    if (e.event === "changeDone") s.suite.seen.cases.add(e.case);
-    if (e.event === "quorumLost") s.suite.seen.cases.add("quorumLost");
+    if (e.event === "changeDone") scene.suite.seen.cases.add(e.case);
+    if (e.event === "quorumLost") scene.suite.seen.cases.add("quorumLost");
   }
   return result;
 }
 
-function expect(s: Scene, result: Result, code: number, patterns: readonly string[]): void {
+function expect(scene: Scene, result: Result, code: number, patterns: readonly string[]): void {
   if (result.code !== code) throw new WrongResult(`exited with ${result.code}, not with ${code}`, result);
-  const missing = patterns.map((pattern) => s.fill(pattern)).find((pattern) =>
+  const missing = patterns.map((pattern) => scene.fill(pattern)).find((pattern) =>
     !new RegExp(pattern, "s").test(result.text)
   );
   if (missing !== undefined) throw new WrongResult(`printed nothing that matches ${missing}`, result);
@@ -149,16 +149,16 @@ export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[
   s.isOver = true;
 };
 
-function mustBeCases(s: Scene, done: readonly string[], expected: readonly string[], text: string): void {
+function mustBeCases(scene: Scene, done: readonly string[], expected: readonly string[], text: string): void {
   // A static ensemble restarts for its new member list, old data accumulates, and a replacement may end as its second half.
   const incidental = ["repairConfig", "prune", ...expected.includes("replace") ? ["add", "remove"] : []];
   // A service with learners may form a cluster of one, which the others join.
   if (expected.includes("bootstrap")) incidental.push("add");
   // A member that keeps running without its vote loses its latch in a change of its own.
-  if (s.suite.adapter.mustBeReleased) incidental.push("retire");
+  if (scene.suite.adapter.mustBeReleased) incidental.push("retire");
   // Where Quorate issues the certificates, a host gets its own before it joins.
-  if (s.suite.adapter.tls?.isAlwaysIssued) incidental.push("certificates");
-  if (s.suite.adapter.hasTasks) incidental.push("task");
+  if (scene.suite.adapter.tls?.isAlwaysIssued) incidental.push("certificates");
+  if (scene.suite.adapter.hasTasks) incidental.push("task");
   const relevant = done.filter((kind) => expected.includes(kind) || !incidental.includes(kind));
   const [found, wanted] = [[...new Set(relevant)].join(", "), expected.join(", ")];
   if (found !== wanted) throw new WrongResult(`ran the cases [${found}], not [${wanted}]`, { text });
@@ -167,9 +167,9 @@ const casesOf = ({ events }: Result): string[] =>
   events.flatMap((e) => e.event === "changeDone" ? e.case : []);
 
 /** Makes at most so many of the due changes, if the testbed checks effects. Returns their cases. */
-export async function watchChanges(s: Scene, most = 30): Promise<readonly string[]> {
-  const { adapter: { deviations = [] }, seen } = s.suite;
-  const watched = await s.bed.watchChanges?.(most) ?? [];
+export async function watchChanges(scene: Scene, most = 30): Promise<readonly string[]> {
+  const { adapter: { deviations = [] }, seen } = scene.suite;
+  const watched = await scene.bed.watchChanges?.(most) ?? [];
   for (const change of watched) {
     assert.deepEqual(
       mismatches(change).filter((line) => !deviations.some((known) => known.test(line))),
@@ -213,8 +213,8 @@ export const becomes = (roles: string, ...cases: readonly string[]): Step =>
 
 /** Each member is upgraded through all later versions of the adapter, or downgraded through all earlier ones. */
 export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (s) => {
-  const versions = s.suite.adapter.simulator?.versions ?? [],
-    policy = { upgrade: { downgrade: kind === "downgrade" } };
+  const versions = s.suite.adapter.simulator?.versions ?? [];
+  const policy = { upgrade: { downgrade: kind === "downgrade" } };
   // A plugin without versions must refuse any.
   const [, ...path] = versions.length < 2
     ? ["", "1.0"]
@@ -253,13 +253,16 @@ export const retired = (role: string): Step => async (s) => {
 
 /** More data was set aside on the host during this scenario. */
 export const hasDataAside = (role: string): Step => async (s) => {
-  const host = s.host(role), newest = (await s.bed.setAside(host)).at(-1);
+  const host = s.host(role);
+  const newest = (await s.bed.setAside(host)).at(-1);
   assert.ok(newest !== undefined && newest !== s.newestAside.get(host), `no data was set aside on ${host}`);
 };
 
 /** The member has a new id, unless the service keeps ids. */
 export const rejoined = (role: string): Step => async (s) => {
-  const host = s.host(role), before = s.ids.get(host), now = await s.bed.memberId(host);
+  const host = s.host(role);
+  const before = s.ids.get(host);
+  const now = await s.bed.memberId(host);
   assert.equal(
     now === before,
     s.suite.adapter.keepsIds ?? now === before,

@@ -47,7 +47,8 @@ export function definitionsIn(shell: string): Definitions | undefined {
 
 function functionOf({ command }: Statement, shell: string): ShellFunction | undefined {
   if (command.type !== "Function") return undefined;
-  const { pos, end } = command.body, nodes = nodesIn(command.body);
+  const { pos, end } = command.body;
+  const nodes = nodesIn(command.body);
   // A here-document that begins on the last line of a function follows the function.
   const following = nodes.filter((node) => node.type === "HereDoc").filter(({ body }) => body.pos >= end)
     .map(({ body, closing }) => shell.slice(body.pos, (closing ?? body).end));

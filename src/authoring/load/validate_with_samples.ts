@@ -84,7 +84,8 @@ function misorderedList(
   kind: Case,
   modules: Modules,
 ): Problem | undefined {
-  const backup = target.policy.backup !== false, text = modules.textOf(path);
+  const backup = target.policy.backup !== false;
+  const text = modules.textOf(path);
   for (const { variant, steps: forced } of rowOf(playbook?.[kind])?.lists ?? []) {
     const service = bindTo({ ...playbook, [kind]: forced });
     for (const { seen, change } of samplesOf(target, kind).filter((one) => !replacesItself(one.change))) {
@@ -192,7 +193,8 @@ function rehearseTask(
   { task, member, node }: Changes["task"],
   seen: Observation,
 ): void {
-  const own = tasks.find(({ name }) => name === task), host = seen.nodes[node.name];
+  const own = tasks.find(({ name }) => name === task);
+  const host = seen.nodes[node.name];
   own?.check?.(node);
   if (host !== undefined) own?.due({ seen, member, node, host, output: undefined, nowMs: 0 });
 }

@@ -195,7 +195,8 @@ export class HostTestbed implements Testbed {
   async mustHaveWrites(members: readonly string[]): Promise<void> {
     const { client } = this.site;
     if (client === undefined) return;
-    const concurrent = await client.stopWriting(), keys = [...client.keys, ...concurrent];
+    const concurrent = await client.stopWriting();
+    const keys = [...client.keys, ...concurrent];
     await onEach(members.map((name) => this.#host(name)), (host) =>
       this.#await(async () => {
         const missing = await client.firstMissing(host, keys);

@@ -78,7 +78,7 @@ export class FakeFleet {
     // A member that has never started is identified by its address. The plugin's URLs are not used.
     this.#service = {
       ...service,
-      claims: (m, n) => m.peerUrls.includes(urlOf(n.name)),
+      claims: (member, n) => member.peerUrls.includes(urlOf(n.name)),
       caughtUp: (learner) => learner.local,
       drift: () => ({ settings: {} }),
       derived: (key, seen, desired) => service.derived(key, seen, desired) ?? this.#inherited(key),
@@ -232,7 +232,7 @@ export class FakeFleet {
    */
   #inherited = (key: string): string | undefined =>
     key.split(":").some((part) => this.#former.has(part)) ? `<${key}>` : undefined;
-  #change(which: (m: RecordedMember) => boolean, over: Partial<RecordedMember>): void {
+  #change(which: (member: RecordedMember) => boolean, over: Partial<RecordedMember>): void {
     this.#members = this.#members.map((m) => which(m) ? { ...m, ...over } : m);
   }
   #latch(name: string): void {
@@ -241,7 +241,8 @@ export class FakeFleet {
     const voters = this.#members.filter((m) => m.role === "voter").map(nodeOf);
     host.latch = { clusterId, memberId: host.data, ...place, voters };
   }
-  #serves = (m: RecordedMember): boolean => m.role === "voter" && this.#host(nodeOf(m)).running;
+  #serves = (member: RecordedMember): boolean =>
+    member.role === "voter" && this.#host(nodeOf(member)).running;
   get #held(): boolean {
     const voters = this.#members.filter((m) => m.role === "voter");
     return voters.length > 0 && voters.filter(this.#serves).length > voters.length / 2;

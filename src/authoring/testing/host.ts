@@ -19,4 +19,4 @@ export class Host {
 }
 
 export const urlOf = (node: string): string => `fake://${node}`;
-export const nodeOf = (m: RecordedMember): string => m.peerUrls[0]?.slice("fake://".length) ?? "";
+export const nodeOf = (member: RecordedMember): string => member.peerUrls[0]?.slice("fake://".length) ?? "";

@@ -122,7 +122,8 @@ export async function applyTo(
       emit,
       reportsWaiting,
     );
-  const pass = { stop: stop.signal, parallel: flags.parallel }, isPlain = request === undefined;
+  const pass = { stop: stop.signal, parallel: flags.parallel };
+  const isPlain = request === undefined;
   const operator = operatorFor(cli, flags, report, read.services);
   const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator);
   const hostJobs = isPlain ? hostJobsFor(read) : undefined;
@@ -139,7 +140,7 @@ async function applyInTurn(
   run: Composition,
   wait: ApplyWait,
   report: Reporter,
-  emit: (h: Happening) => void,
+  emit: (happening: Happening) => void,
   reportsWaiting: boolean,
 ): Promise<number> {
   const { name } = run.service;

@@ -109,7 +109,8 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     hosts: await testHosts(run, checked.seen),
     management: undefined,
   };
-  const from = searchFlags(flags), selected = cli.env["QUORATE_CONFIG"];
+  const from = searchFlags(flags);
+  const selected = cli.env["QUORATE_CONFIG"];
   const areMembersGuessed = checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS);
   const invocation: Invocation = {
     search: from,

@@ -33,7 +33,8 @@ async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<numb
     [one],
     (manager, stop, { note }) =>
       manager.pass(async (run: Composition, emit) => {
-        const code = await backupWork(stop)(run, emit), { backups } = run;
+        const code = await backupWork(stop)(run, emit);
+        const { backups } = run;
         const newest = code === EXIT.ok && backups && scheduleOf(backups, Date.now()).newest;
         if (newest) {
           note(

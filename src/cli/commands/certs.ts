@@ -103,7 +103,8 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   const read = await selectServices(cli, flags, [service], false);
   if (action === "untrack") return await stopTracking(cli, flags, service, word);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const request = { do: "certs", phase: phase ?? "renew" } as const, [run] = composed.runs();
+  const request = { do: "certs", phase: phase ?? "renew" } as const;
+  const [run] = composed.runs();
   if (run === undefined || !hasSigner(run)) {
     say(cli, flags, [[
       ["red", "quorate: "],
@@ -113,7 +114,8 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   }
   if (action === "client") return await client(cli, flags, run, word);
   if (flags.dryRun) {
-    const requested = { ...run, request }, seen = await observe(run);
+    const requested = { ...run, request };
+    const seen = await observe(run);
     const listing = listingOf(requested, seen);
     const steps = isVerbose(flags) ? await plannedSteps(run, dueOn(requested, seen), seen) : [];
     await printDocument(

@@ -59,7 +59,8 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
   if (typeof found === "number") return found;
   if ("problems" in found) return tell(found.problems);
   const { config, service } = found;
-  const bound = serviceOf(config, service, service.playbook?.cases), target = targetIn(config)(service);
+  const bound = serviceOf(config, service, service.playbook?.cases);
+  const target = targetIn(config)(service);
   const result = await checkWithoutHosts(
     { service: bound, target, plugin: service.own && service.plugin },
     own.modules,

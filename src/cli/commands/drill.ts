@@ -92,7 +92,8 @@ async function runDrills(
   read: Selection,
   identity: string | undefined,
 ): Promise<{ readonly drills: readonly Drill[]; readonly code: number }> {
-  const dir = stateDir(cli, flags), { services } = read;
+  const dir = stateDir(cli, flags);
+  const { services } = read;
   const timeouts = services.flatMap(({ config: { alerts } }) =>
     alerts?.command === undefined ? [] : alerts.timeoutMs
   );
@@ -101,7 +102,9 @@ async function runDrills(
     : await launcher(cli, flags, read.path, Math.max(...timeouts));
   await using composed = compose(services, dir, cli, viaSsh(cli, flags));
   using session = openSession(cli, { ...flags, output: "text" });
-  const { warn, onEvent } = session.report, stop = session.stop.signal, events: Event[] = [];
+  const { warn, onEvent } = session.report;
+  const stop = session.stop.signal;
+  const events: Event[] = [];
   const manager = managerOf(composed, dir, {
     warn,
     onEvent(event) {

@@ -68,7 +68,8 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
   return await managerOf(composed, dir, { onEvent: () => {}, warn }).pass(async (run, emit) => {
     // The timer's check must not make the command fail.
     for (const began = clock.now();; await clock.sleep(POLL_MS)) {
-      const end = await forgetCluster(run, clusterId, confirm, emit, stop), ms = clock.now() - began;
+      const end = await forgetCluster(run, clusterId, confirm, emit, stop);
+      const ms = clock.now() - began;
       if (end.kind === "busy" && !asked && ms <= CHECK_MS) continue;
       if (end.kind === "forgotten") {
         emit({ event: "runEnded", outcome: "converged", changed: end.remains.nodes.length, ms });

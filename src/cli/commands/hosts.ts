@@ -29,7 +29,7 @@ async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
 async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
   const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await checkHosts(run) })));
-  const looks = await Promise.all(configs.flatMap((config, i) =>
+  const looks = await Promise.all(configs.flatMap((config, index) =>
     config.nodes.map(async (node) => {
       const here = services.filter(({ configPath, target }) =>
         configPath === config.path && target.nodes.some((one) => one.name === node.name)
@@ -45,7 +45,7 @@ async function look({ configs }: Configs, runs: readonly Composition[]): Promise
       const units = here.map(({ service }) => placedOn(service, node).unit);
       const hasPolicy = here.some(({ target }) => target.policy.reboot !== undefined);
       const automatic = fleet === undefined ? [] : await automaticStops(fleet, node.name, units, hasPolicy);
-      return { key: names[i]?.get(node.name), node, glimpses, automatic };
+      return { key: names[index]?.get(node.name), node, glimpses, automatic };
     })
   ));
   return [...Map.groupBy(looks, ({ key }) => key).values()].flatMap(([first, ...others]) =>

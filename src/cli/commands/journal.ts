@@ -116,7 +116,8 @@ const INCIDENT = /^\d{8}-\d{6}$/;
 
 /** The histories of one service, or of all. */
 async function histories(dir: string, service?: string, sinceMs?: number): Promise<readonly History[]> {
-  const nowMs = Date.now(), all: History[] = [];
+  const nowMs = Date.now();
+  const all: History[] = [];
   for (const name of await recordedServices(dir)) {
     if (name === (service ?? name)) {
       all.push(await readHistory(dir, name, { sinceMs, nowMs, withoutBackups: true }));

@@ -70,7 +70,8 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
     }
     // One word is a line for the shell.
     const command = words.length === 1 ? words.join("") : words.map(quote).join(" ");
-    const work = { do: "runOnHost", command, timeoutMs: forMs } as const, token = newToken();
+    const work = { do: "runOnHost", command, timeoutMs: forMs } as const;
+    const token = newToken();
     const request = { token, by: operatorOf(cli), why, forMs, extend, work: boot && work };
     if (flags.dryRun) return await showRuns(cli, flags, read.services, host.maintenanceRuns(request));
     const code = await host.maintain(request);

@@ -41,7 +41,8 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
   const listed = read.services.flatMap(({ service }) => [...service.members, ...service.spares ?? []]);
   const wanted = new Set(names.length > 0 ? names : listed.map((n) => n.name));
   const nodes = [...wanted].map((name) => hostNamed(read, name));
-  const { ifNeeded, dryRun } = flags, dir = stateDir(cli, flags);
+  const { ifNeeded, dryRun } = flags;
+  const dir = stateDir(cli, flags);
   await using lock = await progressLock(dir);
   if (lock === undefined) {
     throw new Exit(exitCodeOf.unfinished, "another run is rebooting hosts; try again when it has ended");

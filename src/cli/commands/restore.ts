@@ -82,8 +82,11 @@ async function choose(
   readSnapshot: SnapshotReader,
   rollback: Rollback | undefined,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
-  const { name, policy: { backup } } = chosen.service, { snapshot, identity } = flags, nowMs = Date.now();
-  const dir = stateDir(cli, flags), backups = backupsOf(chosen, dir, cli.ssh);
+  const { name, policy: { backup } } = chosen.service;
+  const { snapshot, identity } = flags;
+  const nowMs = Date.now();
+  const dir = stateDir(cli, flags);
+  const backups = backupsOf(chosen, dir, cli.ssh);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
   const kept = await listSnapshots(dir, name, backup === false ? undefined : backup.dir);
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
@@ -165,7 +168,9 @@ async function prepare(
   { service, target, outside }: ServiceRun,
   chosen: Chosen,
 ): Promise<Prepared> {
-  const { cannotRestore } = service, { readSnapshot } = chosen.service.plugin, { snapshot, foreign } = flags;
+  const { cannotRestore } = service;
+  const { readSnapshot } = chosen.service.plugin;
+  const { snapshot, foreign } = flags;
   if (readSnapshot === undefined || cannotRestore === undefined) {
     const missing = missingFor("restore", service) ?? "it has no `readSnapshot`";
     throw failed(`the plugin ${service.plugin} cannot restore a snapshot: ${missing}`);
@@ -179,7 +184,8 @@ async function prepare(
     readSnapshot,
     (await outside.store.readMemory()).committed?.rollback,
   );
-  const { revisions } = stored, candidates = remote === undefined ? stored.candidates : [remote];
+  const { revisions } = stored;
+  const candidates = remote === undefined ? stored.candidates : [remote];
   const paths = candidates.map((one) => one.path);
   const [path] = paths;
   if (path === undefined) return await withoutSnapshot({ service, target, outside }, flags.gone ?? []);

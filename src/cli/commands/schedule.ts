@@ -121,7 +121,8 @@ class ScheduleError extends Error {
 }
 
 async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
-  const installed = find(machine, []), before = installed.map(askedOf).find((one) => one !== undefined);
+  const installed = find(machine, []);
+  const before = installed.map(askedOf).find((one) => one !== undefined);
   const kind = flags.with ?? kindOf(installed) ?? (runsSystemd(machine) ? "systemd" : "cron");
   const settings = settingsOf(cli, flags, kind, before);
   // A config that was moved since is searched for, as at the first installation.
@@ -131,7 +132,8 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   if (read === undefined || read.broken > 0) return EXIT.config;
   const { configs } = read;
   const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
-  const asked = { ...settings, config: path }, { everyMs, listen } = asked;
+  const asked = { ...settings, config: path };
+  const { everyMs, listen } = asked;
   const wanted = filesOf(scheduleOf(asked, configs), kind);
   if (typeof wanted === "string") return failed(cli, flags, wanted);
   const found = find(machine, wanted);
@@ -199,8 +201,8 @@ export function settingsOf(
 
 /** A `watch` that cannot listen exits, and then repairs nothing. The installed one may hold the port until it is restarted. */
 function whyUnusable(listen: string, installed: string | undefined): string | undefined {
-  const address = addressOf(listen),
-    isOurs = installed !== undefined && addressOf(installed).port === address.port;
+  const address = addressOf(listen);
+  const isOurs = installed !== undefined && addressOf(installed).port === address.port;
   try {
     Deno.listen({ ...address, ...isOurs && { port: 0 } }).close();
     return undefined;

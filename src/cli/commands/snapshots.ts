@@ -29,7 +29,8 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
   const listed: ServiceSnapshots[] = [];
   const errors: string[] = [];
   for (const chosen of read.services) {
-    const { service } = chosen, backups = backupsOf(chosen, dir, cli.ssh);
+    const { service } = chosen;
+    const backups = backupsOf(chosen, dir, cli.ssh);
     const verified = new Map(
       backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
     );

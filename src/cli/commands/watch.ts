@@ -67,7 +67,8 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     const configs = state.configs = flags.listen
       ? read.configs.map((one) => withMetrics(one, dir))
       : read.configs;
-    const files = await filesOf(cli, path, configs), stamp = stampOf(files);
+    const files = await filesOf(cli, path, configs);
+    const stamp = stampOf(files);
     // The error may be in a file that only the new config names, so its correction changes none of `files`.
     const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
     const work = state.isValid ? apply : refuse(path);

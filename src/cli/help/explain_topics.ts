@@ -55,13 +55,13 @@ function paragraph(markdown: string): readonly Line[] {
 export function keyText(name: string): readonly Line[] | undefined {
   const found = keys().filter(({ path }) => matchesPath(name.split("."), path.split(".")));
   if (found.length === 0) return undefined;
-  return found.flatMap(({ path, plugin, value, default: usual, about }, i): readonly Line[] => {
+  return found.flatMap(({ path, plugin, value, default: usual, about }, index): readonly Line[] => {
     const below = keys().filter((one) => one.path.startsWith(`${path}.`) && one.plugin === plugin);
     const kind = [value, usual === "" || usual === "needed" ? usual : `default ${usual}`].filter((t) =>
       t !== ""
     );
     return [
-      ...(i === 0 ? [] : [blank]),
+      ...(index === 0 ? [] : [blank]),
       [["bold", path], [
         "dim",
         `  ${kind.join(", ").replaceAll("`", "")}${plugin === undefined ? "" : `, of ${plugin}`}`,
@@ -83,8 +83,8 @@ const keys = () =>
 /** Whether the typed words match the end of the path. Any word matches NAME. */
 const matchesPath = (typed: readonly string[], path: readonly string[]): boolean =>
   typed.length <= path.length &&
-  typed.every((word, i) => {
-    const there = path[path.length - typed.length + i];
+  typed.every((word, index) => {
+    const there = path[path.length - typed.length + index];
     return there === word || (there === "NAME" && typed.length > 1);
   });
 

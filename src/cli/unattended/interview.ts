@@ -83,7 +83,8 @@ export class Interview {
 
   /** Adds the answer to the choices. A wrong flag ends the command; after a wrong line, the question is asked again. */
   async settle(question: Question): Promise<void> {
-    const { flag, text, fallback, isList } = question, given = valuesOf(this.flags, flag);
+    const { flag, text, fallback, isList } = question;
+    const given = valuesOf(this.flags, flag);
     const isAsked = given === undefined && this.isInteractive && text !== undefined;
     for (;;) {
       const line = isAsked ? this.ask(text, fallback) : fallback ?? NONE;
@@ -115,8 +116,8 @@ export class Interview {
     const name = parseConfig(this.adopted, this.file, configFormat, this.named).config?.services[0]?.name ??
       "";
     const text = withChoices(this.adopted, name, choices);
-    const { config, problems } = parseConfig(text, this.file, configFormat, this.named),
-      service = config?.services[0];
+    const { config, problems } = parseConfig(text, this.file, configFormat, this.named);
+    const service = config?.services[0];
     if (config !== undefined && service !== undefined) return { config, service, text };
     throw new BadAnswer(problems.filter((one) => one.severity === "error").map(problemText).join("; "));
   }
@@ -126,7 +127,8 @@ export class Interview {
     if (first === undefined || [first, ...rest].includes(NONE)) {
       throw new BadAnswer("give either values or none");
     }
-    const choices = { ...this.choices, ...await read([first, ...rest]) }, chosen = this.config(choices);
+    const choices = { ...this.choices, ...await read([first, ...rest]) };
+    const chosen = this.config(choices);
     const { cwd, env } = this.cli;
     const [mistake] = [
       ...(await mistakesIn(chosen.config)).filter(({ place }) => place.includes("policy")),

@@ -39,7 +39,8 @@ export async function askAll(
   interview: Interview,
   hosts: Hosts,
 ): Promise<{ readonly key: NewKey | undefined; readonly notes: readonly SetupProblem[] }> {
-  const { plugin, policy } = interview.config().service, mayChange = policy.readOnly === undefined;
+  const { plugin, policy } = interview.config().service;
+  const mayChange = policy.readOnly === undefined;
   if (mayChange) await askSpares(interview, hosts);
   if (plugin.backup) await askBackups(interview);
   const key = interview.choices.copyTo && await askEncryption(interview);
@@ -123,7 +124,8 @@ async function askBackups(interview: Interview): Promise<void> {
 
 /** A listing proves the login and the path. The first backup proves that the target can be written to. */
 async function listTargets({ cli, flags }: Interview, chosen: Chosen): Promise<void> {
-  const state = stateDir(cli, flags), backups = backupsOf(chosen, state, cli.ssh);
+  const state = stateDir(cli, flags);
+  const backups = backupsOf(chosen, state, cli.ssh);
   if (backups === undefined) return;
   for (const target of backups.policy.copyTo ?? []) {
     const { url } = target;
@@ -146,7 +148,8 @@ async function askEncryption(interview: Interview): Promise<NewKey | undefined> 
       throw new BadAnswer(`${path} is in use; name a new file for the private key`);
     }
     const { generateIdentity, identityToRecipient } = await import("age-encryption");
-    const identity = await generateIdentity(), recipient = await identityToRecipient(identity);
+    const identity = await generateIdentity();
+    const recipient = await identityToRecipient(identity);
     key = { path, text: `# public key: ${recipient}\n${identity}\n` };
     return { encryptTo: [...interview.choices.encryptTo ?? [], recipient] };
   };
@@ -180,8 +183,8 @@ function askAlerts(interview: Interview): Promise<void> {
     text: "Receiver of alerts: the URL of a webhook, the absolute path of a program, or none",
     read(values) {
       const programs = values.filter((one) => one.startsWith("/"));
-      const webhooks = values.filter((one) => /^https?:\/\//.test(one) && URL.canParse(one)),
-        [webhook] = webhooks;
+      const webhooks = values.filter((one) => /^https?:\/\//.test(one) && URL.canParse(one));
+      const [webhook] = webhooks;
       if (programs.length + webhooks.length < values.length) {
         throw new BadAnswer("a receiver is an http or https URL, or the absolute path of a program");
       }
@@ -230,8 +233,8 @@ function askZones(interview: Interview): Promise<void> {
 
 /** Flags that had no effect, and choices that protect less than they seem to. */
 function* notesOn(interview: Interview): Generator<SetupProblem> {
-  const { flags, choices: { copyTo = [], encryptTo, drill, alerts } } = interview,
-    { service } = interview.config();
+  const { flags, choices: { copyTo = [], encryptTo, drill, alerts } } = interview;
+  const { service } = interview.config();
   const unused: readonly (readonly [isUnused: boolean, names: readonly FlagName[], why: string])[] = [
     [
       service.policy.readOnly !== undefined && !flags.spare?.includes(NONE),

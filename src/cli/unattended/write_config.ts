@@ -15,7 +15,8 @@ import type { NewKey } from "./questions.ts";
 
 /** Only the owner can read the key, and a config that has the URL of a webhook. Returns notes for the operator. */
 export async function writeFiles(interview: Interview, key: NewKey | undefined): Promise<readonly Line[]> {
-  const { cli, flags, file } = interview, { config, text } = interview.config();
+  const { cli, flags, file } = interview;
+  const { config, text } = interview.config();
   // The key comes first, so that no config encrypts for a key that is lost.
   if (key !== undefined) await writeNew(cli, key.path, key.text, 0o600);
   try {

@@ -92,7 +92,8 @@ export function afterOwnSteps(steps: readonly Step[]): Step | undefined {
 function joinOf({ target }: ServiceRun, seen: Observation, node: HostNode): Change | undefined {
   if (seen.state === "never-formed") return { case: "bootstrap", nodes: target.desired, token: "" };
   if (seen.state !== "held") return undefined;
-  const member = memberOn(seen, node.name), state = seen.nodes[node.name]?.data.state;
+  const member = memberOn(seen, node.name);
+  const state = seen.nodes[node.name]?.data.state;
   if (member === undefined) return { case: "add", node };
   return member.role === "voter" && (state === "empty" || state === "blank" || state === "damaged")
     ? { case: "repairWiped", member, node }
@@ -107,7 +108,8 @@ export async function lackingNodes(
   const { service, target } = run;
   if (target.policy.readOnly !== undefined) return {};
   const found = await Promise.all(target.desired.map(async (node) => {
-    const change = joinOf(run, seen, node), refusal = change && await lackingOn(run, change, seen, node);
+    const change = joinOf(run, seen, node);
+    const refusal = change && await lackingOn(run, change, seen, node);
     if (change === undefined || refusal === undefined) return [];
     const steps = stepsFor(service, target, change, stepContext(target, seen));
     return afterOwnSteps(steps) === undefined ? [[node.name, refusal] as const] : [];

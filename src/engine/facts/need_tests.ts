@@ -35,7 +35,8 @@ export async function tryNeeds(
   node: HostNode,
   needs: readonly Need[],
 ): Promise<readonly { readonly result: ReadinessResult; readonly refusal: Refusal | undefined }[]> {
-  const { service } = run, { name, unit, dataDir } = placedOn(service, node);
+  const { service } = run;
+  const { name, unit, dataDir } = placedOn(service, node);
   const tests = needs.flatMap((need) => {
     // The `prelude` of a plugin for 0.3.0 recognizes a test by the first variable.
     const command =

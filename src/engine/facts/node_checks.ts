@@ -182,7 +182,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
     async peers(service, members, from, maxAgeMs) {
       const key = (member: RecordedMember) => `${service.name} ${member.id}`;
-      const askedAt = clock.now(), names = from.map(({ name }) => name);
+      const askedAt = clock.now();
+      const names = from.map(({ name }) => name);
       const isKnownDead = (member: RecordedMember) => {
         const { at = -Infinity, deadFor } = peerReports.get(key(member)) ?? {};
         return deadFor !== undefined && askedAt - at < maxAgeMs &&

@@ -28,7 +28,7 @@ interface RefreshOptions {
 
 /** The members about which one refresh may ask their peers, and the answers so far by member id. */
 interface PeerQuestion {
-  readonly concerns: (m: Member) => boolean;
+  readonly concerns: (member: Member) => boolean;
   readonly maxAgeMs: number;
   readonly answers: Map<string, Tri>;
 }

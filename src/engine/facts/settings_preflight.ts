@@ -81,7 +81,8 @@ async function ask(
       } was not checked on ${node.name}: ${answer.untested}`,
     };
   }
-  const { ignored, known, rejected } = answer, [first] = ignored;
+  const { ignored, known, rejected } = answer;
+  const [first] = ignored;
   const renames = ignored.flatMap((key) => {
     const meant = nearest(key, known) ??
       known.find((one) => one.endsWith(`.${key}`) || key.endsWith(`.${one}`));
@@ -162,7 +163,8 @@ async function causeAmong(
   written: Written,
   evidence: string,
 ): Promise<Refusal | undefined> {
-  const { node, settings } = written, keys = Object.keys(settings);
+  const { node, settings } = written;
+  const keys = Object.keys(settings);
   if (change.case !== "repairConfig") return (await ask(run, written)).rejected;
   if (memberOn(seen, node.name)?.health !== "healthy") return undefined;
   const placed = placedOn(run.service, node);

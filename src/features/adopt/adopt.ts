@@ -139,9 +139,9 @@ async function adoptService(
   const unseen = all.flatMap((host, i) =>
     host.trouble === undefined ? [] : [{ name: last.names[i] ?? host.name, trouble: host.trouble }]
   );
-  const guessed = all.flatMap((host, i) => {
+  const guessed = all.flatMap((host, index) => {
     const reasons = last.guessed.get(host);
-    return reasons === undefined ? [] : [{ node: last.names[i] ?? host.name, host, reasons }];
+    return reasons === undefined ? [] : [{ node: last.names[index] ?? host.name, host, reasons }];
   });
   const unlike = guessed.flatMap(({ node, host, reasons }) => otherUnit(node, host, reasons, best.plan.seen));
   if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike };
@@ -220,7 +220,8 @@ async function bestOf(
 ): Promise<Refused | Candidate> {
   const failures = (one: Candidate): number => failuresIn(one.readiness).length;
   const answers = (one: Refused | Candidate): number => "kind" in one ? 0 : answersIn(one.plan.seen);
-  let likeliest: Refused | Candidate | undefined, best: Candidate | undefined;
+  let likeliest: Refused | Candidate | undefined;
+  let best: Candidate | undefined;
   for (const text of texts) {
     const planned = await planWithRetries(plan, adopt, text);
     const one = "kind" in planned

@@ -36,8 +36,8 @@ export function candidateConfigs(
   const guessed = guessedHosts(plugin.adopt, hosts, wishes);
   const readAs = (names: readonly string[]) =>
     plugin.adopt.read(
-      hosts.map((h, i) => ({
-        name: names[i] ?? "",
+      hosts.map((h, index) => ({
+        name: names[index] ?? "",
         asks: guessed.has(h) ? undefined : h.asks,
         member: h.member,
       })),
@@ -52,20 +52,20 @@ export function candidateConfigs(
     : forCluster(before.filter(({ kind }) => kind === "stop"));
   if (stops.length > 0) return { texts: [], names: [], remarks: stops, guessed };
   const named = new Set(from.map((f) => f.host));
-  const names = namesFor(hosts.map(({ asks, member, place }, i) => [
+  const names = namesFor(hosts.map(({ asks, member, place }, index) => [
     shortName(asks?.hostname?.out),
     named.has(place.host) ? place.host : undefined,
     member?.name,
-    addresses[i],
+    addresses[index],
     place.host,
   ]));
   // Read again, so that options and remarks use the node names of the config.
   const { options, nodeOptions, problems } = readAs(names);
   const remarks = forCluster(problems);
-  const nodes = hosts.map((h, i): AdoptedNode => ({
-    name: names[i] ?? h.name,
+  const nodes = hosts.map((h, index): AdoptedNode => ({
+    name: names[index] ?? h.name,
     host: h.place.host,
-    address: h.newAddress ?? addresses[i] ?? h.place.host,
+    address: h.newAddress ?? addresses[index] ?? h.place.host,
     port: h.place.port,
     comment: commentOf(h, guessed.has(h)),
   }));
@@ -80,11 +80,11 @@ export function candidateConfigs(
     unconfirmed,
   };
   return {
-    texts: options.map((candidate, i) =>
+    texts: options.map((candidate, index) =>
       adoptedText({
         ...config,
         options: withOverrides(candidate, wishes),
-        nodeOptions: withoutOverridden(nodeOptions?.[i] ?? {}, wishes),
+        nodeOptions: withoutOverridden(nodeOptions?.[index] ?? {}, wishes),
       })
     ),
     names,

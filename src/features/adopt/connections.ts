@@ -14,7 +14,8 @@ export interface Connections extends AsyncDisposable {
 export function connections(open: (targets: readonly SshTarget[]) => Fleet): Connections {
   const opened = new Map<string, { readonly fleet: Fleet; readonly name: string }>();
   const to = (target: SshTarget) => {
-    const { host, ssh: { user, port, become } } = target, key = JSON.stringify([host, user, port, become]);
+    const { host, ssh: { user, port, become } } = target;
+    const key = JSON.stringify([host, user, port, become]);
     const one = opened.get(key) ?? { fleet: open([target]), name: target.name };
     opened.set(key, one);
     return one;

@@ -88,7 +88,8 @@ export async function findMembers(
     hosts = more;
     if (hasNews) continue;
     if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
-    const notes = unconfirmedNotes(seen, plugin.adopt), newest = newestList(lists);
+    const notes = unconfirmedNotes(seen, plugin.adopt);
+    const newest = newestList(lists);
     if (newest === undefined) {
       return refusedLogins(hosts) ??
         { hosts, notes, doubts: [ONLY_SETTINGS], unconfirmed: "the settings on the hosts" };
@@ -98,15 +99,15 @@ export async function findMembers(
       const identity = view?.identity ?? data?.identity;
       return typeof identity === "object" && data?.state !== "pristine" ? identity.memberId : undefined;
     };
-    const isUnidentified = (h: Host): boolean =>
-      h.isStopped === true && idOn(h) === undefined &&
-      !newest.members.some((m) => isAt(search, h, addressOf(search, m)));
+    const isUnidentified = (host: Host): boolean =>
+      host.isStopped === true && idOn(host) === undefined &&
+      !newest.members.some((m) => isAt(search, host, addressOf(search, m)));
     // A copied disk has the id of another member, so the address counts first. A name counts only where neither identifies a host.
-    const hostFor = (m: RecordedMember): Host | undefined =>
-      hosts.find((h) => h.asks !== undefined && isAt(search, h, addressOf(search, m))) ??
-        hosts.find((h) => idOn(h) === m.id) ??
-        hosts.find((h) => isUnidentified(h) && nodeOf(h) === m.name) ??
-        hosts.find((h) => isAt(search, h, addressOf(search, m)));
+    const hostFor = (member: RecordedMember): Host | undefined =>
+      hosts.find((h) => h.asks !== undefined && isAt(search, h, addressOf(search, member))) ??
+        hosts.find((h) => idOn(h) === member.id) ??
+        hosts.find((h) => isUnidentified(h) && nodeOf(h) === member.name) ??
+        hosts.find((h) => isAt(search, h, addressOf(search, member)));
     const memberOn = (host: Host) => newest.members.find((m) => hostFor(m) === host);
     const unconfirmed = `the member list stored on ${newest.nodes.join(", ")}`;
     return await ofList(search, hosts, named.length, newest.members, memberOn, { notes, unconfirmed });

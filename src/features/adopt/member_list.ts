@@ -103,7 +103,8 @@ export async function readRecord(
     if (seen === undefined || answersIn(planned.seen) >= answersIn(seen)) ({ seen } = planned);
   }
   if (seen === undefined) throw new RangeError("Cannot read the member list without a config");
-  const nodes = Object.values(seen.nodes), [first] = nodes;
+  const nodes = Object.values(seen.nodes);
+  const [first] = nodes;
   if (first !== undefined && nodes.every((n) => n.view?.pristine === "yes" || n.data.state === "pristine")) {
     return stop(
       `${first.node} runs only the package's default setup: one member on localhost that has never been ` +

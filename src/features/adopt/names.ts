@@ -18,8 +18,9 @@ export function namesFor(hosts: readonly Candidates[]): readonly string[] {
   const taken = new Set<string>();
   const numbered = (n: number): string =>
     taken.has(`node${n}`) || able.flat().includes(`node${n}`) ? numbered(n + 1) : `node${n}`;
-  return able.map((own, i) => {
-    const name = own.find((c) => able.every((other, k) => k === i || !other.includes(c))) ?? numbered(i + 1);
+  return able.map((own, index) => {
+    const name = own.find((c) => able.every((other, k) => k === index || !other.includes(c))) ??
+      numbered(index + 1);
     taken.add(name);
     return name;
   });

@@ -61,7 +61,8 @@ const managedOn = ({ answers }: Probed): readonly Managed[] =>
   });
 
 function hasUnmanagedService(host: Probed, { name, adopt }: Adopter): boolean {
-  const asks = host.answers.get(name) ?? {}, managed = managedOn(host).map(({ pid }) => pid);
+  const asks = host.answers.get(name) ?? {};
+  const managed = managedOn(host).map(({ pid }) => pid);
   if (stoppedUnitsOf(asks).some(({ isWanted }) => isWanted)) return true;
   // A plugin can find its service without a process, as in kubeadm's manifest.
   const processes = processesOf(asks);

@@ -26,7 +26,8 @@ export const NAME_IT =
 
 /** A probed host, with the answers for the service. */
 export function hostOf({ plugin: { name, adopt }, wishes }: Search, probed: Probed): Host {
-  const host = hostForPlugin(name, probed), { asks } = host;
+  const host = hostForPlugin(name, probed);
+  const { asks } = host;
   if (asks === undefined) return host;
   const processes = processesOf(asks);
   const isOtherUnit = wishes.unit !== undefined && processes.length > 0 &&
@@ -60,7 +61,8 @@ export async function withHostsAt(
   );
   const hosts = [...known];
   for (const host of await probe(search, others.map((address) => ({ name: address, address })))) {
-    const at = hosts.findIndex((other) => isSame(host, other)), same = hosts[at];
+    const at = hosts.findIndex((other) => isSame(host, other));
+    const same = hosts[at];
     if (same === undefined) hosts.push(host);
     else hosts[at] = { ...same, aliases: [...same.aliases ?? [], host.place.host] };
   }
@@ -99,9 +101,11 @@ export async function hostsOfMembers(
   if (nowhere.length > 0) {
     return {
       kind: "unkeepable",
-      remarks: nowhere.map((m) => ({
+      remarks: nowhere.map((member) => ({
         kind: "stop",
-        evidence: `the host of ${nameOf(m)} cannot be found from its peer URL ${m.peerUrls.join(",")}`,
+        evidence: `the host of ${nameOf(member)} cannot be found from its peer URL ${
+          member.peerUrls.join(",")
+        }`,
         unblock: "name its host as well: --from HOST",
       })),
     };
@@ -110,8 +114,8 @@ export async function hostsOfMembers(
     const address = addressOf(search, member) ?? "";
     return { name: `${nameOf(member)} at ${address}`, address };
   });
-  const found = (await probe(search, places)).flatMap((host, i) => {
-    const member = rest[i];
+  const found = (await probe(search, places)).flatMap((host, index) => {
+    const member = rest[index];
     return member === undefined ? [] : [{ ...host, member }];
   });
   const hosts = members.flatMap((m) => [...known, ...found].find((h) => h.member?.id === m.id) ?? []);
@@ -127,4 +131,4 @@ export function refusedLogins(hosts: readonly Host[]): Refused | undefined {
   };
 }
 
-const nameOf = (m: RecordedMember): string => `member ${m.name === "" ? m.id : m.name}`;
+const nameOf = (member: RecordedMember): string => `member ${member.name === "" ? member.id : member.name}`;

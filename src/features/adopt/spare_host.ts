@@ -29,7 +29,8 @@ export async function checkSpares(
   { ssh, nodes }: Config,
   hosts: readonly Named[],
 ): Promise<readonly Spare[] | string> {
-  const member = nodes[0]?.address ?? "", usesIps = isIP(member) !== 0;
+  const member = nodes[0]?.address ?? "";
+  const usesIps = isIP(member) !== 0;
   // The source address of the route to a member is the spare's address on the service's network.
   const probe = { name: "spare", probe: usesIps ? `ask route 5 ip -o route get ${quote(member)}` : "" };
   const login = { user: ssh.user, become: ssh.become };

@@ -57,7 +57,8 @@ export function otherUnit(
   reasons: readonly SetupProblem[],
   seen: Observation,
 ): readonly SetupProblem[] {
-  const facts = seen.nodes[node], units = stoppedUnitsOf(asks);
+  const facts = seen.nodes[node];
+  const units = stoppedUnitsOf(asks);
   if (!facts?.reached || (facts.unit.load === "loaded" && facts.unit.enabled !== "disabled")) return [];
   // The only unit of the host is the one in the config, and `apply` does not start it while it is disabled.
   if (units.length === 0 || (units.length === 1 && facts.unit.load === "loaded")) return [];

@@ -30,7 +30,8 @@ export interface Choices {
 /** `text` is a config of `init --from`, whose only service has this name. */
 export function withChoices(text: string, service: string, choices: Choices): string {
   const { spares = [], zones = {}, backupEvery, copyTo, encryptTo, defrag, rebootWindow, drill } = choices;
-  const doc = parseDocument(text), own = ["services", service];
+  const doc = parseDocument(text);
+  const own = ["services", service];
   const set = (path: readonly string[], value: unknown, { flow = false, comment = "" } = {}): void => {
     if (value === undefined) return;
     doc.setIn(path, Object.assign(doc.createNode(value, { flow }), comment && { comment: ` ${comment}` }));

@@ -50,7 +50,8 @@ export function newestList(
 
 /** What keeps Quorate from reading the member list, if that is not simply the missing quorum. */
 export function unconfirmedNotes(seen: Observation, adopt: Discovery): readonly SetupProblem[] {
-  const causes = causesIn(seen), nodes = Object.values(seen.nodes);
+  const causes = causesIn(seen);
+  const nodes = Object.values(seen.nodes);
   const evidence = `the list of members could not be read: ${whyUnread(seen)}`;
   if (causes !== undefined) {
     return [{ kind: "note", evidence: `${evidence}; ${causes.evidence}`, unblock: causes.cure }];

@@ -23,7 +23,7 @@ import { certificateExpiry, databaseFull } from "./limits.ts";
 import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
 import { type Situation, votersOf } from "./situation.ts";
 
-const ROWS: Readonly<Record<AuditEvent, (s: Situation) => readonly AuditFinding[]>> = {
+const ROWS: Readonly<Record<AuditEvent, (situation: Situation) => readonly AuditFinding[]>> = {
   processCrash,
   diskLoss,
   hostLoss,
@@ -37,11 +37,13 @@ const ROWS: Readonly<Record<AuditEvent, (s: Situation) => readonly AuditFinding[
 };
 
 /** `verdict` is that of the service as it is now. */
-export function auditOf(s: Situation, verdict: Verdict): Audit {
-  const { seen } = s.checked, { name, plugin } = s.run.service;
+export function auditOf(situation: Situation, verdict: Verdict): Audit {
+  const { seen } = situation.checked;
+  const { name, plugin } = situation.run.service;
   const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
-  const { state } = seen, [problem] = [...seen.conflicts, ...refusals];
-  const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(s).length > 0;
+  const { state } = seen;
+  const [problem] = [...seen.conflicts, ...refusals];
+  const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(situation).length > 0;
   const unclear: AuditFinding = {
     outcome: "unknown",
     evidence: state === "held" ? "the state of the cluster is unclear" : stateText(state),
@@ -53,16 +55,16 @@ export function auditOf(s: Situation, verdict: Verdict): Audit {
     plugin,
     state,
     quorum: seen.quorum,
-    assessment: reassess(s.run, { ...s.checked, verdict }),
-    management: managementText(s),
+    assessment: reassess(situation.run, { ...situation.checked, verdict }),
+    management: managementText(situation),
     ...otherOwner.length > 0 && { otherOwner },
-    complete: isClear && s.readiness !== undefined &&
-      voters(seen).every(({ node = "" }) => s.hosts[node] !== undefined),
+    complete: isClear && situation.readiness !== undefined &&
+      voters(seen).every(({ node = "" }) => situation.hosts[node] !== undefined),
     rows: auditEvents.map((event) =>
-      rowOf(event, isClear || event === "managerLoss" ? ROWS[event](s) : [unclear, ...cause])
+      rowOf(event, isClear || event === "managerLoss" ? ROWS[event](situation) : [unclear, ...cause])
     ),
-    next: s.management &&
-      (isClear ? nextCommand(s) : state === "never-formed" ? "quorate plan" : "quorate status"),
+    next: situation.management &&
+      (isClear ? nextCommand(situation) : state === "never-formed" ? "quorate plan" : "quorate status"),
   };
 }
 

@@ -58,7 +58,8 @@ function restore(situation: Situation): readonly AuditFinding[] {
   if (newestMs === undefined) return unprotected("there is no backup yet", `quorate backup ${service.name}`);
   const newest = `the backup of ${minute(newestMs)}`;
   const tests = management?.drill?.checks.filter(({ part }) => part === "restore") ?? [];
-  const failed = tests.find(({ result }) => result === "failed"), drill = `quorate drill ${service.name}`;
+  const failed = tests.find(({ result }) => result === "failed");
+  const drill = `quorate drill ${service.name}`;
   if (failed !== undefined) {
     return unprotected(
       `the last drill could not restore: ${failed.evidence}`,
@@ -105,7 +106,8 @@ export function managerLoss(
   { management, run: { service }, checked: { seen } }: Situation,
 ): readonly AuditFinding[] {
   if (management === undefined) return [{ outcome: "notApplicable", evidence: "there is none" }];
-  const { hasLeases, hasMetrics, broken } = management, ca = service.certificates?.issue?.ca;
+  const { hasLeases, hasMetrics, broken } = management;
+  const ca = service.certificates?.issue?.ca;
   const watched: AuditFinding = {
     outcome: "unknown",
     evidence: "only your monitoring can notice",

@@ -90,7 +90,8 @@ const REBOOT = "policy.reboot: { window: 02:00-05:00 }";
 
 export const patchDay = (situation: Situation): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
-    const { tests } = voter, { seen } = situation.checked;
+    const { tests } = voter;
+    const { seen } = situation.checked;
     if (tests === undefined) return [unanswered(voter)];
     const faults = [
       ...seen.quorum.margin < 1 ? [withoutMargin(seen)] : [],
@@ -103,7 +104,8 @@ export const patchDay = (situation: Situation): readonly AuditFinding[] =>
       ),
       ...bootFaults(voter, tests),
     ];
-    const otherwise = "nothing reboots the hosts in turn", other = situation.management?.withoutReboots;
+    const otherwise = "nothing reboots the hosts in turn";
+    const other = situation.management?.withoutReboots;
     const storage = tests.unprotected && {
       evidence: `the host has ${tests.unprotected.name}`,
       unblock: `${tests.unprotected.check}, then run \`quorate reboot NODE\`, for one host at a time`,

@@ -63,7 +63,8 @@ async function testHost(
   node: HostNode,
   facts: NodeFacts,
 ): Promise<HostTests | undefined> {
-  const { outside: { fleet }, target: { policy } } = run, service = placedOn(run.service, node);
+  const { outside: { fleet }, target: { policy } } = run;
+  const service = placedOn(run.service, node);
   const { supervisor = systemd, dataDir, logDir } = service;
   const isSystemd = supervisor.capabilities?.systemdUnit === true;
   const unit = supervisor.ownUnit ?? service.unit;

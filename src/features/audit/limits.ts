@@ -12,7 +12,8 @@ import { lacks, planAfter } from "./prediction.ts";
 import { cannotAct, forVoters, needsOperator, type Situation, unlessGap, votersOf } from "./situation.ts";
 
 export function databaseFull(situation: Situation): readonly AuditFinding[] {
-  const { seen } = situation.checked, voters = votersOf(situation);
+  const { seen } = situation.checked;
+  const voters = votersOf(situation);
   const warnings = forVoters(
     situation,
     ({ facts }) =>
@@ -69,7 +70,9 @@ const FAR_OFF_MS = 3653 * 86_400_000;
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 export function certificateExpiry(situation: Situation): readonly AuditFinding[] {
-  const { seen } = situation.checked, all = expiriesIn(seen), [first] = all;
+  const { seen } = situation.checked;
+  const all = expiriesIn(seen);
+  const [first] = all;
   const { certificates } = situation.run.service;
   if (first === undefined) {
     return certificates === undefined && votersOf(situation).every(({ outlook }) => !outlook.usesTls)
@@ -91,7 +94,8 @@ export function certificateExpiry(situation: Situation): readonly AuditFinding[]
   if (first.untilMs - situation.checked.wallMs > FAR_OFF_MS) {
     return [{ outcome: "notApplicable", evidence: `none expires before ${day(first.untilMs)}` }, ...details];
   }
-  const leaves = all.filter(({ use }) => use !== "ca"), foreign = leaves.find(({ managed }) => !managed);
+  const leaves = all.filter(({ use }) => use !== "ca");
+  const foreign = leaves.find(({ managed }) => !managed);
   const otherwise = `nothing renews it before ${day((foreign ?? leaves[0] ?? first).untilMs)}`;
   const gap = certificates?.issue === undefined
     ? {

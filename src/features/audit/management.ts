@@ -19,7 +19,8 @@ export function managementOf(
 ): Management {
   const stateOf = (wanted: ProtectionName) => protections.find((one) => one.name === wanted);
   const problem = (wanted: ProtectionName): Problem | undefined => stateOf(wanted)?.problems?.[0];
-  const { last: drill } = readDrillRecord(dir, name), scheduler = stateOf("scheduler");
+  const { last: drill } = readDrillRecord(dir, name);
+  const scheduler = stateOf("scheduler");
   const failed = (part: string): Problem | undefined =>
     drill?.checks.filter((check) => check.part === part && check.result === "failed").map((
       { evidence, unblock },

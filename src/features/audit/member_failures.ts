@@ -32,7 +32,8 @@ import {
  * states only the consequence.
  */
 export function withoutMargin(seen: Observation): AuditFinding {
-  const all = voters(seen), trap = { outcome: "dangerous", trap: "noMargin" } as const;
+  const all = voters(seen);
+  const trap = { outcome: "dangerous", trap: "noMargin" } as const;
   if (all.length < 3) {
     const size = all.length === 1 ? "there is only 1 voter" : "there are only 2 voters";
     return { ...trap, evidence: `the quorum is lost: ${size}`, unblock: "run at least 3 members" };
@@ -48,7 +49,8 @@ export function withoutMargin(seen: Observation): AuditFinding {
 
 /** What keeps a running member from coming back. A process hides it, because it keeps its binary and its settings. */
 export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[] {
-  const trap = { outcome: "dangerous", trap: "cannotStart" } as const, start = tests?.start;
+  const trap = { outcome: "dangerous", trap: "cannotStart" } as const;
+  const start = tests?.start;
   return [
     ...(outlook.startFaults ?? []).map((evidence) => ({ ...trap, evidence })),
     ...start === undefined || start.result === "ok" ? [] : [
@@ -66,8 +68,8 @@ export const processCrash = (situation: Situation): readonly AuditFinding[] =>
   forVoters(situation, (voter) => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
-    const { unit, restart, isOutsideUnit } = tests,
-      after = afterFailure(situation.checked.seen, [stopped(facts)]);
+    const { unit, restart, isOutsideUnit } = tests;
+    const after = afterFailure(situation.checked.seen, [stopped(facts)]);
     const faults = [
       ...after.state === "held" ? [] : [withoutMargin(situation.checked.seen)],
       ...startFaults(voter),
@@ -120,7 +122,8 @@ export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
     if (tests === undefined) return [unanswered(voter)];
     const after = afterFailure(situation.checked.seen, [wiped(facts)]);
     if (after.state !== "held") return [withoutMargin(situation.checked.seen)];
-    const { does, why } = emptyStartOf(situation, voter), unblock = guardFix(situation);
+    const { does, why } = emptyStartOf(situation, voter);
+    const unblock = guardFix(situation);
     const traps: readonly AuditFinding[] = does === "foundsCluster"
       ? [{
         outcome: "dangerous",
@@ -133,8 +136,8 @@ export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
       : does === "unknown"
       ? [{ outcome: "unknown", evidence: "the member may start without its data", unblock }]
       : [];
-    const inactive = cannotAct(situation, "rejoin"),
-      unready = notReady(situation, "repair", (name) => name === node.name);
+    const inactive = cannotAct(situation, "rejoin");
+    const unready = notReady(situation, "repair", (name) => name === node.name);
     const gap = inactive ??
       (facts.latch === "none" ? { evidence: "it has no latch yet", unblock: "quorate apply" } : undefined) ??
       lacks(planAfter(situation, after), (c) => c.case === "repairWiped" && c.node.name === node.name) ??
@@ -205,7 +208,8 @@ export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
   });
 
 export function zoneLoss(situation: Situation): readonly AuditFinding[] {
-  const { seen } = situation.checked, all = voters(seen);
+  const { seen } = situation.checked;
+  const all = voters(seen);
   const nodes = situation.run.target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");
   const zones = [...Map.groupBy(nodes, ({ labels }) => labels["zone"])];
   const fatal = zones.filter(([zone, inside]) =>

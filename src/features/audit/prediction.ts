@@ -35,7 +35,8 @@ function imagine(
     ...spares && { spares },
     policy: approving({ ...policy, paused: false, ...spares && { replaceAfterMs: 0 } }),
   };
-  const service = { ...run.service, tasks }, { replaced = [] } = checked.memory;
+  const service = { ...run.service, tasks };
+  const { replaced = [] } = checked.memory;
   return inputOf({ ...run, service, target }, seen, { attempts: {}, replaced }, false);
 }
 

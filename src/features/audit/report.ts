@@ -79,7 +79,8 @@ const fixLines = ({ unblock }: AuditFinding): readonly Line[] =>
 
 function rowLines({ event, outcome }: AuditRow, [first, ...more]: readonly AuditFinding[]): readonly Line[] {
   if (first === undefined) return [];
-  const title = `${EVENTS[event]}:`, [style, word] = OUTCOMES[outcome];
+  const title = `${EVENTS[event]}:`;
+  const [style, word] = OUTCOMES[outcome];
   const [line = "", ...rest] = wrap(`${title} ${evidenceOf(first)}`, WIDTH);
   return [
     [[style, word], INDENT.slice(word.length), ["bold", title], line.slice(title.length)],

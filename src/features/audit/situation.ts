@@ -53,7 +53,8 @@ export interface Audited extends Voter {
 
 export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly Audited[] =>
   run.target.nodes.flatMap((node) => {
-    const member = memberOn(seen, node.name), facts = seen.nodes[node.name];
+    const member = memberOn(seen, node.name);
+    const facts = seen.nodes[node.name];
     if (member?.role !== "voter" || member.health !== "healthy" || facts === undefined) return [];
     const outlook = outlookOn(run.service, node, seen, facts);
     return [{ member, node, facts, tests: hosts[node.name], outlook }];

@@ -25,11 +25,12 @@ export function backupChange(
   { nodes }: Target,
   seen: Observation,
 ): BackupChange | undefined {
-  const freeBytes = (m: Member): number => seen.nodes[m.node ?? ""]?.disk?.freeBytes ?? 0;
+  const freeBytes = (member: Member): number => seen.nodes[member.node ?? ""]?.disk?.freeBytes ?? 0;
   const candidates = voters(seen)
     .filter((m) => m.health === "healthy" && !(m.leader && voters(seen).length > 1))
     .toSorted((a, b) => freeBytes(b) - freeBytes(a)).flatMap((member) => {
-      const node = nodes.find(({ name }) => name === member.node), host = seen.nodes[member.node ?? ""];
+      const node = nodes.find(({ name }) => name === member.node);
+      const host = seen.nodes[member.node ?? ""];
       return node !== undefined && host !== undefined && nodeObjection(node, host) === undefined
         ? [{ member, node }]
         : [];
@@ -54,7 +55,8 @@ export async function chooseSource(run: ServiceRun, backups: Backups, view: View
     (first.state === "held" ? undefined : noSource("no quorum is seen"));
   if (doubt !== undefined) return { seen: first, refusal: doubt };
   const compared = await compareData(run, view, first);
-  const seen = view.include(compared), warning = compared.notices?.[0]?.text;
+  const seen = view.include(compared);
+  const warning = compared.notices?.[0]?.text;
   const [split] = clusterObjections({ ...input, seen, path: "backup" });
   if (split !== undefined) return { seen, refusal: split };
   if (warning !== undefined && memory.diverged) {

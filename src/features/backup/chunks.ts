@@ -36,7 +36,8 @@ interface Block {
  */
 export async function* blocks(chunks: Chunks, size: number, buffers = 1): AsyncGenerator<Block> {
   const ring: Uint8Array<ArrayBuffer>[] = [];
-  let count = 0, filled = 0;
+  let count = 0;
+  let filled = 0;
   const current = (): Uint8Array<ArrayBuffer> => ring[count % buffers] ??= new Uint8Array(size);
   for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length;) {
@@ -58,7 +59,8 @@ export async function* blocks(chunks: Chunks, size: number, buffers = 1): AsyncG
 export async function* pulled(read: (sink: Sink) => Promise<void>): AsyncGenerator<Uint8Array> {
   const queue: { readonly chunk: Uint8Array; readonly used: PromiseWithResolvers<void> }[] = [];
   const unwanted = new Error("the rest of the file is not needed");
-  let wake = (): void => {}, isOver = false;
+  let wake = (): void => {};
+  let isOver = false;
   const reading = read((chunk) => {
     if (isOver) return Promise.reject(unwanted);
     const used = Promise.withResolvers<void>();

@@ -15,7 +15,8 @@ const CHUNK = 256 * 1024;
 /** Requests a chunk only when the transform has used the last one. An error of either is thrown by the iteration. */
 async function* through(chunks: Chunks, transform: Transform): AsyncGenerator<Uint8Array> {
   const ready: Uint8Array[] = [];
-  let wake = (): void => {}, isBusy = false;
+  let wake = (): void => {};
+  let isBusy = false;
   // `read` would copy the chunks into one.
   transform.on("data", (chunk: Uint8Array) => {
     ready.push(chunk);

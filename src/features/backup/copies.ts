@@ -86,7 +86,9 @@ async function upload(
   source: SnapshotSource,
   stop: AbortSignal,
 ): Promise<void> {
-  const { encryptTo } = backups.policy, suffix = suffixOf(backups), packed = compressed(source.chunks(stop));
+  const { encryptTo } = backups.policy;
+  const suffix = suffixOf(backups);
+  const packed = compressed(source.chunks(stop));
   let copy: Manifest["copy"];
   const stored = encryptTo === undefined ? packed : encrypted(packed, encryptTo);
   await destination.write(source.name + suffix, measured(stored, (digest) => copy = { suffix, ...digest }));
@@ -118,13 +120,16 @@ export interface Listing {
 
 /** The copies at all targets. */
 export async function listCopies(backups: Backups): Promise<Listing> {
-  const errors: string[] = [], damaged: string[] = [], unlisted: string[] = [];
+  const errors: string[] = [];
+  const damaged: string[] = [];
+  const unlisted: string[] = [];
   const lists = await Promise.all(
     (backups.policy.copyTo ?? []).map(async (target): Promise<readonly Copy[]> => {
       const folder = `${target.url}/${backups.service}`;
       try {
         await using destination = await openDestination(backups, target);
-        const files = await destination.list(), manifests = await manifestsIn(destination, files);
+        const files = await destination.list();
+        const manifests = await manifestsIn(destination, files);
         const unread = files.filter((file) =>
           isManifest(file) && manifests.every(({ name }) => name !== nameIn(file))
         );
@@ -199,7 +204,8 @@ export async function downloadCopy(
   if (isEncrypted(copy) && identities === undefined) {
     throw new Error("it is encrypted: pass the private key file with --identity");
   }
-  const part = `${path}.part`, hash = runningHash();
+  const part = `${path}.part`;
+  const hash = runningHash();
   const differs = new Error("the SHA-256 of its content differs from the one in the manifest");
   try {
     using file = await fileWriter(part, { isDurable: false });

@@ -25,7 +25,8 @@ export function sshDirectory(
   { ssh: { become: _, ...common }, surroundings }: Backups,
   stop?: AbortSignal,
 ): Destination {
-  const { username, hostname, port, pathname } = new URL(url), dir = decodeURIComponent(pathname);
+  const { username, hostname, port, pathname } = new URL(url);
+  const dir = decodeURIComponent(pathname);
   const host = hostname.replace(/^\[|\]$/g, "");
   const ssh = { ...common, ...username && { user: username }, ...port && { port: Number(port) } };
   const fleet = sshFleet([{ name: host, host, ssh }], surroundings === undefined ? {} : { surroundings });

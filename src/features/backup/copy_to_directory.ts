@@ -40,7 +40,8 @@ export function directory(root: string, backups: Backups, stop?: AbortSignal): D
       await check();
       await inTime(Deno.mkdir(dir, { recursive: true, mode: 0o700 }));
       // Another user may own the share, and can predict the name.
-      const path = join(await inTime(resolveForWrite(dir)), name), part = `${path}.part`;
+      const path = join(await inTime(resolveForWrite(dir)), name);
+      const part = `${path}.part`;
       const opening = fileWriter(part, { isDurable: true });
       try {
         const file = await inTime(opening);

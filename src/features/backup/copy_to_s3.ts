@@ -124,7 +124,8 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
 
   /** Requests that run at the same time. The first failure cancels the others, and so does the disposal. */
   function inFlight<T>() {
-    const cancel = new AbortController(), running: Promise<T>[] = [];
+    const cancel = new AbortController();
+    const running: Promise<T>[] = [];
     return {
       signal: AbortSignal.any([cancel.signal, ...stop ? [stop] : []]),
       count: (): number => running.length,
@@ -175,8 +176,10 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       return keys;
     },
     async write(file, chunks) {
-      const key = prefix + file, sent: string[] = [];
-      let uploadId: string | undefined, width = 1;
+      const key = prefix + file;
+      const sent: string[] = [];
+      let uploadId: string | undefined;
+      let width = 1;
       try {
         await using parts = inFlight<string>();
         const put = async (query: Query, body: Body): Promise<string> => {
@@ -233,7 +236,8 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     async abortUploads(isStale) {
       const { text } = await request({ method: "GET", key: "", query: { uploads: "", prefix } });
       for (const upload of text.split("<Upload>").slice(1)) {
-        const [key = ""] = valuesOf("Key", upload), [uploadId = ""] = valuesOf("UploadId", upload);
+        const [key = ""] = valuesOf("Key", upload);
+        const [uploadId = ""] = valuesOf("UploadId", upload);
         if (key.startsWith(prefix) && isStale(key.slice(prefix.length))) {
           await request({ method: "DELETE", key, query: { uploadId } });
         }
@@ -245,7 +249,9 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
 
 /** Quotes only the error code and the region: the rest of the answer may repeat the access key and the session token. */
 async function errorOf(response: Response, host: string, region: string): Promise<Error> {
-  const { status, headers } = response, text = await response.text(), [code = ""] = valuesOf("Code", text);
+  const { status, headers } = response;
+  const text = await response.text();
+  const [code = ""] = valuesOf("Code", text);
   const why = `${host} answered ${status} ${code}`.trim();
   // RequestTimeout comes with the status 400.
   if (status >= 500 || [408, 429].includes(status) || code === "RequestTimeout") return new Error(why);
@@ -284,7 +290,8 @@ async function credentialsOf({ credentialsFile }: CopyTarget) {
     text === undefined
       ? Deno.env.get(name)?.trim()
       : new RegExp(`^[ \\t]*(?:export +)?${name}[ \\t]*=[ \\t]*["']?([^\\s"']+)`, "im").exec(text)?.[1];
-  const accessKeyId = value("AWS_ACCESS_KEY_ID"), secretAccessKey = value("AWS_SECRET_ACCESS_KEY");
+  const accessKeyId = value("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = value("AWS_SECRET_ACCESS_KEY");
   const sessionToken = value("AWS_SESSION_TOKEN");
   // The error of an invalid header would quote its value.
   if (!accessKeyId || !secretAccessKey || /[^!-~]/.test(`${accessKeyId}${sessionToken ?? ""}`)) {

@@ -55,7 +55,8 @@ export async function retrieve(
       : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
   );
   // Each download replaces the last one, and `quorate snapshots` does not list it.
-  const path = join(backups.folder, "downloaded"), failures: string[] = [];
+  const path = join(backups.folder, "downloaded");
+  const failures: string[] = [];
   for (const copy of wanted) {
     try {
       await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });

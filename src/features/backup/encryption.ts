@@ -11,7 +11,9 @@ import { release } from "./transfer_memory.ts";
 
 const CIPHER = "chacha20-poly1305";
 /** The payload is a nonce, followed by chunks that each have a tag. */
-const NONCE = 16, CHUNK = 64 * 1024, TAG = 16;
+const NONCE = 16;
+const CHUNK = 64 * 1024;
+const TAG = 16;
 /** The last line of the header has its MAC. */
 const HEADER_END = /\n--- [A-Za-z0-9+/]{43}\n/;
 const LONGEST_HEADER = 1024 ** 2;
@@ -77,7 +79,8 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
       return null;
     },
   });
-  let key: Uint8Array | undefined, index = 0;
+  let key: Uint8Array | undefined;
+  let index = 0;
   async function* payload(): AsyncGenerator<Uint8Array> {
     let start = Buffer.alloc(0);
     for await (const chunk of chunks) {

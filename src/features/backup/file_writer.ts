@@ -32,8 +32,12 @@ export async function fileWriter(path: string, { isDurable, onWritten }: Options
   // The runtime runs the calls on one descriptor in turn, so a sync needs its own.
   const toSync = isDurable ? files.use(await Deno.open(path)) : undefined;
   const owned = files.move();
-  let block = new Uint8Array(BLOCK), other = new Uint8Array(BLOCK), filled = 0, unsynced = 0;
-  let writing = Promise.resolve(), syncing: Promise<void> | undefined;
+  let block = new Uint8Array(BLOCK);
+  let other = new Uint8Array(BLOCK);
+  let filled = 0;
+  let unsynced = 0;
+  let writing = Promise.resolve();
+  let syncing: Promise<void> | undefined;
   const flush = async (): Promise<void> => {
     await writing;
     writing = writeAll(file, block.subarray(0, filled)).then(onWritten);

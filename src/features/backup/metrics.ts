@@ -15,8 +15,8 @@ export async function updateMetrics(
   { dir, version }: { readonly dir: string; readonly version: string },
 ): Promise<void> {
   const changed = async (): Promise<string | undefined> => {
-    const before = samplesIn(await Deno.readTextFile(textfile).catch(() => "")),
-      after = withBackups(before, services);
+    const before = samplesIn(await Deno.readTextFile(textfile).catch(() => ""));
+    const after = withBackups(before, services);
     const isSame = after.size === before.size &&
       [...after].every(([key, value]) => before.get(key) === value);
     return isSame ? undefined : metricsText(after, version, textfile);

@@ -19,7 +19,8 @@ export async function partFile(
   onWritten: () => void,
   complete: (file: Downloaded) => void,
 ): Promise<SnapshotFile> {
-  const file = await fileWriter(path, { isDurable: true, onWritten }), hash = runningHash();
+  const file = await fileWriter(path, { isDurable: true, onWritten });
+  const hash = runningHash();
   return {
     path: path.replace(/\.part$/, ""),
     sha256: () => hash.soFar().sha256,

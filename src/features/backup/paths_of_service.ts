@@ -14,7 +14,8 @@ export function backupsOf(
   stateDir: string,
   surroundings?: Surroundings,
 ): Backups | undefined {
-  const { name, plugin } = service, { backup, readSnapshot } = plugin;
+  const { name, plugin } = service;
+  const { backup, readSnapshot } = plugin;
   if (backup === undefined || readSnapshot === undefined) return undefined;
   const policy = service.policy.backup || { keep: 0 };
   return {

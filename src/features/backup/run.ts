@@ -35,14 +35,15 @@ interface Job {
   /** With the request `backup`, a backup is taken and copied even if none is due. */
   readonly request: Request | undefined;
   readonly stop: AbortSignal;
-  emit(h: Happening): void;
+  emit(happening: Happening): void;
   take(onDownload: (source: SnapshotSource) => void): Promise<Manifest | Unsuccessful>;
 }
 
 /** Emits the end of the run, and returns its exit code. */
 export async function runBackups(job: Job): Promise<number> {
   const { backups, clock, emit } = job;
-  const began = clock.now(), results: (Unsuccessful | undefined)[] = [];
+  const began = clock.now();
+  const results: (Unsuccessful | undefined)[] = [];
   let isBusy = false;
   try {
     for (const dir of [dirname(backups.lockFile), backups.folder]) {
@@ -59,8 +60,8 @@ export async function runBackups(job: Job): Promise<number> {
       why: `cannot write to ${backups.folder} or ${backups.recordFile}: ${reasonOf(error)}`,
     });
   }
-  const failure = results.find((one) => one !== undefined),
-    changed = results.filter((one) => one === undefined).length;
+  const failure = results.find((one) => one !== undefined);
+  const changed = results.filter((one) => one === undefined).length;
   const outcome = failure?.outcome ?? (isBusy ? "yielded" : changed > 0 ? "converged" : "steady");
   emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...failure && { why: failure.why } });
   return exitCodeOf[outcome];
@@ -68,8 +69,10 @@ export async function runBackups(job: Job): Promise<number> {
 
 /** Yields the result of the backup and of each copy; undefined is success. */
 async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
-  const { backups, clock, stop } = job, isRequested = job.request?.do === "backup";
-  let record = readRecord(backups), written = Promise.resolve();
+  const { backups, clock, stop } = job;
+  const isRequested = job.request?.do === "backup";
+  let record = readRecord(backups);
+  let written = Promise.resolve();
   const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
     record = target === undefined
       ? { ...record, backup: next(record.backup) }
@@ -88,7 +91,8 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
 
   await using copies = new RunningCopies(backups, clock, stop);
   const { copyTo = [] } = backups.policy;
-  let taken: Manifest | undefined, early: readonly CopyTarget[] = [];
+  let taken: Manifest | undefined;
+  let early: readonly CopyTarget[] = [];
   if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
     await removeUnfinished(backups);
     await update(undefined, started);
@@ -118,7 +122,8 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
     }
   }
 
-  const { newest, dueCopies } = scheduleOf(backups, clock.wall()), backup = taken ?? newest;
+  const { newest, dueCopies } = scheduleOf(backups, clock.wall());
+  const backup = taken ?? newest;
   const targets = copyTo.filter((one) =>
     dueCopies.includes(one) || (taken !== undefined && early.includes(one))
   );
@@ -168,12 +173,14 @@ async function report(
   backup: Manifest,
   ended: Promise<{ readonly result: Unsuccessful | Progress; readonly warnings: readonly string[] }>,
 ): Promise<Unsuccessful | undefined> {
-  const began = clock.now(), change = { case: "task", subject: `copy to ${target.url}` };
+  const began = clock.now();
+  const change = { case: "task", subject: `copy to ${target.url}` };
   const named = { id: "copy", title: `copy ${backup.name}, and delete expired copies` };
   const step = { ...named, index: 1, total: 1 };
   emit({ event: "changeStarted", ...change, steps: [named] });
   emit({ event: "stepStarted", step, on: "management" });
-  const { result, warnings } = await ended, ms = clock.now() - began;
+  const { result, warnings } = await ended;
+  const ms = clock.now() - began;
   for (const text of warnings) emit({ event: "warned", text });
   if (!("outcome" in result)) {
     emit({ event: "stepDone", step, ms });

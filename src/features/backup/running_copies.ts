@@ -35,7 +35,8 @@ export class RunningCopies implements AsyncDisposable {
 
   /** Lets the copy of a stored backup end, and starts it first if necessary. Never rejects. */
   finish(backup: Manifest, target: CopyTarget): Promise<CopyEnd> {
-    const { name } = backup, last = this.#attempts.at(-1);
+    const { name } = backup;
+    const last = this.#attempts.at(-1);
     const attempt = last?.source.name === name
       ? last
       : this.#begin(new SnapshotSource(name, snapshotPath(this.backups, name)));
@@ -56,7 +57,8 @@ export class RunningCopies implements AsyncDisposable {
   }
 
   #start({ source, cancel, ends }: Attempt, target: CopyTarget): Promise<CopyEnd> {
-    const warnings: string[] = [], stop = AbortSignal.any([this.stop, cancel.signal]);
+    const warnings: string[] = [];
+    const stop = AbortSignal.any([this.stop, cancel.signal]);
     // A cancelled copy has the same temporary name, so it has to end first.
     const end = Promise.all(this.#attempts.map((one) => one.ends.get(target.url)))
       .then(() =>

@@ -31,8 +31,10 @@ const EARLY_MS = 60_000;
 /** Reads the schedule from the files. Without `policy.backup.every`, nothing is due. */
 export function scheduleOf(backups: Backups, nowMs: number): Schedule {
   const { service, policy: { everyMs = Infinity, copyTo = [] } } = backups;
-  const record = readRecord(backups), all = newestFirst(localBackups(backups), nowMs);
-  const [newest] = all, verified = all.find((one) => one.verified);
+  const record = readRecord(backups);
+  const all = newestFirst(localBackups(backups), nowMs);
+  const [newest] = all;
+  const verified = all.find((one) => one.verified);
   const timeOf = (name: string | undefined) => name === undefined ? undefined : takenMs(name);
   const newestMs = timeOf(newest?.name);
   const mayTry = ({ failure }: Progress = {}): boolean =>

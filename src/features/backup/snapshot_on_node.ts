@@ -24,7 +24,8 @@ export async function downloadFromNode(
   from: string,
   folder: string,
 ): Promise<Downloaded> {
-  const path = join(folder, "downloaded-from-node"), options = { timeoutMs: TIMEOUT_MS };
+  const path = join(folder, "downloaded-from-node");
+  const options = { timeoutMs: TIMEOUT_MS };
   const describe = `${shellFor("quorate_sha256", "")}stat -L -c %Y -- ${quote(from)} && quorate_sha256 ${
     quote(from)
   }`;

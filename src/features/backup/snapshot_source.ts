@@ -51,7 +51,8 @@ export class SnapshotSource {
       ? await Deno.open(`${this.path}.part`).catch(() => this.accepted(stop).then(() => Deno.open(this.path)))
       : await Deno.open(this.path);
     const read = (buffer: Uint8Array) => {
-      const changes = this.#changes, isComplete = this.#manifest !== undefined;
+      const changes = this.#changes;
+      const isComplete = this.#manifest !== undefined;
       const reading = file.read(buffer).then((length) => ({ buffer, length, changes, isComplete }));
       reading.catch(() => {});
       return reading;
@@ -69,7 +70,8 @@ export class SnapshotSource {
   }
 
   async #changeAfter(changes: number, stop: AbortSignal): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>(), wake = (): void => resolve();
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const wake = (): void => resolve();
     this.#waiting.add(wake);
     stop.addEventListener("abort", wake);
     if (changes === this.#changes && !stop.aborted) await promise;

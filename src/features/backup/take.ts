@@ -33,8 +33,9 @@ export interface Unsuccessful {
   readonly why: string;
 }
 
-type Emit = (h: Happening) => void;
-const CLEAN_UP: BackupStepId = "clean-up", READ_CONTENTS: BackupStepId = "read-contents";
+type Emit = (happening: Happening) => void;
+const CLEAN_UP: BackupStepId = "clean-up";
+const READ_CONTENTS: BackupStepId = "read-contents";
 const CLEAN_UP_MS = 60_000;
 
 /**
@@ -50,7 +51,8 @@ export async function takeBackup(
   onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
   const { clock, store } = base.outside;
-  let downloaded: Downloaded | undefined, contents = "";
+  let downloaded: Downloaded | undefined;
+  let contents = "";
   const snapshot: Store["snapshot"] = async (kind) => {
     if (kind !== BACKUP) return await store.snapshot(kind);
     const source = new SnapshotSource(name, snapshotPath(backups, name));
@@ -59,17 +61,21 @@ export async function takeBackup(
     return file;
   };
   const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
-  const emit: Emit = (h) => {
-    if (h.event === "stepDone" && h.step.id === READ_CONTENTS) contents = h.output ?? "";
-    report(h);
+  const emit: Emit = (happening) => {
+    if (happening.event === "stepDone" && happening.step.id === READ_CONTENTS) {
+      contents = happening.output ?? "";
+    }
+    report(happening);
   };
 
-  const view = viewOf(run), choice = await chooseSource(run, backups, view);
+  const view = viewOf(run);
+  const choice = await chooseSource(run, backups, view);
   onChecked(choice.seen);
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 
-  const { seen, change, steps } = choice, name = backupName(run.request?.do === "backup", clock.wall());
+  const { seen, change, steps } = choice;
+  const name = backupName(run.request?.do === "backup", clock.wall());
   const locks = backupLocks(run);
   try {
     const lock = await locks.on(change.node.name);
@@ -102,11 +108,16 @@ export function backupLocks(run: ServiceRun): Locks {
 
 /** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */
 export async function cleanUp(execution: Execution, steps: readonly Step[]): Promise<void> {
-  const index = steps.findIndex(({ id }) => id === CLEAN_UP), step = steps[index];
+  const index = steps.findIndex(({ id }) => id === CLEAN_UP);
+  const step = steps[index];
   if (step === undefined) return;
   const position = { index: index + 1, total: steps.length };
-  const emit: Emit = (h) =>
-    execution.emit("step" in h && h.event !== "undone" ? { ...h, step: { ...h.step, ...position } } : h);
+  const emit: Emit = (happening) =>
+    execution.emit(
+      "step" in happening && happening.event !== "undone"
+        ? { ...happening, step: { ...happening.step, ...position } }
+        : happening,
+    );
   await runSteps({ ...execution, emit, stop: new AbortController().signal }, [{
     ...step,
     timeoutMs: CLEAN_UP_MS,

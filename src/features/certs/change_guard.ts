@@ -37,7 +37,8 @@ function forbidsWithFiles(run: ManagedRun, change: Change, seen: Observation): R
 }
 
 function forbidsJoin(run: ManagedRun, nodes: readonly HostNode[], seen: Observation): Refusal | undefined {
-  const inventories = inventoriesIn(run, seen), outdated = outdatedIn(run, inventories);
+  const inventories = inventoriesIn(run, seen);
+  const outdated = outdatedIn(run, inventories);
   return nodes.flatMap((node): readonly Refusal[] => {
     const on = inventories.find((one) => one.node.name === node.name) ?? readInventory(node, "");
     const flaw = flawOf(run.service.certificates, on, run.outside.clock.wall()) ??
@@ -68,7 +69,8 @@ function outdatedIn(run: ManagedRun, inventories: readonly Inventory[]): readonl
 
 /** Open connections outlast an expiry, but an expired certificate at either end prevents new ones. */
 function besideExpiredLeader(run: ManagedRun, joiner: HostNode, seen: Observation): Refusal | undefined {
-  const c = run.service.certificates, leader = seen.members.find((m) => m.leader)?.node;
+  const c = run.service.certificates;
+  const leader = seen.members.find((m) => m.leader)?.node;
   const expired = inventoriesIn(run, seen).find((one) =>
     one.running && leader === one.node.name &&
     Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()

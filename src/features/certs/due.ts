@@ -28,7 +28,8 @@ export interface Due {
 
 export function dueOn(run: ManagedRun, seen: Observation, inventories = inventoriesIn(run, seen)): Due {
   try {
-    const found = situationOf(run, inventories, seen), { request, certificates: c } = found;
+    const found = situationOf(run, inventories, seen);
+    const { request, certificates: c } = found;
     const rotation = request === undefined || request === "renew" ? undefined : allow(found, request, seen);
     const s = rotation ? { ...found, inventories: inventories.map((one) => ({ ...one, rotation })) } : found;
     const marks = inventories.flatMap(({ node, rotation: own }) =>

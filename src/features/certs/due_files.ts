@@ -93,18 +93,18 @@ export function agreedCas(inventories: readonly Inventory[], path: string): read
 }
 
 /** Whether the process on a node trusts this CA: its files have it, and had it when the process started. */
-export const hasLoaded = (c: Certificates, on: Inventory, ca: Certificate): boolean =>
-  bundlesOf(c).every((path) => has(on.files.get(path) ?? [], ca)) &&
+export const hasLoaded = (certificates: Certificates, on: Inventory, ca: Certificate): boolean =>
+  bundlesOf(certificates).every((path) => has(on.files.get(path) ?? [], ca)) &&
   (on.restart === undefined || on.loaded.includes(ca.id));
 
 /** The names that a server certificate must have. */
 export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Issue): readonly string[] =>
   use === "server" ? [node.address, ...names].map(nameFor) : [];
 
-export function workOf(s: Situation): Work {
-  const wrong = wrongConfig(s);
+export function workOf(situation: Situation): Work {
+  const wrong = wrongConfig(situation);
   if (wrong !== undefined) return { nodes: [], refusals: [wrong] };
-  const found = s.inventories.map((on) => workOn(s, on));
+  const found = situation.inventories.map((on) => workOn(situation, on));
   const refused = found.flatMap(({ on, refusal }) => refusal === undefined ? [] : [{ on, ...refusal }]);
   return {
     nodes: found.filter(({ bundles, renewals }) => bundles.length + renewals.length > 0),
@@ -129,9 +129,11 @@ const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in o
 const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
 
 /** Why these options can never lead to a certificate. */
-export function wrongOptions(c: Certificates, issue: Issue): Refusal | undefined {
-  const shared = c.leaves.find(({ cert, key }) => bundlesOf(c).some((path) => path === cert || path === key));
-  if (c.leaves.length === 0) {
+export function wrongOptions(certificates: Certificates, issue: Issue): Refusal | undefined {
+  const shared = certificates.leaves.find(({ cert, key }) =>
+    bundlesOf(certificates).some((path) => path === cert || path === key)
+  );
+  if (certificates.leaves.length === 0) {
     return no(
       "options.tls.issue is set, but the options name no certificate files",
       "add the absolute paths of the key and of the CA to the options; see docs/certificates.md",
@@ -159,17 +161,17 @@ const wrongConfig = ({ certificates, issue, signer, nowMs }: Situation): Refusal
       : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
 
 /** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
-function lagging(s: Situation, rotation: Rotation): readonly string[] {
-  const { certificates: c, signer, inventories, nowMs } = s;
+function lagging(situation: Situation, rotation: Rotation): readonly string[] {
+  const { certificates: c, signer, inventories, nowMs } = situation;
   const late = inventories.filter((one) =>
     one.running && loadedUntil(c, one) > nowMs && !signer.anchors.every((ca) => hasLoaded(c, one, ca))
   );
   // A later phase is allowed only after all members have completed this one.
-  return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? s.unreadMembers : []];
+  return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? situation.unreadMembers : []];
 }
 
-function workOn(s: Situation, on: Inventory): NodeWork {
-  const { service, certificates, signer, nowMs } = s;
+function workOn(situation: Situation, on: Inventory): NodeWork {
+  const { service, certificates, signer, nowMs } = situation;
   const refused = (evidence: string, unblock: string): NodeWork => (
     { on, bundles: [], renewals: [], refusal: no(evidence, unblock) }
   );
@@ -179,15 +181,19 @@ function workOn(s: Situation, on: Inventory): NodeWork {
       "make those options share a file either on all nodes or on none; the file names may differ between nodes",
     );
   }
-  const unknown = bundlesOf(certificates).find((path) => !s.inventories.some(({ files }) => files.has(path)));
-  if (unknown !== undefined && s.unreadNodes.length > 0) {
+  const unknown = bundlesOf(certificates).find((path) =>
+    !situation.inventories.some(({ files }) => files.has(path))
+  );
+  if (unknown !== undefined && situation.unreadNodes.length > 0) {
     return refused(
-      `it is unknown which CAs the cluster trusts: ${unknown} cannot be read on ${s.unreadNodes.join(", ")}`,
+      `it is unknown which CAs the cluster trusts: ${unknown} cannot be read on ${
+        situation.unreadNodes.join(", ")
+      }`,
       "see `quorate hosts`; the next run continues",
     );
   }
-  const rotation = rotationOf(s);
-  const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(s, on, path, rotation) ?? []);
+  const rotation = rotationOf(situation);
+  const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(situation, on, path, rotation) ?? []);
   const next = (path: string) => bundles.find((one) => one.path === path)?.cas ?? on.files.get(path) ?? [];
   const signerRoots = (path: string) => rootsOf(signer.cas, next(path)).filter(({ until }) => until > nowMs);
   const isKnown = signer.cas.length > 0;
@@ -198,11 +204,13 @@ function workOn(s: Situation, on: Inventory): NodeWork {
       `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
     );
   }
-  const renewals = leavesOf(certificates).flatMap((leaf) => renewalOf(s, on, leaf, next(leaf.ca)) ?? []);
+  const renewals = leavesOf(certificates).flatMap((leaf) =>
+    renewalOf(situation, on, leaf, next(leaf.ca)) ?? []
+  );
   const work = { on, bundles, renewals };
   const late =
     rotation !== undefined && (isUrgent(work) || (renewals.length > 0 && rotation.phase !== "trust"))
-      ? lagging(s, rotation)
+      ? lagging(situation, rotation)
       : [];
   if (late.length > 0) {
     const refusal = no(
@@ -219,7 +227,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   const reverted = renewals.find(({ leaf }) =>
     on.former.filter((id) => id === on.files.get(leaf.cert)?.[0]?.id).length >= 2
   );
-  if (reverted !== undefined && s.request === undefined) {
+  if (reverted !== undefined && situation.request === undefined) {
     return refused(
       `Quorate has replaced ${
         pathOn(on, reverted.leaf.cert)
@@ -227,8 +235,10 @@ function workOn(s: Situation, on: Inventory): NodeWork {
       `let that tool issue the certificates, and remove options.tls.issue; or stop it from copying that file, and run \`quorate certs renew ${service}\``,
     );
   }
-  const failed = s.inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
-  if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
+  const failed = situation.inventories.find(({ failedMs = -Infinity }) =>
+    Math.abs(nowMs - failedMs) < HOLD_MS
+  );
+  if (failed !== undefined && situation.request === undefined && bundles.length + renewals.length > 0) {
     return refused(
       `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
       `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
@@ -238,7 +248,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
     const path = pathOf(on.files.get(leaf.cert) ?? []);
     if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
       // Trust is extended first, also where a certificate is due.
-      if (bundles.length > 0 || (s.request ?? "renew") !== "renew") return { ...work, renewals: [] };
+      if (bundles.length > 0 || (situation.request ?? "renew") !== "renew") return { ...work, renewals: [] };
       return refused(
         `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`,
         rotation === undefined
@@ -247,7 +257,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
       );
     }
     const isOwn = rootsOf(path, signer.anchors).length > 0;
-    if (isOwn && s.request === undefined && endOf(path) === endOf(signer.cas)) {
+    if (isOwn && situation.request === undefined && endOf(path) === endOf(signer.cas)) {
       return refused(
         `${signer.name} expires on ${timeText(endOf(signer.cas))}, so ${leaf.cert} cannot be extended`,
         `${NEW_CA}; then run ${rotate(service)}`,
@@ -257,20 +267,27 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   return work;
 }
 
-function bundleOn(s: Situation, on: Inventory, path: string, rotation?: Rotation): Bundle | undefined {
+function bundleOn(
+  situation: Situation,
+  on: Inventory,
+  path: string,
+  rotation?: Rotation,
+): Bundle | undefined {
   const own = on.files.get(path) ?? [];
-  const isValid = ({ until }: Certificate) => until > s.nowMs;
-  const leaves = s.certificates.leaves.filter(({ ca }) => ca === path);
-  const valid = own.filter(isValid), issuers = leaves.flatMap((leaf) => issuersOf(on, leaf));
+  const isValid = ({ until }: Certificate) => until > situation.nowMs;
+  const leaves = situation.certificates.leaves.filter(({ ca }) => ca === path);
+  const valid = own.filter(isValid);
+  const issuers = leaves.flatMap((leaf) => issuersOf(on, leaf));
   // The file may have other CAs that are still valid, such as one for clients.
-  const hasLapsed = issuers.length > 0 && !issuers.some(isValid) && rootsOf(s.signer.cas, valid).length === 0;
+  const hasLapsed = issuers.length > 0 && !issuers.some(isValid) &&
+    rootsOf(situation.signer.cas, valid).length === 0;
   const usable = valid.length > 0 && !hasLapsed
     ? own
-    : distinct([...valid, ...agreedCas(s.inventories, path).filter(isValid)]);
+    : distinct([...valid, ...agreedCas(situation.inventories, path).filter(isValid)]);
   const isInUse = (ca: Certificate): boolean =>
-    s.inventories.some((one) => leaves.some((leaf) => has(issuersOf(one, leaf), ca)));
+    situation.inventories.some((one) => leaves.some((leaf) => has(issuersOf(one, leaf), ca)));
   const added = rotation !== undefined || usable.length === 0 || (hasLapsed && !usable.some(isInUse))
-    ? s.signer.anchors.filter((ca) => !has(usable, ca))
+    ? situation.signer.anchors.filter((ca) => !has(usable, ca))
     : [];
   const cas = [
     ...usable.filter(({ id }) => rotation?.phase !== "drop" || !rotation.from.includes(id)),
@@ -282,31 +299,35 @@ function bundleOn(s: Situation, on: Inventory, path: string, rotation?: Rotation
 }
 
 function renewalOf(
-  s: Situation,
+  situation: Situation,
   on: Inventory,
   leaf: Leaf,
   next: readonly Certificate[],
 ): Renewal | undefined {
-  const path = pathOf(on.files.get(leaf.cert) ?? []), [own] = path;
+  const path = pathOf(on.files.get(leaf.cert) ?? []);
+  const [own] = path;
   const due = (why: string, urgent = false): Renewal => ({ leaf, why, urgent });
   if (own === undefined) return due("it is missing", true);
   if (!on.keys.has(leaf.key)) return due("its key is missing", true);
-  if (endOf(path) <= s.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
-  if (!rootsOf(path, next).some(({ until }) => until > s.nowMs)) {
+  if (endOf(path) <= situation.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
+  if (!rootsOf(path, next).some(({ until }) => until > situation.nowMs)) {
     // Another CA than that of the clients may have signed a server certificate. The members that run show whether that is usual.
-    const isUsual = s.inventories.some((one) =>
+    const isUsual = situation.inventories.some((one) =>
       one.running && one.files.has(leaf.cert) && issuersOf(one, leaf).length === 0
     );
     if (issuersOf(on, leaf).length > 0 || !isUsual) {
       return due(`no valid CA in ${leaf.ca} has signed it`, true);
     }
   }
-  if ((rotationOf(s)?.phase ?? "trust") !== "trust" && rootsOf(path, s.signer.anchors).length === 0) {
+  if (
+    (rotationOf(situation)?.phase ?? "trust") !== "trust" &&
+    rootsOf(path, situation.signer.anchors).length === 0
+  ) {
     return due("it was signed by the old CA");
   }
-  const lacking = requiredNames(leaf, on.node, s.issue).find((name) => !covers(own.names, name));
+  const lacking = requiredNames(leaf, on.node, situation.issue).find((name) => !covers(own.names, name));
   if (lacking !== undefined) return due(`it lacks the name ${lacking}`);
-  return s.request === "renew" || renewalTime(own, s.issue) <= s.nowMs
+  return situation.request === "renew" || renewalTime(own, situation.issue) <= situation.nowMs
     ? due(`it expires on ${timeText(own.until)}`)
     : undefined;
 }
@@ -330,7 +351,11 @@ export const workText = ({ nodes }: Work): readonly string[] =>
   ]);
 
 /** Whether a running member will have files after this work that it has not loaded. */
-export const needsRestart = (c: Certificates, work: readonly NodeWork[], one: Inventory): boolean =>
+export const needsRestart = (
+  certificates: Certificates,
+  work: readonly NodeWork[],
+  one: Inventory,
+): boolean =>
   one.running &&
   (one.restart !== undefined ||
-    work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !c.reloads)));
+    work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !certificates.reloads)));

@@ -44,11 +44,12 @@ export function restartStep(
   nodes: readonly [HostNode, ...HostNode[]],
   jointly?: JointRestart,
 ): Step<"restart"> {
-  const commandOn = (n: HostNode): Command => {
-    const { own, files } = filesOn(run, n);
-    return sh`${files} && { ( ${own.restart(n)} ) || certs_still_starting; } && certs_loaded`;
+  const commandOn = (node: HostNode): Command => {
+    const { own, files } = filesOn(run, node);
+    return sh`${files} && { ( ${own.restart(node)} ) || certs_still_starting; } && certs_loaded`;
   };
-  const [first, ...others] = nodes, alongside = others.map((n) => ({ node: n.name, command: commandOn(n) }));
+  const [first, ...others] = nodes;
+  const alongside = others.map((n) => ({ node: n.name, command: commandOn(n) }));
   return step("restart", { do: "run", command: commandOn(first), ...jointly && { alongside } }, {
     title: `restart the service on ${nodes.map((n) => n.name).join(",")}: it runs with expired certificates`,
     on: { on: "node", node: first.name },

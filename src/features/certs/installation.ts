@@ -35,11 +35,12 @@ const contentOf = (path: string): string => `new ${path}`;
 
 export async function installation(
   run: ManagedRun,
-  s: Situation,
+  situation: Situation,
   work: NodeWork,
   seen: Clocks,
 ): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Execution, "sign" | "values">> {
-  const { on, bundles, renewals } = work, { node } = on;
+  const { on, bundles, renewals } = work;
+  const { node } = on;
   const values = new Map(
     bundles.flatMap(({ path, cas }) => cas.length > 0 ? [[contentOf(path), pemOf(cas)]] : []),
   );
@@ -48,7 +49,8 @@ export async function installation(
     return { steps: [step(`install:${node.name}`, refuse(refusalOf(NO_CA)))] };
   }
   const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
-    const identity = identityOf(s, on, leaf), subject = await s.signer.subject(identity);
+    const identity = identityOf(situation, on, leaf);
+    const subject = await situation.signer.subject(identity);
     const command = sh`certs_request ${
       pathOn(on, leaf.key)
     } ${identity.keyType} ${subject} ${identity.names.join()}`;
@@ -56,20 +58,22 @@ export async function installation(
     return certificateStep(`sign-${leaf.use}:${node.name}`, node, `issue ${leaf.cert}: ${why}`, action);
   }));
   const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
-  const command = sh`${filesOn(run, node).files} && ${installCommand(s, work)}${noteFormer(s, work)}`;
+  const command = sh`${filesOn(run, node).files} && ${installCommand(situation, work)}${
+    noteFormer(situation, work)
+  }`;
   const sign: Execution["sign"] = async (file, request) => {
     try {
       const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
       if (leaf === undefined) {
         throw new CertificateError(`no certificate is due for ${file}`, "correct the playbook");
       }
-      const chain = await issueFor(s, work, leaf, request, seen, () => run.outside.clock.wall());
+      const chain = await issueFor(situation, work, leaf, request, seen, () => run.outside.clock.wall());
       values.set(contentOf(file), pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one))));
       for (const { path } of withoutCa()) {
         if (chain.length < 2) throw NO_CA;
         values.set(contentOf(path), pemOf(chain.slice(-1)));
       }
-      const caEnd = endOf([...s.signer.cas, ...chain.slice(1)]);
+      const caEnd = endOf([...situation.signer.cas, ...chain.slice(1)]);
       return endOf(chain) < caEnd
         ? ""
         : `the new certificate is valid only until its CA expires on ${timeText(caEnd)}`;
@@ -88,23 +92,29 @@ export async function installation(
 
 /** Signs a request, and checks that the members would accept the result. Throws CertificateError. */
 export async function issueFor(
-  s: Situation,
+  situation: Situation,
   { on, bundles }: NodeWork,
   leaf: Leaf,
   request: string,
   seen: Clocks,
   wall: () => number,
 ): Promise<readonly Certificate[]> {
-  const { signer } = s;
-  const order = { identity: identityOf(s, on, leaf), lifetimeMs: s.issue.lifetime, nowMs: wall() };
-  const chain = await signer.certify(order, request), nowMs = wall();
+  const { signer } = situation;
+  const order = {
+    identity: identityOf(situation, on, leaf),
+    lifetimeMs: situation.issue.lifetime,
+    nowMs: wall(),
+  };
+  const chain = await signer.certify(order, request);
+  const nowMs = wall();
   const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
   const isValid = ({ until }: Certificate) => until > nowMs;
-  const others = s.inventories.filter((one) => one !== on && one.running);
+  const others = situation.inventories.filter((one) => one !== on && one.running);
   for (const one of [on, ...others]) {
-    const { node, files } = one, cas = (one === on ? own : files.get(leaf.ca) ?? []).filter(isValid);
+    const { node, files } = one;
+    const cas = (one === on ? own : files.get(leaf.ca) ?? []).filter(isValid);
     // A member with expired files gets its own CA file in this pass, and is restarted.
-    const counts = one === on || loadedUntil(s.certificates, one) > nowMs;
+    const counts = one === on || loadedUntil(situation.certificates, one) > nowMs;
     if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
         `the CA file ${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
@@ -123,7 +133,7 @@ export async function issueFor(
     }
   }
   const [cert] = chain;
-  if (cert !== undefined && renewalTime(cert, s.issue) <= nowMs && cert.until !== endOf(signer.cas)) {
+  if (cert !== undefined && renewalTime(cert, situation.issue) <= nowMs && cert.until !== endOf(signer.cas)) {
     throw new CertificateError(
       `the new certificate expires on ${timeText(cert.until)}, so it would be due for renewal at once`,
       "shorten options.tls.issue.renewBefore, or let the signer grant a longer lifetime",
@@ -145,9 +155,10 @@ function noteFormer({ service }: Situation, { on, renewals }: NodeWork): Command
     : sh` && quorate_mark ${service} certificates-former ${`former=${all.join(" ")}`}`;
 }
 
-function installCommand(s: Situation, { on, bundles, renewals }: NodeWork): Command {
-  const { certificates: c, service } = s;
-  const own = on.own?.certificates ?? c, rotation = rotationOf(s);
+function installCommand(situation: Situation, { on, bundles, renewals }: NodeWork): Command {
+  const { certificates: c, service } = situation;
+  const own = on.own?.certificates ?? c;
+  const rotation = rotationOf(situation);
   const stage = (path: string, mode: number): Command =>
     sh`certs_stage ${pathOn(on, path)} ${mode} ${derived(contentOf(path))}`;
   const begin = inTurn([
@@ -159,7 +170,7 @@ function installCommand(s: Situation, { on, bundles, renewals }: NodeWork): Comm
       ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
     ]),
   ]);
-  const loaded = s.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
+  const loaded = situation.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
   const pending = [String(loadedUntil(c, on)), loaded];
   // A stopped member may have been started since the check.
   if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;

@@ -49,7 +49,8 @@ export interface Inventory {
 export function readInventory(node: HostNode, output: string): Inventory {
   // A line of base64 may begin with a slash too, so certificates are matched as a whole.
   const parts = output.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----|^\/.*|^key$/gm) ?? [];
-  const files = new Map<string, readonly Certificate[]>(), keys = new Set<string>();
+  const files = new Map<string, readonly Certificate[]>();
+  const keys = new Set<string>();
   let path = "";
   for (const part of parts) {
     if (part.startsWith("/")) path = part;
@@ -82,8 +83,8 @@ export const issuersOf = ({ files }: Inventory, { cert, ca }: Leaf): readonly Ce
   rootsOf(pathOf(files.get(cert) ?? []), files.get(ca) ?? []);
 
 /** When a certificate of the node expires, or the last CA that has signed it. `ofLeaves`: false counts only the CAs. */
-export const filesEnd = (c: Certificates, on: Inventory, ofLeaves = true): number =>
-  Math.min(...c.leaves.flatMap((leaf) => {
+export const filesEnd = (certificates: Certificates, on: Inventory, ofLeaves = true): number =>
+  Math.min(...certificates.leaves.flatMap((leaf) => {
     const ends = issuersOf(on, leaf).map(({ until }) => until);
     return [
       ofLeaves ? endOf(pathOf(on.files.get(leaf.cert) ?? [])) : Infinity,
@@ -92,16 +93,16 @@ export const filesEnd = (c: Certificates, on: Inventory, ofLeaves = true): numbe
   }));
 
 /** When the files expire that the process keeps until its restart. */
-export const loadedUntil = (c: Certificates, on: Inventory): number =>
-  Math.min(on.restart ?? Number.MAX_SAFE_INTEGER, filesEnd(c, on, !c.reloads));
+export const loadedUntil = (certificates: Certificates, on: Inventory): number =>
+  Math.min(on.restart ?? Number.MAX_SAFE_INTEGER, filesEnd(certificates, on, !certificates.reloads));
 
 /** Why the service would not work if it started with these files, such as "has no /etc/ca.crt"; undefined if it would. */
-export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | undefined {
-  const missing = filesOf(c).find((path) => !on.files.has(path) && !on.keys.has(path));
+export function flawOf(certificates: Certificates, on: Inventory, nowMs: number): string | undefined {
+  const missing = filesOf(certificates).find((path) => !on.files.has(path) && !on.keys.has(path));
   if (missing !== undefined) {
     return on.present.has(missing) ? `has no PEM data in ${missing}` : `has no ${missing}`;
   }
-  return filesEnd(c, on) <= nowMs ? "has an expired certificate" : undefined;
+  return filesEnd(certificates, on) <= nowMs ? "has an expired certificate" : undefined;
 }
 
 export const rotationLine = ({ phase, to, from }: Rotation): string =>
@@ -142,7 +143,8 @@ export function inventoriesIn(
 ): readonly Inventory[] {
   const wanted = new Set([...desired, ...spares].map(({ name }) => name));
   return nodes.flatMap((node) => {
-    const facts = seen.nodes[node.name], output = facts?.tasks?.[CERTIFICATES];
+    const facts = seen.nodes[node.name];
+    const output = facts?.tasks?.[CERTIFICATES];
     // Without root rights, a key would seem to be missing.
     if (facts === undefined || output === undefined || facts.notRoot) return [];
     const one = read.get(facts) ??

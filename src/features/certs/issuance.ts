@@ -41,7 +41,8 @@ export async function issue(
   const text = "keyFile" in signer.by
     ? await signLocally({ ...signer.by, cas: signer.cas }, request.publicKey, identity, lifetimeMs, nowMs)
     : await signByCommand(signer.name, signer.by, request.toString("pem"), order);
-  const chain = pathOf(certificatesIn(text)), [leaf] = chain;
+  const chain = pathOf(certificatesIn(text));
+  const [leaf] = chain;
   const wrong = leaf === undefined ? "no PEM certificate" : flawOf(leaf, request.publicKey, order);
   if (wrong === undefined) return chain;
   throw new CertificateError(

@@ -50,8 +50,10 @@ export interface Listing {
 
 export function listingOf(run: CertificateRun, seen: Observation): Listing {
   const { service: { name, certificates: c }, target } = run;
-  const inventories = inventoriesIn(run, seen), nowMs = run.outside.clock.wall();
-  const managed = c?.issue, due = hasSigner(run) ? dueOn(run, seen) : undefined;
+  const inventories = inventoriesIn(run, seen);
+  const nowMs = run.outside.clock.wall();
+  const managed = c?.issue;
+  const due = hasSigner(run) ? dueOn(run, seen) : undefined;
   const about = (one: Certificate | undefined, isLeaf: boolean, exists: boolean) =>
     one === undefined ? { state: exists ? "unreadable" as const : "missing" as const } : {
       state: one.until > nowMs ? "valid" as const : "expired" as const,

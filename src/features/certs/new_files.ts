@@ -15,7 +15,8 @@ export function writeNew(dir: string, files: Readonly<Record<string, string>>): 
   try {
     Deno.mkdirSync(dir, { recursive: true, mode: 0o700 });
     for (const [name, text] of Object.entries(files)) {
-      const path = join(dir, name), mode = name.endsWith(".key") ? 0o600 : 0o644;
+      const path = join(dir, name);
+      const mode = name.endsWith(".key") ? 0o600 : 0o644;
       using file = Deno.openSync(path, { write: true, createNew: true, mode });
       created.push(path);
       Deno.writeTextFileSync(path, `${text.trimEnd()}\n`);

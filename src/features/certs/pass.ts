@@ -58,7 +58,7 @@ export class CertificatePass implements Preparation {
   constructor(
     readonly run: ManagedRun,
     readonly held: Held,
-    emit: (h: Happening) => void,
+    emit: (happening: Happening) => void,
     stop: AbortSignal,
   ) {
     const deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
@@ -82,7 +82,8 @@ export class CertificatePass implements Preparation {
   }
 
   async carryOut(seen: Observation): Promise<Ending | undefined> {
-    const { run } = this, { locks } = this.#execution;
+    const { run } = this;
+    const { locks } = this.#execution;
     const trouble = this.held.unwritten ?? await run.outside.store.trouble();
     const forbidden = trouble === undefined
       ? objectionToInstallation(await this.#input(seen), inventoriesIn(run, seen))
@@ -115,9 +116,11 @@ export class CertificatePass implements Preparation {
 
   /** Undefined if the cluster may not be this service. */
   async #check(): Promise<Checked | undefined> {
-    const { run } = this, { view, locks } = this.#execution;
+    const { run } = this;
+    const { view, locks } = this.#execution;
     view.forget();
-    const alive = await locks.alive(), seen = await view.observe();
+    const alive = await locks.alive();
+    const seen = await view.observe();
     const unclear = clusterObjections({ ...await this.#input(seen), path: "certificates" });
     this.refusals.push(...unclear);
     const inventories = inventoriesIn(run, seen).filter(({ node }) => alive.has(node.name));
@@ -125,7 +128,8 @@ export class CertificatePass implements Preparation {
   }
 
   async #install(checked: Checked): Promise<void> {
-    const { run } = this, { seen, inventories } = checked;
+    const { run } = this;
+    const { seen, inventories } = checked;
     const { s, marks, nodes, refusals } = dueOn(run, seen, inventories);
     if (marks.length > 0 && !await this.#change(inventories.map(({ node }) => node), marks)) return;
     this.refusals.push(...refusals);
@@ -148,11 +152,14 @@ export class CertificatePass implements Preparation {
 
   /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
   async #restartExpired(): Promise<readonly Refusal[]> {
-    const { run } = this, { view, stop } = this.#execution, { clock } = run.outside;
+    const { run } = this;
+    const { view, stop } = this.#execution;
+    const { clock } = run.outside;
     for (const restarted = new Set<HostNode>();;) {
       const checked = await this.#check();
       if (checked === undefined) return [];
-      const { inventories } = checked, { certificates } = run.service;
+      const { inventories } = checked;
+      const { certificates } = run.service;
       this.restartsDue ||= inventories.some(({ running, restart }) => running && restart !== undefined);
       const { nodes, jointly, refusals } = expiredRestarts(
         await this.#input(checked.seen),
@@ -170,7 +177,8 @@ export class CertificatePass implements Preparation {
       // While all members are starting after a joint restart, none answers, and the run would end with a refusal.
       view.forget();
       const until = clock.now() + REJOIN_MS;
-      const baseline = new Baseline(checked.seen), own = new Set(nodes.map(({ name }) => name));
+      const baseline = new Baseline(checked.seen);
+      const own = new Set(nodes.map(({ name }) => name));
       let isWorse = false;
       await view.until(settled(nodes), (_, seen) => {
         isWorse = baseline.worse(seen, clock.now(), own) !== undefined;
@@ -187,7 +195,8 @@ export class CertificatePass implements Preparation {
     own: readonly CertificateStep[],
     issuer?: Partial<Execution>,
   ): Promise<boolean> {
-    const names = nodes.map(({ name }) => name), monitored = await this.run.outside.store.readMemory();
+    const names = nodes.map(({ name }) => name);
+    const monitored = await this.run.outside.store.readMemory();
     const execution = { ...this.#execution, ...issuer, monitored };
     const steps = amended(this.run, execution.view.newest, nodes, own);
     // A step that takes one vote away needs the locks of a majority, as in any other change.

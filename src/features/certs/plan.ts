@@ -24,7 +24,8 @@ export async function planWithCertificates(
   checked: CheckResult,
   planOf: (checked: CheckResult) => ShownPlan,
 ): Promise<ShownPlan> {
-  const due = dueOn(run, checked.seen), lines = dueText(due);
+  const due = dueOn(run, checked.seen);
+  const lines = dueText(due);
   const input = inputOf(run, checked.seen, checked.memory, false);
   const objection = lines.length === 0 ? undefined : objectionToInstallation(input, due.s?.inventories ?? []);
   const refusals = [...eachOf(objection), ...due.refusals];
@@ -66,9 +67,11 @@ function afterInstallation(
   { s, nodes: work, expired }: Due,
   checked: CheckResult,
 ): CheckResult {
-  const c = run.service.certificates, nodes = { ...checked.seen.nodes };
+  const c = run.service.certificates;
+  const nodes = { ...checked.seen.nodes };
   for (const on of s?.inventories ?? []) {
-    const facts = nodes[on.node.name], output = facts?.tasks?.[CERTIFICATES] ?? "";
+    const facts = nodes[on.node.name];
+    const output = facts?.tasks?.[CERTIFICATES] ?? "";
     if (facts === undefined || !needsRestart(c, work, on)) continue;
     const unmarked = output.replaceAll(/^restart(ed)?=.*$/gm, "");
     const isRestarted = expired.includes(on.node);
@@ -77,7 +80,8 @@ function afterInstallation(
     const unit = isRestarted ? { ...facts.unit, restarts: 0 } : facts.unit;
     nodes[on.node.name] = { ...facts, unit, tasks: { ...facts.tasks, [CERTIFICATES]: next } };
   }
-  const seen = { ...checked.seen, nodes }, { verdict, memory, target = run.target } = checked;
+  const seen = { ...checked.seen, nodes };
+  const { verdict, memory, target = run.target } = checked;
   // Tasks come last, so no other verdict depends on the marks. A start of the cluster depends on the restarts.
   const planned = verdict.kind === "change" ? verdict.change.case : verdict.kind;
   const isOpen = planned === "steady" || planned === "task" || (planned === "restart" && expired.length > 0);

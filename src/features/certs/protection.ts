@@ -62,7 +62,8 @@ export function clientCertificatesState(
   { service, outside }: ProtectedRun,
   { dir }: Sources,
 ): ProtectionState {
-  const clients = trackedClients(dir, service.name), nowMs = outside.clock.wall();
+  const clients = trackedClients(dir, service.name);
+  const nowMs = outside.clock.wall();
   const problems = clients.flatMap(({ name, issued }): readonly ProtectionProblem[] => {
     const unblock = `issue a new one with \`quorate certs client ${service.name} ${name} --out DIR\`, and ` +
       `install it on the client. If the client is gone, run \`quorate certs untrack ${service.name} ${name}\``;
@@ -76,7 +77,8 @@ export function clientCertificatesState(
       },
     ];
     if (issued === undefined) return about("unread", "has a damaged record, so its expiry is unknown");
-    const { fromMs, untilMs, folder } = issued, leftMs = untilMs - nowMs;
+    const { fromMs, untilMs, folder } = issued;
+    const leftMs = untilMs - nowMs;
     if (leftMs > Math.min(EXPIRY_WARNING_MS, (untilMs - fromMs) / 3)) return [];
     const when = `on ${new Date(untilMs).toUTCString()} (it was written to ${folder})`;
     return leftMs <= 0 ? about("expired", `expired ${when}`) : about("expires", `expires ${when}`);

@@ -13,8 +13,8 @@ import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./
 import { rotationOf, type Situation } from "./due_files.ts";
 
 /** The nodes that have not completed the allowed phase. */
-function behind(s: Situation, { phase, from }: Rotation): readonly string[] {
-  const { certificates: c, signer: { anchors } } = s;
+function behind(situation: Situation, { phase, from }: Rotation): readonly string[] {
+  const { certificates: c, signer: { anchors } } = situation;
   const isDone = ({ files, restart, running }: Inventory): boolean =>
     !(running && restart !== undefined) &&
     bundlesOf(c).map((path) => files.get(path) ?? []).every((cas) =>
@@ -22,13 +22,14 @@ function behind(s: Situation, { phase, from }: Rotation): readonly string[] {
     ) &&
     (phase === "trust" ||
       leavesOf(c).every(({ cert }) => rootsOf(pathOf(files.get(cert) ?? []), anchors).length > 0));
-  return s.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
+  return situation.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
 }
 
 /** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */
-export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
-  const { service, signer, certificates: c } = s;
-  const current = rotationOf(s), [anchor] = signer.anchors;
+export function allow(situation: Situation, phase: Phase, seen: Observation): Rotation {
+  const { service, signer, certificates: c } = situation;
+  const current = rotationOf(situation);
+  const [anchor] = signer.anchors;
   const refuse = (evidence: string, unblock: string) => new CertificateError(evidence, unblock);
   if (anchor === undefined) {
     throw refuse(
@@ -38,7 +39,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   }
   const [reached, wanted] = [current ? PHASES.indexOf(current.phase) : -1, PHASES.indexOf(phase)];
   if (current !== undefined && reached >= wanted) return current;
-  const late = current === undefined ? [] : behind(s, current);
+  const late = current === undefined ? [] : behind(situation, current);
   if (wanted > reached + 1 || late.length > 0) {
     const first = PHASES[late.length > 0 ? reached : reached + 1];
     throw refuse(
@@ -49,7 +50,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
     );
   }
   const absent = seen.members.filter((m) =>
-    m.health !== "healthy" || !s.inventories.some(({ node }) => node.name === m.node)
+    m.health !== "healthy" || !situation.inventories.some(({ node }) => node.name === m.node)
   );
   if (seen.state !== "held" || absent.length > 0) {
     throw refuse(
@@ -63,7 +64,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   // Other CAs in the same files, such as one for clients, stay.
   const issuers = c.leaves.map((leaf) => [
     ...new Set(
-      s.inventories.flatMap((one) => issuersOf(one, leaf))
+      situation.inventories.flatMap((one) => issuersOf(one, leaf))
         .filter((one) => !has(signer.cas, one)).map(({ id }) => id),
     ),
   ]);
@@ -80,7 +81,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
-  const twin = c.oneCaPerSubject && twinOf(s);
+  const twin = c.oneCaPerSubject && twinOf(situation);
   if (twin) {
     throw refuse(
       `the new CA has the same subject as a CA that the members trust (${twin.subject}), and ${service} loads only one CA for each subject`,
@@ -88,11 +89,11 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
     );
   }
   // The CAs of a rotation that was abandoned for this one would otherwise stay trusted for ever.
-  const abandoned = s.inventories.flatMap(({ rotation }) =>
+  const abandoned = situation.inventories.flatMap(({ rotation }) =>
     rotation === undefined ? [] : [rotation.to, ...rotation.from]
   ).filter((id) =>
     !signer.cas.some((ca) => ca.id === id) &&
-    s.inventories.some(({ files }) =>
+    situation.inventories.some(({ files }) =>
       bundlesOf(c).some((path) => files.get(path)?.some((ca) => ca.id === id))
     )
   );
@@ -126,10 +127,11 @@ export interface Progress {
 }
 
 /** Undefined if no rotation to this signer has begun. */
-export function progressOf(s: Situation): Progress | undefined {
-  const rotation = rotationOf(s);
+export function progressOf(situation: Situation): Progress | undefined {
+  const rotation = rotationOf(situation);
   if (rotation === undefined) return undefined;
-  const { phase } = rotation, late = behind(s, rotation);
+  const { phase } = rotation;
+  const late = behind(situation, rotation);
   const next = phase === "trust" ? "reissue" : "drop";
   const text = late.length > 0
     ? `the ${phase} phase of the CA rotation is not complete on ${
@@ -139,6 +141,6 @@ export function progressOf(s: Situation): Progress | undefined {
     ? "the CA rotation is complete"
     : `the ${phase} phase of the CA rotation is complete. Before the next phase, ${
       CLIENTS_NEED[next]
-    }; then run ${commandOf(s.service, next)}`;
+    }; then run ${commandOf(situation.service, next)}`;
   return { phase, behind: late, text };
 }

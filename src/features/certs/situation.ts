@@ -43,8 +43,13 @@ export function amended(
   nodes: readonly HostNode[],
   steps: readonly CertificateStep[],
 ): readonly Step[] {
-  const [first] = nodes,
-    context = { seen, desired: target.desired, backup: false, joinTimeoutMs: target.policy.joinTimeoutMs };
+  const [first] = nodes;
+  const context = {
+    seen,
+    desired: target.desired,
+    backup: false,
+    joinTimeoutMs: target.policy.joinTimeoutMs,
+  };
   return first === undefined || steps.length === 0
     ? []
     : service.steps(hostChange(seen, first, { do: "certificates", nodes, steps }), context);

@@ -21,14 +21,15 @@ export interface Identity {
   readonly keyType: "ec" | "rsa";
 }
 
-export function identityOf(s: Situation, on: Inventory, leaf: Leaf): Identity {
-  const trusted = [...s.signer.cas, ...agreedCas(s.inventories, leaf.ca)];
+export function identityOf(situation: Situation, on: Inventory, leaf: Leaf): Identity {
+  const trusted = [...situation.signer.cas, ...agreedCas(situation.inventories, leaf.ca)];
   const verified = ({ files }: Inventory): readonly Certificate[] => {
     const path = pathOf(files.get(leaf.cert) ?? []);
     return rootsOf(path, trusted).length > 0 ? path.slice(0, 1) : [];
   };
-  const [own] = verified(on), { node } = on;
-  const others = s.inventories.filter((one) => one !== on).flatMap(verified);
+  const [own] = verified(on);
+  const { node } = on;
+  const others = situation.inventories.filter((one) => one !== on).flatMap(verified);
   // What all other members share, such as an allowed common name or the name of a load balancer, applies to a new one too.
   const [first, second] = others;
   const isShared = (test: (one: Certificate) => boolean) => second !== undefined && others.every(test);
@@ -39,7 +40,10 @@ export function identityOf(s: Situation, on: Inventory, leaf: Leaf): Identity {
   return {
     subject: own ?? (first && isShared(({ subject }) => subject === first.subject) ? first : node.name),
     names: [
-      ...new Set([...names, ...requiredNames(leaf, node, s.issue).filter((one) => !covers(names, one))]),
+      ...new Set([
+        ...names,
+        ...requiredNames(leaf, node, situation.issue).filter((one) => !covers(names, one)),
+      ]),
     ],
     serves,
     keyType: (own ?? first)?.x509.publicKey.asymmetricKeyType === "rsa" ? "rsa" : "ec",

@@ -30,7 +30,8 @@ export function trackedClients(dir: string, service: string): readonly TrackedCl
   try {
     const files = [...Deno.readDirSync(servicePaths(dir, service).clients)].map(({ name }) => name);
     return files.filter((file) => file.endsWith(SUFFIX)).flatMap((file) => {
-      const name = file.slice(0, -SUFFIX.length), reading = recordOf(dir, service, name).read();
+      const name = file.slice(0, -SUFFIX.length);
+      const reading = recordOf(dir, service, name).read();
       if (reading.state === "unreadable") throw reading.error;
       return reading.state === "missing" ? [] : { name, issued: reading.value };
     }).toSorted((a, b) => (a.issued?.untilMs ?? 0) - (b.issued?.untilMs ?? 0));

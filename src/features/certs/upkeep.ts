@@ -17,17 +17,20 @@ import { type ManagedRun, observe } from "./situation.ts";
 
 export const applyWithCertificates = (
   run: ManagedRun,
-  emit: (h: Happening) => void,
+  emit: (happening: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> =>
   begin(run, emit, async (held): Promise<End> => {
-    const pass = new CertificatePass(run, held, emit, stop), isRequested = run.request?.do === "certs";
+    const pass = new CertificatePass(run, held, emit, stop);
+    const isRequested = run.request?.do === "certs";
     const early = isRequested ? await pass.carryOut(await observe(run)) : undefined;
     // An operator's request makes the other changes only if it needs the rolling restart.
     const rest: End = early !== undefined || (isRequested && !pass.restartsDue)
       ? { outcome: "steady", ...early, changed: 0 }
       : await runLoop({ ...run, service: guarded(run) }, held, emit, stop, pass);
-    const { failure, refusals } = pass, changed = rest.changed + pass.changed, [first] = refusals;
+    const { failure, refusals } = pass;
+    const changed = rest.changed + pass.changed;
+    const [first] = refusals;
     if (failure !== undefined && rest.outcome !== "quorumLost") {
       return { outcome: "failed", changed, why: failure };
     }

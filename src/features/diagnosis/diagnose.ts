@@ -125,8 +125,10 @@ function diagnosisOf(
   healthy: HealthyState | undefined,
 ): Diagnosis {
   const compared = [...peers, ...unhealthyPeers];
-  const secrets = secretsFor(run, [host, ...compared]), node = host.node.name;
-  const own = hostStateOf(host, secrets), states = compared.map((peer) => hostStateOf(peer, secrets));
+  const secrets = secretsFor(run, [host, ...compared]);
+  const node = host.node.name;
+  const own = hostStateOf(host, secrets);
+  const states = compared.map((peer) => hostStateOf(peer, secrets));
   const says = [...stateOf(host, secrets), ...quotesOf(host, peers, run.service, secrets, healthy)];
   const errors = errorsIn(says);
   // A node that has not joined yet has no data, and that explains nothing.
@@ -171,7 +173,8 @@ export async function recordHealthy(
   node: HostNode,
   dir: string,
 ): Promise<void> {
-  const facts = seen.nodes[node.name], host = facts && await gather(run, node, facts, STATE_PARTS);
+  const facts = seen.nodes[node.name];
+  const host = facts && await gather(run, node, facts, STATE_PARTS);
   if (host === undefined) return;
   const state = hostStateOf(host, secretsFor(run, [host]));
   await healthyRecord(dir, run.service.name, node.name).write({

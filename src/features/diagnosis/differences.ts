@@ -42,8 +42,8 @@ interface Side {
 /** The counterpart of a fact of `from` on `host`. None if that host was not asked for it. */
 function sideOf(host: Index, fact: Fact, from: Index): readonly Side[] {
   const { topic, name, isOptional } = fact;
-  const exact = host.exact.get(`${topic} ${name}`),
-    neutral = host.byNeutral.get(`${topic} ${from.neutral(name)}`);
+  const exact = host.exact.get(`${topic} ${name}`);
+  const neutral = host.byNeutral.get(`${topic} ${from.neutral(name)}`);
   // A path with a host's name is that host's own file. A name or a route is about the host that it names.
   const found = topic === "name" || topic === "route"
     ? exact
@@ -72,7 +72,8 @@ interface Difference {
 }
 
 export function differencesOf(comparison: Comparison): readonly Ranked[] {
-  const own = indexOf(comparison.own), peers = comparison.peers.map(indexOf);
+  const own = indexOf(comparison.own);
+  const peers = comparison.peers.map(indexOf);
   const before = comparison.healthy && indexOf(comparison.healthy);
   const lacking = [...before ? [before] : [], ...peers].flatMap((host) =>
     host.facts.filter((fact) => sideOf(own, fact, host).some((side) => side.fact === undefined))
@@ -126,7 +127,8 @@ interface Signs {
 }
 
 function judge(comparison: Comparison, sides: Sides): Difference | undefined {
-  const signs = signsOf(comparison, sides), { isOutage = false } = comparison;
+  const signs = signsOf(comparison, sides);
+  const { isOutage = false } = comparison;
   if (!isWorthReporting(sides, signs, isOutage)) return undefined;
   const user = userBeside(sides);
   return {
@@ -140,7 +142,9 @@ function judge(comparison: Comparison, sides: Sides): Difference | undefined {
 }
 
 function signsOf({ healthy, errors, nowMs }: Comparison, { about, own, peers, before }: Sides): Signs {
-  const { fact } = own, [peer] = peers, changedMs = fact?.changedMs;
+  const { fact } = own;
+  const [peer] = peers;
+  const changedMs = fact?.changedMs;
   const isOdd = peer !== undefined && peers.every((one) => isSame(one, peer)) &&
     peers.some((one) => !isSame(one, own));
   // Secrets are not stored, so only its time shows that such a file has changed. The data changes all the time.
@@ -220,7 +224,8 @@ function usualValue({ about, own, peers }: Sides): string | undefined {
 
 function comparisonsOf(sides: Sides, signs: Signs, isOutage: boolean): readonly (string | undefined)[] {
   const { about, own, peers, before } = sides;
-  const names = namesOf(peers), past = pastText(sides, signs);
+  const names = namesOf(peers);
+  const past = pastText(sides, signs);
   if (!signs.isOdd) {
     const isShared = !isOutage && peers.length > 0 && peers.every((one) => isSame(one, own));
     return isShared ? [`the same on ${names}`, past] : [past];
@@ -252,7 +257,8 @@ function contrastOf(sides: Sides, signs: Signs): string | undefined {
 
 /** A file's owner says little without the user of the service, so that is named if the others' file is that user's and this one is not. */
 function userBeside({ own, peers, before }: Sides): string | undefined {
-  const user = own.host.exact.get("unit User")?.value, owner = own.fact?.owner;
+  const user = own.host.exact.get("unit User")?.value;
+  const owner = own.fact?.owner;
   if (user === undefined || owner === undefined || owner === user) return undefined;
   return [...peers, before].some((side) => side?.fact?.owner === user)
     ? `the service runs as ${user}`
@@ -333,7 +339,8 @@ function findingOf(
   { about, fact, isOdd, others, contrast, score }: Difference,
   more: readonly string[],
 ): Ranked {
-  const { topic, name } = about, value = valueText(about, fact);
+  const { topic, name } = about;
+  const value = valueText(about, fact);
   const subject = `${LABELS[topic]}${
     about.value === "" && topic !== "setting" && topic !== "unit" ? `"${name}"` : name
   }`;

@@ -82,7 +82,8 @@ export function stateOf(host: Gathered, secrets: Secrets): readonly Ranked[] {
 
 /** The files of settings that were written after the process had started. A service may rewrite a file that its user owns. */
 export function laterEditsOf(host: Gathered): readonly Ranked[] {
-  const files = sectionsOf(host.asks, "settings"), startedMs = startedMsOf(host) ?? Infinity;
+  const files = sectionsOf(host.asks, "settings");
+  const startedMs = startedMsOf(host) ?? Infinity;
   const { User } = propertiesOf(linesOf(host.asks.state?.out));
   return statsOf(host, "named").flatMap(({ path, owner, writtenMs = 0 }): readonly Ranked[] =>
     writtenMs <= startedMs || !files.has(path) || path.startsWith(`${host.dataDir}/`) ? [] : [{
@@ -125,11 +126,11 @@ export function changesOf(
     time: isoTime(ms),
     score: 38,
   });
-  const bootMs = bootOf(host),
-    isOwnBoot = healthyMs !== undefined ||
-      (peers.length === 0
-        ? host.nowMs - bootMs < 3_600_000
-        : peers.every((peer) => bootOf(peer) < bootMs - 600_000));
+  const bootMs = bootOf(host);
+  const isOwnBoot = healthyMs !== undefined ||
+    (peers.length === 0
+      ? host.nowMs - bootMs < 3_600_000
+      : peers.every((peer) => bootOf(peer) < bootMs - 600_000));
   return [
     ...bootMs > sinceMs && isOwnBoot
       ? [differs("boot", `the host was booted ${duration(host.nowMs - bootMs)} ago`, bootMs)]

@@ -30,7 +30,8 @@ export const WEIGHTS = {
 export type Topic = keyof typeof WEIGHTS;
 
 /** The value of a file that does not exist, and the name of the version's fact. Both are part of the stored records. */
-export const MISSING = "missing", INSTALLED_VERSION = "the installed version";
+export const MISSING = "missing";
+export const INSTALLED_VERSION = "the installed version";
 
 export interface Fact {
   readonly topic: Topic;

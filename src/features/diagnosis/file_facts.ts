@@ -34,7 +34,8 @@ export const statsOf = ({ asks }: Gathered, section: "named" | "data"): readonly
 export function statOf(line: string): Stat {
   const [path = "", owners = "", mode = "", type = "", , written, changed] = line.split("|");
   if (owners === MISSING) return { path, ...isPath(mode) && { target: mode } };
-  const [owner = "", group = ""] = owners.split(":"), rights = `owned by ${owners}, mode ${mode}`;
+  const [owner = "", group = ""] = owners.split(":");
+  const rights = `owned by ${owners}, mode ${mode}`;
   const isFile = type.startsWith("regular");
   const kind = type === "regular file" || type === "directory" ? "" : `, ${type.replace("regular ", "")}`;
   return {
@@ -91,8 +92,8 @@ export function fileFacts(host: Gathered): readonly Fact[] {
     return { topic: "file", name: `attribute of ${path}`, value, isAbnormal: true };
   });
   const contents = linesOf(host.asks.checksums?.out).flatMap((line): readonly Fact[] => {
-    const [sum, size, name = ""] = line.split(" "),
-      stat = [...named, ...data].find(({ path }) => path === name);
+    const [sum, size, name = ""] = line.split(" ");
+    const stat = [...named, ...data].find(({ path }) => path === name);
     const isData = name.startsWith(`${host.dataDir}/`);
     // What the running process has written there is its state, such as its last vote.
     if (isData && (stat?.writtenMs ?? 0) > (startedMsOf(host) ?? Infinity)) return [];
@@ -116,7 +117,8 @@ export function fileFacts(host: Gathered): readonly Fact[] {
   ];
 }
 
-const FULL_BYTES = 16 * 1024 ** 2, LOW_SHARE = 0.05;
+const FULL_BYTES = 16 * 1024 ** 2;
+const LOW_SHARE = 0.05;
 
 export function diskFacts({ asks }: Gathered): readonly Fact[] {
   const measured = new Set<string>();
@@ -175,9 +177,11 @@ function commonName(hex: string): string {
 }
 
 export function certificateFacts(host: Gathered): readonly Fact[] {
-  const { nowMs, node } = host, stats = statsOf(host, "named");
+  const { nowMs, node } = host;
+  const stats = statsOf(host, "named");
   return [...certificatesOf(host)].flatMap(([path, all]): readonly Fact[] => {
-    const [first] = all, changedMs = stats.find((one) => one.path === path)?.writtenMs;
+    const [first] = all;
+    const changedMs = stats.find((one) => one.path === path)?.writtenMs;
     const about = { topic: "certificate", isOptional: true, ...changedMs && { changedMs } } as const;
     if (first === undefined) {
       return [{ ...about, name: path, value: "unreadable with the configured passwords" }];
@@ -192,7 +196,8 @@ export function certificateFacts(host: Gathered): readonly Fact[] {
       (first.issuerKeyId ?? first.keyId ?? "unknown").slice(0, 8)
     })`;
     const names = (address: string): boolean => first.hosts.includes(address.toLowerCase());
-    const isOwn = names(node.address), isAnothers = !isOwn && host.others?.addresses.some(names);
+    const isOwn = names(node.address);
+    const isAnothers = !isOwn && host.others?.addresses.some(names);
     return [
       { ...about, name: path, value, ...value !== "valid" && { isAbnormal: true } },
       { ...about, name: `issuer of ${path}`, value: issuer },

@@ -95,10 +95,12 @@ export function ownNamesOf({ node, asks }: Gathered): readonly string[] {
 
 /** A round trip over SSH makes smaller offsets uncertain. */
 const CLOCK_MS = 2_000;
-const SCARCE_MEMORY = 0.03, STALLED_PERCENT = 60;
+const SCARCE_MEMORY = 0.03;
+const STALLED_PERCENT = 60;
 
 function systemFacts({ asks, facts: { clockOffsetMs, installed } }: Gathered): readonly Fact[] {
-  const sections = sectionsOf(asks, "system"), load = sections.get("load")?.join("\n") ?? "";
+  const sections = sectionsOf(asks, "system");
+  const load = sections.get("load")?.join("\n") ?? "";
   const fact = (topic: Topic, name: string, value: string, shown = value): Fact => ({
     topic,
     name,
@@ -110,7 +112,8 @@ function systemFacts({ asks, facts: { clockOffsetMs, installed } }: Gathered): r
   const [total = 0, available = 0] = [...load.matchAll(/^Mem\w+: +(\d+)/gm)].map(([, kib]) =>
     Number(kib) * 1024
   );
-  const offset = clockOffsetMs ?? 0, side = offset > 0 ? "ahead" : "behind";
+  const offset = clockOffsetMs ?? 0;
+  const side = offset > 0 ? "ahead" : "behind";
   return [
     ...listed("host").map(([name, value]) =>
       name.startsWith("account ")

@@ -18,7 +18,9 @@ import { unhealthyNodes } from "./unhealthy.ts";
 const CHECK_MS = 2_000;
 
 const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => async (run, emit) => {
-  let seen: Observation | undefined, isStale = false, failure: Failure | undefined;
+  let seen: Observation | undefined;
+  let isStale = false;
+  let failure: Failure | undefined;
   let end: Extract<Happening, { event: "runEnded" }> | undefined;
   const onObserved = (one: Observation): void => {
     seen = one;
@@ -41,7 +43,8 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
     if (isInSync && unhealthyNodes(run, last).length === 0 && !isUnstable(last)) {
       return await recordIfDue(run, last, dir).then(() => []);
     }
-    const { stability } = last, current = isStale ? await viewOf(run).observe() : last;
+    const { stability } = last;
+    const current = isStale ? await viewOf(run).observe() : last;
     return await diagnoseLeft(run, { ...current, ...stability && { stability } }, dir, failure);
   };
   const diagnoses = seen === undefined || stop.aborted || run.outside.ask === undefined
@@ -75,7 +78,9 @@ async function diagnoseLeft(
   const stamp = JSON.stringify(
     nodes.map(({ name }) => [name, seen.nodes[name]?.unit.active, seen.nodes[name]?.activity?.run]),
   );
-  const key = `${dir} ${run.service.name}`, last = recent.get(key), atMs = run.outside.clock.now();
+  const key = `${dir} ${run.service.name}`;
+  const last = recent.get(key);
+  const atMs = run.outside.clock.now();
   if (failure === undefined && last?.stamp === stamp && atMs - last.atMs < REUSE_MS) return last.diagnoses;
   const diagnoses = (await findingsWithRates(run, seen, dir, nodes)).map(summarized);
   recent.set(key, { stamp, atMs, diagnoses });
@@ -94,11 +99,12 @@ const DAY_MS = 86_400_000;
 const PROVEN_MS = 300_000;
 
 async function recordIfDue(run: ConfiguredRun, seen: Observation, dir: string): Promise<void> {
-  const index = healthyIndex(dir, run.service.name),
-    known = index.read().value ?? {},
-    atMs = run.outside.clock.wall();
+  const index = healthyIndex(dir, run.service.name);
+  const known = index.read().value ?? {};
+  const atMs = run.outside.clock.wall();
   const due = run.target.nodes.flatMap((node) => {
-    const activity = seen.nodes[node.name]?.activity, last = known[node.name];
+    const activity = seen.nodes[node.name]?.activity;
+    const last = known[node.name];
     if (activity === undefined || memberOn(seen, node.name)?.health !== "healthy") return [];
     const isDue = last === undefined ||
       ((activity.ageMs ?? 0) >= PROVEN_MS &&

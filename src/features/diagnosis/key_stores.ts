@@ -10,7 +10,8 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 
 export async function withKeyStoreExpiry(run: ServiceRun, seen: Observation): Promise<Observation> {
   const found = await Promise.all(run.target.nodes.map(async (node) => {
-    const facts = seen.nodes[node.name], { certificates } = placedOn(run.service, node);
+    const facts = seen.nodes[node.name];
+    const { certificates } = placedOn(run.service, node);
     if (!facts?.reached || memberOn(seen, node.name) === undefined || certificates?.issue !== undefined) {
       return [];
     }

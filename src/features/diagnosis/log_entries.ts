@@ -23,7 +23,8 @@ const HEADING = /\b(WARN(ING)?|ERROR|FATAL|SEVERE)\b/;
 export function withExceptions(lines: readonly Entry[]): readonly Entry[] {
   const entries: Entry[] = [];
   for (const line of lines) {
-    const last = entries.at(-1), match = EXCEPTION.exec(line.text);
+    const last = entries.at(-1);
+    const match = EXCEPTION.exec(line.text);
     const isBelow = match !== null && last?.from === "log" && line.from === "log" &&
       (match[1] === undefined
         ? last.thrown === undefined && HEADING.test(last.text)

@@ -36,7 +36,8 @@ const withoutOwnRequests = (entries: readonly Entry[]): readonly Entry[] =>
 /** `isWhole`: also the lines of earlier starts and incidents. */
 function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
   const windowMs = isWhole ? Infinity : WINDOW_MS;
-  const sections = sectionsOf(asks, "logs"), urgent = new Set(sections.get("urgent"));
+  const sections = sectionsOf(asks, "logs");
+  const urgent = new Set(sections.get("urgent"));
   return [...sections].filter(([source]) => source !== "urgent" && source !== "paths").flatMap(
     ([source, lines]) => {
       if (source !== "journal" && source !== "kernel") {
@@ -113,7 +114,8 @@ function lineOf({ text, thrown }: Entry): string {
 /** What the variants of one error have in common: its innermost exception, or else its words before the first printed object. */
 function gistOf({ text, thrown }: Entry): string {
   if (thrown !== undefined) return thrownText(thrown.slice(-1));
-  const line = withoutWriter(withoutPrefix(text)), at = line.search(/ [A-Z]\w+\(\w+=/);
+  const line = withoutWriter(withoutPrefix(text));
+  const at = line.search(/ [A-Z]\w+\(\w+=/);
   return at < 0 ? line : line.slice(0, at).replaceAll(/(?<= )[A-Z]{4,}\b/g, "");
 }
 

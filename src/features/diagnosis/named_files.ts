@@ -14,7 +14,9 @@ interface Account {
   readonly groups: readonly string[];
 }
 
-const READ = 4, WRITE = 2, SEARCH = 1;
+const READ = 4;
+const WRITE = 2;
+const SEARCH = 1;
 const DENIED = /permission denied|AccessDenied|not (writable|readable)/i;
 const SCORES = { barred: 100, accessible: 15 } as const;
 const MOST_FILES = 3;

@@ -37,8 +37,8 @@ export const processesOf = (
   });
 
 export function holderFacts(host: Gathered, secrets: Secrets): readonly Fact[] {
-  const sections = sectionsOf(host.asks, "holders"),
-    pairs = (name: string) => (sections.get(name) ?? []).map((line) => line.split(" "));
+  const sections = sectionsOf(host.asks, "holders");
+  const pairs = (name: string) => (sections.get(name) ?? []).map((line) => line.split(" "));
   const ports = new Map(pairs("ports").map(([socket, port]) => [socket, port]));
   const { ControlGroup, ActiveState, Id = host.unit } = propertiesOf(linesOf(host.asks.state?.out));
   // Between two starts a unit has no ControlGroup, and its state is read before its processes.

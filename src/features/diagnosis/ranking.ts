@@ -37,7 +37,8 @@ export const errorsIn = (says: readonly Ranked[]): readonly string[] =>
 
 /** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
 export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly Finding[] {
-  const [difference] = byScore(differs), [statement] = byScore(says);
+  const [difference] = byScore(differs);
+  const [statement] = byScore(says);
   const isLikely = difference !== undefined && difference.score >= LIKELY;
   const first = [isLikely ? difference : undefined, statement].flatMap((one) => one ?? []);
   // One fault causes many errors, so each further one says less.

@@ -18,7 +18,8 @@ export async function inTime<T>(
   limitMs: number,
   stop?: AbortSignal,
 ): Promise<T | undefined> {
-  const { promise, resolve } = Promise.withResolvers<undefined>(), giveUp = () => resolve(undefined);
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const giveUp = () => resolve(undefined);
   const timer = setTimeout(giveUp, limitMs);
   stop?.addEventListener("abort", giveUp);
   try {

@@ -16,7 +16,8 @@ import { LIMIT_MS } from "./time_limit.ts";
 /** Without a quorum there may be no member list, so a node with a latch counts too. A member in maintenance is down on purpose. */
 export const unhealthyNodes = ({ target }: ServiceRun, seen: Observation): readonly HostNode[] =>
   target.nodes.filter(({ name }) => {
-    const facts = seen.nodes[name], member = memberOn(seen, name);
+    const facts = seen.nodes[name];
+    const member = memberOn(seen, name);
     if (!facts?.reached || facts.hold !== undefined || facts.fenced === "yes") return false;
     if (member !== undefined) return member.health !== "healthy" && !member.maintenance;
     return triesToJoin(target, facts) ||
@@ -24,10 +25,10 @@ export const unhealthyNodes = ({ target }: ServiceRun, seen: Observation): reado
   });
 
 /** The service was started on a desired node, by anyone, and has not become a member. */
-const triesToJoin = ({ desired }: ServiceRun["target"], f: NodeFacts): boolean =>
-  desired.some(({ name }) => name === f.node) && !f.sharesProcess &&
-  (f.data.state === "present" || f.data.state === "blank") &&
-  (f.process === "yes" || f.unit.active === "failed");
+const triesToJoin = ({ desired }: ServiceRun["target"], facts: NodeFacts): boolean =>
+  desired.some(({ name }) => name === facts.node) && !facts.sharesProcess &&
+  (facts.data.state === "present" || facts.data.state === "blank") &&
+  (facts.process === "yes" || facts.unit.active === "failed");
 
 /** A cluster that was adopted while it was down has no latches yet. */
 const isAdopted = ({ policy, desired }: ServiceRun["target"], node: string): boolean =>

@@ -35,9 +35,11 @@ function setting(secrets: Secrets, name: string, value: string, source?: string)
 
 /** Flags with a value are settings. The other words remain. */
 function splitFlags(words: readonly string[]): { flags: (readonly [string, string])[]; rest: string[] } {
-  const flags: (readonly [string, string])[] = [], rest: string[] = [];
+  const flags: (readonly [string, string])[] = [];
+  const rest: string[] = [];
   for (let at = 0; at < words.length; at++) {
-    const word = words[at] ?? "", next = words[at + 1] ?? "-";
+    const word = words[at] ?? "";
+    const next = words[at + 1] ?? "-";
     const [, name, value = ""] = /^(--[\w.-]+|-D[\w.-]+|-XX:\w+)=(.*)$/s.exec(word) ??
       /^(-Xm[sx])(.+)$/.exec(word) ?? [];
     if (name !== undefined) flags.push([name, value]);
@@ -63,7 +65,8 @@ function assigned(secrets: Secrets, name: string, value: string, source?: string
 }
 
 export function unitFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[] {
-  const directives = new Map<string, Fact>(), settings: Fact[] = [];
+  const directives = new Map<string, Fact>();
+  const settings: Fact[] = [];
   let source = "";
   for (const line of linesOf(asks.definition?.out.replaceAll(/\\\r?\n/g, " "))) {
     source = /^# (\/\S+\.(?:service|conf))$/.exec(line)?.[1] ?? source;
@@ -76,9 +79,11 @@ export function unitFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[]
       continue;
     }
     if (OWN_DROP_IN.test(source) && name !== "ExecStart" && !name.startsWith("Assert")) continue;
-    const { flags, rest } = splitFlags(wordsOf(text)), isMain = name === "ExecStart";
+    const { flags, rest } = splitFlags(wordsOf(text));
+    const isMain = name === "ExecStart";
     if (isMain) settings.push(...flags.map(([flag, value]) => setting(secrets, flag, value, source)));
-    const words = isMain ? rest : wordsOf(text), value = words.join(" ");
+    const words = isMain ? rest : wordsOf(text);
+    const value = words.join(" ");
     const shown = name.startsWith("Exec")
       ? secrets.command(words)
       : FREE_TEXT.test(name) || isSuspectName(name)
@@ -108,7 +113,8 @@ export function unitFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[]
 export function settingFacts({ asks, dataDir }: Gathered, secrets: Secrets): readonly Fact[] {
   const files = [...sectionsOf(asks, "settings"), ["the manifest", linesOf(asks.manifest?.out)] as const];
   return files.flatMap(([source, lines]) => {
-    let section = "", variable = "";
+    let section = "";
+    let variable = "";
     return lines.flatMap((line): readonly Fact[] => {
       section = /^\s*\[([\w. -]+)\]\s*$/.exec(line)?.[1]?.concat("/") ?? section;
       const [, key, text = ""] =
@@ -170,7 +176,8 @@ const PER_START =
   /^(INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|WATCHDOG_PID|MEMORY_PRESSURE_\w+|HOSTNAME|_|OLDPWD)$/;
 
 export function processFacts({ asks }: Gathered, secrets: Secrets): readonly Fact[] {
-  const sections = sectionsOf(asks, "process"), of = (name: string) => sections.get(name) ?? [];
+  const sections = sectionsOf(asks, "process");
+  const of = (name: string) => sections.get(name) ?? [];
   if (sections.size === 0) return [];
   const fact = (name: string, value: string, isAbnormal = false): Fact => ({
     topic: "process",
@@ -191,7 +198,8 @@ export function processFacts({ asks }: Gathered, secrets: Secrets): readonly Fac
   const status = propertiesOf(of("status").map((line) => line.replace(":", "=")));
   const groups = Map.groupBy(of("cgroup").map((line) => line.split(/:(.*)/)), ([file = ""]) => file);
   const most = Number(limits.find(({ name }) => name === "limit on open files")?.value);
-  const isFull = Number(of("descriptors")[0]) >= 0.95 * most, isStopped = /^[Tt]/.test(status.State ?? "");
+  const isFull = Number(of("descriptors")[0]) >= 0.95 * most;
+  const isStopped = /^[Tt]/.test(status.State ?? "");
   return [
     ...settings,
     ...limits,

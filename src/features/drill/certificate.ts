@@ -25,7 +25,8 @@ import {
 const LIFETIME_MS = 600_000;
 
 export async function testCertificate(drill: DrillRun, plugin: Plugin): Promise<readonly DrillCheck[]> {
-  const { run } = drill, about = { part: "certificate", subject: "" } as const;
+  const { run } = drill;
+  const about = { part: "certificate", subject: "" } as const;
   if (hasSigner(run)) return [await timed(drill, about.part, about.subject, () => signAndVerify(run))];
   return run.service.certificates !== undefined || Object.hasOwn(plugin.options, "tls")
     ? [{ ...about, result: "unused", evidence: "options.tls.issue is not set" }]
@@ -33,7 +34,8 @@ export async function testCertificate(drill: DrillRun, plugin: Plugin): Promise<
 }
 
 async function signAndVerify(run: ManagedRun): Promise<TestResult> {
-  const seen = await observe(run), see = `see \`quorate certs ${run.service.name}\``;
+  const seen = await observe(run);
+  const see = `see \`quorate certs ${run.service.name}\``;
   const members = inventoriesIn(run, seen).filter(({ node }) => memberOn(seen, node.name) !== undefined);
   try {
     const { signer, certificates, nowMs } = situationOf(run, members);

@@ -28,7 +28,8 @@ export async function testCopies(
   drill: DrillRun,
   identity: string | undefined,
 ): Promise<readonly DrillCheck[]> {
-  const { backups, service } = drill.run, about = { part: "restore", subject: "" } as const;
+  const { backups, service } = drill.run;
+  const about = { part: "restore", subject: "" } as const;
   if (backups === undefined) {
     return [{ ...about, result: "unsupported", evidence: `the plugin ${service.plugin} has no backups` }];
   }
@@ -52,7 +53,8 @@ export async function testCopies(
     return [{ ...about, ...unproven("a backup is still running", "run the drill again") }];
   }
   await using _held = held;
-  const checks: DrillCheck[] = [], restored = new Map<string, TestResult>();
+  const checks: DrillCheck[] = [];
+  const restored = new Map<string, TestResult>();
   for (const target of copyTo) {
     if (drill.stop.aborted) break;
     checks.push(
@@ -72,7 +74,8 @@ async function testTarget(
 ): Promise<TestResult> {
   const copy = await newestCopy(backups, target, drill.run.outside.clock.wall());
   if ("result" in copy) return copy;
-  const { manifest } = copy, path = join(backups.folder, "drill");
+  const { manifest } = copy;
+  const path = join(backups.folder, "drill");
   const which = `${manifest.name}, taken ${new Date(takenMs(manifest.name)).toISOString()}`;
   try {
     const obstacle = await download(drill, backups, copy, identity, path);
@@ -133,7 +136,8 @@ async function download(
         giveKey,
       );
     }
-    const { bavail, bsize } = statfsSync(backups.folder), free = bavail * bsize;
+    const { bavail, bsize } = statfsSync(backups.folder);
+    const free = bavail * bsize;
     const needed = copy.manifest.bytes + RESERVE_BYTES;
     if (free < needed) {
       return failed(

@@ -19,7 +19,8 @@ export async function testHarmless(
   testAlerts: AlertTest,
   identity = service.policy.drill?.identity?.replace(/^~(?=\/)/, Deno.env.get("HOME") ?? "~"),
 ): Promise<readonly DrillCheck[]> {
-  const drill = { ...given, view: viewOf(given.run) }, checks: DrillCheck[] = [];
+  const drill = { ...given, view: viewOf(given.run) };
+  const checks: DrillCheck[] = [];
   const tests = [
     () => testCopies(drill, identity),
     () => testSpares(drill),

@@ -38,7 +38,8 @@ export async function restoreInIsolation(
   backups: Backups,
   snapshot: Snapshot,
 ): Promise<TestResult> {
-  const { service, target } = drill.run, { path, bytes, sha256, sight } = snapshot;
+  const { service, target } = drill.run;
+  const { path, bytes, sha256, sight } = snapshot;
   const notRestored = (why: string, unblock: string): TestResult =>
     unproven(`it was not restored, because ${why}`, unblock);
   if (service.backupReadBack === undefined) {
@@ -53,22 +54,24 @@ export async function restoreInIsolation(
       "remove that setting, if a follower can run a test instance",
     );
   }
-  const seen = await drill.view.observe(), source = backupChange(backups, target, seen);
+  const seen = await drill.view.observe();
+  const source = backupChange(backups, target, seen);
   if (seen.state !== "held" || source === undefined || voters(seen).length === 1) {
     return notRestored("there is no healthy follower", `see \`quorate status ${service.name}\``);
   }
-  const { name } = source.node,
-    host = seen.nodes[name],
-    refusal = host && service.cannotRestore?.(sight, host);
+  const { name } = source.node;
+  const host = seen.nodes[name];
+  const refusal = host && service.cannotRestore?.(sight, host);
   if (refusal !== undefined && !refusal.isLimit) return failed(refusal.evidence, refusal.unblock);
   const facts = { service: service.name, seen, member: source.member, node: source.node };
-  const data = service.backupData?.(facts),
-    readBack = service.backupReadBack(facts, String(sight.revision ?? 0n));
+  const data = service.backupData?.(facts);
+  const readBack = service.backupReadBack(facts, String(sight.revision ?? 0n));
   if (data === undefined || readBack === undefined) {
     return failed("the plugin returned no command that restores it", "run `quorate check`");
   }
 
-  const { dir, file } = backupFacts({ ...facts, options: undefined }), timeoutMs = target.policy.deadlineMs;
+  const { dir, file } = backupFacts({ ...facts, options: undefined });
+  const timeoutMs = target.policy.deadlineMs;
   const there = (id: string, action: Acting, title: string): Step =>
     step(id, action, { title, on: node(source.node), effect: nothing, idempotent: true, timeoutMs });
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);

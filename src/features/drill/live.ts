@@ -31,7 +31,8 @@ export async function testLive(
 ): Promise<readonly DrillCheck[]> {
   const checks: DrillCheck[] = [];
   for (const [part, test] of [["leadership", transfer], ["rebuild", rebuild]] as const) {
-    const run = live.fresh(), checked = await check(run);
+    const run = live.fresh();
+    const checked = await check(run);
     const obstacle = obstacleOf(live, checked, [...harmless, ...checks]);
     checks.push(
       obstacle === undefined
@@ -79,8 +80,8 @@ async function transfer(
   { service, target, outside }: BackupRun,
   { seen }: CheckResult,
 ): Promise<TestResult> {
-  const member = seen.members.find((m) => m.leader),
-    node = target.nodes.find(({ name }) => name === member?.node);
+  const member = seen.members.find((m) => m.leader);
+  const node = target.nodes.find(({ name }) => name === member?.node);
   if (member === undefined || node === undefined) {
     return unproven("no leader was seen", "run the drill again");
   }

@@ -16,7 +16,8 @@ import type { ProtectedRun, Sources } from "../protection_sources.ts";
 import { drillProblems, readDrillRecord } from "./record.ts";
 
 export function drillState({ target, outside }: ProtectedRun, { dir }: Sources): ProtectionState {
-  const { service, policy: { drill } } = target, nowMs = outside.clock.wall();
+  const { service, policy: { drill } } = target;
+  const nowMs = outside.clock.wall();
   if (drill?.everyMs === undefined) return notConfigured("policy.drill.every is not set");
   const { last } = readDrillRecord(dir, service);
   const hasFailed = last?.checks.some(({ result }) => result === "failed") === true;

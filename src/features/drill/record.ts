@@ -73,7 +73,8 @@ export function drillProblems(
   nowMs: number,
 ): readonly Pick<Refusal, "evidence" | "unblock">[] {
   if (everyMs === undefined) return [];
-  const { last, dueMs = nowMs } = readDrillRecord(dir, service), command = `\`quorate drill ${service}\``;
+  const { last, dueMs = nowMs } = readDrillRecord(dir, service);
+  const command = `\`quorate drill ${service}\``;
   const lateMs = nowMs - (last === undefined ? dueMs : Date.parse(last.endedAt) + everyMs);
   return [
     ...(last?.checks ?? []).filter(({ result }) => result === "failed").map((check) => ({

@@ -32,7 +32,9 @@ interface DrillOrder {
 
 /** The harmless part of a drill. An interrupted one leaves no result. */
 export const drillWork = (place: Place, job: DrillOrder): Work => async (run, emit) => {
-  const { stop } = job, { name, plugin } = run.service, startedAt = new Date().toISOString();
+  const { stop } = job;
+  const { name, plugin } = run.service;
+  const startedAt = new Date().toISOString();
   const chosen = job.services.find(({ service }) => service.name === name);
   if (chosen === undefined) throw new TypeError(`Cannot drill ${name}: it is in no config`);
   await Deno.mkdir(place.dir, { recursive: true, mode: 0o700 }).catch(() => {});
@@ -51,7 +53,7 @@ export const drillWork = (place: Place, job: DrillOrder): Work => async (run, em
 export async function concludeDrill(
   place: Place,
   drill: Drill,
-  emit: (h: Happening) => void,
+  emit: (happening: Happening) => void,
 ): Promise<number> {
   const verdict = verdictOf(drill.checks);
   const stored = await store(place, drill).catch((error) => new Error(reasonOf(error)));

@@ -11,10 +11,13 @@ import { servicePaths } from "../../state/paths.ts";
 
 /** A service with an unhealthy voter waits, so that a drill adds no load to a repair. */
 export async function dueDrills(pass: EndedPass): Promise<number> {
-  const { dir, configs, runs, healthy, clock } = pass, due: ConfiguredRun[] = [];
+  const { dir, configs, runs, healthy, clock } = pass;
+  const due: ConfiguredRun[] = [];
   await using locks = new AsyncDisposableStack();
   for (const run of runs) {
-    const { name } = run.service, everyMs = run.target.policy.drill?.everyMs, nowMs = clock.wall();
+    const { name } = run.service;
+    const everyMs = run.target.policy.drill?.everyMs;
+    const nowMs = clock.wall();
     const record = readDrillRecord(dir, name);
     if (everyMs === undefined || pass.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
     try {

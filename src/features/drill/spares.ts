@@ -32,7 +32,8 @@ export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]
   if (spares.length === 0) {
     return [{ part: "spare", subject: "", result: "unused", evidence: "the service has no spares" }];
   }
-  const seen = await drill.view.observe(), readiness = await checkReadiness(drill.run, seen);
+  const seen = await drill.view.observe();
+  const readiness = await checkReadiness(drill.run, seen);
   const checks: DrillCheck[] = [];
   for (const spare of spares) {
     if (drill.stop.aborted) break;
@@ -52,7 +53,9 @@ function judged(
   readiness: Readiness | undefined,
   spare: HostNode,
 ): TestResult {
-  const { name } = spare, facts = seen.nodes[name], { service, policy } = run.target;
+  const { name } = spare;
+  const facts = seen.nodes[name];
+  const { service, policy } = run.target;
   if (memberOn(seen, name) !== undefined) {
     return unproven(
       `${name} is in use as a member`,
@@ -105,7 +108,8 @@ function judged(
 
 /** Runs only the tests among the steps of a replacement. Those that install or configure something on the spare are left out. */
 async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): Promise<TestResult> {
-  const { service, target } = drill.run, { name } = spare;
+  const { service, target } = drill.run;
+  const { name } = spare;
   const member = voters(seen).find((m) => !m.leader) ?? voters(seen)[0];
   const oldNode = target.nodes.find((n) => n.name === member?.node);
   const all = member === undefined ? [] : service.steps(

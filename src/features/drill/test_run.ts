@@ -18,7 +18,7 @@ export interface DrillRun {
   readonly run: BackupRun;
   readonly view: View;
   readonly stop: AbortSignal;
-  emit(h: Happening): void;
+  emit(happening: Happening): void;
 }
 
 export type TestResult = Pick<DrillCheck, "result" | "evidence" | "unblock">;
@@ -41,7 +41,8 @@ export async function timed(
   subject: string,
   test: () => Promise<TestResult>,
 ): Promise<DrillCheck> {
-  const began = clock.now(), finding = await test();
+  const began = clock.now();
+  const finding = await test();
   return { part, subject, ...finding, ms: Math.round(clock.now() - began) };
 }
 
@@ -79,9 +80,9 @@ export async function runHarmless(
     throw new TypeError(`Cannot run "${subject}": the steps of a drill must have the effect nothing`);
   }
   const events: Happening[] = [];
-  const emit = (h: Happening): void => {
-    events.push(h);
-    drill.emit(h);
+  const emit = (happening: Happening): void => {
+    events.push(happening);
+    drill.emit(happening);
   };
   try {
     const lock = await whenFree(drill, async () => {

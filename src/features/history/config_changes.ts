@@ -12,8 +12,8 @@ const SHARED = ["ssh", "lock", "alerts", "metrics"];
 
 /** The keys of the service, of its `nodes`, and those that all services share. */
 export function configValues(config: Config, service: string, nodes: readonly string[]): Settings {
-  const { written } = config,
-    at = (value: unknown, key: string) => isMap(value) ? value[key] : undefined;
+  const { written } = config;
+  const at = (value: unknown, key: string) => isMap(value) ? value[key] : undefined;
   return Object.fromEntries([
     ...Object.entries(at(written?.get("services"), service) ?? {}).flatMap(([key, value]) =>
       flattened(key, value)
@@ -28,7 +28,8 @@ function flattened(path: string, value: unknown): readonly (readonly [string, st
   if (isMap(value) || (Array.isArray(value) && value.some(isMap))) {
     return Object.entries(value).flatMap(([key, one]) => flattened(`${path}.${key}`, one));
   }
-  const key = path.slice(path.lastIndexOf(".") + 1), text = textOf(value);
+  const key = path.slice(path.lastIndexOf(".") + 1);
+  const text = textOf(value);
   const isHidden = key === "command" || isSecret(path, text) || textOf(hideSecrets(value, key)) !== text;
   return [[path, isHidden ? `${HIDDEN_VALUE}${checksum(text)}` : text]];
 }

@@ -56,7 +56,8 @@ export function entryOf(record: Exclude<HistoryRecord, CheckRecord>): Untimed {
   const { run } = record;
   switch (record.kind) {
     case "config": {
-      const savedMs = Date.parse(record.saved ?? ""), isEarlier = Date.parse(record.time) - savedMs > 5_000;
+      const savedMs = Date.parse(record.saved ?? "");
+      const isEarlier = Date.parse(record.time) - savedMs > 5_000;
       const when = isEarlier ? ` (the file was saved at ${timeText(savedMs)})` : "";
       return { kind: "config", run, text: `the config was edited${when}: ${record.changes.join("; ")}` };
     }
@@ -101,7 +102,9 @@ export function differences(
   const former = new Map(before?.members.map((m) => [m.name, m]));
   const about = (member: string, text: string): Untimed => ({ kind: "member", member, text });
   const members = now.members.flatMap((m): readonly Untimed[] => {
-    const was = former.get(m.name), { name } = m, entries: Untimed[] = [];
+    const was = former.get(m.name);
+    const { name } = m;
+    const entries: Untimed[] = [];
     if (m.boot !== undefined && was?.boot !== undefined && m.boot !== was.boot) {
       entries.push({ kind: "boot", member: name, text: `the host ${name} has rebooted` });
     }
@@ -139,7 +142,8 @@ function stabilityChange(before: CheckRecord | undefined, { unstable }: CheckRec
 const roleOf = ({ role }: MemberState): string | undefined => role === "leader" ? "voter" : role;
 
 function changesOf(was: MemberState, now: MemberState, isUntouched: boolean): string[] {
-  const { name, health, version } = now, texts: string[] = [];
+  const { name, health, version } = now;
+  const texts: string[] = [];
   if (now.masked !== was.masked) texts.push(`the unit on ${name} was ${now.masked ? "masked" : "unmasked"}`);
   const isRestarted = was.process !== undefined && now.process !== was.process && now.boot === was.boot;
   if (isRestarted && !isFaulty(was)) {

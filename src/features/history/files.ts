@@ -37,9 +37,11 @@ export function updateHistory(
   decide: (last: LastCheck, isCurrent: boolean) => Update,
   rotation: Rotation = ROTATION,
 ): void {
-  const paths = servicePaths(dir, service), before = readLastCheck(dir, service);
+  const paths = servicePaths(dir, service);
+  const before = readLastCheck(dir, service);
   let bytes = sizeOf(paths.history);
-  const isCurrent = before.bytes === bytes, { records = [], last } = decide(before, isCurrent);
+  const isCurrent = before.bytes === bytes;
+  const { records = [], last } = decide(before, isCurrent);
   if (records.length === 0 && last === undefined) return;
   for (const record of records) bytes += appendLine(paths.history, JSON.stringify(record), rotation);
   const isKnown = isCurrent || records.some(({ kind }) => kind === "check");

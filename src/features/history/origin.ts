@@ -19,7 +19,8 @@ export function operator(variable: (name: string) => string | undefined): string
 
 /** What follows `--` is the operator's own command, and may contain any secret. */
 export function commandLine(args: readonly string[]): string {
-  const end = args.indexOf("--"), own = end < 0 ? args : [...args.slice(0, end), "--", "…"];
+  const end = args.indexOf("--");
+  const own = end < 0 ? args : [...args.slice(0, end), "--", "…"];
   return ["quorate", ...own.map((one) => isSecret("", one) ? HIDDEN_VALUE : withoutSecrets(one))].join(" ");
 }
 

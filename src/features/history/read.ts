@@ -27,7 +27,8 @@ export async function readHistory(
   service: string,
   { sinceMs = -Infinity, nowMs, withoutBackups }: Wanted,
 ): Promise<History> {
-  const base = servicePaths(dir, service).history, last = readLastCheck(dir, service);
+  const base = servicePaths(dir, service).history;
+  const last = readLastCheck(dir, service);
   let records: readonly HistoryRecord[] = [];
   // An incident that began before the period is read from its start.
   const isQuietBefore = (one: HistoryRecord): boolean =>

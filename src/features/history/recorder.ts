@@ -70,12 +70,15 @@ export class HistoryRecorder {
   }
 
   checked(seen: Observation, outage: Refusal | undefined): void {
-    const { dir, target: { service, desired }, origin } = this.run, isFirst = !this.#hasChecked;
+    const { dir, target: { service, desired }, origin } = this.run;
+    const isFirst = !this.#hasChecked;
     let unchanged: ClusterState | undefined;
     this.#hasChecked = true;
     this.#update((last, isCurrent) => {
-      const nowMs = this.run.wall(), watch = runningWatch(dir, service);
-      const times = afterCheck(last, nowMs, isFirst, watch), isResumed = wasUnchecked(last, nowMs, watch);
+      const nowMs = this.run.wall();
+      const watch = runningWatch(dir, service);
+      const times = afterCheck(last, nowMs, isFirst, watch);
+      const isResumed = wasUnchecked(last, nowMs, watch);
       const cluster = clusterState(seen, outage, desired.length, last.cluster);
       const isSame = last.cluster !== undefined && gistOfState(last.cluster) === gistOfState(cluster);
       unchanged = isSame ? last.cluster : undefined;
@@ -175,7 +178,8 @@ export class HistoryRecorder {
   }
 
   #refusal(refusal: Refusal): void {
-    const { evidence, unblock } = refusal, waits = !needsOperator(refusal);
+    const { evidence, unblock } = refusal;
+    const waits = !needsOperator(refusal);
     const isRepeated =
       readLastCheck(this.run.dir, this.run.target.service).cluster?.evidence === shortened(evidence);
     const why = waits

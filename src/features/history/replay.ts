@@ -20,8 +20,8 @@ export function replay(
 ): History {
   const all = new Replay(service);
   for (const record of records) all.add(record);
-  const toMs = all.end(last, nowMs),
-    fromMs = Math.min(Math.max(sinceMs, all.quorum[0]?.fromMs ?? toMs), toMs);
+  const toMs = all.end(last, nowMs);
+  const fromMs = Math.min(Math.max(sinceMs, all.quorum[0]?.fromMs ?? toMs), toMs);
   const cut = <T extends Period>(spans: readonly T[]): readonly T[] =>
     spans.filter((one) => one.toMs > fromMs && one.toMs > one.fromMs)
       .map((one) => one.fromMs < fromMs ? { ...one, fromMs } : one);
@@ -102,8 +102,8 @@ class Replay {
   }
 
   #checked(check: CheckRecord, atMs: number): void {
-    const before = this.check,
-      previousMs = check.previous === undefined ? undefined : Date.parse(check.previous);
+    const before = this.check;
+    const previousMs = check.previous === undefined ? undefined : Date.parse(check.previous);
     if (before !== undefined && check.resumed !== undefined) {
       this.#unchecked(
         previousMs ?? -Infinity,
@@ -114,7 +114,8 @@ class Replay {
       this.#note({ atMs, kind: "command", text: `${originText(check.resumed)} checks the cluster again` });
     } else this.#extend(atMs);
 
-    const state = this.#stateOf(check), changed = [...this.#changes.keys()].flatMap(wordsOf);
+    const state = this.#stateOf(check);
+    const changed = [...this.#changes.keys()].flatMap(wordsOf);
     this.incidents.begin(check, state, atMs, previousMs, changed);
     for (const entry of differences(before, check, this.#leader, (name) => this.#untouched.has(name))) {
       this.#note({ ...entry, atMs });
@@ -123,7 +124,8 @@ class Replay {
 
     const former = new Map(before?.members.map((m) => [m.name, m]));
     for (const member of check.members) {
-      const { name, health, role, version, evidence } = member, was = former.get(name);
+      const { name, health, role, version, evidence } = member;
+      const was = former.get(name);
       if (!isFaulty(member)) this.#untouched.delete(name);
       else if (!(was && isFaulty(was)) && !changed.includes(name)) this.#untouched.add(name);
       if (role === "leader" && health === "healthy") this.#leader = name;
@@ -135,8 +137,8 @@ class Replay {
           one.health === health && one.role === role && one.version === version && was?.boot === member.boot,
       );
     }
-    const { quorum } = check,
-      evidence = check.state === "never-formed" ? "no host has a cluster" : check.evidence;
+    const { quorum } = check;
+    const evidence = check.state === "never-formed" ? "no host has a cluster" : check.evidence;
     open(
       this.quorum,
       { state, ...quorum && { quorum }, ...evidence && { evidence }, fromMs: atMs, toMs: atMs },

@@ -63,7 +63,8 @@ const withRun = ({ text, run, kind }: Entry): string =>
 const styleOf = ({ failed }: Entry): Style | undefined => failed ? "red" : undefined;
 
 export function incidentText(incident: Incident, width: number, isWhole = true): readonly Line[] {
-  const { id, service, fromMs, entries } = incident, omitted = isWhole ? 0 : entries.length - MOST_ENTRIES;
+  const { id, service, fromMs, entries } = incident;
+  const omitted = isWhole ? 0 : entries.length - MOST_ENTRIES;
   const lines = (some: readonly Entry[]): readonly Line[] =>
     some.flatMap((one) => hanging(`  ${after(fromMs, one.atMs)}  `, withRun(one), width, styleOf(one)));
   return [

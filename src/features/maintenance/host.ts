@@ -90,7 +90,8 @@ export class Host<R extends ServiceRun = ServiceRun> {
   async maintain(request: Maintain): Promise<number> {
     const judged = await Promise.all(
       this.maintenanceRuns(request).map(async (run) => {
-        const { verdict, seen } = await checkReadOnly(run), { node } = run.request;
+        const { verdict, seen } = await checkReadOnly(run);
+        const { node } = run.request;
         const isFine = verdict.kind === "change" || verdict.kind === "steady";
         return { run, node, isFine, wasMarked: seen.nodes[node]?.hold !== undefined };
       }),
@@ -121,7 +122,8 @@ export class Host<R extends ServiceRun = ServiceRun> {
   async resume(token?: string, retryMs = AFTER_BOOT_MS): Promise<number> {
     const clock = this.services()[0]?.run.outside.clock;
     if (clock === undefined) return 0;
-    const until = clock.now() + retryMs, { stop } = this.requester;
+    const until = clock.now() + retryMs;
+    const { stop } = this.requester;
     for (let isFirst = true;; isFirst = false) {
       const codes: number[] = [];
       for (const { run, node } of this.services()) {
@@ -162,7 +164,8 @@ export class Host<R extends ServiceRun = ServiceRun> {
   #states() {
     return Promise.all(
       this.services().map(async ({ run, node }) => {
-        const { seen } = await checkReadOnly(run), isHeld = seen.nodes[node]?.hold !== undefined;
+        const { seen } = await checkReadOnly(run);
+        const isHeld = seen.nodes[node]?.hold !== undefined;
         return {
           service: run.service.name,
           node,

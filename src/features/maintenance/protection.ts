@@ -15,7 +15,8 @@ import { windowProblems } from "../schedule/windows.ts";
 import { delayedReboots } from "./reboot_progress.ts";
 
 export async function rebootsInWindowState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
-  const state = rebootsState(run, sources), window = run.target.policy.reboot?.window;
+  const state = rebootsState(run, sources);
+  const window = run.target.policy.reboot?.window;
   const problems = window === undefined
     ? []
     : await windowProblems("policy.reboot.window", window, run, sources);

@@ -44,9 +44,11 @@ export async function rebootHosts(
   for (let progress: Progress = begun;;) {
     const { pending, current, token } = progress;
     const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
-    const [host] = left, names = left.map(({ node }) => node.name).join(", ");
+    const [host] = left;
+    const names = left.map(({ node }) => node.name).join(", ");
     if (host === undefined) break;
-    const { name } = host.node, { [name]: before = "", ...rest } = pending;
+    const { name } = host.node;
+    const { [name]: before = "", ...rest } = pending;
     if (request.show !== undefined) {
       requester.note(`would reboot, in this order: ${names}`);
       return await request.show(host, maintenanceFor(host, before, { token, by: request.by }));
@@ -87,7 +89,8 @@ async function continuation(
   request: RebootRequest,
 ): Promise<Progress | number | undefined> {
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
-  const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
+  const since = new Date(earlier.startedMs).toISOString();
+  const left = Object.keys(earlier.pending).join(", ");
   if (earlier.request === keyOf(request)) {
     requester.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
     return earlier;
@@ -143,7 +146,8 @@ async function begin(
   const answers = await Promise.all(
     hosts.map(async (host) => [host, await answerOf(host, ifNeeded)] as const),
   );
-  const pending: Record<string, string> = {}, unsure: string[] = [];
+  const pending: Record<string, string> = {};
+  const unsure: string[] = [];
   const unprotected = new Map<Unprotected, readonly string[]>();
   for (const [host, answer] of answers) {
     const { name } = host.node;

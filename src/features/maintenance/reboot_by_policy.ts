@@ -50,7 +50,8 @@ export async function rebootUnattended(
   file: ProgressFile,
   policy: Policy,
 ): Promise<number> {
-  const { hosts, nowMs, by } = policy, earlier = await file.read();
+  const { hosts, nowMs, by } = policy;
+  const earlier = await file.read();
   const isNew = isOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
   const start: Progress | undefined = isNew
     ? {
@@ -78,11 +79,13 @@ export async function rebootUnattended(
   for (let exit = 0;;) {
     const [host] = await inOrder(requester, hosts.filter((one) => isReady(one)), progress.current);
     if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) return exit;
-    const { name } = host.node, wasBegun = name === progress.current;
+    const { name } = host.node;
+    const wasBegun = name === progress.current;
     untried.delete(host);
     await file.write(progress = { ...progress, current: name });
     policy.takeFailure();
-    const boot = await host.boot(), before = progress.pending[name] ?? "";
+    const boot = await host.boot();
+    const before = progress.pending[name] ?? "";
     if (typeof boot === "string") {
       if (wasBegun && !await host.isUnused()) return exit;
       progress = delay(without(progress, name), host, nowMs);
@@ -152,7 +155,8 @@ async function withAnswers(
   const unsure = answers.filter(([, answer]) => typeof answer !== "string" && answer.needs === "unknown");
   if (unsure.length > 0) warn(unknownRebootText(unsure.map(([host]) => host.node.name)));
   return answers.reduce((progress, [host, answer]) => {
-    const { name } = host.node, problem = progress.delayed?.[name]?.problem;
+    const { name } = host.node;
+    const problem = progress.delayed?.[name]?.problem;
     const { [name]: _, ...others } = progress.pending;
     // A host that does not answer has its own alert, if the service needs it.
     if (typeof answer === "string") return delay({ ...progress, pending: others }, host, nowMs);
@@ -166,7 +170,8 @@ async function withAnswers(
 }
 
 function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure): Progress {
-  const { name } = host.node, before = progress.delayed?.[name];
+  const { name } = host.node;
+  const before = progress.delayed?.[name];
   const service = host.services().find(({ run }) => run.target.policy.reboot)?.run.service.name ?? "";
   const tries = (before?.tries ?? 0) + (before?.lastMs === lastMs ? 0 : 1);
   const entry = { tries, lastMs, ...failure && { problem: { ...failure, service } } };
@@ -174,8 +179,8 @@ function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure
 }
 
 function without(progress: Progress, name: string): Progress {
-  const { [name]: _boot, ...pending } = progress.pending,
-    { [name]: _entry, ...delayed } = progress.delayed ?? {};
+  const { [name]: _boot, ...pending } = progress.pending;
+  const { [name]: _entry, ...delayed } = progress.delayed ?? {};
   return { ...progress, pending, delayed };
 }
 

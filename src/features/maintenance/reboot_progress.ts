@@ -49,7 +49,8 @@ export interface ProgressFile {
 export const BY_POLICY = "rebootByPolicy";
 
 export function progressFile(dir: string, name: "reboot" | typeof BY_POLICY = "reboot"): ProgressFile {
-  const path = statePaths(dir)[name], record = storedRecord(path, schema);
+  const path = statePaths(dir)[name];
+  const record = storedRecord(path, schema);
   return {
     async read() {
       const reading = record.read();

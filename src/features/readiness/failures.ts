@@ -10,13 +10,13 @@ import { unreached } from "../../node/parse.ts";
 
 /** The observation after the members on these nodes have failed, with these facts for their nodes. */
 export function afterFailure(seen: Observation, failed: readonly NodeFacts[]): Observation {
-  const hasFailed = (m: Member): boolean => failed.some(({ node }) => node === m.node);
+  const hasFailed = (member: Member): boolean => failed.some(({ node }) => node === member.node);
   const leader = seen.members.filter((m) => !hasFailed(m) && m.role === "voter" && m.health === "healthy")
     .toSorted((a, b) => Number(b.leader) - Number(a.leader))[0];
-  const members = seen.members.map((m): Member =>
-    hasFailed(m)
-      ? { ...m, health: "unhealthy", leader: false, version: undefined }
-      : { ...m, leader: m === leader }
+  const members = seen.members.map((member): Member =>
+    hasFailed(member)
+      ? { ...member, health: "unhealthy", leader: false, version: undefined }
+      : { ...member, leader: member === leader }
   );
   // A reboot that is pending now only delays a repair, and is over before a later failure.
   const nodes = Object.fromEntries(

@@ -24,16 +24,20 @@ import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 
 /** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
 const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => async (run, emit) => {
-  const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
+  const facts = new Map<string, NodeFacts>();
+  const { checks } = run.outside;
   // The facts of the checks that began after the last step.
   let current = new Map<string, NodeFacts>();
   const check: Checks["check"] = async (service, node, toTheEnd) => {
-    const since = current, found = await checks.check(service, node, toTheEnd);
+    const since = current;
+    const found = await checks.check(service, node, toTheEnd);
     facts.set(node.name, found);
     since.set(node.name, found);
     return found;
   };
-  let end: Happening | undefined, isHealthy = false, isInSync = false;
+  let end: Happening | undefined;
+  let isHealthy = false;
+  let isInSync = false;
   const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
     if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
     if (h.event === "observed") isInSync = h.case === "steady";
@@ -45,8 +49,8 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
     else emit(h);
   });
   if (end === undefined) return code;
-  const stamps = stampsOf(run, facts, version),
-    last = readReadiness(dir, run.service.name);
+  const stamps = stampsOf(run, facts, version);
+  const last = readReadiness(dir, run.service.name);
   const nowMs = run.outside.clock.wall();
   // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
   const isRetried = failuresIn(last).length > 0 &&
@@ -63,7 +67,8 @@ export const readinessJob: Job = { afterRun: withReadiness };
 
 /** The first check of each node is answered with these facts, which the run has just gathered. */
 function withKnownFacts(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>): ConfiguredRun {
-  const unused = new Map(facts), { checks } = run.outside;
+  const unused = new Map(facts);
+  const { checks } = run.outside;
   const check: Checks["check"] = (service, node, toTheEnd) => {
     const known = unused.get(node.name);
     unused.delete(node.name);
@@ -76,7 +81,8 @@ const hashOf = (value: unknown): string => createHash("sha256").update(JSON.stri
 
 /** They change with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
 function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, version: string): Stamps {
-  const { desired, spares = [] } = run.target, config = [version, writtenMs(run.configPath)];
+  const { desired, spares = [] } = run.target;
+  const config = [version, writtenMs(run.configPath)];
   const stateOf = ({ name }: HostNode): unknown => {
     const f = facts.get(name);
     return f?.reached

@@ -32,7 +32,8 @@ export function memberNeeds(
   member: Member | undefined,
   node: HostNode,
 ): readonly Need[] {
-  const { service, backups } = run, { dataDir, logDir } = placedOn(service, node);
+  const { service, backups } = run;
+  const { dataDir, logDir } = placedOn(service, node);
   const marks = `/var/lib/quorate/${service.name}`;
   const data = member && service.backupData?.({ service: service.name, seen, member, node });
   return [

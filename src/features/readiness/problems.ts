@@ -46,7 +46,8 @@ export const readinessProblems = (readiness: Readiness | undefined): readonly Gr
   [...Map.groupBy(problemsIn(readiness), groupOf).values()].flatMap((same) =>
     same.slice(0, 1).map(({ check, result, evidence, unblock }) => {
       const nodes = [...new Set(same.map(({ node }) => node))].join(", ");
-      const replaced = same.flatMap(({ replaces }) => replaces ?? []), names = emergencyNames(same);
+      const replaced = same.flatMap(({ replaces }) => replaces ?? []);
+      const names = emergencyNames(same);
       const situation = replaced.length > 0
         ? `the spare ${nodes} could not replace ${replaced.join(", ").replace(/, ([^,]*)$/, " or $1")}`
         : result === "unknown"

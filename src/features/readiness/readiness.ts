@@ -36,7 +36,8 @@ export async function checkReadiness(
   const isHealthy = seen.state === "held" && seen.conflicts.length === 0 &&
     seen.members.every((m) => m.role === "observer" || (m.role === "voter" && m.health === "healthy"));
   if (!isHealthy) return undefined;
-  const checkedMs = run.outside.clock.wall(), possible = possibleIn(run, seen);
+  const checkedMs = run.outside.clock.wall();
+  const possible = possibleIn(run, seen);
   const input = inputOf(run, seen, { attempts: {} }, false);
   const members = run.target.nodes.flatMap((node): readonly Voter[] => {
     const member = memberOn(seen, node.name);
@@ -82,8 +83,8 @@ const freeSpares = ({ target }: ReadinessRun, seen: Observation): readonly HostN
 /** Only what the config allows is checked. A repair or a replacement needs a quorum without the failed member. */
 function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency) => boolean {
   const { backups, service, target: { policy } } = run;
-  const mayChange = policy.readOnly === undefined,
-    hasBackups = backups !== undefined && policy.backup !== false;
+  const mayChange = policy.readOnly === undefined;
+  const hasBackups = backups !== undefined && policy.backup !== false;
   const mayRepair = mayChange && voters(seen).length >= 3;
   const possible: Readonly<Record<Emergency, boolean>> = {
     backup: hasBackups,

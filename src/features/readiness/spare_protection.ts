@@ -24,17 +24,20 @@ import { isOfSpare, problemsOf, resultsIn, UNTESTED } from "./protection.ts";
 import type { ProtectedRun, Sources } from "../protection_sources.ts";
 
 export function sparesState(run: ProtectedRun, sources: Sources): ProtectionState {
-  const { seen } = sources, { spares = [], service } = run.target;
+  const { seen } = sources;
+  const { spares = [], service } = run.target;
   if (spares.length === 0) return notConfigured("the service has no `spares:`");
   if (seen.state !== "held" || seen.conflicts.length > 0) return unknown("the member list cannot be read");
   const joining = spares.find(({ name }) => (memberOn(seen, name)?.role ?? "voter") !== "voter");
   if (joining !== undefined) return unknown(`${joining.name} is joining`);
 
-  const input = inputOf(run, seen, { attempts: {} }, false), readiness = resultsIn(sources);
+  const input = inputOf(run, seen, { attempts: {} }, false);
+  const readiness = resultsIn(sources);
   const current = substitutionsIn(run.target, seen);
   // It is in maintenance, or a run is about to make it ready, or is testing it.
   const isBusy = (node: HostNode): boolean => {
-    const facts = seen.nodes[node.name], reason = cannotJoin(input, node)?.reason;
+    const facts = seen.nodes[node.name];
+    const reason = cannotJoin(input, node)?.reason;
     const awaitsRetire = reason?.kind === "holdsData" && reason.member !== undefined &&
       reason.cluster === seen.clusterId;
     return facts?.hold !== undefined || awaitsRetire || (reason !== undefined && facts?.lock === "held");
@@ -42,7 +45,9 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
   const free = spares.filter(({ name }) => memberOn(seen, name) === undefined);
   const tested = failuresIn(readiness).filter((one) => isOfSpare(seen, one));
   const faults = free.filter((node) => !isBusy(node)).flatMap((node): readonly ProtectionProblem[] => {
-    const { name } = node, obstacle = cannotJoin(input, node), isReached = seen.nodes[name]?.reached === true;
+    const { name } = node;
+    const obstacle = cannotJoin(input, node);
+    const isReached = seen.nodes[name]?.reached === true;
     const failures = isReached ? problemsOf(name, tested.filter((one) => one.node === name)) : [];
     if (failures.length > 0 || obstacle === undefined) return failures;
     const { remedies: _, ...refusal } = obstacle;

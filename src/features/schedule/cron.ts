@@ -58,7 +58,8 @@ const pause = (seconds: number): string =>
 
 /** When cron starts the runs of the next days, without the random pause. It counts from midnight in the machine's time zone. */
 export function cronStarts(everyMs: number, fromMs: number, days: number): readonly number[] {
-  const from = new Date(fromMs), minutes = everyMs / 60_000;
+  const from = new Date(fromMs);
+  const minutes = everyMs / 60_000;
   return Array.from(
     { length: days * 1440 / minutes },
     (_, at) => new Date(from.getFullYear(), from.getMonth(), from.getDate(), 0, at * minutes).getTime(),

@@ -15,7 +15,9 @@ export async function createFolders(
   configs: readonly Config[],
   stateDir: string,
 ): Promise<readonly string[]> {
-  const notes: string[] = [], copies = copyFolders(configs), metrics = metricsFolders(configs);
+  const notes: string[] = [];
+  const copies = copyFolders(configs);
+  const metrics = metricsFolders(configs);
   for (const folder of metrics.filter((one) => !isFolder(one))) {
     await createReadable(folder);
     notes.push(`created ${folder}: node_exporter reads it with --collector.textfile.directory=${folder}`);

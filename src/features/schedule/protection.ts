@@ -74,7 +74,8 @@ const KINDS: Readonly<Record<Kind, { readonly name: string; readonly unit: strin
 const OVERRUN_MS = 900_000;
 
 export async function schedulerState(run: ProtectedRun, sources: Sources): Promise<ProtectionState> {
-  const { machine = localMachine(run.outside.here) } = sources, { service, policy } = run.target;
+  const { machine = localMachine(run.outside.here) } = sources;
+  const { service, policy } = run.target;
   const installed = installedFor(resolve(run.configPath), machine);
   const dir = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
   const nowMs = run.outside.clock.wall();
@@ -109,7 +110,8 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   const watch = runningWatch(dir, service);
   if (watch !== undefined) return await unlessSilent("watch running", watch.intervalMs, watch.sinceMs);
   if (installed === undefined) return notConfigured("none for this config (`quorate schedule install`)");
-  const { kind, asked, path } = installed, { name, unit, log } = KINDS[kind];
+  const { kind, asked, path } = installed;
+  const { name, unit, log } = KINDS[kind];
   if (kind === "systemd" && await isScheduledRun(machine)) return working(`${name} has started this run`);
   if ((await runsOf(machine, kind, asked, new Date(nowMs))).stopped) {
     return stopped(

@@ -20,7 +20,8 @@ export async function windowProblems(
   run: ProtectedRun,
   sources: Sources,
 ): Promise<readonly ProtectionProblem[]> {
-  const { machine = localMachine(run.outside.here) } = sources, nowMs = run.outside.clock.wall();
+  const { machine = localMachine(run.outside.here) } = sources;
+  const nowMs = run.outside.clock.wall();
   return [
     ...missed(key, window, run, sources.dir, machine),
     ...await otherOffset(key, window, nowMs, machine),
@@ -40,9 +41,11 @@ function missed(
     installed === undefined ? dir : `${machine.root}${installed.asked.state}`,
     run.target.service,
   );
-  const everyMs = watch?.intervalMs ?? installed?.asked.everyMs, lengthMs = windowLengthMs(window);
+  const everyMs = watch?.intervalMs ?? installed?.asked.everyMs;
+  const lengthMs = windowLengthMs(window);
   if (everyMs === undefined || everyMs <= lengthMs) return [];
-  const isCron = watch === undefined && installed?.kind === "cron", pauseMs = 1000 * jitterS({ everyMs });
+  const isCron = watch === undefined && installed?.kind === "cron";
+  const pauseMs = 1000 * jitterS({ everyMs });
   const isInside = (ms: number): boolean => inTimeWindow(window, ms) && inTimeWindow(window, ms + pauseMs);
   if (isCron && cronStarts(everyMs, run.outside.clock.wall(), 8).some(isInside)) return [];
   return [{

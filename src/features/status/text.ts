@@ -115,7 +115,8 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
 
 /** The state of the quorum, and what `apply` would do. */
 function stateFact(checked: CheckedService): Span {
-  const { seen, assessment: { verdict, problems, lastFailure } } = checked, state = stateText(seen.state);
+  const { seen, assessment: { verdict, problems, lastFailure } } = checked;
+  const state = stateText(seen.state);
   switch (verdict.kind) {
     case "steady": {
       const broken = brokenIn(checked).map(({ evidence }) => evidence);
@@ -151,7 +152,8 @@ function networkFacts({ paths, seen }: CheckedService): StatusParts["facts"] {
 
 /** After a lost quorum: the surviving logs, and what a recovery from the newest one may lose. */
 function survivorFacts({ target, seen, memory }: CheckedService): StatusParts["facts"] {
-  const survivors = checkedSurvivors(target, seen, memory), [newest] = survivors;
+  const survivors = checkedSurvivors(target, seen, memory);
+  const [newest] = survivors;
   if (newest === undefined) return [];
   const voters = votersOf(seen).toSorted(inOrder);
   const ends = survivors.map((s) => `${s.node.name} ends at ${logText(s)}`);
@@ -181,7 +183,8 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
 function certificateFacts(seen: CheckedService["seen"], nowMs: number): StatusParts["facts"] {
   const [first] = expiriesIn(seen);
   if (first === undefined) return [];
-  const { node, path, untilMs, state } = first, age = shortAge(Math.abs(untilMs - nowMs) / 1000);
+  const { node, path, untilMs, state } = first;
+  const age = shortAge(Math.abs(untilMs - nowMs) / 1000);
   const text = `${
     untilMs < nowMs ? `expired ${age} ago` : `the first expires in ${age}`
   }: ${path} on ${node}`;
@@ -190,8 +193,8 @@ function certificateFacts(seen: CheckedService["seen"], nowMs: number): StatusPa
 
 function readinessFacts({ readiness }: CheckedService, verbose: boolean): StatusParts["facts"] {
   if (readiness === undefined) return [];
-  const failures = failuresIn(readiness),
-    doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));
+  const failures = failuresIn(readiness);
+  const doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));
   if (failures.length > 0) return [["ready", ["red", `no: ${emergencyNames(failures)} would fail`]]];
   const proven = readiness.results.flatMap((r) => r.neededFor).filter((one) => !doubtful.has(one));
   return !verbose || proven.length === 0 ? [] : [["ready", `for ${emergencyNames([{ neededFor: proven }])}`]];
@@ -218,29 +221,39 @@ function shortAge(seconds: number): string {
 }
 
 /** `known`: the member list was read, or there is no cluster yet. */
-function memberRow(m: MemberStatus, known: boolean, verbose: boolean): readonly Span[] {
+function memberRow(member: MemberStatus, known: boolean, verbose: boolean): readonly Span[] {
   const remarks = [
-    ...(m.recorded && m.name === "" ? ["never started"] : []),
-    ...(m.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
-    ...(m.node === undefined ? ["not in the config"] : []),
-    ...(m.diverged ? ["data has diverged"] : []),
-    ...(m.cannotWrite === undefined ? [] : ["cannot write"]),
-    ...(m.unproven === undefined ? [] : [`unproven: ${m.unproven}`]),
-    ...(m.desired || m.role === "observer" ? [] : ["to be removed"]),
+    ...(member.recorded && member.name === "" ? ["never started"] : []),
+    ...(member.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
+    ...(member.node === undefined ? ["not in the config"] : []),
+    ...(member.diverged ? ["data has diverged"] : []),
+    ...(member.cannotWrite === undefined ? [] : ["cannot write"]),
+    ...(member.unproven === undefined ? [] : [`unproven: ${member.unproven}`]),
+    ...(member.desired || member.role === "observer" ? [] : ["to be removed"]),
   ];
-  const sizes = [m.databaseBytes, m.quotaBytes].filter((n) => n !== undefined).map(shortBytes);
+  const sizes = [member.databaseBytes, member.quotaBytes].filter((n) => n !== undefined).map(shortBytes);
   return [
-    nameOf(m),
+    nameOf(member),
     ...(verbose
-      ? [m.id === null ? dash : [m.id, m.name === "" || m.name === nameOf(m) ? "" : ` (${m.name})`].join("")]
+      ? [
+        member.id === null
+          ? dash
+          : [member.id, member.name === "" || member.name === nameOf(member) ? "" : ` (${member.name})`].join(
+            "",
+          ),
+      ]
       : []),
-    m.address ?? dash,
-    m.leader ? ["bold", "leader"] : m.role ?? dash,
-    m.maintenance ? ["yellow", "maintenance"] : m.recorded ? [healthStyle[m.health], m.health] : dash,
-    m.version ?? dash,
+    member.address ?? dash,
+    member.leader ? ["bold", "leader"] : member.role ?? dash,
+    member.maintenance
+      ? ["yellow", "maintenance"]
+      : member.recorded
+      ? [healthStyle[member.health], member.health]
+      : dash,
+    member.version ?? dash,
     sizes.length === 0 ? dash : sizes.join("/"),
-    m.lag === undefined ? dash : String(m.lag),
-    m.uptimeSeconds === undefined ? dash : shortAge(m.uptimeSeconds),
+    member.lag === undefined ? dash : String(member.lag),
+    member.uptimeSeconds === undefined ? dash : shortAge(member.uptimeSeconds),
     ["yellow", remarks.join(", ")],
   ];
 }

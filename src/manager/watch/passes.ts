@@ -35,7 +35,9 @@ export async function runPasses(
   const stop = AbortSignal.any([asked, end.signal]);
   const runs = manager.composed.runs();
   const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
-  const busy = new Set<string>(), passes = new Set<Promise<void>>(), defects: unknown[] = [];
+  const busy = new Set<string>();
+  const passes = new Set<Promise<void>>();
+  const defects: unknown[] = [];
   using presence = new DisposableStack();
   const announced = new Set<string>();
   let nap = new AbortController();

@@ -53,10 +53,11 @@ export class Pulse {
     this.#samples.push(counters);
     const first = this.#samples.length > WINDOW ? this.#samples.shift() : undefined;
     if (first === undefined) return false;
-    const window = counters.map((value, i) => value - (first[i] ?? NaN)), before = this.#windows;
+    const window = counters.map((value, i) => value - (first[i] ?? NaN));
+    const before = this.#windows;
     this.#windows = [...before, window].slice(-HISTORY.most);
-    return before.length >= HISTORY.least && window.some((value, i) => {
-      const sorted = Float64Array.from(before, (one) => one[i] ?? NaN).sort();
+    return before.length >= HISTORY.least && window.some((value, index) => {
+      const sorted = Float64Array.from(before, (one) => one[index] ?? NaN).sort();
       return before.length < HISTORY.enough
         ? value === 0 && (sorted[0] ?? NaN) > 0
         : value < QUIET_SHARE * (sorted[Math.floor(sorted.length / 8)] ?? NaN);

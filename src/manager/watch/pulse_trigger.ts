@@ -19,17 +19,17 @@ const SILENT_MS = { sample: SAMPLE_MS, search: 2 * SAMPLE_MS } as const;
 
 /** Defines `answer`. A line that is not empty makes it search for the processes that it lacks. */
 function pulseScript(services: readonly ServiceRun["service"][], node: HostNode): string {
-  const searches = services.map((service, i) => {
+  const searches = services.map((service, index) => {
     const placed = placedOn(service, node);
     const call = `quorate_pids ${[placed.process, placed.unit, placed.dataDir].map(quote).join(" ")}`;
-    return `pulse_search_${i}() (\n${
+    return `pulse_search_${index}() (\n${
       preambleFor(call, placed)
-    }${call} | head -n 1\n)\npid${i}='' cpu${i}=''\n`;
+    }${call} | head -n 1\n)\npid${index}='' cpu${index}=''\n`;
   });
-  const reads = services.map((_, i) =>
-    `[ -z "$1" ] || [ -e "/proc/\${pid${i}:-none}" ] || ` +
-    `{ pid${i}=$(pulse_search_${i} </dev/null); cpu${i}=$(pulse_cpu_file "$pid${i}"); }\n` +
-    `pulse_read "$pid${i}" "$cpu${i}"\n`
+  const reads = services.map((_, index) =>
+    `[ -z "$1" ] || [ -e "/proc/\${pid${index}:-none}" ] || ` +
+    `{ pid${index}=$(pulse_search_${index} </dev/null); cpu${index}=$(pulse_cpu_file "$pid${index}"); }\n` +
+    `pulse_read "$pid${index}" "$cpu${index}"\n`
   );
   return `exec 2>/dev/null\n${pulseShell}${searches.join("")}answer() {\n${reads.join("")}}\n`;
 }
@@ -63,9 +63,10 @@ export class PulseTrigger {
     const { fleet, clock } = runs[0].outside;
     const dialog = await fleet.converse?.(node.name, pulseScript(runs.map((run) => run.service), node));
     if (dialog === undefined) return;
-    const report = (signOf: (pulse: Pulse, i: number) => Sign | undefined): void =>
-      this.#pulses.forEach((pulse, i) => {
-        const sign = signOf(pulse, i), run = runs[i];
+    const report = (signOf: (pulse: Pulse, index: number) => Sign | undefined): void =>
+      this.#pulses.forEach((pulse, index) => {
+        const sign = signOf(pulse, index);
+        const run = runs[index];
         if (sign !== undefined && run !== undefined && !stop.aborted) this.wake(run.service.name, sign);
       });
     while (!stop.aborted) {

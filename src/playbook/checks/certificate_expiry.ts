@@ -16,25 +16,28 @@ const PRINT = "1F;/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
 
 type Checking = Pick<Service, "check" | "read">;
 
-const pathsOf = (c: Certificates): readonly string[] => [
-  ...new Set([...leavesOf(c).map(({ cert }) => cert), ...bundlesOf(c)]),
+const pathsOf = (certificates: Certificates): readonly string[] => [
+  ...new Set([...leavesOf(certificates).map(({ cert }) => cert), ...bundlesOf(certificates)]),
 ];
 
-export function withExpiry(own: Checking, c: Certificates): Checking {
+export function withExpiry(own: Checking, certificates: Certificates): Checking {
   // With a signer, the check of the certificate task prints the same.
-  const ask = c.issue !== undefined || c.leaves.length === 0
+  const ask = certificates.issue !== undefined || certificates.leaves.length === 0
     ? ""
-    : `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(c).map(quote).join(" ")}\n`;
-  const askOther = c.otherClient === undefined ? "" : `other=$(${renderCommand(c.otherClient, () => "''")})
-case $other in '' | ${pathsOf(c).map(quote).join(" | ")}) ;; *) ask client-expiry 0 sed -n -e ${
-    quote(PRINT)
-  } -- "$other" ;; esac
+    : `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(certificates).map(quote).join(" ")}\n`;
+  const askOther = certificates.otherClient === undefined
+    ? ""
+    : `other=$(${renderCommand(certificates.otherClient, () => "''")})
+case $other in '' | ${pathsOf(certificates).map(quote).join(" | ")}) ;; *) ask client-expiry 0 sed -n -e ${
+      quote(PRINT)
+    } -- "$other" ;; esac
 `;
   return {
-    check: (node, reads) => `${ask}${askOther}${askNearby(pathsOf(c))}${own.check(node, reads)}`,
+    check: (node, reads) => `${ask}${askOther}${askNearby(pathsOf(certificates))}${own.check(node, reads)}`,
     read(asks, node) {
       const reading = own.read(asks, node);
-      const notices = [...reading.notices, ...expiryNotices(asks, c)], ids = certificateIds(asks, c);
+      const notices = [...reading.notices, ...expiryNotices(asks, certificates)];
+      const ids = certificateIds(asks, certificates);
       const details = { ...reading.details, certificateIds: Object.fromEntries(ids) };
       return { ...reading, notices, ...ids.length > 0 && { details } };
     },
@@ -42,26 +45,28 @@ case $other in '' | ${pathsOf(c).map(quote).join(" | ")}) ;; *) ask client-expir
 }
 
 /** Two members have the same id if they share one certificate. */
-function certificateIds(asks: Asks, c: Certificates): readonly (readonly [string, string])[] {
-  const files = filesIn((asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out ?? "", pathsOf(c));
-  return leavesOf(c).filter(({ use }) => use !== "client").flatMap(({ cert }) =>
+function certificateIds(asks: Asks, certificates: Certificates): readonly (readonly [string, string])[] {
+  const files = filesIn((asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out ?? "", pathsOf(certificates));
+  return leavesOf(certificates).filter(({ use }) => use !== "client").flatMap(({ cert }) =>
     (files.get(cert) ?? []).slice(0, 1).map(({ subject, from, keyId, hosts }) =>
       [cert, JSON.stringify([subject, from, keyId, hosts])] as const
     )
   );
 }
 
-function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
+function expiryNotices(asks: Asks, certificates: Certificates): readonly Notice[] {
   const output = (asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out;
   if (output === undefined || asks.time === undefined) return [];
-  const nowMs = Number(asks.time.out), files = filesIn(output, pathsOf(c));
-  const other = otherClientIn(asks),
-    all = [...leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)), ...other];
+  const nowMs = Number(asks.time.out);
+  const files = filesIn(output, pathsOf(certificates));
+  const other = otherClientIn(asks);
+  const all = [...leavesOf(certificates).flatMap((leaf) => expiriesOf(leaf, files)), ...other];
   const named = [...new Map(all.map((one) => [`${one.use} ${one.path} ${one.untilMs}`, one])).values()].map(
     (one): Notice => {
       const leftMs = one.untilMs - nowMs;
       // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
-      const managed = c.issue !== undefined && !other.includes(one), isRenewed = managed && one.use !== "ca";
+      const managed = certificates.issue !== undefined && !other.includes(one);
+      const isRenewed = managed && one.use !== "ca";
       const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS && !isRenewed ? "expiring" : "valid";
       return {
         code: "certificate",
@@ -84,24 +89,29 @@ function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
  * The path of an expired certificate that the member on this node presents, verifies with, or still has loaded. Its client
  * certificate is ignored.
  */
-export function expiredFileOn(f: NodeFacts, c: Certificates, nowMs: number): string | undefined {
-  const output = f.tasks?.[CERTIFICATES];
+export function expiredFileOn(
+  facts: NodeFacts,
+  certificates: Certificates,
+  nowMs: number,
+): string | undefined {
+  const output = facts.tasks?.[CERTIFICATES];
   if (output === undefined) {
-    return f.notices.find(({ expiry }) => expiry?.state === "expired" && expiry.use !== "client")?.expiry
+    return facts.notices.find(({ expiry }) => expiry?.state === "expired" && expiry.use !== "client")?.expiry
       ?.path;
   }
   const loadedUntil = /^restarted=/m.test(output)
     ? Infinity
     : Number(/^restart=(.+)$/m.exec(output)?.[1] ?? Infinity);
-  const files = filesIn(output, pathsOf(c));
-  return leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)).find(({ use, untilMs }) =>
+  const files = filesIn(output, pathsOf(certificates));
+  return leavesOf(certificates).flatMap((leaf) => expiriesOf(leaf, files)).find(({ use, untilMs }) =>
     use !== "client" && untilMs <= nowMs
   )
     ?.path ?? (loadedUntil <= nowMs ? "loaded before its files were replaced" : undefined);
 }
 
 function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, readonly Fields[]> {
-  const lines = output.split("\n"), starts = lines.flatMap((line, at) => paths.includes(line) ? at : []);
+  const lines = output.split("\n");
+  const starts = lines.flatMap((line, at) => paths.includes(line) ? at : []);
   return new Map(
     starts.map((at, n) => [lines[at] ?? "", fieldsIn(lines.slice(at, starts[n + 1]).join("\n"))]),
   );
@@ -110,7 +120,8 @@ function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, 
 type Dated = Pick<Expiry, "path" | "use" | "untilMs">;
 
 function otherClientIn(asks: Asks): readonly Dated[] {
-  const output = asks["client-expiry"]?.out ?? "", [path = ""] = output.split("\n");
+  const output = asks["client-expiry"]?.out ?? "";
+  const [path = ""] = output.split("\n");
   return fieldsIn(output).slice(0, 1).map(({ until }) => ({ path, use: "client", untilMs: until }));
 }
 

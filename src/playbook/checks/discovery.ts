@@ -90,7 +90,8 @@ export const stoppedUnitsOf = (asks: Asks): readonly StoppedUnit[] =>
 
 /** The stopped units that count: the one that the operator has named, or else the likeliest ones on a host without a process. */
 function stoppedCandidates(asks: Asks, { unit }: Wishes): readonly StoppedUnit[] {
-  const all = stoppedUnitsOf(asks), wanted = all.filter((one) => one.isWanted);
+  const all = stoppedUnitsOf(asks);
+  const wanted = all.filter((one) => one.isWanted);
   if (unit !== undefined) return all.filter((one) => one.unit === unit || one.unit === `${unit}.service`);
   return processesOf(asks).length > 0 ? [] : wanted.length > 0 ? wanted : all;
 }

@@ -9,7 +9,8 @@ import { EXPIRY_WARNING_MS, type Notice } from "../../model/node.ts";
 import { quote } from "../dsl/render.ts";
 
 /** These limits keep the check small in a folder that the whole host shares. */
-const MAX_FILES = 32, MAX_LINES = 150;
+const MAX_FILES = 32;
+const MAX_LINES = 150;
 const PRINT = `1F;1,${MAX_LINES}{/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p}`;
 
 /** The part of the node check that prints the other PEM certificates in the folders of `own`. It prints no key. */

@@ -52,15 +52,15 @@ const SAME_NETWORK_BITS = 8;
 export function hostLike(
   host: string,
   peer: HostNode,
-  n: HostNode,
+  node: HostNode,
   facts: Pick<NodeFacts, "addresses"> | undefined,
 ): string | undefined {
   if (isAnyAddress(host) || isLoopbackAddress(host)) return host;
   const ip = canonicalIp(host);
-  if ((ip ?? host) === (canonicalIp(peer.address) ?? peer.address)) return n.address;
+  if ((ip ?? host) === (canonicalIp(peer.address) ?? peer.address)) return node.address;
   if (ip === undefined) return undefined;
   const { all = [], named = [] } = facts?.addresses ?? {};
-  const own = [...named, ...all.filter((one) => one === canonicalIp(n.address))];
+  const own = [...named, ...all.filter((one) => one === canonicalIp(node.address))];
   // The sort is stable, so the node's own address wins a tie.
   return [...own, ...all].filter((one) => commonBits(one, ip) >= SAME_NETWORK_BITS)
     .sort((a, b) => commonBits(b, ip) - commonBits(a, ip))[0];

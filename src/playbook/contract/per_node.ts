@@ -46,7 +46,8 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
   return {
     ...common,
     placeOn(node) {
-      const own = on(node.name), { unit, dataDir, logDir, dataFiles, programs, brings, certificates } = own;
+      const own = on(node.name);
+      const { unit, dataDir, logDir, dataFiles, programs, brings, certificates } = own;
       return {
         unit,
         dataDir,
@@ -126,7 +127,8 @@ interface Voter {
 
 /** The nodes on which a step for any voter may run, the safest first: those that the change does not touch. */
 function possibleVoters(change: Change, seen: Observation): readonly Voter[] {
-  const subject = subjectOf(change), touched = "member" in change ? change.member.id : undefined;
+  const subject = subjectOf(change);
+  const touched = "member" in change ? change.member.id : undefined;
   const healthy = seen.members.flatMap(({ id, node, role, health }) =>
     role === "voter" && health === "healthy" && node !== undefined && seen.nodes[node]?.reached
       ? [{ id, node }]
@@ -149,7 +151,8 @@ function placedSteps(
     if (on.on === "node") return version(one, on.node);
     const able = voters.filter(({ id }) => on.on === "leader" || on.not === undefined || id !== on.not);
     const versions = able.map(({ node }) => version(one, node));
-    const [first] = versions, node = able[0]?.node;
+    const [first] = versions;
+    const node = able[0]?.node;
     if (node === undefined) return one;
     if (new Set(versions.map((each) => JSON.stringify(each))).size === 1) return first;
     // The leader is only known when the step starts.

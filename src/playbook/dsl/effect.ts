@@ -120,13 +120,14 @@ export const nothing: Effect = { does: "nothing" };
  * A preflight: the node tests whether the service can start there, and changes nothing. An old result is renewed before the
  * members change. Set `once` for a test that is too costly for that.
  */
-export const preflightOn = (n: HostNode, options: { readonly once?: true } = {}): Effect => ({
+export const preflightOn = (node: HostNode, options: { readonly once?: true } = {}): Effect => ({
   does: "nothing",
-  tries: n.name,
+  tries: node.name,
   ...options,
 });
 /** The node on which this effect is a preflight, if it is one. */
-export const preflightNodeOf = (e: Effect): string | undefined => e.does === "nothing" ? e.tries : undefined;
+export const preflightNodeOf = (effect: Effect): string | undefined =>
+  effect.does === "nothing" ? effect.tries : undefined;
 type Plain =
   | "restarts"
   | "fences"
@@ -137,38 +138,46 @@ type Plain =
   | "registersLearner"
   | "promotes";
 /** An effect on a node that needs no more words. */
-export const effect = (does: Plain, n: HostNode): Effect => ({ does, node: n.name });
-export const starts = (n: HostNode, as: "new" | "existing" | "itself", how: Vote & Outage = {}): Effect => ({
+export const effect = (does: Plain, node: HostNode): Effect => ({ does, node: node.name });
+export const starts = (
+  node: HostNode,
+  as: "new" | "existing" | "itself",
+  how: Vote & Outage = {},
+): Effect => ({
   does: "starts",
-  node: n.name,
+  node: node.name,
   as,
   ...how,
 });
-export const configures = (n: HostNode, join: Join): Effect => ({
+export const configures = (node: HostNode, join: Join): Effect => ({
   does: "configures",
-  node: n.name,
+  node: node.name,
   join,
 });
 /** Puts another version of the service's program in place. What runs goes on as it is. */
-export const installs = (n: HostNode, program: string): Effect => ({
+export const installs = (node: HostNode, program: string): Effect => ({
   does: "configures",
-  node: n.name,
+  node: node.name,
   join: "unchanged",
   program,
 });
-export const setsAside = (n: HostNode, whose: string): Effect => ({ does: "setsAside", node: n.name, whose });
+export const setsAside = (node: HostNode, whose: string): Effect => ({
+  does: "setsAside",
+  node: node.name,
+  whose,
+});
 export const removes = (m: { readonly id: string }, how: Election = {}): Effect => ({
   does: "removes",
   member: m.id,
   ...how,
 });
-export const restarts = (n: HostNode, how: Election = {}): Effect => ({
+export const restarts = (node: HostNode, how: Election = {}): Effect => ({
   does: "restarts",
-  node: n.name,
+  node: node.name,
   ...how,
 });
-export const pauses = (n: HostNode): Effect => ({ does: "pauses", node: n.name });
-export const reboots = (n: HostNode): Effect => ({ does: "reboots", node: n.name });
+export const pauses = (node: HostNode): Effect => ({ does: "pauses", node: node.name });
+export const reboots = (node: HostNode): Effect => ({ does: "reboots", node: node.name });
 export const movesLeaderFrom = (m: { readonly id: string }): Effect => ({
   does: "movesLeaderFrom",
   member: m.id,

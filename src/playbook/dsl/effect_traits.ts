@@ -51,67 +51,81 @@ const TRAITS: Readonly<Record<Effect["does"], Traits>> = {
 /** Undefined for an unknown effect, which a playbook can only give if it was not type-checked. The rules refuse it. */
 export const effectTraits = (does: string): Traits | undefined =>
   Object.hasOwn(TRAITS, does) ? TRAITS[does as Effect["does"]] : undefined;
-const scopeOf = (e: Effect): Traits["scope"] | undefined => effectTraits(e.does)?.scope;
+const scopeOf = (effect: Effect): Traits["scope"] | undefined => effectTraits(effect.does)?.scope;
 
 /** Its start is all that gives it a vote. */
 export const votesByItself = (
-  e: Effect,
-): e is Effect & { readonly does: "starts" } & { readonly votes: true } =>
-  e.does === "starts" && e.votes === true;
+  effect: Effect,
+): effect is Effect & { readonly does: "starts" } & { readonly votes: true } =>
+  effect.does === "starts" && effect.votes === true;
 
 /** S16: it cannot be undone; the locks are checked again right before it. */
-export const irreversible = (e: Effect): boolean =>
-  effectTraits(e.does)?.irreversible !== false || (e.does === "starts" && e.as === "new") || votesByItself(e);
+export const irreversible = (effect: Effect): boolean =>
+  effectTraits(effect.does)?.irreversible !== false || (effect.does === "starts" && effect.as === "new") ||
+  votesByItself(effect);
 
 /** It was decided from the files of all nodes, so it runs only under the same lock as that decision (S20). */
-export const writesCertificates = (e: Effect): boolean => e.does === "configures" && e.certificates === true;
+export const writesCertificates = (effect: Effect): boolean =>
+  effect.does === "configures" && effect.certificates === true;
 
 /** Restarts several members at the same time, with or without a quorum. */
-export const isJoint = (e: Effect): boolean => e.does === "restarts" && e.jointly !== undefined;
+export const isJoint = (effect: Effect): boolean =>
+  effect.does === "restarts" && effect.jointly !== undefined;
 
 /** The member list changes: a snapshot comes first (S18), and only one such change is in flight (S7). */
-export const changesMembership = (e: Effect): boolean => scopeOf(e) === "members" || votesByItself(e);
+export const changesMembership = (effect: Effect): boolean =>
+  scopeOf(effect) === "members" || votesByItself(effect);
 
 /** The member does not serve for a while, and then continues with its own data. */
-export const interrupts = (e: Effect): e is Effect & { readonly does: "restarts" | "pauses" | "reboots" } =>
-  scopeOf(e) === "interrupts";
+export const interrupts = (
+  effect: Effect,
+): effect is Effect & { readonly does: "restarts" | "pauses" | "reboots" } =>
+  scopeOf(effect) === "interrupts";
 
 /** The host whose process, unit or disk an effect changes, if any. */
-export const hostOf = (e: Effect): string | undefined =>
-  "node" in e && scopeOf(e) !== "members" ? e.node : undefined;
+export const hostOf = (effect: Effect): string | undefined =>
+  "node" in effect && scopeOf(effect) !== "members" ? effect.node : undefined;
 
 /** The member list or the leader is different afterwards; a first start gives its member a name. */
-export const changesRecord = (e: Effect): boolean =>
-  changesMembership(e) || e.does === "starts" || e.does === "movesLeaderFrom" || e.does === "succeeds";
+export const changesRecord = (effect: Effect): boolean =>
+  changesMembership(effect) || effect.does === "starts" || effect.does === "movesLeaderFrom" ||
+  effect.does === "succeeds";
 
 /** Stops or removes what is on one host. If the host has no member, no member notices. */
-export const putsAway = (e: Effect): e is Effect & { readonly does: "fences" | "setsAside" | "prunes" } =>
-  e.does === "fences" || e.does === "setsAside" || e.does === "prunes";
+export const putsAway = (
+  effect: Effect,
+): effect is Effect & { readonly does: "fences" | "setsAside" | "prunes" } =>
+  effect.does === "fences" || effect.does === "setsAside" || effect.does === "prunes";
 
 /** Writes or deletes a mark of Quorate on a node, and nothing else. */
 export const keepsMarks = (
-  e: Effect,
-): e is Effect & { readonly does: "intends" | "latches" | "unlatches" | "formed" } => scopeOf(e) === "marks";
+  effect: Effect,
+): effect is Effect & { readonly does: "intends" | "latches" | "unlatches" | "formed" } =>
+  scopeOf(effect) === "marks";
 
 /** Changes at most files on the node itself: no member list, late value or rule depends on it. */
-export const quiet = (e: Effect): boolean => e.does === "nothing" || scopeOf(e) === "files" || keepsMarks(e);
+export const quiet = (effect: Effect): boolean =>
+  effect.does === "nothing" || scopeOf(effect) === "files" || keepsMarks(effect);
 
 /** Takes a vote, gives one, or transfers leadership. A fence on a host without a member takes none. */
-export const touchesVotes = (e: Effect, seen: Observation): boolean =>
-  changesMembership(e) || interrupts(e) || e.does === "movesLeaderFrom" || e.does === "succeeds" ||
-  (e.does === "fences" && (seen.state !== "held" || seen.members.some((m) => m.node === e.node)));
+export const touchesVotes = (effect: Effect, seen: Observation): boolean =>
+  changesMembership(effect) || interrupts(effect) || effect.does === "movesLeaderFrom" ||
+  effect.does === "succeeds" ||
+  (effect.does === "fences" && (seen.state !== "held" || seen.members.some((m) => m.node === effect.node)));
 
 /** May run on several nodes at once. */
-export const sideBySide = (e: Effect): boolean =>
-  effectTraits(e.does)?.parallel === true && !votesByItself(e);
+export const sideBySide = (effect: Effect): boolean =>
+  effectTraits(effect.does)?.parallel === true && !votesByItself(effect);
 
 /** What is read from files of ours on a node. */
 export type Written = "setting" | "enabled" | "fenced" | "latched" | "intended" | "markedStarted";
 /** Which of these an effect changes without being more than files: they have to be read anew before they are asked for. */
-export function writes(e: Effect): readonly Written[] {
-  switch (e.does) {
+export function writes(effect: Effect): readonly Written[] {
+  switch (effect.does) {
     case "configures":
-      return e.join === "new" ? ["setting", "enabled"] : ["setting", "enabled", "intended", "markedStarted"];
+      return effect.join === "new"
+        ? ["setting", "enabled"]
+        : ["setting", "enabled", "intended", "markedStarted"];
     case "unfences":
       return ["fenced", "enabled"];
     case "intends":

@@ -69,18 +69,18 @@ export function evaluate(
   }
 }
 
-const health = (m: Member): Tri =>
-  m.health === "healthy" ? "yes" : m.health === "unhealthy" ? "no" : "unknown";
+const health = (member: Member): Tri =>
+  member.health === "healthy" ? "yes" : member.health === "unhealthy" ? "no" : "unknown";
 
 /** The facts that come from the service's record. The others come from the node. */
 const OF_MEMBER = {
   recorded: (): Tri => "yes",
-  started: (m: Member) => known(!neverStarted(m)),
-  voter: (m: Member) => known(m.role === "voter"),
-  learner: (m: Member) => known(m.role === "learner"),
-  leader: (m: Member) => known(m.leader),
+  started: (member: Member) => known(!neverStarted(member)),
+  voter: (member: Member) => known(member.role === "voter"),
+  learner: (member: Member) => known(member.role === "learner"),
+  leader: (member: Member) => known(member.leader),
   healthy: health,
-  caughtUp: (m: Member): Tri => m.role === "learner" ? m.caughtUp : "no",
+  caughtUp: (member: Member): Tri => member.role === "learner" ? member.caughtUp : "no",
 } as const;
 const isOfMember = (fact: FactName): fact is keyof typeof OF_MEMBER => Object.hasOwn(OF_MEMBER, fact);
 

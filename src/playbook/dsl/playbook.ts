@@ -87,8 +87,11 @@ export function overrideIf<O, C extends Cases<O>>(
 ): C {
   const cases: typeof overrides = base;
   const entry = <K extends Entry>(kind: K) => {
-    const usual = cases[kind], special = overrides[kind];
-    return usual && special ? [[kind, (f: Facts<K, O>) => (condition(f) ? special : usual)(f)] as const] : [];
+    const usual = cases[kind];
+    const special = overrides[kind];
+    return usual && special
+      ? [[kind, (facts: Facts<K, O>) => (condition(facts) ? special : usual)(facts)] as const]
+      : [];
   };
   return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
 }
@@ -216,7 +219,8 @@ export function stepsOf<O>(
     return cases[`${change.requested.do}Member`]?.({ ...change, ...rest }) ?? [];
   }
   if (change.case === "task" && change.requested !== undefined) {
-    const { requested: work } = change, about = { node: change.node, ...rest };
+    const { requested: work } = change;
+    const about = { node: change.node, ...rest };
     if (work.do === "rebootHost") return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...about });
     if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
     if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });

@@ -135,11 +135,13 @@ class Content implements TarBytes {
   }
   /** Advances by `length` bytes. Calls `onData` with the offset and size of each part of them that is not a hole. */
   async #pass(length: number, onData: (offset: number, count: number) => Promise<void>): Promise<void> {
-    const begin = this.#at, end = begin + length;
+    const begin = this.#at;
+    const end = begin + length;
     while (this.#at < end) {
       const part = this.parts[this.#part];
       if (part === undefined || end <= part.from) break;
-      const from = Math.max(this.#at, part.from), to = Math.min(end, part.from + part.length);
+      const from = Math.max(this.#at, part.from);
+      const to = Math.min(end, part.from + part.length);
       if (to > from) await onData(from - begin, to - from);
       this.#at = Math.max(from, to);
       if (this.#at >= part.from + part.length) this.#part++;
@@ -230,7 +232,8 @@ async function paxParts(
     );
   }
   const numbers: number[] = [];
-  let left = length, rest = "";
+  let left = length;
+  let rest = "";
   while (numbers.length < 1 + 2 * (numbers[0] ?? 0)) {
     if (left < BLOCK) throw new SyntaxError("the map of a sparse file in it is damaged");
     const lines = (rest + text(await source.exactly(BLOCK))).split("\n");
@@ -238,9 +241,9 @@ async function paxParts(
     numbers.push(...lines.map(decimal));
     left -= BLOCK;
   }
-  const at = Array.from({ length: numbers[0] ?? 0 }, (_, i): Part => ({
-    from: numbers[2 * i + 1] ?? 0,
-    length: numbers[2 * i + 2] ?? 0,
+  const at = Array.from({ length: numbers[0] ?? 0 }, (_, index): Part => ({
+    from: numbers[2 * index + 1] ?? 0,
+    length: numbers[2 * index + 2] ?? 0,
   }));
   if (at.reduce((sum, part) => sum + part.length, 0) !== left) {
     throw new SyntaxError("the map of a sparse file in it is damaged");

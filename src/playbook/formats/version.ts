@@ -16,8 +16,8 @@ export function parseVersion(text: string | undefined): Version | undefined {
 export const compareVersions = (a: Version, b: Version): number => a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 export const below = (a: Version, b: Version): boolean => compareVersions(a, b) < 0;
 /** 3.6 as 306, so that consecutive minor versions differ by one. */
-export const minorOf = (v: Version): number => v[0] * 100 + v[1];
-export const versionText = (v: Version): string => v.join(".");
+export const minorOf = (version: Version): number => version[0] * 100 + version[1];
+export const versionText = (version: Version): string => version.join(".");
 
 /** Parses the texts, and omits those that are not versions. */
 export const versionsIn = (texts: readonly (string | undefined)[]): readonly Version[] =>

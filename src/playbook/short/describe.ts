@@ -45,7 +45,8 @@ export const optionsOf = (spec: Spec) =>
   }) as const satisfies OptionsSpec;
 
 export function describe(spec: Spec, facts: RaftFacts): Described<RaftFacts> {
-  const { options, nodes: [sample] } = facts, { file, sharesDir } = spec.data;
+  const { options, nodes: [sample] } = facts;
+  const { file, sharesDir } = spec.data;
   const derived: Described<RaftFacts> = {
     facts,
     unit: options.unit,

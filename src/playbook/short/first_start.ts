@@ -61,7 +61,8 @@ function joinOfNewCluster(
 }
 
 function inNewCluster(spec: Spec, node: HostNode, context: Context, token: string): FirstStart {
-  const { options, desired } = context, founder = founderOf(context) ?? node;
+  const { options, desired } = context;
+  const founder = founderOf(context) ?? node;
   if (!spec.createsTogether && founder.name !== node.name) {
     return joinOfNewCluster(spec, node, context, [founder]);
   }
@@ -124,7 +125,8 @@ export function firstStartOperations(
       ];
     },
     startNew(node, context, { token }) {
-      const layout = layoutOf(spec, context), { service, unit, dataDir, process } = layout;
+      const layout = layoutOf(spec, context);
+      const { service, unit, dataDir, process } = layout;
       const start = inNewCluster(spec, node, context, token);
       const cluster = spec.hasClusterId === false ? token.replaceAll(/[^A-Za-z0-9]/g, "") : PENDING;
       const prepare = inTurn(recordIds(node, context, cluster, PENDING), beforeStart(start, context));

@@ -58,7 +58,8 @@ export const derivedOf = (spec: Spec, facts: RaftFacts): Service["derived"] => (
   if (key.startsWith(VOTER)) {
     return hostOf(resolveWhere(anyVoter({ not: key.slice(VOTER_EXCEPT.length) }), seen))?.address;
   }
-  const successor = nextLeader(seen, desired), host = hostOf(successor?.node);
+  const successor = nextLeader(seen, desired);
+  const host = hostOf(successor?.node);
   if (successor === undefined || host === undefined) return undefined;
   const fields = Object.entries({ ...endpointOf(spec, host, options), id: successor.id });
   return fields.find(([field]) => key === `successor-${field}`)?.[1];
@@ -124,7 +125,8 @@ export function membershipOperations(spec: Spec): Pick<Operations, "remove" | "l
     };
   }
   const register: Operations["register"] = (node, context) => {
-    const member = joining(node, context), undo = request("remove", context, member);
+    const member = joining(node, context);
+    const undo = request("remove", context, member);
     return [registerStep(node, request("register", context, member), { retry, undo })];
   };
   const promote: Operations["promote"] = (node, context) => [

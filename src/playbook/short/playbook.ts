@@ -52,7 +52,8 @@ const isBootstrap = (change: object): change is ChangeOf<"bootstrap"> =>
   "case" in change && change.case === "bootstrap";
 
 export function playbookOf(spec: Spec): Cases<RaftFacts> {
-  const operations = operationsOf(spec), phases = standardPhases<RaftFacts, Context, unknown>(operations);
+  const operations = operationsOf(spec);
+  const phases = standardPhases<RaftFacts, Context, unknown>(operations);
   const latchIfMissing = (change: ChangeOf<"rebuild">, context: Context) => {
     const withIds = latchBeforeStop(spec, change.member, context);
     return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);

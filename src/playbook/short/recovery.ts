@@ -162,9 +162,12 @@ export function newCluster(
   change: ChangeOf<"recover" | "restore">,
   context: Context,
 ): NewCluster<string> {
-  const { node } = change, { unit, dataDir } = context.options;
-  const work = workOf(spec, node, context, "change"), start = restoreOf(spec, work);
-  const source = `/var/lib/quorate/${context.service}/restore-source`, id = spec.idOf?.(work.on) ?? PENDING;
+  const { node } = change;
+  const { unit, dataDir } = context.options;
+  const work = workOf(spec, node, context, "change");
+  const start = restoreOf(spec, work);
+  const source = `/var/lib/quorate/${context.service}/restore-source`;
+  const id = spec.idOf?.(work.on) ?? PENDING;
   const prepare = inTurn(
     sh`quorate_data_dir ${unit} ${dataDir}`,
     sh`raft_prepare_cluster ${work.dir} ${source} ${dataDir} ${id} ${restoreArguments(spec, work)}`,

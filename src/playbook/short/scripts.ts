@@ -123,7 +123,8 @@ export function sampleScripts(spec: Spec, node: OnNode<BaseOptions>): Readonly<R
   }
   for (const name of PLAIN_COMMANDS) commands.set(name, spec[name]?.(on));
   for (const name of FIRST_STARTS) {
-    const result = spec[name]?.(on), start = result && firstStartOf(spec, name, result);
+    const result = spec[name]?.(on);
+    const start = result && firstStartOf(spec, name, result);
     commands.set(name, start?.beforeStart).set(`afterStart of ${name}`, start?.afterStart);
   }
   return Object.fromEntries(

@@ -61,7 +61,8 @@ function demand(holds: unknown, message: string): void {
 }
 
 function checkFields(owner: string, value: object, fields: Readonly<Record<string, string>>): void {
-  const given = new Map<string, unknown>(Object.entries(value)), names = Object.keys(fields);
+  const given = new Map<string, unknown>(Object.entries(value));
+  const names = Object.keys(fields);
   const unknown = [...given.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
     const near = nearest(unknown, names);

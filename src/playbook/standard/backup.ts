@@ -70,19 +70,23 @@ export function backupFacts<O>(source: SourceFacts<O>): BackupFacts<O> {
 
 function standardSteps<O>(
   commands: BackupCommands<O>,
-  f: BackupFacts<O>,
+  facts: BackupFacts<O>,
   settings: BackupSettings,
 ): readonly Step<BackupStepId>[] {
-  const { timeoutMs = 600_000 } = settings, { dir, node: { name } } = f;
+  const { timeoutMs = 600_000 } = settings;
+  const { dir, node: { name } } = facts;
   const onSource = (id: BackupStepId, action: Acting, title: string): Step<BackupStepId> =>
-    step(id, action, { title, on: node(f.node), effect: nothing, idempotent: true, timeoutMs });
-  const isVerified = verifies(settings, f.seen, commands), expirySeconds = Math.ceil(4 * timeoutMs / 1000);
-  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(f)} ${isVerified ? 2 : 1}`;
-  const isFollower = must(not(leader(member(f.member.id))), `${name} has become the leader`, "try again");
+    step(id, action, { title, on: node(facts.node), effect: nothing, idempotent: true, timeoutMs });
+  const isVerified = verifies(settings, facts.seen, commands);
+  const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
+  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${
+    isVerified ? 2 : 1
+  }`;
+  const isFollower = must(not(leader(member(facts.member.id))), `${name} has become the leader`, "try again");
   return [
     onSource(
       "snapshot",
-      run(sh`${create} && ${commands.take(f)}`),
+      run(sh`${create} && ${commands.take(facts)}`),
       commands.titles?.take ?? "take a snapshot",
     ),
     ...isVerified
@@ -90,12 +94,12 @@ function standardSteps<O>(
         step("follower", isFollower, { title: `check that ${name} is still a follower` }),
         onSource(
           "verify",
-          run(commands.verify(f)),
+          run(commands.verify(facts)),
           commands.titles?.verify ?? "test the snapshot with the plugin's command",
         ),
       ]
       : [],
-    onSource("fetch-snapshot", fetch(f.file, BACKUP), "download the snapshot and verify its hash"),
+    onSource("fetch-snapshot", fetch(facts.file, BACKUP), "download the snapshot and verify its hash"),
     onSource(
       "read-contents",
       run(sh`quorate_scratch_contents ${dir}`),

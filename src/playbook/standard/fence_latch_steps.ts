@@ -13,7 +13,7 @@ import { given, run, runProven, type Step, step, wait } from "../dsl/step.ts";
 import { node } from "../dsl/where.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 
-const calledBy = (k: ServiceLayout): string => k.called ?? k.process;
+const calledBy = (layout: ServiceLayout): string => layout.called ?? layout.process;
 
 /** Puts steps into one lane. Consecutive steps in different lanes run in parallel. */
 export const inLane = <S extends Step>(lane: string, steps: readonly S[]): readonly S[] =>
@@ -26,15 +26,19 @@ export const eachInLane = <S extends Step>(
 ): readonly S[] => nodes.flatMap((n) => inLane(n.name, steps(n)));
 
 /** S16: stops the service, and keeps it from starting again. `pristine`: the member id of the package's default data. */
-export const fence = (n: HostNode, k: ServiceLayout, pristine?: string) =>
-  fenceWith(n, k, pristine === undefined ? [] : [text`pristine=${pristine}`]);
+export const fence = (node: HostNode, layout: ServiceLayout, pristine?: string) =>
+  fenceWith(node, layout, pristine === undefined ? [] : [text`pristine=${pristine}`]);
 
-const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typeof text>[]) =>
+const fenceWith = (n: HostNode, layout: ServiceLayout, lines: readonly ReturnType<typeof text>[]) =>
   step(
     `fence:${n.name}`,
-    runProven(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
+    runProven(
+      sh`quorate_fence ${layout.unit} ${layout.service} ${layout.process} ${layout.dataDir} ${lines}`,
+    ),
     {
-      title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
+      title: `fence ${n.name}: stop ${
+        calledBy(layout)
+      }, keep it from starting, check that no process is left`,
       on: node(n),
       effect: effect("fences", n),
       unless: fenced(n),
@@ -45,16 +49,18 @@ const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typ
  * S16, S19: the fence of a recovery. It names the `decider`, the node that starts the new cluster, because only that node
  * shows whether the recovery happened. It is written again on a fenced node, whose fence may name another decider.
  */
-export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, pristine?: string) =>
+export const fenceFor = (decider: HostNode, n: HostNode, layout: ServiceLayout, pristine?: string) =>
   step(
     `fence:${n.name}`,
     runProven(
-      sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${`decider=${decider.name}`}${
+      sh`quorate_fence ${layout.unit} ${layout.service} ${layout.process} ${layout.dataDir} ${`decider=${decider.name}`}${
         pristine === undefined ? sh`` : sh` ${`pristine=${pristine}`}`
       }`,
     ),
     {
-      title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
+      title: `fence ${n.name}: stop ${
+        calledBy(layout)
+      }, keep it from starting, check that no process is left`,
       on: node(n),
       effect: effect("fences", n),
       idempotent: true,
@@ -62,11 +68,11 @@ export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, prist
   );
 
 /** S14, S15: renames the data directory. The node first checks again whose data it is, and that no process runs. */
-export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
+export const setAside = (n: HostNode, whose: string, layout: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
     runProven(
-      sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark ${k.service} latch started`,
+      sh`quorate_set_aside ${layout.dataDir} ${whose} ${layout.diskId} ${layout.unit} ${layout.process} && quorate_unmark ${layout.service} latch started`,
     ),
     {
       title: `set the data of ${
@@ -79,11 +85,11 @@ export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
   );
 
 /** A package may have started the service with its default settings. That data is set aside before the node is staged. */
-export function discardPackageData(n: HostNode, seen: Observation, k: ServiceLayout) {
-  const data = seen.nodes[n.name]?.data;
+export function discardPackageData(node: HostNode, seen: Observation, layout: ServiceLayout) {
+  const data = seen.nodes[node.name]?.data;
   return given(
     data?.state === "pristine" && typeof data.identity !== "string" && data.identity,
-    ({ memberId }) => [fence(n, k, memberId), setAside(n, "pristine", k)],
+    ({ memberId }) => [fence(node, layout, memberId), setAside(node, "pristine", layout)],
   );
 }
 
@@ -91,14 +97,16 @@ export function discardPackageData(n: HostNode, seen: Observation, k: ServiceLay
  * Sets aside the remains of a member that has lost its data, or one of its two disks. The latch stays. If the repair is
  * interrupted, the latch proves that the data was lost.
  */
-export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
+export const setRestAside = (n: HostNode, member: Member, layout: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
-    runProven(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
+    runProven(
+      sh`quorate_set_aside ${layout.dataDir} ${member.id} ${layout.diskId} ${layout.unit} ${layout.process}`,
+    ),
     {
-      title: `set aside the remaining data of member ${m.id} on ${n.name}`,
+      title: `set aside the remaining data of member ${member.id} on ${n.name}`,
       on: node(n),
-      effect: setsAside(n, m.id),
+      effect: setsAside(n, member.id),
       idempotent: true,
     },
   );
@@ -108,32 +116,32 @@ export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
  * The latch stays, or is written first, so that the next change finds a wiped member. It names the members, and their list
  * may be unreadable for a while after the stop. A member that runs without data on its node gets no latch (S3).
  */
-export const discardData = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) => [
-  ...latchBeforeRebuild(n, seen, k),
-  fence(n, k),
-  setAsideToRebuild(n, m, seen, k),
+export const discardData = (node: HostNode, member: Member, seen: Observation, layout: ServiceLayout) => [
+  ...latchBeforeRebuild(node, seen, layout),
+  fence(node, layout),
+  setAsideToRebuild(node, member, seen, layout),
 ];
 
-export const latchBeforeRebuild = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+export const latchBeforeRebuild = (node: HostNode, seen: Observation, layout: ServiceLayout) =>
   given(
-    seen.nodes[n.name]?.latch === "none" && !runsWithoutData(seen.nodes[n.name]) && n,
-    (at) => [latch(at, k, [...formerClusters(seen.nodes)])],
+    seen.nodes[node.name]?.latch === "none" && !runsWithoutData(seen.nodes[node.name]) && node,
+    (at) => [latch(at, layout, [...formerClusters(seen.nodes)])],
   );
 
-export const setAsideToRebuild = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) =>
+export const setAsideToRebuild = (n: HostNode, member: Member, seen: Observation, layout: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
     runProven(
-      sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}${
+      sh`quorate_set_aside ${layout.dataDir} ${member.id} ${layout.diskId} ${layout.unit} ${layout.process}${
         seen.nodes[n.name]?.data.unreadable || seen.nodes[n.name]?.data.state === "damaged"
           ? sh` unreadable`
           : sh``
       }`,
     ),
     {
-      title: `set the data of member ${m.id} on ${n.name} aside`,
+      title: `set the data of member ${member.id} on ${n.name} aside`,
       on: node(n),
-      effect: { does: "setsAside", node: n.name, whose: m.id, rebuilds: true },
+      effect: { does: "setsAside", node: n.name, whose: member.id, rebuilds: true },
       idempotent: true,
     },
   );
@@ -142,8 +150,8 @@ export const setAsideToRebuild = (n: HostNode, m: Member, seen: Observation, k: 
  * S14: deletes old data that was set aside. The node first checks that newer data of the same cluster exists, and that the
  * old data is not in use.
  */
-export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =>
-  step(`prune:${n.name}`, run(sh`quorate_prune ${k.dataDir} ${k.process} ${paths}`), {
+export const prune = (n: HostNode, paths: readonly string[], layout: ServiceLayout) =>
+  step(`prune:${n.name}`, run(sh`quorate_prune ${layout.dataDir} ${layout.process} ${paths}`), {
     title: `delete the oldest data that was set aside on ${n.name}`,
     on: node(n),
     effect: { does: "prunes", node: n.name, paths },
@@ -151,23 +159,28 @@ export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =
   });
 
 /** S17: keeps a removed member from coming back. An unreachable node, and data with another member id, are left to `retire`. */
-export const decommission = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
-  given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => {
+export const decommission = (
+  node: HostNode | undefined,
+  member: Member,
+  seen: Observation,
+  layout: ServiceLayout,
+) =>
+  given(node !== undefined && seen.nodes[node.name]?.reached === true && node, (at) => {
     const found = seen.nodes[at.name]?.data.identity;
-    const isOwn = typeof found !== "object" || found.memberId === m.id;
-    return [fenceForGood(at, seen, k), ...given(isOwn, () => [setAside(at, m.id, k)])];
+    const isOwn = typeof found !== "object" || found.memberId === member.id;
+    return [fenceForGood(at, seen, layout), ...given(isOwn, () => [setAside(at, member.id, layout)])];
   });
 
 /** Dependent units stop for good too (S29): they must not start if the node joins again some day. */
-const fenceForGood = (n: HostNode, seen: Observation, k: ServiceLayout) =>
-  fenceWith(n, k, seen.nodes[n.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
+const fenceForGood = (node: HostNode, seen: Observation, layout: ServiceLayout) =>
+  fenceWith(node, layout, seen.nodes[node.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
 
 /** Writes the bootstrap intent. It replaces the intent of an attempt with other members, none of which ever started. */
-export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: ServiceLayout) => {
+export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, layout: ServiceLayout) => {
   const members = all.map((m) => m.name);
   return step(
     `intent:${n.name}`,
-    run(sh`quorate_mark ${k.service} intent ${`token=${token}`} ${`members=${members.join(",")}`}`),
+    run(sh`quorate_mark ${layout.service} intent ${`token=${token}`} ${`members=${members.join(",")}`}`),
     {
       title: `write the bootstrap intent on ${n.name}`,
       on: node(n),
@@ -178,19 +191,19 @@ export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string
 };
 
 /** Marks the node as started, then starts it in a new cluster. A custom `command` must call `quorate_start_new`, or `quorate_first` before it creates data. */
-export const startNew = (n: HostNode, k: ServiceLayout, command: Command = startNewShell(k)) =>
+export const startNew = (n: HostNode, layout: ServiceLayout, command: Command = startNewShell(layout)) =>
   step(`start-new:${n.name}`, run(command), {
-    title: `mark ${n.name} as started, then start ${calledBy(k)} in the new cluster`,
+    title: `mark ${n.name} as started, then start ${calledBy(layout)} in the new cluster`,
     on: node(n),
     effect: starts(n, "new"),
     unless: markedStarted(n),
   });
-const startNewShell = (k: ServiceLayout): Command =>
-  sh`quorate_start_new ${k.service} ${k.unit} ${k.dataDir} ${k.diskId} ${k.process}`;
+const startNewShell = (layout: ServiceLayout): Command =>
+  sh`quorate_start_new ${layout.service} ${layout.unit} ${layout.dataDir} ${layout.diskId} ${layout.process}`;
 
 /** Deletes the bootstrap intent, after the cluster is formed and latched. */
-export const clearIntent = (n: HostNode, k: ServiceLayout) =>
-  step(`formed:${n.name}`, run(sh`quorate_unmark ${k.service} intent`), {
+export const clearIntent = (n: HostNode, layout: ServiceLayout) =>
+  step(`formed:${n.name}`, run(sh`quorate_unmark ${layout.service} intent`), {
     title: `delete the bootstrap intent on ${n.name}`,
     on: node(n),
     effect: effect("formed", n),
@@ -200,8 +213,8 @@ export const clearIntent = (n: HostNode, k: ServiceLayout) =>
 /** S12: prepares a node and removes its fence, before anything is registered. */
 export const stageNode = (
   n: HostNode,
-  k: ServiceLayout,
-  command: Command = sh`quorate_stage ${k.service} ${k.unit} ${k.dataDir}`,
+  layout: ServiceLayout,
+  command: Command = sh`quorate_stage ${layout.service} ${layout.unit} ${layout.dataDir}`,
 ) =>
   step(`stage:${n.name}`, run(command), {
     title: `prepare ${n.name}: binary, unit and empty data directory`,
@@ -211,19 +224,19 @@ export const stageNode = (
   });
 
 /** A fence has disabled the unit. A unit that is neither fenced nor enabled would look as if an operator had stopped it. */
-const unfenceToStart = (k: ServiceLayout): Command =>
-  sh`quorate_enable ${k.unit} && quorate_unfence ${k.unit} ${k.service} && `;
+const unfenceToStart = (layout: ServiceLayout): Command =>
+  sh`quorate_enable ${layout.unit} && quorate_unfence ${layout.unit} ${layout.service} && `;
 
 /** Starts a member on its own data, which never lowers the quorum. A fence is removed first. */
 export const startOwn = (
   n: HostNode,
   seen: Observation,
-  k: ServiceLayout,
-  command: Command = sh`quorate_start_own ${k.unit}`,
+  layout: ServiceLayout,
+  command: Command = sh`quorate_start_own ${layout.unit}`,
 ) => {
-  const unfence = seen.nodes[n.name]?.fenced === "yes" ? unfenceToStart(k) : sh``;
+  const unfence = seen.nodes[n.name]?.fenced === "yes" ? unfenceToStart(layout) : sh``;
   return step(`start:${n.name}`, run(sh`${unfence}${command}`), {
-    title: `start ${calledBy(k)} on ${n.name}`,
+    title: `start ${calledBy(layout)} on ${n.name}`,
     on: node(n),
     effect: starts(n, "itself"),
     unless: up(n),
@@ -234,14 +247,14 @@ export const startOwn = (
  * The first start of a registered member. If the join is undone, the process may be running, and may not have written its
  * identity yet. So the undo fences the node, while the member has no vote.
  */
-export const startExisting = (n: HostNode, k: ServiceLayout) =>
-  step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {
-    title: `start ${calledBy(k)} on ${n.name}`,
+export const startExisting = (n: HostNode, layout: ServiceLayout) =>
+  step(`start-existing:${n.name}`, run(sh`quorate_start ${layout.unit}`), {
+    title: `start ${calledBy(layout)} on ${n.name}`,
     on: node(n),
     effect: starts(n, "existing"),
     unless: up(n),
     undo: {
-      command: sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir}`,
+      command: sh`quorate_fence ${layout.unit} ${layout.service} ${layout.process} ${layout.dataDir}`,
       if: all(recorded(n), learner(n)),
       effect: effect("fences", n),
     },
@@ -249,19 +262,24 @@ export const startExisting = (n: HostNode, k: ServiceLayout) =>
 
 /** S18: the member for a snapshot. A healthy follower is best, then the leader, and last the member that leaves. */
 export function backupSource(seen: Observation, leaving?: Member): Member | undefined {
-  const able = seen.members.filter((m) =>
-    m.role === "voter" && m.health === "healthy" && m.id !== leaving?.id &&
-    m.node !== undefined && seen.nodes[m.node]?.reached
+  const able = seen.members.filter((member) =>
+    member.role === "voter" && member.health === "healthy" && member.id !== leaving?.id &&
+    member.node !== undefined && seen.nodes[member.node]?.reached
   );
   return able.find((m) => !m.leader) ?? able[0] ?? leaving;
 }
 
 /** S19: puts the prepared data in place of the node's data, and gives up the `former` clusters. */
-export const activateNewCluster = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
+export const activateNewCluster = (
+  n: HostNode,
+  whose: string,
+  former: readonly string[],
+  layout: ServiceLayout,
+) =>
   step(
     `succeed:${n.name}`,
     run(
-      sh`quorate_succeed ${k.service} ${k.unit} ${k.process} ${k.dataDir} ${k.diskId} ${whose} ${n.name}${
+      sh`quorate_succeed ${layout.service} ${layout.unit} ${layout.process} ${layout.dataDir} ${layout.diskId} ${whose} ${n.name}${
         former.length === 0 ? sh`` : sh` ${former.join(",")}`
       }`,
     ),
@@ -277,11 +295,11 @@ export const activateNewCluster = (n: HostNode, whose: string, former: readonly 
 /** Starts the only voter of a recovered cluster, and waits until it serves. */
 export const startAlone = (
   n: HostNode,
-  k: ServiceLayout,
-  command: Command = sh`quorate_start_own ${k.unit}`,
+  layout: ServiceLayout,
+  command: Command = sh`quorate_start_own ${layout.unit}`,
 ) => [
-  step(`start:${n.name}`, run(sh`${unfenceToStart(k)}${command}`), {
-    title: `start ${calledBy(k)} on ${n.name}`,
+  step(`start:${n.name}`, run(sh`${unfenceToStart(layout)}${command}`), {
+    title: `start ${calledBy(layout)} on ${n.name}`,
     on: node(n),
     effect: starts(n, "itself"),
     unless: up(n),
@@ -309,13 +327,15 @@ export const waitSettled = <const Id extends string>(
   });
 
 /** S3: records on a node its member id, the voters, and the `former` clusters that were given up for this one (S19). */
-export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] = []) =>
+export const latch = (n: HostNode, layout: ServiceLayout, former: readonly string[] = []) =>
   step(
     `latch:${n.name}`,
     run(
-      sh`quorate_latch ${k.service} ${k.dataDir} ${memberId({ node: n.name })} ${k.diskId} ${text`clusterId=${
-        derived("clusterId")
-      }`} ${text`memberId=${memberId({ node: n.name })}`} ${text`voters=${derived("voters")}`}${
+      sh`quorate_latch ${layout.service} ${layout.dataDir} ${
+        memberId({ node: n.name })
+      } ${layout.diskId} ${text`clusterId=${derived("clusterId")}`} ${text`memberId=${
+        memberId({ node: n.name })
+      }`} ${text`voters=${derived("voters")}`}${
         former.length === 0 ? sh`` : sh` ${`former=${former.join(",")}`}`
       }`,
     ),
@@ -331,9 +351,9 @@ export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] =
  * Deletes the latch of a node that joins under a new id. The latch names the removed member. If the quorum were lost before
  * the new latch is written, the node would not be counted. An unreadable latch stays (S24).
  */
-export const clearLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+export const clearLatch = (n: HostNode, seen: Observation, layout: ServiceLayout) =>
   given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
-    step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${k.service} latch`), {
+    step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${layout.service} latch`), {
       title: `delete the recorded member id on ${at.name} (latch)`,
       on: node(at),
       effect: effect("unlatches", at),
@@ -352,23 +372,24 @@ export const nodesToLatch = (
   joined: readonly HostNode[],
   left?: Member,
 ): readonly HostNode[] =>
-  nodes.filter((n) =>
-    joined.includes(n) ||
-    (seen.nodes[n.name]?.reached && typeof seen.nodes[n.name]?.intent !== "object" &&
-      !hasNothing(seen.nodes[n.name]) &&
-      seen.members.some((m) =>
-        m.node === n.name && m.role === "voter" && m.id !== left?.id &&
+  nodes.filter((node) =>
+    joined.includes(node) ||
+    (seen.nodes[node.name]?.reached && typeof seen.nodes[node.name]?.intent !== "object" &&
+      !hasNothing(seen.nodes[node.name]) &&
+      seen.members.some((member) =>
+        member.node === node.name && member.role === "voter" && member.id !== left?.id &&
         // Its data may be that of another cluster (S27).
-        !(m.diverged && seen.nodes[n.name]?.latch === "none")
+        !(member.diverged && seen.nodes[node.name]?.latch === "none")
       ))
   );
 
 /** The voter's data was not found. A latch would claim that the data is there. */
-const hasNothing = (f: NodeFacts | undefined): boolean =>
-  runsWithoutData(f) || (f?.process === "no" && f.data.state !== "present");
+const hasNothing = (facts: NodeFacts | undefined): boolean =>
+  runsWithoutData(facts) || (facts?.process === "no" && facts.data.state !== "present");
 
 /** Whether the data of the member was found on its node. Only then may a latch be written: the disk may not be mounted. */
-export const holdsItsData = (seen: Observation, m: Member): boolean => {
-  const data = seen.nodes[m.node ?? ""]?.data;
-  return data?.state === "present" && typeof data.identity !== "string" && data.identity.memberId === m.id;
+export const holdsItsData = (seen: Observation, member: Member): boolean => {
+  const data = seen.nodes[member.node ?? ""]?.data;
+  return data?.state === "present" && typeof data.identity !== "string" &&
+    data.identity.memberId === member.id;
 };

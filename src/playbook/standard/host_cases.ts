@@ -43,19 +43,21 @@ export const hostCases = {
     }),
   ],
 
-  forget: (f: HostCases["forget"] & { readonly service: string }) => [
+  forget: (change: HostCases["forget"] & { readonly service: string }) => [
     step(
-      `forget:${f.node.name}`,
-      run(sh`quorate_forget ${f.service} ${f.cluster} ${f.unit} ${f.process} ${f.dataDir}`),
+      `forget:${change.node.name}`,
+      run(
+        sh`quorate_forget ${change.service} ${change.cluster} ${change.unit} ${change.process} ${change.dataDir}`,
+      ),
       {
-        title: `delete the latch of cluster ${f.cluster} on ${f.node.name}`,
-        on: node(f.node),
-        effect: { does: "forgets", node: f.node.name, cluster: f.cluster },
+        title: `delete the latch of cluster ${change.cluster} on ${change.node.name}`,
+        on: node(change.node),
+        effect: { does: "forgets", node: change.node.name, cluster: change.cluster },
         idempotent: true,
         timeoutMs: 60_000,
       },
     ),
   ],
 
-  certificates: (f: HostCases["certificates"]) => f.steps,
+  certificates: (change: HostCases["certificates"]) => change.steps,
 } as const;

@@ -114,12 +114,12 @@ export const roomFor = (nodes: readonly HostNode[], folder: string) =>
   ]);
 
 /** Copies the packages of a version to a node. `which` is part of the step ids, so that one change can copy two versions. */
-export function bringPackages(n: HostNode, of: Programmed, version: string, which = "") {
+export function bringPackages(node: HostNode, of: Programmed, version: string, which = "") {
   const source = sourceOf(of.sources, version);
-  return (source?.by === "packages" ? source.files : []).map((file, i) => {
+  return (source?.by === "packages" ? source.files : []).map((file, index) => {
     const name = file.path.slice(file.path.lastIndexOf("/") + 1);
-    const id = `bring:${n.name}${which}${i === 0 ? "" : `:${i + 1}`}` as const;
-    return bringFile(id, n, file, `${programFolder(of, version)}/${name}`, name);
+    const id = `bring:${node.name}${which}${index === 0 ? "" : `:${index + 1}`}` as const;
+    return bringFile(id, node, file, `${programFolder(of, version)}/${name}`, name);
   });
 }
 
@@ -144,16 +144,16 @@ export const bringFile = <const Id extends string>(
  * former program can be put back. Undefined: the time of this run counts.
  */
 export function waitServed(
-  n: HostNode,
+  node: HostNode,
   seen: Observation,
   joinTimeoutMs: number,
   ageSeconds: string | undefined,
 ) {
   const age = Number(ageSeconds ?? NaN);
-  return seen.nodes[n.name]?.unit.active !== "active" || Number.isNaN(age)
-    ? waitSettled("wait-all", [n], seen)
-    : step("wait-all", wait(healthy(n)), {
-      title: `wait until ${n.name} serves with its current binary`,
+  return seen.nodes[node.name]?.unit.active !== "active" || Number.isNaN(age)
+    ? waitSettled("wait-all", [node], seen)
+    : step("wait-all", wait(healthy(node)), {
+      title: `wait until ${node.name} serves with its current binary`,
       timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
     });
 }

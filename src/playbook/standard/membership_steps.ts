@@ -44,17 +44,19 @@ export const configureNewStep = (
 
 /** Adds a learner (S8). `undo` removes it again if the join fails while its process does not run (S13). */
 export const registerStep = (
-  n: HostNode,
+  node: HostNode,
   command: Command,
   { undo, ...options }: StepOptions & { readonly undo?: Command | undefined } = {},
 ): Step<`register-learner:${string}`> =>
-  step(`register-learner:${n.name}`, run(command), {
-    title: `register ${n.name} as a learner`,
+  step(`register-learner:${node.name}`, run(command), {
+    title: `register ${node.name} as a learner`,
     on: anyVoter(),
-    effect: effect("registersLearner", n),
-    unless: recorded(n),
+    effect: effect("registersLearner", node),
+    unless: recorded(node),
     ...undo &&
-      { undo: { command: undo, if: all(recorded(n), learner(n), not(running(n))), effect: nothing } },
+      {
+        undo: { command: undo, if: all(recorded(node), learner(node), not(running(node))), effect: nothing },
+      },
     ...options,
   });
 
@@ -78,23 +80,23 @@ export const configureStep = (
   );
 
 /** Waits until a learner has the data (S8). In a resumed join the node may be a voter already. */
-export const waitInSync = (n: HostNode, timeoutMs: number): Step<`wait-in-sync:${string}`> =>
-  step(`wait-in-sync:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
-    title: `wait until ${n.name} is in sync`,
+export const waitInSync = (node: HostNode, timeoutMs: number): Step<`wait-in-sync:${string}`> =>
+  step(`wait-in-sync:${node.name}`, wait(any(caughtUp(node), all(voter(node), healthy(node)))), {
+    title: `wait until ${node.name} is in sync`,
     timeoutMs,
   });
 
 /** Makes a learner a voter. The leader may not consider the learner in sync yet, so the command is retried. */
 export const promoteStep = (
-  n: HostNode,
+  node: HostNode,
   command: Command,
   options: StepOptions = {},
 ): Step<`promote:${string}`> =>
-  step(`promote:${n.name}`, run(command), {
-    title: `promote ${n.name} to a voter`,
+  step(`promote:${node.name}`, run(command), {
+    title: `promote ${node.name} to a voter`,
     on: anyVoter(),
-    effect: effect("promotes", n),
-    unless: voter(n),
+    effect: effect("promotes", node),
+    unless: voter(node),
     retry: { forMs: 30_000, everyMs: 300 },
     ...options,
   });

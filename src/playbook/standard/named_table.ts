@@ -30,7 +30,8 @@ export function namedRows(playbook: Cases<never>): {
   readonly rows: ReadonlyMap<TableCase, Row<string>>;
   readonly phases: ReadonlyMap<string, AnyPhase>;
 } {
-  const phases = new Map<string, AnyPhase>(), rows = new Map<TableCase, Row<string>>();
+  const phases = new Map<string, AnyPhase>();
+  const rows = new Map<TableCase, Row<string>>();
   function nameOf(phase: AnyPhase, wanted = phase.name || "phase"): string {
     let name = wanted;
     for (let count = 2; (phases.get(name) ?? phase) !== phase; count++) name = `${wanted}${count}`;

@@ -20,16 +20,17 @@ const JUST_STARTED_MS = 30_000;
  */
 export function nextLeader(seen: Observation, desired: readonly HostNode[]): Member | undefined {
   const able = seen.members.filter((m) => m.role === "voter" && m.health === "healthy" && !m.leader);
-  const factsOf = (m: Member) => m.node === undefined ? undefined : seen.nodes[m.node];
+  const factsOf = (member: Member) => member.node === undefined ? undefined : seen.nodes[member.node];
   const all = (key: "checkMs" | "ageMs") => able.flatMap((m) => factsOf(m)?.activity?.[key] ?? []);
   const slowMs = 2 * Math.min(...all("checkMs")) + SLOW_MS;
   const youngMs = Math.min(JUST_STARTED_MS, Math.max(...all("ageMs")) - JUST_STARTED_MS);
-  const doubt = (m: Member): number => {
-    const { checkMs = 0, ageMs = Infinity } = factsOf(m)?.activity ?? {};
-    const lossyPaths = seen.blocked?.filter((path) => path.onlyLarge && path.from === m.node).length ?? 0;
+  const doubt = (member: Member): number => {
+    const { checkMs = 0, ageMs = Infinity } = factsOf(member)?.activity ?? {};
+    const lossyPaths = seen.blocked?.filter((path) => path.onlyLarge && path.from === member.node).length ??
+      0;
     return 8 * lossyPaths + 4 * Number(checkMs > slowMs) + 2 * Number(ageMs < youngMs) +
-      Number(!desired.some((n) => n.name === m.node));
+      Number(!desired.some((n) => n.name === member.node));
   };
-  const index = (m: Member): bigint => factsOf(m)?.view?.index ?? 0n;
+  const index = (member: Member): bigint => factsOf(member)?.view?.index ?? 0n;
   return able.sort((a, b) => doubt(a) - doubt(b) || Number(index(b) - index(a)))[0];
 }

@@ -54,7 +54,7 @@ interface Wanted {
 function wantedOf(text: string, sources: ProgramSources): Wanted | undefined {
   const version = /^\d+\.\d+(?:\.\d+)?$/.test(text) ? parseVersion(text) : undefined;
   if (version === undefined) return undefined;
-  const fits = (v: Version): boolean => `${versionText(v)}.`.startsWith(`${text}.`);
+  const fits = (version: Version): boolean => `${versionText(version)}.`.startsWith(`${text}.`);
   const to = broughtVersions(sources).filter(fits).toSorted(compareVersions).at(-1);
   return { text, minor: minorOf(version), fits, to };
 }

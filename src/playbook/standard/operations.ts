@@ -122,29 +122,32 @@ export function defaultOperations<C extends PlanContext<unknown>>(
     : { learns: true } as const;
   return {
     preflight: none,
-    stage: (n: HostNode, c: C, change: Change) => [
-      ...change.case === "bootstrap" ? [] : clearLatch(n, c.seen, layout(c, n)),
-      ...discardPackageData(n, c.seen, layout(c, n)),
-      stageNode(n, layout(c, n)),
+    stage: (node: HostNode, context: C, change: Change) => [
+      ...change.case === "bootstrap" ? [] : clearLatch(node, context.seen, layout(context, node)),
+      ...discardPackageData(node, context.seen, layout(context, node)),
+      stageNode(node, layout(context, node)),
     ],
     register: none,
     configure: none,
     start: (
-      n: HostNode,
-      c: C,
-    ) => [{ ...startExisting(n, layout(c, n)), effect: starts(n, "existing", vote) }],
-    catchUp: (n: HostNode, c: C) => [waitInSync(n, c.joinTimeoutMs)],
+      node: HostNode,
+      context: C,
+    ) => [{ ...startExisting(node, layout(context, node)), effect: starts(node, "existing", vote) }],
+    catchUp: (node: HostNode, context: C) => [waitInSync(node, context.joinTimeoutMs)],
     promote: none,
     transfer: none,
     rejoin: none,
-    resume: (n: HostNode, c: C) => [startOwn(n, c.seen, layout(c, n))],
-    stop: (n: HostNode, c: C) => [stopStep(n, layout(c, n), election)],
-    restart: (n: HostNode, c: C) => [restartStep(n, layout(c, n), election)],
+    resume: (node: HostNode, context: C) => [startOwn(node, context.seen, layout(context, node))],
+    stop: (node: HostNode, context: C) => [stopStep(node, layout(context, node), election)],
+    restart: (node: HostNode, context: C) => [restartStep(node, layout(context, node), election)],
     reconfigure: none,
-    latch: (n: HostNode, c: C) => [latch(n, layout(c, n), [...formerClusters(c.seen.nodes)])],
-    startNew: (n: HostNode, c: C) => [startNew(n, layout(c, n))],
+    latch: (
+      node: HostNode,
+      context: C,
+    ) => [latch(node, layout(context, node), [...formerClusters(context.seen.nodes)])],
+    startNew: (node: HostNode, context: C) => [startNew(node, layout(context, node))],
     initialize: none,
-    enable: (n: HostNode, c: C) => [enableFormed(n, layout(c, n))],
-    clearIntent: (n: HostNode, c: C) => [clearIntent(n, layout(c, n))],
+    enable: (node: HostNode, context: C) => [enableFormed(node, layout(context, node))],
+    clearIntent: (node: HostNode, context: C) => [clearIntent(node, layout(context, node))],
   };
 }

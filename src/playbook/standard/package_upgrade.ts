@@ -77,15 +77,16 @@ export function upgradePhases<C extends PlanContext<unknown>, Id extends string>
 ) {
   return {
     /** Only before the first member. */
-    prepareUpgrade: (f: VersionChange, c: C) => {
-      const { seen, nodes } = c;
-      const isFirst = seen.members.every((m) => m.id === f.member.id || m.version !== f.to);
+    prepareUpgrade: (change: VersionChange, context: C) => {
+      const { seen, nodes } = context;
+      const isFirst = seen.members.every((m) => m.id === change.member.id || m.version !== change.to);
       const hosts = nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
-      return given(isFirst, () => [...roomFor(hosts, "/usr"), ...own(f, c).snapshot]);
+      return given(isFirst, () => [...roomFor(hosts, "/usr"), ...own(change, context).snapshot]);
     },
     /** The packages of the present version are copied too, for a rollback. */
-    install: (f: VersionChange, c: C) => {
-      const { node: n, from, to } = f, { program, install } = own(f, c);
+    install: (change: VersionChange, context: C) => {
+      const { node: n, from, to } = change;
+      const { program, install } = own(change, context);
       const { command, ...options } = install(
         howToInstall(program, to) ?? "",
         howToInstall(program, from) ?? "",
@@ -101,8 +102,11 @@ export function upgradePhases<C extends PlanContext<unknown>, Id extends string>
         }),
       ];
     },
-    switchVersion: (f: VersionChange, c: C) => [own(f, c).restart, waitSettled("wait-all", [f.node], c.seen)],
-    endUpgrade: (f: VersionChange, c: C) => [own(f, c).end],
+    switchVersion: (
+      change: VersionChange,
+      context: C,
+    ) => [own(change, context).restart, waitSettled("wait-all", [change.node], context.seen)],
+    endUpgrade: (change: VersionChange, context: C) => [own(change, context).end],
   };
 }
 

@@ -79,105 +79,143 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
 ) {
   const lane: typeof inLane = (name, steps) => parallel ? inLane(name, steps) : steps;
   const each: typeof eachInLane = (nodes, steps) => nodes.flatMap((n) => lane(n.name, steps(n)));
-  const isBlank = (n: HostNode, c: C): boolean => c.seen.nodes[n.name]?.data.state === "blank";
+  const isBlank = (node: HostNode, context: C): boolean =>
+    context.seen.nodes[node.name]?.data.state === "blank";
 
   /** An interrupted bootstrap is resumed. No node is started as `new` twice (S1). */
-  const fresh = (f: ChangeOf<"bootstrap">, c: C): readonly HostNode[] =>
-    f.nodes.filter((n) => c.seen.nodes[n.name]?.started === "none");
+  const fresh = (change: ChangeOf<"bootstrap">, context: C): readonly HostNode[] =>
+    change.nodes.filter((n) => context.seen.nodes[n.name]?.started === "none");
 
   /** The only voter has no successor yet, so no transfer can be planned. The next change removes that member. */
-  const leaving = (f: Membership, c: C): Member | undefined =>
-    f.case === "add" || (f.case === "replace" && !f.dead && transfers && c.seen.quorum.voters === 1)
+  const leaving = (change: Membership, context: C): Member | undefined =>
+    change.case === "add" ||
+      (change.case === "replace" && !change.dead && transfers && context.seen.quorum.voters === 1)
       ? undefined
-      : f.member;
+      : change.member;
 
   return {
     // A new cluster.
-    writeIntent: (f: ChangeOf<"bootstrap">, c: C) =>
-      each(fresh(f, c), (n) => [writeIntent(n, c.desired, f.token, layout(c, n))]),
-    configureNew: (f: ChangeOf<"bootstrap">, c: C) => each(fresh(f, c), (n) => op.configureNew(n, c, f)),
-    startNew: (f: ChangeOf<"bootstrap">, c: C) => [
-      ...fresh(f, c).flatMap((n) => op.startNew(n, c, f)),
-      ...f.nodes.filter((n) => !fresh(f, c).includes(n)).flatMap((n) => op.resume(n, c, f)),
+    writeIntent: (change: ChangeOf<"bootstrap">, context: C) =>
+      each(
+        fresh(change, context),
+        (n) => [writeIntent(n, context.desired, change.token, layout(context, n))],
+      ),
+    configureNew: (change: ChangeOf<"bootstrap">, context: C) =>
+      each(fresh(change, context), (n) => op.configureNew(n, context, change)),
+    startNew: (change: ChangeOf<"bootstrap">, context: C) => [
+      ...fresh(change, context).flatMap((n) => op.startNew(n, context, change)),
+      ...change.nodes.filter((n) => !fresh(change, context).includes(n)).flatMap((n) =>
+        op.resume(n, context, change)
+      ),
     ],
-    initialize: (f: ChangeOf<"bootstrap">, c: C) => op.initialize(c, f),
-    enable: (f: ChangeOf<"bootstrap">, c: C) => each(f.nodes, (n) => op.enable(n, c)),
-    clearIntent: (f: ChangeOf<"bootstrap">, c: C) => f.nodes.flatMap((n) => op.clearIntent(n, c)),
+    initialize: (change: ChangeOf<"bootstrap">, context: C) => op.initialize(context, change),
+    enable: (change: ChangeOf<"bootstrap">, context: C) => each(change.nodes, (n) => op.enable(n, context)),
+    clearIntent: (change: ChangeOf<"bootstrap">, context: C) =>
+      change.nodes.flatMap((n) => op.clearIntent(n, context)),
 
     // A node joins. Everything that can fail without affecting the cluster comes first (S12, S18).
-    preflight: (f: ChangeOf<JoinCase>, c: C) => op.preflight(f.node, c, f),
-    snapshot: (f: Membership, c: C) => op.snapshot(c, f.case === "add" ? undefined : f.member),
-    stage: (f: ChangeOf<JoinCase | "bootstrap">, c: C) =>
-      f.case === "bootstrap" ? eachInLane(fresh(f, c), (n) => op.stage(n, c, f)) : op.stage(f.node, c, f),
+    preflight: (change: ChangeOf<JoinCase>, context: C) => op.preflight(change.node, context, change),
+    snapshot: (change: Membership, context: C) =>
+      op.snapshot(context, change.case === "add" ? undefined : change.member),
+    stage: (change: ChangeOf<JoinCase | "bootstrap">, context: C) =>
+      change.case === "bootstrap"
+        ? eachInLane(fresh(change, context), (n) => op.stage(n, context, change))
+        : op.stage(change.node, context, change),
     /** The node gets the data before it gets a vote (S8). */
-    join: (f: ChangeOf<JoinCase>, c: C) => [
-      ...op.register(f.node, c, f),
-      ...op.configure(f.node, c, f),
-      ...op.start(f.node, c, f),
-      ...op.catchUp(f.node, c, f),
+    join: (change: ChangeOf<JoinCase>, context: C) => [
+      ...op.register(change.node, context, change),
+      ...op.configure(change.node, context, change),
+      ...op.start(change.node, context, change),
+      ...op.catchUp(change.node, context, change),
     ],
-    promote: (f: ChangeOf<JoinCase>, c: C) => op.promote(f.node, c, f),
-    waitJoined: (f: ChangeOf<JoinCase>, c: C) => [waitSettled("wait-joined", [f.node], c.seen)],
+    promote: (change: ChangeOf<JoinCase>, context: C) => op.promote(change.node, context, change),
+    waitJoined: (
+      change: ChangeOf<JoinCase>,
+      context: C,
+    ) => [waitSettled("wait-joined", [change.node], context.seen)],
 
     // A member is removed from the list first, and is then kept from coming back (S11, S17).
-    leave: (f: ChangeOf<"remove" | "replace" | "repairWiped">, c: C) =>
-      given(leaving(f, c), (m) => [...f.case === "repairWiped" ? [] : op.transfer(m, c), ...op.remove(m, c)]),
-    decommission: (f: ChangeOf<"remove" | "replace">, c: C) => {
-      const at = f.case === "remove" ? f.node : f.oldNode;
-      const m = at && sharesProcess?.(at, c) ? undefined : leaving(f, c);
-      return given(m && at && { m, at }, ({ m, at }) => decommission(at, m, c.seen, layout(c, at)));
+    leave: (change: ChangeOf<"remove" | "replace" | "repairWiped">, context: C) =>
+      given(
+        leaving(change, context),
+        (m) => [...change.case === "repairWiped" ? [] : op.transfer(m, context), ...op.remove(m, context)],
+      ),
+    decommission: (change: ChangeOf<"remove" | "replace">, context: C) => {
+      const at = change.case === "remove" ? change.node : change.oldNode;
+      const m = at && sharesProcess?.(at, context) ? undefined : leaving(change, context);
+      return given(
+        m && at && { m, at },
+        ({ m, at }) => decommission(at, m, context.seen, layout(context, at)),
+      );
     },
     /** The latches name the voters. Those are decided by now, so the latches need not wait until all are healthy. */
-    settle: (f: Membership, c: C) => {
-      const joined = f.case === "remove" ? [] : [f.node], left = leaving(f, c);
+    settle: (change: Membership, context: C) => {
+      const joined = change.case === "remove" ? [] : [change.node];
+      const left = leaving(change, context);
       return [
-        ...lane("wait", [waitSettled("wait-all", joined, c.seen, left)]),
-        ...each(nodesToLatch(c.nodes, c.seen, joined, left), (n) => op.latch(n, c)),
+        ...lane("wait", [waitSettled("wait-all", joined, context.seen, left)]),
+        ...each(nodesToLatch(context.nodes, context.seen, joined, left), (n) => op.latch(n, context)),
       ];
     },
 
     // Data that is stale, lost or damaged. A blank member has remains of its data.
-    fence: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: C) => {
-      const { state, identity } = c.seen.nodes[f.node.name]?.data ?? {};
+    fence: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: C) => {
+      const { state, identity } = context.seen.nodes[change.node.name]?.data ?? {};
       const isDefault = state === "pristine" && typeof identity === "object";
-      return [fence(f.node, layout(c, f.node), isDefault ? identity.memberId : undefined)];
+      return [fence(change.node, layout(context, change.node), isDefault ? identity.memberId : undefined)];
     },
-    checkEmpty: (f: ChangeOf<"repairWiped">, c: C) => [mustBeEmpty(f.node, isBlank(f.node, c))],
-    setAside: (f: ChangeOf<"retire" | "repairWiped" | "rebuild">, c: C) => {
-      const { node: n } = f, k = layout(c, n);
-      if (f.case === "rebuild") return [setAsideToRebuild(n, f.member, c.seen, k)];
-      if (f.case === "retire") return given(!f.impostor, () => [setAside(n, f.staleId ?? "none", k)]);
-      return given(isBlank(n, c), () => [setAside(n, f.member.id, k)]);
+    checkEmpty: (
+      change: ChangeOf<"repairWiped">,
+      context: C,
+    ) => [mustBeEmpty(change.node, isBlank(change.node, context))],
+    setAside: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: C) => {
+      const { node: n } = change;
+      const k = layout(context, n);
+      if (change.case === "rebuild") return [setAsideToRebuild(n, change.member, context.seen, k)];
+      if (change.case === "retire") {
+        return given(!change.impostor, () => [setAside(n, change.staleId ?? "none", k)]);
+      }
+      return given(isBlank(n, context), () => [setAside(n, change.member.id, k)]);
     },
     /** These three are for a wiped member that keeps its id. */
-    fenceRemains: (f: ChangeOf<"repairWiped">, c: C) =>
-      given(isBlank(f.node, c), () => [fence(f.node, layout(c, f.node))]),
-    setRemainsAside: (f: ChangeOf<"repairWiped">, c: C) =>
-      given(isBlank(f.node, c), () => [setRestAside(f.node, f.member, layout(c, f.node))]),
-    rejoin: (f: ChangeOf<"repairWiped">, c: C) => op.rejoin(f.node, c, f),
-    latchIfMissing: (f: ChangeOf<"rebuild">, c: C) => latchBeforeRebuild(f.node, c.seen, layout(c, f.node)),
-    prune: (f: ChangeOf<"prune">, c: C) => [prune(f.node, f.paths, layout(c, f.node))],
+    fenceRemains: (change: ChangeOf<"repairWiped">, context: C) =>
+      given(isBlank(change.node, context), () => [fence(change.node, layout(context, change.node))]),
+    setRemainsAside: (change: ChangeOf<"repairWiped">, context: C) =>
+      given(
+        isBlank(change.node, context),
+        () => [setRestAside(change.node, change.member, layout(context, change.node))],
+      ),
+    rejoin: (change: ChangeOf<"repairWiped">, context: C) => op.rejoin(change.node, context, change),
+    latchIfMissing: (change: ChangeOf<"rebuild">, context: C) =>
+      latchBeforeRebuild(change.node, context.seen, layout(context, change.node)),
+    prune: (
+      change: ChangeOf<"prune">,
+      context: C,
+    ) => [prune(change.node, change.paths, layout(context, change.node))],
 
     // A member with its own data.
-    start: (f: ChangeOf<"restart" | "repairCrashed">, c: C) =>
-      (f.case === "restart" ? f.nodes : [f.node]).flatMap((n) => op.resume(n, c, f)),
-    transfer: (f: Pick<Due, "member">, c: C) => op.transfer(f.member, c),
-    reconfigure: (f: ChangeOf<"repairConfig">, c: C) => op.reconfigure(f.node, c, f),
-    restart: (f: Pick<Due, "node">, c: C) => op.restart(f.node, c),
-    stop: (f: Pick<Due, "node">, c: C) => op.stop(f.node, c),
-    latch: (f: ChangeOf<"bootstrap" | "repairConfig">, c: C) =>
-      f.case === "bootstrap"
-        ? each(f.nodes, (n) => op.latch(n, c))
-        : given(holdsItsData(c.seen, f.member), () => op.latch(f.node, c)),
+    start: (change: ChangeOf<"restart" | "repairCrashed">, context: C) =>
+      (change.case === "restart" ? change.nodes : [change.node]).flatMap((n) =>
+        op.resume(n, context, change)
+      ),
+    transfer: (f: Pick<Due, "member">, context: C) => op.transfer(f.member, context),
+    reconfigure: (change: ChangeOf<"repairConfig">, context: C) =>
+      op.reconfigure(change.node, context, change),
+    restart: (f: Pick<Due, "node">, context: C) => op.restart(f.node, context),
+    stop: (f: Pick<Due, "node">, context: C) => op.stop(f.node, context),
+    latch: (change: ChangeOf<"bootstrap" | "repairConfig">, context: C) =>
+      change.case === "bootstrap"
+        ? each(change.nodes, (n) => op.latch(n, context))
+        : given(holdsItsData(context.seen, change.member), () => op.latch(change.node, context)),
     waitQuorum: () => [waitQuorum()],
-    waitHealthy: (f: ChangeOf<"bootstrap"> | Pick<Due, "node">, c: C) => [
-      "node" in f ? waitSettled("wait-all", [f.node], c.seen) : waitFormed(f.nodes),
+    waitHealthy: (change: ChangeOf<"bootstrap"> | Pick<Due, "node">, context: C) => [
+      "node" in change ? waitSettled("wait-all", [change.node], context.seen) : waitFormed(change.nodes),
     ],
 
     /** A plugin that can recover uses `recoveryPhases` for `recover` and `restore`. */
-    refuse: (f: ChangeOf<"quorumLost" | "recover" | "restore">) => {
-      if (f.case === "quorumLost") return [step("refuse", refuse(f.refusal))];
-      const what = f.case === "recover"
+    refuse: (change: ChangeOf<"quorumLost" | "recover" | "restore">) => {
+      if (change.case === "quorumLost") return [step("refuse", refuse(change.refusal))];
+      const what = change.case === "recover"
         ? "start a new cluster from the data of one member"
         : "restore a snapshot";
       return [step("refuse", refuse("S19", `the plugin cannot ${what}`, "bring more members back"))];

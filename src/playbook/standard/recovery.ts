@@ -42,22 +42,32 @@ export function recoveryPhases<
   layout: (context: C, node: HostNode) => ServiceLayout,
   own: (change: B, context: C) => NewCluster<Id>,
 ) {
-  const isUpload = (s: Step): boolean => s.action.do === "put" || s.id.startsWith("load:");
+  const isUpload = (step: Step): boolean => step.action.do === "put" || step.id.startsWith("load:");
   return {
     /** An upload and its load need room and time, and may fail: they come before anything is stopped. */
-    upload: (f: B, c: C) => given(!f.decided, () => own(f, c).steps.filter(isUpload)),
+    upload: (f: B, context: C) => given(!f.decided, () => own(f, context).steps.filter(isUpload)),
     /** The other nodes are fenced first. */
-    fenceAll: (f: B, c: C) => {
-      const { node: n, others, decided } = f, { whose, unit } = own(f, c);
+    fenceAll: (f: B, context: C) => {
+      const { node: n, others, decided } = f;
+      const { whose, unit } = own(f, context);
       return [
-        ...others.map((other) => fenceFor(n, other, layout(c, other))),
+        ...others.map((other) => fenceFor(n, other, layout(context, other))),
         ...given(!decided, () => unit),
-        fenceFor(n, n, layout(c, n), whose === "pristine" ? pristineId(c.seen, n.name) : undefined),
+        fenceFor(
+          n,
+          n,
+          layout(context, n),
+          whose === "pristine" ? pristineId(context.seen, n.name) : undefined,
+        ),
       ];
     },
-    prepareData: (f: B, c: C) => given(!f.decided, () => own(f, c).steps.filter((s) => !isUpload(s))),
-    activate: (f: B, c: C) => [activateNewCluster(f.node, own(f, c).whose, f.former, layout(c, f.node))],
-    startAlone: (f: B, c: C) => startAlone(f.node, layout(c, f.node), own(f, c).start),
+    prepareData: (f: B, context: C) =>
+      given(!f.decided, () => own(f, context).steps.filter((s) => !isUpload(s))),
+    activate: (
+      f: B,
+      context: C,
+    ) => [activateNewCluster(f.node, own(f, context).whose, f.former, layout(context, f.node))],
+    startAlone: (f: B, context: C) => startAlone(f.node, layout(context, f.node), own(f, context).start),
   };
 }
 
@@ -82,29 +92,29 @@ const longStepOn = (n: HostNode) =>
   ({ on: node(n), effect: nothing, idempotent: true, timeoutMs: READY_MS }) as const;
 
 /** Uploads the snapshot to the node that restores it. */
-export const putSnapshot = (n: HostNode, snapshot: KeptSnapshot, file: string) =>
-  step(`put-snapshot:${n.name}`, put(snapshot.path, file, snapshot.sha256), {
-    title: `copy the snapshot to ${n.name} and verify its hash there`,
-    ...longStepOn(n),
+export const putSnapshot = (node: HostNode, snapshot: KeptSnapshot, file: string) =>
+  step(`put-snapshot:${node.name}`, put(snapshot.path, file, snapshot.sha256), {
+    title: `copy the snapshot to ${node.name} and verify its hash there`,
+    ...longStepOn(node),
   });
 
 /** Lets the service load the uploaded snapshot in isolation. It belongs to the phase `upload`, before anything is stopped. */
-export const loadSnapshot = (n: HostNode, command: Command) =>
-  step(`load:${n.name}`, run(command), {
-    title: `load the snapshot in isolation on ${n.name}, and query it`,
-    ...longStepOn(n),
+export const loadSnapshot = (node: HostNode, command: Command) =>
+  step(`load:${node.name}`, run(command), {
+    title: `load the snapshot in isolation on ${node.name}, and query it`,
+    ...longStepOn(node),
   });
 
 /**
  * Prepares the data of a new cluster beside the current data, which is not touched yet. With a snapshot, the command gets
  * the manager's clock for `quorate_clock`, and the highest known revision as `$quorate_highest`.
  */
-export function prepareNewCluster(n: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
+export function prepareNewCluster(node: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
   const { nowMs, highest = "0" } = snapshot ?? {};
   const known = nowMs === undefined
     ? command
     : sh`quorate_now=${Math.floor(nowMs / 1000)} quorate_highest=${highest} && ${command}`;
-  return step(`ready:${n.name}`, run(known), { title, ...longStepOn(n) });
+  return step(`ready:${node.name}`, run(known), { title, ...longStepOn(node) });
 }
 
 /** Parses the output of `quorate_ready`, for {@linkcode Surveyed.ready}. */

@@ -92,36 +92,36 @@ export const waitFormed = (nodes: readonly HostNode[]) =>
  */
 export const enableFormed = (
   n: HostNode,
-  k: ServiceLayout,
-  command = sh`quorate_enable ${k.unit}`,
+  layout: ServiceLayout,
+  command = sh`quorate_enable ${layout.unit}`,
   note = "",
 ) =>
   step(`existing:${n.name}`, run(command), {
-    title: `let ${k.called ?? k.process} start at boot on ${n.name}${note}`,
+    title: `let ${layout.called ?? layout.process} start at boot on ${n.name}${note}`,
     on: node(n),
     effect: configures(n, "formed"),
     idempotent: true,
   });
 
 /** A disk may have been mounted since the change was planned, and no rule would notice that its data is back. */
-export const mustBeEmpty = (n: HostNode, isBlank: boolean) =>
+export const mustBeEmpty = (node: HostNode, isBlank: boolean) =>
   step(
     "must-be-empty",
     must(
-      isBlank ? dataBlank(n) : dataEmpty(n),
-      `${n.name} holds data again`,
+      isBlank ? dataBlank(node) : dataEmpty(node),
+      `${node.name} holds data again`,
       "nothing to do: the next run checks again",
       { actionable: false },
     ),
   );
 
 /** A wiped member may start under its old id only after the others have held the quorum without it. */
-export const mustHaveQuorum = (n: HostNode) =>
+export const mustHaveQuorum = (node: HostNode) =>
   step(
     "must-be-served",
     must(
       quorumHeld,
-      `the other members have no quorum without ${n.name}`,
+      `the other members have no quorum without ${node.name}`,
       "bring the other members back first; the next run continues",
     ),
   );

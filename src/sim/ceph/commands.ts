@@ -26,23 +26,23 @@ const COMMAND_MS = 8_000;
 export const stamp = ({ world: { time } }: Ceph): string =>
   new Date(1_700_000_000_000 + time.now).toISOString().replaceAll(/\D/g, "").slice(0, 14);
 
-export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
+export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
   const { world: w } = ceph;
   const soon = delayed(w);
   /** A store that has never been in a quorum is thrown away: nothing was written to it. */
   const isBare = (): boolean => {
-    const { disk } = h.volume;
-    if (disk !== undefined && !storeOf(disk).joined && !h.process) h.volume.disk = undefined;
-    return h.volume.disk === undefined;
+    const { disk } = host.volume;
+    if (disk !== undefined && !storeOf(disk).joined && !host.process) host.volume.disk = undefined;
+    return host.volume.disk === undefined;
   };
   const takeMap = (): MonMap | undefined => {
-    const map = ceph.handed.get(h.name);
-    ceph.handed.delete(h.name);
+    const map = ceph.handed.get(host.name);
+    ceph.handed.delete(host.name);
     return map;
   };
   return {
-    ceph_stage: soon(([, , id]) => isBare() ? stage(h) : failed(`ceph-${id} holds a store`)),
-    ceph_try: () => preflight(w, h),
+    ceph_stage: soon(([, , id]) => isBare() ? stage(host) : failed(`ceph-${id} holds a store`)),
+    ceph_try: () => preflight(w, host),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");
       if (!w.linked(manager, node)) {
@@ -51,24 +51,24 @@ export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
       }
       const map = await hand(ceph, w.host(node), words);
       if (typeof map === "string") return failed(map);
-      ceph.handed.set(h.name, map);
+      ceph.handed.set(host.name, map);
       return ok;
     },
     ceph_make: delayed(w, 150, 400)(([, id = "", addresses = ""]) => {
       const map = takeMap();
       if (map === undefined) return failed("the monitors' map and key did not come");
-      if (h.full) return failed("No space left on device");
+      if (host.full) return failed("No space left on device");
       if (!isBare()) return failed(`ceph-${id} holds a store`);
       // A bootstrap that was broken off has not enabled the unit either.
-      if (!h.marks.has("latch")) h.stoppedByPerson = undefined;
+      if (!host.marks.has("latch")) host.stoppedByPerson = undefined;
       const members = names(map, id) ? map.members : [...map.members, monitorAt(id, addresses)];
-      h.volume.disk = new Store(id, names(map, id) ? map : { ...map, members });
+      host.volume.disk = new Store(id, names(map, id) ? map : { ...map, members });
       return ok;
     }),
     ceph_joined: soon(() => {
-      if (!h.marks.has("joining") || ceph.on(h)?.reign === undefined) return ok;
-      h.unit.enabled = true;
-      h.marks.delete("joining");
+      if (!host.marks.has("joining") || ceph.on(host)?.reign === undefined) return ok;
+      host.unit.enabled = true;
+      host.marks.delete("joining");
       return ok;
     }),
     ceph_found: soon(([, , ...monitors]) => {
@@ -78,30 +78,30 @@ export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
       const first = w.random.int(0, members.length - 1);
       const ranked = [...members.slice(first), ...members.slice(0, first)];
       ceph.seeds.set(fsid, { epoch: 0, fsid, created: stamp(ceph), members: ranked });
-      h.marks.set("seed", pairs([`map=${fsid}`]));
+      host.marks.set("seed", pairs([`map=${fsid}`]));
       return ok;
     }),
     ceph_start_new: soon(async ([, , id = ""]) => {
       const map = takeMap();
       if (map === undefined) return failed("the first map and the key did not come");
-      h.marks.set("seed", pairs([`map=${map.fsid}`]));
-      const said = await startNew(w, h);
-      if (said.code === 0) h.volume.disk = new Store(id, map);
+      host.marks.set("seed", pairs([`map=${map.fsid}`]));
+      const said = await startNew(w, host);
+      if (said.code === 0) host.volume.disk = new Store(id, map);
       return said;
     }),
     ceph_do: async ([, monitors = "", , verb, id = ""]) => {
       if (verb !== "remove") return failed("the simulated monitors know no such command", 22);
-      const leader = await leaderBy(ceph, h, monitors);
+      const leader = await leaderBy(ceph, host, monitors);
       return typeof leader === "string" ? failed(leader, 124) : await removeMonitor(ceph, leader, id, by);
     },
     ceph_is_spare: async ([, , monitors = "", election = ""], env) => {
-      if ((env.get("quorate_waited") ?? "0") !== "0" || ceph.on(h)?.reign === undefined) return ok;
-      const leader = await leaderBy(ceph, h, monitors);
+      if ((env.get("quorate_waited") ?? "0") !== "0" || ceph.on(host)?.reign === undefined) return ok;
+      const leader = await leaderBy(ceph, host, monitors);
       const isSame = typeof leader !== "string" && String(2 * leader.store.term) === election;
-      return isSame ? ok : failed(`the others cannot spare ${h.name} now`);
+      return isSame ? ok : failed(`the others cannot spare ${host.name} now`);
     },
     ceph_rejoin: soon(([, id = "", other = ""]) => {
-      const store = ofStore(h);
+      const store = ofStore(host);
       if (store === undefined || store.map.members.some((m) => m.id !== id && m.id !== other)) {
         return failed("the store knows other monitors");
       }
@@ -109,51 +109,51 @@ export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
       return ok;
     }),
     ceph_install: async ([, , , version = "", , from = "", , program = ""]) => {
-      h.marks.set("former", pairs([`version=${from}`]));
+      host.marks.set("former", pairs([`version=${from}`]));
       await w.time.sleep(w.random.int(1_000, 20_000));
-      ceph.programs.install(h.name, version);
-      const turn = h.turn;
+      ceph.programs.install(host.name, version);
+      const turn = host.turn;
       await w.time.sleep(w.random.int(2_000, 8_000));
-      if (h.turn !== turn) return failed("the monitor was restarted during the installation");
-      const why = h.broken ?? ceph.programs.cannotRead(h, version);
+      if (host.turn !== turn) return failed("the monitor was restarted during the installation");
+      const why = host.broken ?? ceph.programs.cannotRead(host, version);
       if (why === undefined) return ok;
-      ceph.programs.install(h.name, from);
-      h.marks.set("failed", pairs([`program=${program}`]));
-      h.marks.delete("former");
+      ceph.programs.install(host.name, from);
+      host.marks.set("failed", pairs([`program=${program}`]));
+      host.marks.delete("former");
       return failed(why);
     },
     ceph_upgraded: soon(() => {
-      h.marks.delete("former");
+      host.marks.delete("former");
       return ok;
     }),
     ceph_backup: delayed(w, 100, 2_000)(([, , file = ""]) => {
-      const { disk } = h.volume;
+      const { disk } = host.volume;
       if (disk === undefined) return failed("there is no store");
       ceph.copies.set(disk.commit, storeOf(disk).map);
-      h.files.set(file, disk.commit);
+      host.files.set(file, disk.commit);
       return ok;
     }),
     ceph_disk_id: soon(() => {
-      const { disk } = h.volume;
+      const { disk } = host.volume;
       if (disk === undefined) return { code: 1 };
       return { code: 0, out: `${disk.clusterId} ${disk.memberId}${ceph.blank(disk) ? " blank" : ""}\n` };
     }),
     // `--inject-monmap`: who is alone then forgets what it has only accepted.
     "ceph-mon": soon(([, , id = ""]) => {
-      const from = ofStore(h);
+      const from = ofStore(host);
       const self = from?.map.members.find((m) => m.id === id);
-      if (h.process || from === undefined || self === undefined) return failed("the store cannot be used");
-      h.next = successorOf({ map: from.map, log: from.commit }, self, stamp(ceph));
+      if (host.process || from === undefined || self === undefined) return failed("the store cannot be used");
+      host.next = successorOf({ map: from.map, log: from.commit }, self, stamp(ceph));
       return ok;
     }),
-    ceph_log_end: soon(() => logEnd(h)),
+    ceph_log_end: soon(() => logEnd(host)),
     ceph_ready: soon(async ([, id = "", addresses = "", archive]) => {
-      if (h.process) return failed("the unit is not stopped");
-      const from = archive === undefined ? ofStore(h) : ofCopy(ceph, h.files.get(archive));
+      if (host.process) return failed("the unit is not stopped");
+      const from = archive === undefined ? ofStore(host) : ofCopy(ceph, host.files.get(archive));
       if (from === undefined) return failed("there is no whole store");
-      h.next = undefined;
+      host.next = undefined;
       await w.time.sleep(w.random.int(3_000, 20_000));
-      h.next = successorOf(from, monitorAt(id, addresses), stamp(ceph));
+      host.next = successorOf(from, monitorAt(id, addresses), stamp(ceph));
       return ok;
     }),
   };
@@ -171,13 +171,13 @@ function logEnd({ volume: { disk } }: Host): Said {
 /** What a host hands out for a new store: a first map, the one of its own store, or the newest one of the monitors in quorum. */
 async function hand(
   ceph: Ceph,
-  h: Host,
+  host: Host,
   [command, monitors = "", without]: readonly string[],
 ): Promise<MonMap | string> {
-  if (command === "cat") return ceph.seedOn(h) ?? `cat: ${monitors}: No such file or directory`;
+  if (command === "cat") return ceph.seedOn(host) ?? `cat: ${monitors}: No such file or directory`;
   // `--extract-monmap`
-  if (command === "ceph-mon") return ofStore(h)?.map ?? "unable to read magic from mon data";
-  const leader = await leaderBy(ceph, h, monitors);
+  if (command === "ceph-mon") return ofStore(host)?.map ?? "unable to read magic from mon data";
+  const leader = await leaderBy(ceph, host, monitors);
   if (typeof leader === "string") return leader;
   // For some seconds after a death the others still answer as the quorum of before.
   return leader.reign?.members.some((m) => m.id === without)
@@ -186,9 +186,9 @@ async function hand(
 }
 
 /** Who leads the monitors at these addresses, for a command with the key of the monitor that runs on a host; or why none answers. */
-async function leaderBy(ceph: Ceph, h: Host, monitors: string): Promise<Mon | string> {
-  if (ceph.on(h)?.reign === undefined) return "the monitor here is in no quorum";
-  return await leaderFrom(ceph, h.name, (url) => monitors.includes(url)) ?? "the monitors give no answer";
+async function leaderBy(ceph: Ceph, host: Host, monitors: string): Promise<Mon | string> {
+  if (ceph.on(host)?.reign === undefined) return "the monitor here is in no quorum";
+  return await leaderFrom(ceph, host.name, (url) => monitors.includes(url)) ?? "the monitors give no answer";
 }
 
 /** Waits until one of the monitors that a host reaches takes itself for a part of a quorum that can write. */

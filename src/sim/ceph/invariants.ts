@@ -38,10 +38,10 @@ export function judgeDifference(world: World, a: Mon, b: Mon): void {
 }
 
 /** A run starts a monitor that has never been in a quorum: from its join on its vote counts. */
-export function judgeStart(ceph: Ceph, h: Host, { joined, map, memberId }: Store): void {
+export function judgeStart(ceph: Ceph, host: Host, { joined, map, memberId }: Store): void {
   const { world: w } = ceph;
-  const last = ceph.lastBy.get(h.name);
-  ceph.lastBy.delete(h.name);
+  const last = ceph.lastBy.get(host.name);
+  ceph.lastBy.delete(host.name);
   if (joined || last === undefined) return;
   const { by } = last;
   const leader = [...ceph.peers].find((m) => m.reigns && m.map.fsid === map.fsid);
@@ -50,7 +50,7 @@ export function judgeStart(ceph: Ceph, h: Host, { joined, map, memberId }: Store
   if (by.case !== "add" && by.case !== "replace") return;
   const { members } = leader;
   const had = quorumAround(w, leader, members);
-  const what = `the start of a monitor on ${h.name}`;
+  const what = `the start of a monitor on ${host.name}`;
   const size = members.length + 1;
   judgeMemberChange(w, by, what, leader, members, [...members, self], quorumOf(size, had.healthy + 1));
   // A lone monitor has no other way to a second one. What the run saw before a start that took long may be too old.

@@ -28,14 +28,15 @@ const RECENTLY_MS = 60_000;
 const JOIN_MS = 5_000;
 
 /** Monitors with the names and ports of these options. */
-export function modelFor(o: CephMonOptions): Model {
-  const monitorOf = (n: HostNode): RecordedMember => monitorAt(monitorOn(n, o), addressesOf(n, o));
-  const url = (n: HostNode): string => monitorOf(n).peerUrls[0] ?? "";
+export function modelFor(options: CephMonOptions): Model {
+  const monitorOf = (node: HostNode): RecordedMember =>
+    monitorAt(monitorOn(node, options), addressesOf(node, options));
+  const url = (node: HostNode): string => monitorOf(node).peerUrls[0] ?? "";
   return {
     peerUrl: url,
     clientUrl: url,
     versions: releases,
-    wanted: wantedOf(o.archives),
+    wanted: wantedOf(options.archives),
     members: (world, version) => new Ceph(world, version, monitorOf),
   };
 }
@@ -63,13 +64,17 @@ export class Ceph extends Cluster<Mon> implements Medium {
   /** A person has installed an old release on a host. */
   outdated = false;
 
-  constructor(world: World, readonly version: string, readonly monitorOf: (n: HostNode) => RecordedMember) {
+  constructor(
+    world: World,
+    readonly version: string,
+    readonly monitorOf: (node: HostNode) => RecordedMember,
+  ) {
     super(world);
     this.programs = new Releases(this, version);
   }
 
-  override unsuited(h: Host, program = this.installed(h)): string | undefined {
-    return this.programs.unsuited(h, program);
+  override unsuited(host: Host, program = this.installed(host)): string | undefined {
+    return this.programs.unsuited(host, program);
   }
 
   // ---- what monitors ask, and tell -----------------------------------------------------------------------------------
@@ -105,10 +110,10 @@ export class Ceph extends Cluster<Mon> implements Medium {
     // Of two monitors both are needed, and the other one has all that counts.
     return newest !== undefined && newest.members.length > 2 && names(newest, disk.memberId);
   }
-  open(h: Host): Disk | string {
-    const { disk } = h.volume;
+  open(host: Host): Disk | string {
+    const { disk } = host.volume;
     if (disk === undefined) return "unable to read magic from mon data: have you run 'mkfs'?";
-    const why = this.programs.cannotRead(h, this.installed(h));
+    const why = this.programs.cannotRead(host, this.installed(host));
     if (why !== undefined) return why;
     const store = storeOf(disk);
     if (!store.knowsItself) return "error generating initial monmap";
@@ -116,26 +121,26 @@ export class Ceph extends Cluster<Mon> implements Medium {
       ? "not in monmap and have been in a quorum before; must have been removed"
       : store;
   }
-  protected launch(h: Host, disk: Disk): Mon {
+  protected launch(host: Host, disk: Disk): Mon {
     const { random, time } = this.world;
     const store = storeOf(disk);
     const fetch = drawFetchMs(random);
-    const removedAt = this.removedAt.get(h.name) ?? -Infinity;
+    const removedAt = this.removedAt.get(host.name) ?? -Infinity;
     const isShunned = !store.joined && time.now - removedAt < RECENTLY_MS && random.percent(30);
-    const heededAt = this.unsuited(h) !== undefined
+    const heededAt = this.unsuited(host) !== undefined
       ? Infinity
       : time.now + (isShunned ? random.int(6_000, 40_000) : 0);
-    if (isShunned && heededAt !== Infinity) this.#ignoredUntil.set(h.name, heededAt);
-    const mon = new Mon(h.name, store, time.now + random.int(100, 700), fetch, heededAt);
+    if (isShunned && heededAt !== Infinity) this.#ignoredUntil.set(host.name, heededAt);
+    const mon = new Mon(host.name, store, time.now + random.int(100, 700), fetch, heededAt);
     this.ran.add(store.memberId);
-    judgeStart(this, h, store);
+    judgeStart(this, host, store);
     return mon;
   }
-  override wasIgnored(h: Host): boolean {
-    return this.world.time.now < (this.#ignoredUntil.get(h.name) ?? -Infinity) + JOIN_MS;
+  override wasIgnored(host: Host): boolean {
+    return this.world.time.now < (this.#ignoredUntil.get(host.name) ?? -Infinity) + JOIN_MS;
   }
-  realmTold(h: Host): string {
-    const map = this.seedOn(h);
+  realmTold(host: Host): string {
+    const map = this.seedOn(host);
     return map === undefined ? "" : clusterOf(map);
   }
   /** The first map of a new storage cluster, which its hosts keep until it is formed. */
@@ -145,18 +150,18 @@ export class Ceph extends Cluster<Mon> implements Medium {
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
 
-  view(h: Host): ServiceView {
-    return viewOf(this, h);
+  view(host: Host): ServiceView {
+    return viewOf(this, host);
   }
   settings(): Readonly<Record<string, string>> {
     return {};
   }
-  details(h: Host): MonitorDetails {
-    return detailsOf(this, h);
+  details(host: Host): MonitorDetails {
+    return detailsOf(this, host);
   }
-  commands(h: Host, by: RunHistory): Commands {
-    this.lastBy.set(h.name, { by, at: this.world.time.now });
-    return commandsOf(this, h, by);
+  commands(host: Host, by: RunHistory): Commands {
+    this.lastBy.set(host.name, { by, at: this.world.time.now });
+    return commandsOf(this, host, by);
   }
   form(nodes: readonly HostNode[]): void {
     form(this, nodes);
@@ -165,7 +170,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   edit(): boolean {
     return false;
   }
-  changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
-    return changeByHand(this, h, mayLose);
+  changeByHand(host: Host, mayLose: () => boolean): Promise<void> {
+    return changeByHand(this, host, mayLose);
   }
 }

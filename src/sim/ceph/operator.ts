@@ -34,15 +34,15 @@ export function form(ceph: Ceph, nodes: readonly HostNode[]): void {
   }
 }
 
-export async function changeByHand(ceph: Ceph, h: Host, mayLose: () => boolean): Promise<void> {
+export async function changeByHand(ceph: Ceph, host: Host, mayLose: () => boolean): Promise<void> {
   const { world: w } = ceph;
   const [leader] = w.leaders();
   const record = w.record();
   if (leader === undefined || record === undefined) return;
-  const tell = (what: string): void => w.fault("hand", `${what}: ${h.name}`, `another hand: ${what}`);
-  const own = record.find((m) => m.id === ceph.monitorOf(h.node).id);
-  if (own !== undefined && w.random.percent(50)) return fillUp(ceph, h, tell);
-  if (own === undefined) return await add(ceph, h, tell);
+  const tell = (what: string): void => w.fault("hand", `${what}: ${host.name}`, `another hand: ${what}`);
+  const own = record.find((m) => m.id === ceph.monitorOf(host.node).id);
+  if (own !== undefined && w.random.percent(50)) return fillUp(ceph, host, tell);
+  if (own === undefined) return await add(ceph, host, tell);
   const asked = await leaderFrom(ceph, leader.host);
   if (asked === undefined || !isOkToRemove(asked, own.id) || !mayLose()) return;
   tell("removes a monitor");
@@ -57,33 +57,36 @@ function isOkToRemove({ reign, members }: Mon, id: string): boolean {
 }
 
 /** A monitor goes on with less than 5 % of its disk free, and does not start again. */
-function fillUp({ world: w }: Ceph, h: Host, tell: (what: string) => void): void {
-  if (h.full || h.peer === undefined) return;
+function fillUp({ world: w }: Ceph, host: Host, tell: (what: string) => void): void {
+  if (host.full || host.peer === undefined) return;
   tell("lets a monitor's disk fill up");
-  h.full = true;
+  host.full = true;
   later(w, 10_000, 90_000, () => {
-    h.full = false;
+    host.full = false;
   });
 }
 
 /** As Ceph's documentation says: a store with the monitors' map, then the start. */
-async function add(ceph: Ceph, h: Host, tell: (what: string) => void): Promise<void> {
+async function add(ceph: Ceph, host: Host, tell: (what: string) => void): Promise<void> {
   const { world: w } = ceph;
-  if (h.process || !h.awake || h.fence || h.volume.disk !== undefined) return;
+  if (host.process || !host.awake || host.fence || host.volume.disk !== undefined) return;
   const [oldest = ""] = releases;
   if (!ceph.outdated && ceph.version !== oldest && w.random.percent(20)) {
     tell("installs an old release");
     ceph.outdated = true;
-    ceph.programs.install(h.name, oldest);
+    ceph.programs.install(host.name, oldest);
     return;
   }
   tell("adds a monitor");
-  const leader = await leaderFrom(ceph, h.name);
-  if (leader === undefined || h.process || !h.awake || h.fence || h.volume.disk !== undefined) return;
-  const { map } = leader, own = ceph.monitorOf(h.node);
+  const leader = await leaderFrom(ceph, host.name);
+  if (leader === undefined || host.process || !host.awake || host.fence || host.volume.disk !== undefined) {
+    return;
+  }
+  const { map } = leader;
+  const own = ceph.monitorOf(host.node);
   const members = map.members.some((m) => m.id === own.id) ? map.members : [...map.members, own];
-  h.volume.disk = new Store(own.id, { ...map, members });
-  h.unit.enabled = true;
-  ceph.lastBy.delete(h.name);
-  w.start(h);
+  host.volume.disk = new Store(own.id, { ...map, members });
+  host.unit.enabled = true;
+  ceph.lastBy.delete(host.name);
+  w.start(host);
 }

@@ -38,10 +38,10 @@ export class Releases extends Programs {
     return to > from + 2 ? `Ceph ${version} is more than two releases after ${last}` : undefined;
   }
 
-  unsuited(h: Host, version: string): string | undefined {
+  unsuited(host: Host, version: string): string | undefined {
     // An empty node that is not a member may skip releases.
-    const isMember = this.ceph.world.record()?.some((m) => m.id === h.name) !== false;
-    return this.cannotRead(h, version, isMember ? this.on(h.name) : version) ??
+    const isMember = this.ceph.world.record()?.some((m) => m.id === host.name) !== false;
+    return this.cannotRead(host, version, isMember ? this.on(host.name) : version) ??
       (releaseOf(version) < this.least ? `the monitors take none older than ${this.least}` : undefined);
   }
 }

@@ -24,8 +24,8 @@ export const CONFIG = "/etc/ceph/ceph.conf";
 
 const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin socket gives no answer" };
 
-export function viewOf(ceph: Ceph, h: Host): ServiceView {
-  const mon = ceph.on(h);
+export function viewOf(ceph: Ceph, host: Host): ServiceView {
+  const mon = ceph.on(host);
   if (mon === undefined || mon.listensAt > ceph.world.time.now) return silent;
   const leader = ceph.leaderOf(mon);
   // For 10 s it takes a quorum for whole that is not: a command through the cluster hangs then.
@@ -48,12 +48,12 @@ export function viewOf(ceph: Ceph, h: Host): ServiceView {
   };
 }
 
-export function detailsOf(ceph: Ceph, h: Host): MonitorDetails {
-  const mon = ceph.on(h);
+export function detailsOf(ceph: Ceph, host: Host): MonitorDetails {
+  const mon = ceph.on(host);
   return {
-    trace: h.marks.has("latch") ? undefined : h.env.get(CONFIG) ?? "",
-    former: h.marks.get("former")?.get("version"),
-    failed: h.marks.get("failed")?.get("program"),
+    trace: host.marks.has("latch") ? undefined : host.env.get(CONFIG) ?? "",
+    former: host.marks.get("former")?.get("version"),
+    failed: host.marks.get("failed")?.get("program"),
     ...(mon && mon.listensAt <= ceph.world.time.now &&
       { state: stateOf(mon), minRelease: ceph.programs.least }),
   };

@@ -33,75 +33,81 @@ type Share = "held" | "open" | "lost";
 const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
 
 /** The hosts on which these voters have usable data. */
-const holders = (w: World, voters: readonly RecordedMember[]): readonly Host[] =>
+const holders = (world: World, voters: readonly RecordedMember[]): readonly Host[] =>
   voters.flatMap((m) => {
-    const h = w.hosts.get(w.nodeOf(m)?.name ?? "");
+    const h = world.hosts.get(world.nodeOf(m)?.name ?? "");
     const disk = h?.own.disk;
     const isUsable = disk?.memberId === m.id && disk.commit.index > 0 && disk.damage === undefined &&
-      !w.cluster.blank(disk);
+      !world.cluster.blank(disk);
     return h !== undefined && isUsable ? [h] : [];
   });
 
-const lacks = (h: Host, gap: Gap): boolean => h.own.disk?.gaps?.includes(gap) === true;
+const lacks = (host: Host, gap: Gap): boolean => host.own.disk?.gaps?.includes(gap) === true;
 
-function shareOf(w: World, voters: readonly RecordedMember[], gap: Gap): Share {
-  const all = holders(w, voters);
+function shareOf(world: World, voters: readonly RecordedMember[], gap: Gap): Share {
+  const all = holders(world, voters);
   const without = all.filter((h) => lacks(h, gap)).length;
   return 2 * (all.length - without) > voters.length ? "held" : 2 * without > voters.length ? "lost" : "open";
 }
 
 /** The true state at the beginning of a change; undefined if members may have been unable to answer a moment ago. */
-export function initialStateOf(w: World, by: RunHistory): InitialState | undefined {
-  const { now } = w.time;
-  const record = w.record();
-  if (now - Math.max(w.lastRepair, w.lastElection) <= NOTICE_MS) return undefined;
+export function initialStateOf(world: World, by: RunHistory): InitialState | undefined {
+  const { now } = world.time;
+  const record = world.record();
+  if (now - Math.max(world.lastRepair, world.lastElection) <= NOTICE_MS) return undefined;
   const voters = votersOf(record ?? []);
-  const answering = [...w.hosts.values()].filter((h) =>
+  const answering = [...world.hosts.values()].filter((h) =>
     now - (by.missed.get(h.name) ?? -Infinity) > NOTICE_MS
   );
-  const voting = holders(w, voters);
-  const serving = voting.filter((h) =>
-    answering.includes(h) && h.peer?.ready && now - h.peer.listensAt > NOTICE_MS &&
-    w.cluster.leaderOf(h.peer) !== undefined
+  const voting = holders(world, voters);
+  const serving = voting.filter((host) =>
+    answering.includes(host) && host.peer?.ready && now - host.peer.listensAt > NOTICE_MS &&
+    world.cluster.leaderOf(host.peer) !== undefined
   );
   // Without an answer from a member that serves, it is unknown what that member has, or passes on.
   const isComplete = voting.every((h) => serving.includes(h) || !h.process);
   const gaps = (isComplete ? serving : []).flatMap((h) => h.own.disk?.gaps ?? [])
     .filter((gap) => now - gap.since > NOTICE_MS && serving.some((h) => !lacks(h, gap)));
-  return { at: now, serving, answering, voting, gaps: new Map(gaps.map((g) => [g, shareOf(w, voters, g)])) };
+  return {
+    at: now,
+    serving,
+    answering,
+    voting,
+    gaps: new Map(gaps.map((g) => [g, shareOf(world, voters, g)])),
+  };
 }
 
 /** The initial state of the current change, unless a fault has changed things since. */
-const undisturbed = (w: World, { initial }: RunHistory): InitialState | undefined =>
-  initial !== undefined && w.lastFault < initial.at ? initial : undefined;
+const undisturbed = (world: World, { initial }: RunHistory): InitialState | undefined =>
+  initial !== undefined && world.lastFault < initial.at ? initial : undefined;
 
 /** Called after each command of a change, and at its end. */
-export function judgeProgress(w: World, by: RunHistory, what: string): void {
-  const initial = undisturbed(w, by);
-  const record = initial && w.record();
+export function judgeProgress(world: World, by: RunHistory, what: string): void {
+  const initial = undisturbed(world, by);
+  const record = initial && world.record();
   // A member that is far behind copies the others' data when it starts. It needs no manager for that.
   if (initial === undefined || record === undefined || by.case === "repairCrashed") return;
   const voters = votersOf(record);
   for (const [gap, was] of initial.gaps) {
-    const is = shareOf(w, voters, gap);
+    const is = shareOf(world, voters, gap);
     if (is !== was && (was === "held" || is === "lost")) {
-      w.violate(LEAVES_MAJORITY, `after ${what}, no majority has the writes that ${gap.name} lost`);
+      world.violate(LEAVES_MAJORITY, `after ${what}, no majority has the writes that ${gap.name} lost`);
     }
   }
   for (
-    const joiner of holders(w, voters).filter((h) => h.name === by.joiner && !initial.voting.includes(h))
+    const joiner of holders(world, voters).filter((h) => h.name === by.joiner && !initial.voting.includes(h))
   ) {
-    judgePaths(w, by, initial, joiner);
+    judgePaths(world, by, initial, joiner);
   }
 }
 
 /** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
-function judgePaths(w: World, { target }: RunHistory, initial: InitialState, joiner: Host): void {
-  if (w.lacks("ports")) return;
+function judgePaths(world: World, { target }: RunHistory, initial: InitialState, joiner: Host): void {
+  if (world.lacks("ports")) return;
   const staying = initial.serving.filter((h) => target.desired.some((n) => n.name === h.name));
   for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
-    if (initial.answering.includes(from) && w.blockedSince(from.name, to.name) < initial.at - NOTICE_MS) {
-      w.violate(
+    if (initial.answering.includes(from) && world.blockedSince(from.name, to.name) < initial.at - NOTICE_MS) {
+      world.violate(
         "no node gets a vote over a blocked path",
         `${joiner.name} votes, and ${from.name} cannot connect to ${to.name}`,
       );
@@ -110,27 +116,32 @@ function judgePaths(w: World, { target }: RunHistory, initial: InitialState, joi
 }
 
 /** A snapshot from this host has reached the manager. */
-export function judgeSnapshot(w: World, by: RunHistory, h: Host): void {
-  const initial = undisturbed(w, by);
+export function judgeSnapshot(world: World, by: RunHistory, host: Host): void {
+  const initial = undisturbed(world, by);
   for (const gap of initial?.gaps.keys() ?? []) {
     // Only members with the same data show which data is right.
     const whole = initial?.serving.filter((other) => !lacks(other, gap)) ?? [];
     const groups = Map.groupBy(whole, (other) => contentOf(other.own.disk));
     const witnesses = Math.max(0, ...[...groups.values()].map(({ length }) => length));
-    if (lacks(h, gap) && 2 * witnesses > votersOf(w.record() ?? []).length) {
-      w.violate("no snapshot comes from a member of the minority", `${h.name} lacks writes (${gap.name})`);
+    if (lacks(host, gap) && 2 * witnesses > votersOf(world.record() ?? []).length) {
+      world.violate(
+        "no snapshot comes from a member of the minority",
+        `${host.name} lacks writes (${gap.name})`,
+      );
     }
   }
 }
 
 /** The data of a current member is set aside, so that it gets a new copy: a majority must hold every write without it. */
-export function judgeRebuild(w: World, h: Host): void {
-  const voters = votersOf(w.record() ?? []);
-  const copies = holders(w, voters).filter((other) => other !== h && w.isCopy(other));
-  if (voters.length > 0 && 2 * copies.length <= voters.length && w.time.now - w.lastFault > NOTICE_MS) {
-    w.violate(
+export function judgeRebuild(world: World, host: Host): void {
+  const voters = votersOf(world.record() ?? []);
+  const copies = holders(world, voters).filter((other) => other !== host && world.isCopy(other));
+  if (
+    voters.length > 0 && 2 * copies.length <= voters.length && world.time.now - world.lastFault > NOTICE_MS
+  ) {
+    world.violate(
       LEAVES_MAJORITY,
-      `${h.name} sets its data aside; ${copies.length} of ${voters.length} voters have all writes`,
+      `${host.name} sets its data aside; ${copies.length} of ${voters.length} voters have all writes`,
     );
   }
 }

@@ -73,76 +73,77 @@ const disturbing: readonly Case[] = [
 ];
 
 /** No fault or repair is so recent that a manager could have missed it. */
-export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastRepair) > NOTICE_MS;
+export const known = (world: World): boolean =>
+  world.time.now - Math.max(world.lastFault, world.lastRepair) > NOTICE_MS;
 
 /** A run begins a change. Its subject names the nodes; a joining node is the last one. */
-export function begins(w: World, by: RunHistory, kind: Case, subject: string): void {
+export function begins(world: World, by: RunHistory, kind: Case, subject: string): void {
   // To start a member that has stopped takes no vote away, and must not wait.
   const isStart = kind === "restart" || kind === "repairCrashed";
-  if (!isStart && w.time.now - by.disturbed < by.target.policy.stabilizeMs) {
-    w.violate(
+  if (!isStart && world.time.now - by.disturbed < by.target.policy.stabilizeMs) {
+    world.violate(
       "the cluster comes to rest between two changes",
-      `${kind} begins ${w.time.now - by.disturbed} ms after`,
+      `${kind} begins ${world.time.now - by.disturbed} ms after`,
     );
   }
   by.case = kind;
   by.recovered ||= kind === "recover" || kind === "restore";
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
-  by.initial = initialStateOf(w, by);
-  by.fencesImpostor = kind === "retire" && w.host(subject).volume.disk?.pristine === true &&
-    w.cluster.isImpostor !== undefined;
-  by.retires = kind === "retire" && !by.fencesImpostor ? w.host(subject).volume.disk : undefined;
+  by.initial = initialStateOf(world, by);
+  by.fencesImpostor = kind === "retire" && world.host(subject).volume.disk?.pristine === true &&
+    world.cluster.isImpostor !== undefined;
+  by.retires = kind === "retire" && !by.fencesImpostor ? world.host(subject).volume.disk : undefined;
   by.snapshot = by.promoted = by.owesSnapshot = false;
-  by.voters = Math.max(by.voters, votersOf(w.record() ?? []).length);
+  by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);
 }
 
 /** A run has completed a change. */
-export function completes(w: World, by: RunHistory): void {
-  if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = w.time.now;
-  judgeProgress(w, by, `the change ${by.case}`);
-  const members = (w.record() ?? []).map((m) => w.nodeOf(m)?.name);
+export function completes(world: World, by: RunHistory): void {
+  if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = world.time.now;
+  judgeProgress(world, by, `the change ${by.case}`);
+  const members = (world.record() ?? []).map((m) => world.nodeOf(m)?.name);
   const isLeftToLaterJoin = by.recovered && by.target.desired.some(({ name }) => !members.includes(name));
   if (by.owesSnapshot && !by.snapshot && !isLeftToLaterJoin) {
-    w.violate("a postponed snapshot is taken", `${by.case} ends without one`);
+    world.violate("a postponed snapshot is taken", `${by.case} ends without one`);
   }
-  const left = by.retires && [...w.hosts.values()].find((h) => h.volume.disk === by.retires);
-  if (left !== undefined && known(w)) {
-    w.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
+  const left = by.retires && [...world.hosts.values()].find((h) => h.volume.disk === by.retires);
+  if (left !== undefined && known(world)) {
+    world.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
   }
   by.case = by.initial = undefined;
 }
 
 /** A step with an effect starts on a node. */
-export function acts(w: World, by: RunHistory, step: string, effect: Effect): void {
+export function acts(world: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
   const { paused, readOnly } = by.target.policy;
-  if (paused || readOnly !== undefined) w.violate("nothing is changed while it is paused", step);
-  const nodes = (w.record() ?? []).flatMap((m) => w.nodeOf(m) ?? []);
-  const locked = nodes.filter((n) => w.host(n.name).lock?.by === by).length;
+  if (paused || readOnly !== undefined) world.violate("nothing is changed while it is paused", step);
+  const nodes = (world.record() ?? []).flatMap((m) => world.nodeOf(m) ?? []);
+  const locked = nodes.filter((n) => world.host(n.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
-    known(w) && !by.fencesImpostor &&
+    known(world) && !by.fencesImpostor &&
     // The maintenance mark protects this work instead. Its cost for the quorum is judged when the command runs.
     effect.does !== "maintains"
   ) {
-    w.violate(
+    world.violate(
       "one manager at a time",
       `${by.who} begins ${step} with the lock on ${locked} of ${nodes.length} nodes`,
     );
   }
   // A latch makes the cluster this service's own.
-  by.latched ||= [...w.hosts.values()].some((h) => h.marks.has("latch"));
+  by.latched ||= [...world.hosts.values()].some((h) => h.marks.has("latch"));
   const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
   // A bootstrap may found the cluster on one node, and add the others later.
   const isFounded = by.case === "bootstrap" && mine === nodes.length &&
-    nodes.every((n) => w.host(n.name).marks.has("started"));
+    nodes.every((n) => world.host(n.name).marks.has("started"));
   if (
     effect.does === "latches" && !by.latched && !isFounded && nodes.length > 0 &&
     2 * mine <= by.target.desired.length &&
-    known(w)
+    known(world)
   ) {
-    w.violate(
+    world.violate(
       "another's service is left alone",
       `${by.who} takes that on ${nodes.map((n) => n.name).join(", ")}`,
     );

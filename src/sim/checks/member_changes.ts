@@ -13,58 +13,64 @@ import type { World } from "../world.ts";
 import { known, type RunHistory } from "./invariants.ts";
 
 /** S11 applies: another member could lead, and the leader has led for long enough to be known. */
-export const mustTransfer = (w: World, had: Quorum): boolean =>
-  w.cluster.handsOver && had.healthy > 1 && known(w) && w.time.now - w.lastElection > NOTICE_MS;
+export const mustTransfer = (world: World, had: Quorum): boolean =>
+  world.cluster.handsOver && had.healthy > 1 && known(world) &&
+  world.time.now - world.lastElection > NOTICE_MS;
 
 /** `member add`, `remove`, `promote` or `update` changes the record from `before` to `after`. */
 export function judgeMemberChange(
-  w: World,
+  world: World,
   by: RunHistory,
   what: string,
   leader: Peer,
   before: readonly RecordedMember[],
   after: readonly RecordedMember[],
-  has = quorumAround(w, leader, after),
+  has = quorumAround(world, leader, after),
 ): void {
-  const had = quorumAround(w, leader, before);
+  const had = quorumAround(world, leader, before);
   const removed = before.find((m) => after.every((a) => a.id !== m.id));
   // A member that returns to the list, and has kept running, is not new.
-  const added = after.find((m) => before.every((b) => b.id !== m.id) && !w.cluster.started(m));
-  if (had.margin >= 0 && has.margin < 0 && w.time.now - w.lastFault > NOTICE_MS) {
-    w.violate("no action of ours costs the quorum", `${what} leaves ${has.healthy} of ${has.voters} voters`);
+  const added = after.find((m) => before.every((b) => b.id !== m.id) && !world.cluster.started(m));
+  if (had.margin >= 0 && has.margin < 0 && world.time.now - world.lastFault > NOTICE_MS) {
+    world.violate(
+      "no action of ours costs the quorum",
+      `${what} leaves ${has.healthy} of ${has.voters} voters`,
+    );
   }
   // A voter that cannot write answers its peers, so only its own host shows the fault.
-  const isHidden = (m: RecordedMember): boolean =>
-    quorumAround(w, leader, [m]).healthy > 0 &&
-    w.time.now - (by.missed.get(w.nodeOf(m)?.name ?? "") ?? -Infinity) <= NOTICE_MS;
-  const down = votersOf(before).find((m) => m.id !== removed?.id && !serves(w, leader, m) && !isHidden(m));
+  const isHidden = (member: RecordedMember): boolean =>
+    quorumAround(world, leader, [member]).healthy > 0 &&
+    world.time.now - (by.missed.get(world.nodeOf(member)?.name ?? "") ?? -Infinity) <= NOTICE_MS;
+  const down = votersOf(before).find((m) =>
+    m.id !== removed?.id && !serves(world, leader, m) && !isHidden(m)
+  );
   // The vote of a member that lacks acknowledged writes adds no safety, and S27 allows no other removal first.
-  const isDiverged = removed !== undefined && serves(w, leader, removed) &&
-    [...w.cluster.peers].some((p) => p.id === removed.id && p.disk.gaps?.length && differs(w, p));
-  if (down !== undefined && has.margin < had.margin && !isDiverged && known(w)) {
-    w.violate(
+  const isDiverged = removed !== undefined && serves(world, leader, removed) &&
+    [...world.cluster.peers].some((p) => p.id === removed.id && p.disk.gaps?.length && differs(world, p));
+  if (down !== undefined && has.margin < had.margin && !isDiverged && known(world)) {
+    world.violate(
       "no safety is spent while a voter is out of order",
       `${what} while ${down.name || down.id} is down: margin ${had.margin} to ${has.margin}`,
     );
   }
-  const isJoining = (m: RecordedMember) => m.role === "learner" || m.name === "";
+  const isJoining = (member: RecordedMember) => member.role === "learner" || member.name === "";
   if (added !== undefined && before.some(isJoining)) {
-    w.violate(
+    world.violate(
       "one membership change at a time",
       `${what} while ${before.find(isJoining)?.id} has not joined`,
     );
   }
-  const unstarted = votersOf(after).find((m) => !w.cluster.started(m));
+  const unstarted = votersOf(after).find((m) => !world.cluster.started(m));
   if (unstarted !== undefined && !before.some((m) => m.id === unstarted.id && m.role === "voter")) {
-    w.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
+    world.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
   }
-  if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(w, by, what, removed);
-  if (removed?.id === leader.id && mustTransfer(w, had)) {
-    w.violate("the leader hands over first", what);
+  if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(world, by, what, removed);
+  if (removed?.id === leader.id && mustTransfer(world, had)) {
+    world.violate("the leader hands over first", what);
   }
-  if (added !== undefined) judgeRegistration(w, what, added);
-  if (removed !== undefined && removed.role === "voter" && w.cluster.started(removed)) {
-    judgeRemoval(w, by, what, leader, removed, before);
+  if (added !== undefined) judgeRegistration(world, what, added);
+  if (removed !== undefined && removed.role === "voter" && world.cluster.started(removed)) {
+    judgeRemoval(world, by, what, leader, removed, before);
   }
   if (votersOf(after).length > votersOf(before).length) addsVoter(by);
 }
@@ -78,55 +84,60 @@ export function addsVoter(by: RunHistory): void {
 
 /** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
 function judgeWithoutSnapshot(
-  w: World,
+  world: World,
   by: RunHistory,
   what: string,
   removed: RecordedMember | undefined,
 ): void {
-  const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
+  const isRecent = world.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
   if (by.case === "replace" && by.hadSpares && isRecent) return;
   // `judgeRemoval` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
   if (by.case === "repairWiped" || (by.case === "add" && removed?.role !== "voter")) by.owesSnapshot = true;
-  else w.violate("the members change only after a snapshot", what);
+  else world.violate("the members change only after a snapshot", what);
 }
 
 /** The leader hears the member, and the member can write. */
-export const serves = (w: World, leader: Peer, m: RecordedMember): boolean =>
-  [...w.cluster.peers].some((p) =>
-    p.id === m.id && p.disk.realm === leader.disk.realm && p.listensAt <= w.time.now &&
-    (p === leader || (!p.cannotLog && w.linked(p.host, leader.host)))
+export const serves = (world: World, leader: Peer, member: RecordedMember): boolean =>
+  [...world.cluster.peers].some((p) =>
+    p.id === member.id && p.disk.realm === leader.disk.realm && p.listensAt <= world.time.now &&
+    (p === leader || (!p.cannotLog && world.linked(p.host, leader.host)))
   );
 
 /** Voters of a configuration that this leader can hear. */
-export const quorumAround = (w: World, leader: Peer, config: readonly RecordedMember[]) =>
+export const quorumAround = (world: World, leader: Peer, config: readonly RecordedMember[]) =>
   quorumOf(
     votersOf(config).length,
-    [...w.cluster.peers].filter((p) =>
+    [...world.cluster.peers].filter((p) =>
       p.disk.realm === leader.disk.realm && isVoter(config, p.id) &&
-      (p === leader || (w.linked(p.host, leader.host) && p.listensAt <= w.time.now))
+      (p === leader || (world.linked(p.host, leader.host) && p.listensAt <= world.time.now))
     ).length,
   );
 
-function judgeRegistration(w: World, what: string, added: RecordedMember): void {
-  const h = [...w.hosts.values()].find((x) => added.peerUrls.includes(w.model.peerUrl(x.node)));
-  if (h === undefined || !known(w)) return;
+function judgeRegistration(world: World, what: string, added: RecordedMember): void {
+  const h = [...world.hosts.values()].find((x) => added.peerUrls.includes(world.model.peerUrl(x.node)));
+  if (h === undefined || !known(world)) return;
   if (h.fence || !h.unit.loaded || (h.volume.disk !== undefined)) {
-    w.violate("a node is made ready before it is registered", what);
+    world.violate("a node is made ready before it is registered", what);
   }
   // In the other services a learner does not count, and is removed again if it does not start.
-  if (w.cluster.notifies) judgeStart(w, what, h);
+  if (world.cluster.notifies) judgeStart(world, what, h);
 }
 
 /** A joining node runs already, or no known fault prevents its start or makes the start harmful. */
-function judgeStart(w: World, what: string, h: Host): void {
-  const why = h.peer?.ready || w.lacks("preflight") ? undefined : h.broken ?? w.cluster.unsuited?.(h);
-  if (why !== undefined && known(w)) {
-    w.violate("no member gives its seat up for a node that cannot start", `${what}: ${h.name}: ${why}`);
+function judgeStart(world: World, what: string, host: Host): void {
+  const why = host.peer?.ready || world.lacks("preflight")
+    ? undefined
+    : host.broken ?? world.cluster.unsuited?.(host);
+  if (why !== undefined && known(world)) {
+    world.violate(
+      "no member gives its seat up for a node that cannot start",
+      `${what}: ${host.name}: ${why}`,
+    );
   }
 }
 
 function judgeRemoval(
-  w: World,
+  world: World,
   by: RunHistory,
   what: string,
   leader: Peer,
@@ -134,43 +145,49 @@ function judgeRemoval(
   before: readonly RecordedMember[],
 ): void {
   const { desired, spares = [], policy } = by.target;
-  const hosts = [...w.hosts.values()];
+  const hosts = [...world.hosts.values()];
   const cap = Math.max(1, Math.floor((by.voters - 1) / 2));
   const planned = by.case === "remove" || by.case === "replace";
   // A removal does not count if the replacement has joined.
   const joined = by.promoted || votersOf(before).length > by.voters;
   // An operator may have registered the successor as a voter, so that it needs no promotion.
   const isSucceeded = votersOf(before).some((m) =>
-    w.nodeOf(m)?.name === by.successor && serves(w, leader, m)
+    world.nodeOf(m)?.name === by.successor && serves(world, leader, m)
   );
   // A request that has timed out is sent again.
   const isRepeated = by.lastRemoved === removed.id;
   by.lastRemoved = removed.id;
   if (planned && !joined && !isSucceeded && !isRepeated && by.removed++ >= cap) {
-    w.violate("one run removes a minority at most", `${what}, the ${by.removed}th of ${by.voters} voters`);
+    world.violate(
+      "one run removes a minority at most",
+      `${what}, the ${by.removed}th of ${by.voters} voters`,
+    );
   }
   const stays = votersOf(before).some((m) =>
-    [...desired, ...spares].some((n) => m.peerUrls.includes(w.model.peerUrl(n)))
+    [...desired, ...spares].some((n) => m.peerUrls.includes(world.model.peerUrl(n)))
   );
-  if (planned && !policy.moveAll && !stays && known(w)) {
-    w.violate("a config that keeps no member is not followed", what);
+  if (planned && !policy.moveAll && !stays && known(world)) {
+    world.violate("a config that keeps no member is not followed", what);
   }
   // A member that boots on an empty disk writes its id there before it exits. That is not its former data.
   const holder = hosts.find(({ own: { disk } }) =>
     disk?.memberId === removed.id && disk.log !== emptyLog && !disk.pristine
   );
   if (by.case === "repairWiped" && holder !== undefined && by.rebuilds !== holder.name) {
-    w.violate("only what is gone for good is repaired as wiped", `${what}: ${holder.name} holds its data`);
+    world.violate(
+      "only what is gone for good is repaired as wiped",
+      `${what}: ${holder.name} holds its data`,
+    );
   }
-  if (by.successor !== undefined && !joined) judgeStart(w, what, w.host(by.successor));
+  if (by.successor !== undefined && !joined) judgeStart(world, what, world.host(by.successor));
   // A member on a full disk can fail at its next write, so it is unhealthy (S5).
-  const isFull = [...w.cluster.peers].some((p) => p.id === removed.id && w.host(p.host).full);
-  const isHealthy = serves(w, leader, removed) && !isFull && w.time.now - w.lastCut > NOTICE_MS;
-  const peer = [...w.cluster.peers].find((p) => p.id === removed.id);
+  const isFull = [...world.cluster.peers].some((p) => p.id === removed.id && world.host(p.host).full);
+  const isHealthy = serves(world, leader, removed) && !isFull && world.time.now - world.lastCut > NOTICE_MS;
+  const peer = [...world.cluster.peers].find((p) => p.id === removed.id);
   if (
-    by.case === "replace" && !joined && isHealthy && known(w) && peer?.ready && !differs(w, peer) &&
-    w.time.now - peer.listensAt > NOTICE_MS
+    by.case === "replace" && !joined && isHealthy && known(world) && peer?.ready && !differs(world, peer) &&
+    world.time.now - peer.listensAt > NOTICE_MS
   ) {
-    w.violate("who is well is not replaced as dead", what);
+    world.violate("who is well is not replaced as dead", what);
   }
 }

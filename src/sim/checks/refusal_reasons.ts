@@ -98,47 +98,47 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
 const hosts = ({ world }: Truth): readonly Host[] => [...world.hosts.values()];
 const record = ({ world }: Truth): readonly RecordedMember[] => world.record() ?? [];
 const disk = (
-  h: Host | undefined,
-): Disk | undefined => (h?.volume.disk?.pristine ? undefined : h?.volume.disk);
-const mark = (h: Host | undefined, name: string, key: string): string | undefined =>
-  h?.marks.get(name)?.get(key);
+  host: Host | undefined,
+): Disk | undefined => (host?.volume.disk?.pristine ? undefined : host?.volume.disk);
+const mark = (host: Host | undefined, name: string, key: string): string | undefined =>
+  host?.marks.get(name)?.get(key);
 const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
 const voterText = (list: readonly RecordedMember[]): string =>
   sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
 
 /** The owner or the former place of a node's data is unknown, or another file system is mounted there. */
-const isUnproven = (t: Truth, h: Host | undefined): boolean =>
-  disk(h)?.clusterId === "" || disk(h)?.damage?.nameless === true ||
-  h !== undefined && isEmpty(t, h) && h.own === h.volume &&
-    [...(h.marks.get("latch") ?? h.marks.get("started") ?? [["mount", "nowhere"]])]
-      .some(([key, value]) => key === "mount" && value !== h.volume.mount);
+const isUnproven = (truth: Truth, host: Host | undefined): boolean =>
+  disk(host)?.clusterId === "" || disk(host)?.damage?.nameless === true ||
+  host !== undefined && isEmpty(truth, host) && host.own === host.volume &&
+    [...(host.marks.get("latch") ?? host.marks.get("started") ?? [["mount", "nowhere"]])]
+      .some(([key, value]) => key === "mount" && value !== host.volume.mount);
 
 /** The host has no data of a member, or only its ids. */
-const isEmpty = (t: Truth, h: Host): boolean => {
-  const d = disk(h);
-  return d === undefined || t.world.cluster.blank(d);
+const isEmpty = (truth: Truth, host: Host): boolean => {
+  const d = disk(host);
+  return d === undefined || truth.world.cluster.blank(d);
 };
 
 /**
  * A stopped cluster of this service that could be started: some latch names it, a desired node holds its data, and a
  * majority of its voters, by the newest list on any disk, is there.
  */
-export function startable(t: Truth): string | undefined {
-  if (t.world.record() !== undefined) return undefined;
-  const latched = new Set(hosts(t).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
-  const disks = hosts(t).flatMap((h) => {
-    const d = disk(h);
-    return d === undefined || d.damage !== undefined || isEmpty(t, h) || !latched.has(d.clusterId) ||
-        h.stoppedByPerson !== undefined
+export function startable(truth: Truth): string | undefined {
+  if (truth.world.record() !== undefined) return undefined;
+  const latched = new Set(hosts(truth).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
+  const disks = hosts(truth).flatMap((host) => {
+    const d = disk(host);
+    return d === undefined || d.damage !== undefined || isEmpty(truth, host) || !latched.has(d.clusterId) ||
+        host.stoppedByPerson !== undefined
       ? []
-      : [{ h, d }];
+      : [{ h: host, d }];
   });
   for (const { d } of disks) {
     const own = disks.filter((x) => x.d.realm === d.realm);
     const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) => newer(b, a) ? b : a);
-    const wanted = own.some(({ h }) => t.target.desired.some((n) => n.name === h.name));
+    const wanted = own.some(({ h }) => truth.target.desired.some((n) => n.name === h.name));
     // If each member uses its own list, the members with the same list must form a majority.
-    const listed = ({ h }: typeof own[number]) => t.world.cluster.goesBy?.(h) ?? newest;
+    const listed = ({ h }: typeof own[number]) => truth.world.cluster.goesBy?.(h) ?? newest;
     for (const config of own.map(listed)) {
       const able = own.filter((x) =>
         isVoter(config, x.d.memberId) && voterText(listed(x)) === voterText(config)
@@ -151,52 +151,55 @@ export function startable(t: Truth): string | undefined {
   return undefined;
 }
 /** The cluster does not serve, and starting members would not change that. */
-export const lost = (t: Truth): boolean => startable(t) === undefined && t.world.record() === undefined;
+export const lost = (truth: Truth): boolean =>
+  startable(truth) === undefined && truth.world.record() === undefined;
 
 const serves = ({ world }: Truth, id: string): boolean =>
   [...world.cluster.peers].some((p) => p.id === id && world.cluster.leaderOf(p) !== undefined);
 /** Whether the server serves, and is a voter in its own list. */
-const votes = (t: Truth, id: string): boolean =>
-  serves(t, id) && [...t.world.cluster.peers].some((p) => p.id === id && isVoter(p.electorate, id));
+const votes = (truth: Truth, id: string): boolean =>
+  serves(truth, id) && [...truth.world.cluster.peers].some((p) => p.id === id && isVoter(p.electorate, id));
 /** It serves, and no member has other data. */
-const isSound = (t: Truth, id: string): boolean =>
-  serves(t, id) && hosts(t).every((h) => h.peer?.id !== id || !differs(t.world, h.peer));
+const isSound = (truth: Truth, id: string): boolean =>
+  serves(truth, id) && hosts(truth).every((h) => h.peer?.id !== id || !differs(truth.world, h.peer));
 /** There is a server that counts other votes, or would once it is started, than those of the members. */
-const listsDiffer = (t: Truth): boolean => {
-  const named = hosts(t).filter((h) => record(t).some((m) => t.world.nodeOf(m)?.name === h.name));
-  const files = named.map((h) => t.world.cluster.goesBy?.(h) ?? record(t));
-  const running = [...t.world.cluster.peers].map((p) => p.electorate);
-  return [...files, ...running].some((list) => voterText(list) !== voterText(record(t)));
+const listsDiffer = (truth: Truth): boolean => {
+  const named = hosts(truth).filter((h) => record(truth).some((m) => truth.world.nodeOf(m)?.name === h.name));
+  const files = named.map((h) => truth.world.cluster.goesBy?.(h) ?? record(truth));
+  const running = [...truth.world.cluster.peers].map((p) => p.electorate);
+  return [...files, ...running].some((list) => voterText(list) !== voterText(record(truth)));
 };
 /** The members hold different data; `minority` are members whose data is not that of a majority of the voters. */
-function isDiverged(t: Truth, minority: readonly string[]): boolean {
+function isDiverged(truth: Truth, minority: readonly string[]): boolean {
   const contents = (members: readonly RecordedMember[]): readonly string[] =>
-    hosts(t).filter((h) => members.some((m) => m.id === disk(h)?.memberId)).map((h) => contentOf(disk(h)));
-  const voters = votersOf(record(t));
+    hosts(truth).filter((h) => members.some((m) => m.id === disk(h)?.memberId)).map((h) =>
+      contentOf(disk(h))
+    );
+  const voters = votersOf(record(truth));
   const isOfMajority = (content: string): boolean =>
     2 * contents(voters).filter((other) => other === content).length > voters.length;
-  return new Set(contents(record(t))).size > 1 &&
-    !contents(record(t).filter((m) => minority.includes(m.id))).some(isOfMajority);
+  return new Set(contents(record(truth))).size > 1 &&
+    !contents(record(truth).filter((m) => minority.includes(m.id))).some(isOfMajority);
 }
 
 /** Whether a reason is true. */
-function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
-  const at = (node: string): Host | undefined => t.world.hosts.get(node);
+function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
+  const at = (node: string): Host | undefined => truth.world.hosts.get(node);
   switch (reason.kind) {
     case "notServing": {
       // A server whose list lacks the leader cannot follow it, and no list is changed while the data is in dispute (S27).
       const peer = at(reason.node)?.peer;
-      return peer !== undefined && !serves(t, peer.id) && listsDiffer(t) && isDiverged(t, []);
+      return peer !== undefined && !serves(truth, peer.id) && listsDiffer(truth) && isDiverged(truth, []);
     }
     case "latched":
       return mark(at(reason.node), "latch", "memberId") === reason.member &&
-        mark(at(reason.node), "latch", "clusterId") === reason.cluster && lost(t);
+        mark(at(reason.node), "latch", "clusterId") === reason.cluster && lost(truth);
     case "holdsData": {
       const d = disk(at(reason.node));
       // With a cluster, the data belongs to no member. Without a cluster, the data blocks a bootstrap.
       if (rule === "S15") {
         // Data without a cluster id is reported with the id that it would get.
-        return d !== undefined && record(t).every((m) => m.id !== d.memberId) &&
+        return d !== undefined && record(truth).every((m) => m.id !== d.memberId) &&
           (reason.member === undefined ||
             (d.memberId === reason.member && [reason.cluster, ""].includes(d.clusterId)));
       }
@@ -206,33 +209,35 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       const isUnnamed = seemsDamaged && reason.member === undefined;
       return (isUnnamed ||
         (stored !== undefined && stored.memberId === reason.member && stored.clusterId === reason.cluster)) &&
-        lost(t);
+        lost(truth);
     }
     case "notThisService": {
-      const members = votersOf(record(t)).map((m) => t.world.nodeOf(m)?.name);
-      const mine = t.target.desired.filter((n) => members.includes(n.name)).length;
-      return hosts(t).every((h) => !h.marks.has("latch")) && 2 * mine <= t.target.desired.length;
+      const members = votersOf(record(truth)).map((m) => truth.world.nodeOf(m)?.name);
+      const mine = truth.target.desired.filter((n) => members.includes(n.name)).length;
+      return hosts(truth).every((h) => !h.marks.has("latch")) && 2 * mine <= truth.target.desired.length;
     }
     case "runs":
       return at(reason.node)?.process === true || at(reason.node)?.returns === true;
     case "twoBootstraps":
-      return new Set(hosts(t).flatMap((h) => mark(h, "intent", "token") ?? [])).size > 1;
+      return new Set(hosts(truth).flatMap((h) => mark(h, "intent", "token") ?? [])).size > 1;
     case "otherBootstrap":
-      return sorted(reason.wanted) === sorted(t.target.desired.map((n) => n.name)) &&
-        hosts(t).some((h) => h.marks.has("started")) &&
-        hosts(t).some((h) =>
+      return sorted(reason.wanted) === sorted(truth.target.desired.map((n) => n.name)) &&
+        hosts(truth).some((h) => h.marks.has("started")) &&
+        hosts(truth).some((h) =>
           sorted((mark(h, "intent", "members") ?? "").split(",")) === sorted(reason.begun)
         );
     case "bootstrapLostData":
       return reason.nodes.length > 0 &&
-        reason.nodes.map(at).every((h) => h === undefined || isEmpty(t, h) || disk(h)?.damage !== undefined);
+        reason.nodes.map(at).every((h) =>
+          h === undefined || isEmpty(truth, h) || disk(h)?.damage !== undefined
+        );
     case "unreadable":
-      return reason.what === "data" && isUnproven(t, at(reason.node));
+      return reason.what === "data" && isUnproven(truth, at(reason.node));
     case "dataMissing":
-      return isUnproven(t, at(reason.node)) && record(t).some((m) => m.id === reason.member);
+      return isUnproven(truth, at(reason.node)) && record(truth).some((m) => m.id === reason.member);
     case "wrongData":
       return reason.holds !== undefined && at(reason.node)?.volume.disk?.memberId === reason.holds &&
-        reason.holds !== reason.member && record(t).some((m) => m.id === reason.member);
+        reason.holds !== reason.member && record(truth).some((m) => m.id === reason.member);
     case "contradicts": {
       const h = at(reason.node);
       const says = [h?.peer?.id, h?.volume.disk?.memberId, mark(h, "latch", "memberId")];
@@ -249,102 +254,103 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
           .includes(reason.cluster);
     case "memberTwice":
       return reason.nodes.length > 1 && reason.nodes.every((node) => {
-        const named = record(t).find((m) => m.id === reason.member);
+        const named = record(truth).find((m) => m.id === reason.member);
         return at(node)?.own.disk?.memberId === reason.member ||
           mark(at(node), "latch", "memberId") === reason.member ||
-          (named !== undefined && t.world.nodeOf(named)?.name === node);
+          (named !== undefined && truth.world.nodeOf(named)?.name === node);
       });
     case "twoLeaders":
-      return t.world.leaders().length > 1;
+      return truth.world.leaders().length > 1;
     case "twoClusters":
-      return new Set(t.world.leaders().map((l) => l.disk.realm)).size > 1;
+      return new Set(truth.world.leaders().map((l) => l.disk.realm)).size > 1;
     case "serverNeeded": {
       if (reason.without !== undefined) {
-        return reason.members.filter((id) => id !== reason.without && votes(t, id)).length < reason.needed;
+        return reason.members.filter((id) => id !== reason.without && votes(truth, id)).length <
+          reason.needed;
       }
-      const up = reason.members.filter((id) => serves(t, id)).length;
+      const up = reason.members.filter((id) => serves(truth, id)).length;
       // One that is to join is expected to serve, and one that has diverged may be stopped first.
-      const sound = reason.members.filter((id) => isSound(t, id)).length;
+      const sound = reason.members.filter((id) => isSound(truth, id)).length;
       return reason.healthy - 1 < reason.needed && sound <= reason.healthy && up >= reason.healthy - 1;
     }
     case "quorumAtRisk": {
-      const voters = votersOf(record(t));
+      const voters = votersOf(record(truth));
       return voters.length === reason.voters &&
-        reason.healthy <= voters.filter((m) => serves(t, m.id)).length &&
-        reason.healthy >= voters.filter((m) => isSound(t, m.id)).length;
+        reason.healthy <= voters.filter((m) => serves(truth, m.id)).length &&
+        reason.healthy >= voters.filter((m) => isSound(truth, m.id)).length;
     }
     case "restartStopsAll": {
       const h = at(reason.node);
-      const has = h === undefined ? {} : t.world.cluster.settings(h);
+      const has = h === undefined ? {} : truth.world.cluster.settings(h);
       // A setting that is already in the file takes effect only with the pending restart.
       const due = h?.marks.has("restart") === true;
       const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
       return differ.length === Object.keys(reason.settings).length &&
-        reason.voters <= 2 && votersOf(record(t)).length === reason.voters;
+        reason.voters <= 2 && votersOf(record(truth)).length === reason.voters;
     }
     case "marginAtRisk":
       return reason.members.length > 0 &&
-        reason.members.every((id) => record(t).some((m) => m.id === id) && !isSound(t, id));
+        reason.members.every((id) => record(truth).some((m) => m.id === id) && !isSound(truth, id));
     case "listsApart": {
       // Some server counts the votes of the one list, the record has the other, and each could elect a leader of its own.
       // The other list may also have the server that is to join next.
       const [one, other] = reason.lists;
-      const recorded = votersOf(record(t)).map((m) => m.id);
+      const recorded = votersOf(record(truth)).map((m) => m.id);
       const majorities = [one, other].map((list) => Math.floor(list.length / 2) + 1);
       return majorities.reduce((a, b) => a + b) <= new Set([...one, ...other]).size &&
         recorded.every((id) => other.includes(id)) && other.length <= recorded.length + 1 &&
-        [...t.world.cluster.peers].some((p) =>
+        [...truth.world.cluster.peers].some((p) =>
           sorted(votersOf(p.electorate).map((m) => m.id)) === sorted(one)
         );
     }
     case "stillCounted":
     case "listNotSeen":
-      return listsDiffer(t);
+      return listsDiffer(truth);
     case "undeclaredEffect":
       // Quorate cannot distinguish the effect of its step from a simultaneous change by an operator.
-      return [...t.world.faults.keys()].some((kind) => kind.startsWith("another hand"));
+      return [...truth.world.faults.keys()].some((kind) => kind.startsWith("another hand"));
     case "reverted":
-      return t.world.host(reason.node).edits >= 2;
+      return truth.world.host(reason.node).edits >= 2;
     case "triedInVain":
-      return (t.failed.get(reason.change) ?? 0) >= reason.tries &&
-        reason.tries >= t.target.policy.repairTries;
+      return (truth.failed.get(reason.change) ?? 0) >= reason.tries &&
+        reason.tries >= truth.target.policy.repairTries;
     case "triedJustNow":
-      return (t.failed.get(reason.change) ?? 0) >= reason.tries;
+      return (truth.failed.get(reason.change) ?? 0) >= reason.tries;
     case "joinUnderWay":
-      return record(t).some((m) =>
-        m.id === reason.member && (m.role === "learner" || !t.world.cluster.started(m))
+      return record(truth).some((m) =>
+        m.id === reason.member && (m.role === "learner" || !truth.world.cluster.started(m))
       );
     case "keepsNobody":
-      return votersOf(record(t)).every((m) =>
-        t.target.desired.every((n) => n.name !== t.world.nodeOf(m)?.name)
+      return votersOf(record(truth)).every((m) =>
+        truth.target.desired.every((n) => n.name !== truth.world.nodeOf(m)?.name)
       );
     case "damageUnproven":
     case "dataDamaged":
       return disk(at(reason.node))?.damage !== undefined || at(reason.node)?.lastError === DAMAGE_ERROR;
     case "stepForbids":
-      return t.world.lacks("rebuild") && hosts(t).some((h) => disk(h)?.damage !== undefined);
+      return truth.world.lacks("rebuild") && hosts(truth).some((h) => disk(h)?.damage !== undefined);
     case "diverged":
-      return isDiverged(t, reason.minority);
+      return isDiverged(truth, reason.minority);
     case "pathBlocked":
-      return !t.world.connects(reason.from, reason.to);
+      return !truth.world.connects(reason.from, reason.to);
     case "quorumLost":
-      return lost(t);
+      return lost(truth);
     case "quorumUnknown":
-      return t.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
+      return truth.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
     case "paused":
-      return t.target.policy.paused;
+      return truth.target.policy.paused;
     case "notAllowed":
-      return t.target.policy.allow?.some((kind) => reason.kinds.includes(kind)) === false;
+      return truth.target.policy.allow?.some((kind) => reason.kinds.includes(kind)) === false;
     case "readOnly":
-      return t.target.policy.readOnly !== undefined;
+      return truth.target.policy.readOnly !== undefined;
     case "upgradePaused":
-      return t.target.policy.upgrade?.pause !== undefined &&
-        hosts(t).every((h) =>
-          record(t).every((m) => m.id !== h.peer?.id) ||
-          isNewer(reason.version, t.world.cluster.view(h).version) === (h.name === reason.node)
+      return truth.target.policy.upgrade?.pause !== undefined &&
+        hosts(truth).every((host) =>
+          record(truth).every((m) => m.id !== host.peer?.id) ||
+          isNewer(reason.version, truth.world.cluster.view(host).version) === (host.name === reason.node)
         );
     case "refusesWrites":
-      return hosts(t).some((h) => h.process && t.world.cluster.view(h).alarms.includes(reason.alarm));
+      return hosts(truth).some((h) => h.process && truth.world.cluster.view(h).alarms.includes(reason.alarm));
     case "heldByPerson":
       return at(reason.node)?.unit.enabled === false;
     // The next run continues, and needs no operator.
@@ -354,15 +360,15 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return true;
     case "unsupported": {
       const h = reason.node === undefined ? undefined : at(reason.node);
-      const { cluster } = t.world;
+      const { cluster } = truth.world;
       // Archives and settings are in the config, so no host can contradict these reasons.
       if (["noProgram", "noFormer", "setting", ...LIMITS].includes(reason.what)) return true;
       // The service can only be adopted, and none exists.
-      if (reason.what === "newCluster") return hosts(t).every((x) => disk(x) === undefined);
+      if (reason.what === "newCluster") return hosts(truth).every((x) => disk(x) === undefined);
       if (reason.what === "failedBefore") {
         return h !== undefined && cluster.details(h).failed?.startsWith(`${reason.version} `) === true;
       }
-      if (reason.what === "silentVoter") return !serves(t, reason.member ?? "");
+      if (reason.what === "silentVoter") return !serves(truth, reason.member ?? "");
       if (reason.what === "start") return h?.broken !== undefined;
       if (reason.what === "downgrade") {
         // A member that does not answer will run the installed version.

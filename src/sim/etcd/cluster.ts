@@ -41,16 +41,16 @@ export class Etcd extends RaftCluster {
   // ---- versions ----------------------------------------------------------------------------------------------------
 
   /** It joins, or goes on as a member with the data that it has. */
-  override unsuited(h: Host, next = this.installed(h)): string | undefined {
+  override unsuited(host: Host, next = this.installed(host)): string | undefined {
     this.catchUp();
     const leader = this.world.leaders()[0];
     if (leader === undefined) return undefined;
-    const { disk } = h.volume;
+    const { disk } = host.volume;
     // A founder that formed an empty cluster has the same member id there.
     const own = disk?.realm === leader.disk.realm && leader.members.some((m) => m.id === disk.memberId)
       ? disk
       : undefined;
-    const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
+    const others = [...this.peers].filter((p) => p.host !== host.name && p.disk.realm === leader.disk.realm)
       .map((p) => this.programs.of(p));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
     if (own === undefined && others.some((version) => minorOf(next) > minorOf(version) + 1)) {
@@ -100,17 +100,17 @@ export class Etcd extends RaftCluster {
     this.agree(leader);
     return this.consensus.propose(leader);
   }
-  open(h: Host): Disk | string {
-    const found = h.volume.disk ?? this.#firstStart(h);
+  open(host: Host): Disk | string {
+    const found = host.volume.disk ?? this.#firstStart(host);
     if (typeof found === "string") return found;
-    h.volume.disk = found;
-    if (!found.pristine && this.programs.unfit(found.realm, this.installed(h))) return TOO_OLD;
-    const ends = found.pristine ? undefined : endsOn(this.installed(h), this.#served(found), found.log);
+    host.volume.disk = found;
+    if (!found.pristine && this.programs.unfit(found.realm, this.installed(host))) return TOO_OLD;
+    const ends = found.pristine ? undefined : endsOn(this.installed(host), this.#served(found), found.log);
     if (ends !== undefined) return ends;
     // A leader that knows how far its log went tells it to commit that; another one takes its vote, and it knows nothing.
-    const knows = (p: Peer) =>
-      p.leads && p.disk.realm === found.realm && p.followers.has(found.memberId) &&
-      this.world.linked(h.name, p.host);
+    const knows = (peer: Peer) =>
+      peer.leads && peer.disk.realm === found.realm && peer.followers.has(found.memberId) &&
+      this.world.linked(host.name, peer.host);
     return found.log === emptyLog && [...this.peers].some(knows)
       ? "panic: tocommit is out of range [lastIndex(0)]"
       : found;
@@ -131,7 +131,7 @@ export class Etcd extends RaftCluster {
       urls.includes(world.model.peerUrl(world.host(p.host).node))
     );
     if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
-      const isDowngrading = (p: Peer): boolean => this.programs.goesBackTo(p.disk.realm) !== undefined;
+      const isDowngrading = (peer: Peer): boolean => this.programs.goesBackTo(peer.disk.realm) !== undefined;
       // The leader ends a finished downgrade within seconds, also if nobody writes.
       for (const leader of others.filter((p) => p.reigns && isDowngrading(p))) this.agree(leader);
       if (others.some(isDowngrading)) return TOO_OLD;
@@ -154,8 +154,8 @@ export class Etcd extends RaftCluster {
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
 
-  view(h: Host): ServiceView {
-    return viewOf(this, h.peer);
+  view(host: Host): ServiceView {
+    return viewOf(this, host.peer);
   }
   /** Those in effect: what the file says now is for the next start. */
   settings({ process, env, told }: Host): Readonly<Record<string, string>> {
@@ -165,25 +165,27 @@ export class Etcd extends RaftCluster {
       return now === undefined ? [] : [[key, now]];
     }));
   }
-  details(h: Host): EtcdDetails {
-    return detailsOf(this, h);
+  details(host: Host): EtcdDetails {
+    return detailsOf(this, host);
   }
-  commands(h: Host, by: RunHistory): Commands {
-    return commandsOf(this, h, by);
+  commands(host: Host, by: RunHistory): Commands {
+    return commandsOf(this, host, by);
   }
   form(nodes: readonly HostNode[]): void {
     form(this.world, nodes);
   }
-  override advised(h: Host, command: string): (() => void) | undefined {
-    return /^rm \S+\.quorate-failed'?$/.test(command) ? () => this.programs.failed.delete(h.name) : undefined;
+  override advised(host: Host, command: string): (() => void) | undefined {
+    return /^rm \S+\.quorate-failed'?$/.test(command)
+      ? () => this.programs.failed.delete(host.name)
+      : undefined;
   }
-  edit(h: Host): boolean {
-    if (!h.env.has("ETCD_LISTEN_CLIENT_URLS")) return false;
-    h.env.set("ETCD_LISTEN_CLIENT_URLS", "http://192.0.2.1:2379");
+  edit(host: Host): boolean {
+    if (!host.env.has("ETCD_LISTEN_CLIENT_URLS")) return false;
+    host.env.set("ETCD_LISTEN_CLIENT_URLS", "http://192.0.2.1:2379");
     return true;
   }
-  changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
-    return changeByHand(this, h, mayLose);
+  changeByHand(host: Host, mayLose: () => boolean): Promise<void> {
+    return changeByHand(this, host, mayLose);
   }
 }
 

@@ -14,18 +14,18 @@ import type { Etcd } from "./cluster.ts";
 import { successorOf } from "../raft/cluster.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */
-export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
+export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
   const { world: w } = etcd;
   const soon = delayed(w);
   const putBack = async (program: string): Promise<Said> => {
-    if (!etcd.programs.putBack(h.name)) return failed("there is no former program");
-    const said = heldNow(h) ?? await systemctl(w, h, ["restart"]);
-    if (said.code === 0) etcd.programs.failed.set(h.name, program);
+    if (!etcd.programs.putBack(host.name)) return failed("there is no former program");
+    const said = heldNow(host) ?? await systemctl(w, host, ["restart"]);
+    if (said.code === 0) etcd.programs.failed.set(host.name, program);
     return said;
   };
   const install = soon(async ([, , , , version = ""]) => {
     await w.time.sleep(w.random.int(200, 3_000));
-    etcd.programs.exchange(h.name, version);
+    etcd.programs.exchange(host.name, version);
     return ok;
   });
   return {
@@ -33,22 +33,22 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
       const flag = words.find((x) => x.startsWith("--endpoints="))?.slice("--endpoints=".length);
       const endpoints = (flag ?? env.get("ETCDCTL_ENDPOINTS") ?? "").split(",");
       const verbs = words.slice(1).filter((x) => !/^--(endpoints|cacert|cert|key)=/.test(x));
-      return await etcdctl(etcd, h.name, endpoints, verbs, by);
+      return await etcdctl(etcd, host.name, endpoints, verbs, by);
     },
     etcd_backup: ([, , , file = ""]) =>
-      etcdctl(etcd, h.name, [w.model.clientUrl(h.node)], ["snapshot", "save", file], by),
-    etcd_unit: soon(() => loadUnit(h)),
-    etcd_stage: soon(() => stage(h)),
-    etcd_try: () => preflight(w, h),
+      etcdctl(etcd, host.name, [w.model.clientUrl(host.node)], ["snapshot", "save", file], by),
+    etcd_unit: soon(() => loadUnit(host)),
+    etcd_stage: soon(() => stage(host)),
+    etcd_try: () => preflight(w, host),
     etcd_set_keys: ([, , , ...lines]) => {
-      if (pairs(lines).has("ETCD_NAME")) h.marks.delete("first");
-      return setKeys(h, lines);
+      if (pairs(lines).has("ETCD_NAME")) host.marks.delete("first");
+      return setKeys(host, lines);
     },
     // A simulated unit never resets its start guard.
     etcd_seal_if_unguarded: () => ok,
-    etcd_amend: ([, , , ...lines]) => setKeys(h, lines),
+    etcd_amend: ([, , , ...lines]) => setKeys(host, lines),
     etcd_first_start: ([, , , ...lines]) => {
-      h.marks.set("first", pairs(lines));
+      host.marks.set("first", pairs(lines));
       return ok;
     },
     etcd_install: install,
@@ -57,56 +57,61 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
     etcd_move_log: () => ok,
     etcd_put_back: soon(([, , , program = ""]) => putBack(program)),
     etcd_put_back_unless_up: soon(async ([, , , program = ""]) => {
-      while (h.process && !h.peer?.ready && h.restarts === 0 && w.time.now - h.startedAt < 15_000) {
+      while (
+        host.process && !host.peer?.ready && host.restarts === 0 && w.time.now - host.startedAt < 15_000
+      ) {
         await w.time.sleep(500);
       }
-      return h.peer?.ready ? ok : await putBack(program);
+      return host.peer?.ready ? ok : await putBack(program);
     }),
     etcd_give_up: () => {
-      etcd.programs.putBack(h.name);
+      etcd.programs.putBack(host.name);
       return ok;
     },
     etcd_works: () => {
-      etcd.programs.works.add(h.name);
+      etcd.programs.works.add(host.name);
       return ok;
     },
     etcd_clean: () => {
-      etcd.programs.clean(h.name);
+      etcd.programs.clean(host.name);
       return ok;
     },
     // No client here uses the v2 API, and every cluster has writes: the check always passes.
     etcd_check_data: soon(() => ok),
     // A simulated learner never waits for the publish timeout.
-    etcd_start_learner: ([, unit = ""], env) => programs(w, h, by, undefined)(["quorate_start", unit], env),
-    etcd_start_new: soon(() => startNew(w, h)),
+    etcd_start_learner: ([, unit = ""], env) =>
+      programs(w, host, by, undefined)(["quorate_start", unit], env),
+    etcd_start_new: soon(() => startNew(w, host)),
     // It prints no position, so the result of the survey stays.
     etcd_load: soon(() =>
-      h.volume.disk !== undefined && h.volume.disk.damage === undefined
+      host.volume.disk !== undefined && host.volume.disk.damage === undefined
         ? ok
         : failed("etcd cannot load a copy of this data")
     ),
     etcd_rehearse: soon(async () => {
-      if (h.volume.disk === undefined) return failed("there is no data");
+      if (host.volume.disk === undefined) return failed("there is no data");
       await w.time.sleep(w.random.int(500, 20_000));
-      return h.volume.disk?.damage === undefined ? ok : failed("etcd does not start on a copy of the data");
+      return host.volume.disk?.damage === undefined
+        ? ok
+        : failed("etcd does not start on a copy of the data");
     }),
     etcd_ready_disk: soon(async ([, , , , , url = "", token = ""]) => {
-      if (h.process) return failed("the unit is not stopped");
-      const disk = h.volume.disk;
+      if (host.process) return failed("the unit is not stopped");
+      const disk = host.volume.disk;
       if (disk === undefined) return failed("there is no data");
-      h.next = undefined;
+      host.next = undefined;
       await w.time.sleep(w.random.int(500, 20_000));
       if (disk.damage !== undefined) return failed("etcd does not start on a copy of the data");
-      h.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
-      etcd.programs.writes(h.name, h.next);
+      host.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
+      etcd.programs.writes(host.name, host.next);
       return ok;
     }),
     etcd_ready_snapshot: soon(async ([, , , file = "", , url = "", token = ""]) => {
-      const kept = h.files.get(file);
+      const kept = host.files.get(file);
       if (kept === undefined) return failed("open: no such file or directory");
-      h.next = undefined;
+      host.next = undefined;
       await w.time.sleep(w.random.int(500, 5_000));
-      h.next = successorOf(kept, url, token);
+      host.next = successorOf(kept, url, token);
       return ok;
     }),
   };

@@ -59,12 +59,12 @@ function upgrade(etcd: Etcd, h: Host): boolean {
 }
 
 /** Somebody changes the members, or starts a process, without telling anybody. */
-export async function changeByHand(etcd: Etcd, h: Host, mayLose: () => boolean): Promise<void> {
+export async function changeByHand(etcd: Etcd, host: Host, mayLose: () => boolean): Promise<void> {
   const { world: w } = etcd;
   const record = w.record();
   const leader = w.leaders()[0];
   if (record === undefined || leader === undefined) return;
-  if (w.random.percent(25) && upgrade(etcd, h)) return;
+  if (w.random.percent(25) && upgrade(etcd, host)) return;
   const ctl = (...words: readonly string[]) => {
     w.fault(
       "hand",
@@ -73,13 +73,13 @@ export async function changeByHand(etcd: Etcd, h: Host, mayLose: () => boolean):
     );
     return etcdctl(etcd, leader.host, [w.model.clientUrl(w.host(leader.host).node)], words, undefined);
   };
-  const url = w.model.peerUrl(h.node);
+  const url = w.model.peerUrl(host.node);
   const own = record.find((m) => m.peerUrls.includes(url));
   const voters = record.filter((m) => m.role === "voter");
   if (own === undefined) {
     // Somebody who does not know of learners adds a voter: as long as all are well that costs no quorum.
     const asVoter = voters.length > 2 && w.random.percent(40);
-    await ctl("member", "add", h.name, ...(asVoter ? [] : ["--learner"]), `--peer-urls=${url}`);
+    await ctl("member", "add", host.name, ...(asVoter ? [] : ["--learner"]), `--peer-urls=${url}`);
   } else if (own.name === "" && own.role === "voter") await ctl("member", "remove", own.id);
   else if (own.role === "learner") await ctl("member", w.random.percent(50) ? "promote" : "remove", own.id);
   else if (voters.length > 2 && own.id !== leader.id && mayLose()) await ctl("member", "remove", own.id);

@@ -56,9 +56,12 @@ export class EtcdInPods extends Etcd {
     }
   }
 
-  #write(h: Host, state: "new" | "existing", members: readonly HostNode[] = [h.node]): void {
+  #write(host: Host, state: "new" | "existing", members: readonly HostNode[] = [host.node]): void {
     const { peerUrl } = this.world.model;
-    h.env.set("ETCD_NAME", h.name).set("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl(h.node)).set(STATE, state)
+    host.env.set("ETCD_NAME", host.name).set("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl(host.node)).set(
+      STATE,
+      state,
+    )
       .set(CLUSTER, members.map((n) => `${n.name}=${peerUrl(n)}`).join());
   }
 
@@ -66,77 +69,81 @@ export class EtcdInPods extends Etcd {
     return env.get(STATE) === "existing" && env.get(CLUSTER)?.includes(",") === false;
   }
 
-  #obstacle(h: Host): string | undefined {
-    if (h.env.size === 0) return "there is no manifest";
-    return this.#noKubelet.has(h)
+  #obstacle(host: Host): string | undefined {
+    if (host.env.size === 0) return "there is no manifest";
+    return this.#noKubelet.has(host)
       ? "the kubelet does not run"
-      : this.#stray.has(h)
+      : this.#stray.has(host)
       ? "there is a stray manifest"
       : undefined;
   }
 
-  override unsuited(h: Host, next?: string): string | undefined {
-    return this.#obstacle(h) ?? super.unsuited(h, next);
+  override unsuited(host: Host, next?: string): string | undefined {
+    return this.#obstacle(host) ?? super.unsuited(host, next);
   }
 
   override blank(disk: Disk): boolean {
     return disk.pristine || super.blank(disk);
   }
 
-  override open(h: Host): Disk | string {
-    if (h.env.size === 0 || this.#noKubelet.has(h)) return "nothing starts the pod";
-    const told = h.told ?? h.env;
+  override open(host: Host): Disk | string {
+    if (host.env.size === 0 || this.#noKubelet.has(host)) return "nothing starts the pod";
+    const told = host.told ?? host.env;
     const isAlone = told.get(STATE) === "new" && told.get(CLUSTER)?.includes(",") === false;
-    if (h.volume.disk === undefined && isAlone && this.#isFormed) h.volume.disk = this.#emptyCluster(h);
-    const disk = super.open(h);
+    if (host.volume.disk === undefined && isAlone && this.#isFormed) {
+      host.volume.disk = this.#emptyCluster(host);
+    }
+    const disk = super.open(host);
     if (typeof disk === "string" || disk.pristine) return disk;
     this.#isFormed = true;
-    if (this.#first?.host === h.name) this.#first.ids ??= disk;
+    if (this.#first?.host === host.name) this.#first.ids ??= disk;
     return disk;
   }
 
   /** Under a latch it has the latch's ids, as `etcd_pod_disk_id` prints them. */
-  #emptyCluster(h: Host): Disk {
-    const { world: w } = this, latch = h.marks.get("latch");
-    const own = h.name === this.#first?.host ? this.#first.ids : undefined;
-    const clusterId = latch?.get("clusterId") ?? own?.clusterId ?? idOf(`cluster ${h.name}`);
+  #emptyCluster(host: Host): Disk {
+    const { world: w } = this;
+    const latch = host.marks.get("latch");
+    const own = host.name === this.#first?.host ? this.#first.ids : undefined;
+    const clusterId = latch?.get("clusterId") ?? own?.clusterId ?? idOf(`cluster ${host.name}`);
     const member = newVoter(
-      latch?.get("memberId") ?? own?.memberId ?? idOf(`member ${h.name}`),
-      w.model.peerUrl(h.node),
+      latch?.get("memberId") ?? own?.memberId ?? idOf(`member ${host.name}`),
+      w.model.peerUrl(host.node),
     );
     const log = { term: 1, index: 1, prev: undefined, config: [member] };
-    const disk = { ...diskWith(log, clusterId, member.id, `empty on ${h.name}`), pristine: true };
+    const disk = { ...diskWith(log, clusterId, member.id, `empty on ${host.name}`), pristine: true };
     w.fault(
-      h.name,
+      host.name,
       "starts an empty cluster",
       `the kubelet starts an empty cluster${latch ? "" : " without a latch"}`,
     );
     // Quorate only reports one that no latch contradicts, and an operator removes it.
-    const { volume } = h;
+    const { volume } = host;
     if (latch === undefined) {
       later(w, 5_000, 90_000, () => {
         if (volume.disk !== disk) return;
-        w.tell("hand", `deletes the empty cluster on ${h.name}`);
-        if (h.volume === volume) w.end(h, "exit-code");
-        if (h.env.size > 0) this.#write(h, "existing");
+        w.tell("hand", `deletes the empty cluster on ${host.name}`);
+        if (host.volume === volume) w.end(host, "exit-code");
+        if (host.env.size > 0) this.#write(host, "existing");
         erase(volume);
       });
     }
     return disk;
   }
 
-  override isImpostor(h: Host): boolean {
-    return h.volume.disk?.pristine === true && h.marks.has("latch");
+  override isImpostor(host: Host): boolean {
+    return host.volume.disk?.pristine === true && host.marks.has("latch");
   }
 
-  override amend(h: Host, plain: NodeFacts): NodeFacts {
-    const isLeaderless = h.peer?.ready === false && this.leaderOf(h.peer) === undefined;
+  override amend(host: Host, plain: NodeFacts): NodeFacts {
+    const isLeaderless = host.peer?.ready === false && this.leaderOf(host.peer) === undefined;
     const facts: NodeFacts = {
       ...plain,
-      ...this.#kubeadm.has(h) && { otherTool: "kubeadm" },
+      ...this.#kubeadm.has(host) && { otherTool: "kubeadm" },
       ...isLeaderless && plain.view && { view: { ...plain.view, local: "no" } },
     };
-    const { disk } = h.volume, { latch, view, data } = facts;
+    const { disk } = host.volume;
+    const { latch, view, data } = facts;
     if (disk?.pristine !== true) return facts;
     if (typeof latch === "string") {
       const identity = { clusterId: disk.clusterId, memberId: disk.memberId };
@@ -152,76 +159,81 @@ export class EtcdInPods extends Etcd {
     };
   }
 
-  override details(h: Host): EtcdDetails {
+  override details(host: Host): EtcdDetails {
     const { dataDir } = this.world;
-    const flags = [...h.env].map((
+    const flags = [...host.env].map((
       [key, value],
     ) => [`--${key.slice(5).toLowerCase().replaceAll("_", "-")}`, value]);
     const manifest: Manifest = {
       flags: { ...Object.fromEntries(flags), "--data-dir": dataDir },
-      version: this.installed(h),
+      version: this.installed(host),
       mounts: [dataDir],
       hostNetwork: true,
     };
     const pod = {
-      manifest: h.env.size === 0 ? undefined : manifest,
-      strays: this.#stray.has(h) ? ["etcd.yaml.bak"] : [],
-      hasKubelet: !this.#noKubelet.has(h),
-      hasKubeadm: this.#kubeadm.has(h),
+      manifest: host.env.size === 0 ? undefined : manifest,
+      strays: this.#stray.has(host) ? ["etcd.yaml.bak"] : [],
+      hasKubelet: !this.#noKubelet.has(host),
+      hasKubeadm: this.#kubeadm.has(host),
     };
-    return { ...super.details(h), pod };
+    return { ...super.details(host), pod };
   }
 
-  override commands(h: Host, by: RunHistory): Commands {
-    const { world: w } = this, soon = delayed(w);
-    const cannotStart = () => this.#obstacle(h) && failed(this.#obstacle(h) ?? "") || undefined;
+  override commands(host: Host, by: RunHistory): Commands {
+    const { world: w } = this;
+    const soon = delayed(w);
+    const cannotStart = () => this.#obstacle(host) && failed(this.#obstacle(host) ?? "") || undefined;
     return {
-      ...super.commands(h, by),
+      ...super.commands(host, by),
       pod_tools: () => ok,
       pod_copy_tools: () => ok,
       etcd_pod_can_bump: () => ok,
       etcd_pod_try: soon(() => {
-        const why = this.#obstacle(h) ?? h.broken;
+        const why = this.#obstacle(host) ?? host.broken;
         return why === undefined ? ok : failed(`quorate-refuses\n${why}\ncorrect that`);
       }),
       etcd_pod_configure: soon(async ([, members = ""]) => {
-        if (h.env.get(CLUSTER) === members && h.env.get(STATE) === "existing") return ok;
-        const said = cannotStart() ?? await systemctl(w, h, ["stop"]);
-        if (said.code === 0) h.env.set(CLUSTER, members).set(STATE, "existing");
+        if (host.env.get(CLUSTER) === members && host.env.get(STATE) === "existing") return ok;
+        const said = cannotStart() ?? await systemctl(w, host, ["stop"]);
+        if (said.code === 0) host.env.set(CLUSTER, members).set(STATE, "existing");
         return said;
       }),
       etcd_pod_seal: soon(async () => {
-        const isDone = this.#isSealed(h);
-        const no = heldNow(h) ?? (isDone && h.process ? undefined : cannotStart());
+        const isDone = this.#isSealed(host);
+        const no = heldNow(host) ?? (isDone && host.process ? undefined : cannotStart());
         if (no !== undefined) return no;
-        this.#write(h, "existing");
-        h.restarts = 0;
-        return await systemctl(w, h, [isDone ? "start" : "restart"]);
+        this.#write(host, "existing");
+        host.restarts = 0;
+        return await systemctl(w, host, [isDone ? "start" : "restart"]);
       }),
     };
   }
 
-  override edit(h: Host): boolean {
+  override edit(host: Host): boolean {
     const { world: w } = this;
     const during = (hosts: Set<Host>, what: string, highMs: number): boolean => {
-      if (hosts.has(h)) return false;
-      w.fault(h.name, what, `a host ${what}`);
-      hosts.add(h);
-      later(w, 2_000, highMs, () => hosts.delete(h));
+      if (hosts.has(host)) return false;
+      w.fault(host.name, what, `a host ${what}`);
+      hosts.add(host);
+      later(w, 2_000, highMs, () => hosts.delete(host));
       return true;
     };
     if (w.random.percent(15)) return during(this.#stray, "has a stray manifest", 90_000);
     if (w.random.percent(15)) return during(this.#noKubelet, "has no kubelet", 90_000);
-    if (!h.peer?.ready || !h.marks.has("latch") || !during(this.#kubeadm, "is upgraded by kubeadm", 15_000)) {
+    if (
+      !host.peer?.ready || !host.marks.has("latch") ||
+      !during(this.#kubeadm, "is upgraded by kubeadm", 15_000)
+    ) {
       return false;
     }
-    this.#write(h, "new");
-    if (!w.random.percent(60) || !wipe(w, h)) w.end(h, "signal");
+    this.#write(host, "new");
+    if (!w.random.percent(60) || !wipe(w, host)) w.end(host, "signal");
     return true;
   }
 
   override leftUndone(isSteady: boolean): string | undefined {
-    const hosts = [...this.world.hosts.values()], voters = votersOf(this.world.record() ?? []);
+    const hosts = [...this.world.hosts.values()];
+    const voters = votersOf(this.world.record() ?? []);
     const empty = hosts.find((h) =>
       this.isImpostor(h) && h.unit.enabled && h.marks.get("latch")?.get("voters")?.includes(",")
     );

@@ -13,17 +13,19 @@ import { noAnswer } from "../model.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
 /** A member that serves reports whether it asks for passwords. */
-export const detailsOf = ({ passwords, programs, world }: Etcd, h: Host): EtcdDetails => ({
-  passwords: (passwords && h.peer?.ready) || undefined,
-  former: programs.former(h.name),
-  age: ageUnproven(programs, h, world.time.now),
-  failed: programs.failed.get(h.name),
-  ...(h.peer?.ready && minorOf(programs.of(h.peer)) >= 6 ? formOf(h.peer.disk.realm, programs) : {}),
+export const detailsOf = ({ passwords, programs, world }: Etcd, host: Host): EtcdDetails => ({
+  passwords: (passwords && host.peer?.ready) || undefined,
+  former: programs.former(host.name),
+  age: ageUnproven(programs, host, world.time.now),
+  failed: programs.failed.get(host.name),
+  ...(host.peer?.ready && minorOf(programs.of(host.peer)) >= 6 ? formOf(host.peer.disk.realm, programs) : {}),
 });
-function ageUnproven(programs: Etcd["programs"], h: Host, now: number): string | undefined {
-  const former = programs.former(h.name);
-  if (h.process) return h.peer && programs.of(h.peer) === former ? undefined : ageOf(programs, h, now);
-  return former === undefined || programs.works.has(h.name) ? undefined : "0";
+function ageUnproven(programs: Etcd["programs"], host: Host, now: number): string | undefined {
+  const former = programs.former(host.name);
+  if (host.process) {
+    return host.peer && programs.of(host.peer) === former ? undefined : ageOf(programs, host, now);
+  }
+  return former === undefined || programs.works.has(host.name) ? undefined : "0";
 }
 
 /** What the status of 3.6 and later has in addition. */
@@ -37,7 +39,8 @@ const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd d
 export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
   if (peer === undefined || peer.listensAt > etcd.world.time.now) return silent;
   // It listens from the beginning, and serves once it has heard of a leader.
-  const view = etcd.servingView(peer), leaderless = view.local === "yes" ? "no" : "yes";
+  const view = etcd.servingView(peer);
+  const leaderless = view.local === "yes" ? "no" : "yes";
   if (!peer.ready) {
     // Until then, only the elections in a voter's log show that it has no leader.
     return view.role === "voter" && etcd.leaderOf(peer) === undefined

@@ -13,37 +13,43 @@ import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
 /** A member loses writes, and keeps following the leader. `shows`: a check can see that, not only a hash. */
-export function diverge(w: World, h: Host, shows: boolean): boolean {
-  const { disk } = h.volume;
-  if (w.lacks("comparison") || !isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
-  disk.gaps = [...disk.gaps ?? [], { name: `${h.name}@${w.time.now}`, since: w.time.now, shows }];
+export function diverge(world: World, host: Host, shows: boolean): boolean {
+  const { disk } = host.volume;
+  if (
+    world.lacks("comparison") || !isUsed(disk) || world.acknowledged === undefined || !mayLose(world, host)
+  ) return false;
+  disk.gaps = [...disk.gaps ?? [], { name: `${host.name}@${world.time.now}`, since: world.time.now, shows }];
   const what = `silently loses writes${shows ? "" : ", which only a hash shows"}`;
-  w.fault(h.name, what, `a member ${what}`);
+  world.fault(host.name, what, `a member ${what}`);
   return true;
 }
 
 /** The data on a host is damaged, and its process dies. */
-export function damage(w: World, h: Host, how: Damage): void {
-  const { disk } = h.volume;
+export function damage(world: World, host: Host, how: Damage): void {
+  const { disk } = host.volume;
   if (disk === undefined) return;
   // The process is ended first, so that everything due before now happens with intact data.
-  w.end(h, "signal");
+  world.end(host, "signal");
   disk.damage = how;
   const what = `has damaged data (proof: ${how.proof}${how.nameless ? "; without its ids" : ""})`;
-  w.fault(h.name, what, `a host has damaged data${how.proof === "none" ? ", and no error proves that" : ""}`);
+  world.fault(
+    host.name,
+    what,
+    `a host has damaged data${how.proof === "none" ? ", and no error proves that" : ""}`,
+  );
 }
 
 /** A host accepts no connections but SSH from now on, or accepts them again. */
-export function setFirewall(w: World, h: Host, closed: boolean): void {
-  if (w.lacks("ports") || closed === (h.closedSince !== undefined)) return;
-  w.cluster.change(() => {
-    h.closedSince = closed ? w.time.now : undefined;
+export function setFirewall(world: World, host: Host, closed: boolean): void {
+  if (world.lacks("ports") || closed === (host.closedSince !== undefined)) return;
+  world.cluster.change(() => {
+    host.closedSince = closed ? world.time.now : undefined;
   });
-  w.tell(h.name, closed ? "accepts no connections" : "accepts connections again");
+  world.tell(host.name, closed ? "accepts no connections" : "accepts connections again");
   if (closed) {
-    w.count("a host accepts no connections");
-    w.lastFault = w.time.now;
-  } else w.lastRepair = w.time.now;
+    world.count("a host accepts no connections");
+    world.lastFault = world.time.now;
+  } else world.lastRepair = world.time.now;
 }
 
 const isUsed = (disk: Disk | undefined): disk is Disk =>
@@ -55,57 +61,60 @@ const anyDamage = (random: Random): Damage => ({
 });
 
 /** A power failure damages so many disks that the rest is no quorum. One disk with every acknowledged write stays intact. */
-function damageMajority(w: World, random: Random): void {
-  const hosts = [...w.hosts.values()];
-  const voters = votersOf(w.record() ?? []);
+function damageMajority(world: World, random: Random): void {
+  const hosts = [...world.hosts.values()];
+  const voters = votersOf(world.record() ?? []);
   const holders = hosts.filter(({ own: { disk } }) =>
     isUsed(disk) && voters.some((m) => m.id === disk.memberId)
   );
-  const spared = random.pick(holders.filter((h) => w.isCopy(h)));
+  const spared = random.pick(holders.filter((h) => world.isCopy(h)));
   const hit = holders.filter((h) => h !== spared).slice(0, quorumOf(voters.length, 0).needed);
   if (spared === undefined || hit.length === 0 || hosts.some((h) => h.volume !== h.own)) return;
-  w.count("a majority has damaged data");
-  for (const h of hit) damage(w, h, anyDamage(random));
-  if (spared.process && random.percent(50)) w.end(spared, "signal");
+  world.count("a majority has damaged data");
+  for (const h of hit) damage(world, h, anyDamage(random));
+  if (spared.process && random.percent(50)) world.end(spared, "signal");
 }
 
 /** Plans a few such faults for the next `forMs`. The config is usually edited afterwards, so that a change encounters them. */
-export function planLastingFaults(w: World, random: Random, config: EditedConfig, forMs: number): void {
-  const hosts = [...w.hosts.values()];
-  const end = w.time.now + forMs;
+export function planLastingFaults(world: World, random: Random, config: EditedConfig, forMs: number): void {
+  const hosts = [...world.hosts.values()];
+  const end = world.time.now + forMs;
   const member = (): Host | undefined => {
-    const leader = random.percent(40) ? w.leaders()[0] : undefined;
-    return leader === undefined ? random.pick(hosts.filter((h) => h.peer?.ready)) : w.host(leader.host);
+    const leader = random.percent(40) ? world.leaders()[0] : undefined;
+    return leader === undefined ? random.pick(hosts.filter((h) => h.peer?.ready)) : world.host(leader.host);
   };
-  const onMember = (fault: (h: Host) => unknown) => (): void => {
+  const onMember = (fault: (host: Host) => unknown) => (): void => {
     const h = member();
     if (h !== undefined) fault(h);
   };
   // The repair of a wiped member copies data as well.
   const wipesAnother = (diverged: Host): void => {
     const h = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
-    if (h === undefined || w.time.now > end || !wipe(w, h)) return;
-    w.fault(h.name, "loses its data", "a host loses its data");
+    if (h === undefined || world.time.now > end || !wipe(world, h)) return;
+    world.fault(h.name, "loses its data", "a host loses its data");
   };
-  const diverges = (h: Host): void => {
-    if (!diverge(w, h, random.percent(40)) || !random.percent(30)) return;
-    w.time.after(random.int(0, 40_000), () => wipesAnother(h));
+  const diverges = (host: Host): void => {
+    if (!diverge(world, host, random.percent(40)) || !random.percent(30)) return;
+    world.time.after(random.int(0, 40_000), () => wipesAnother(host));
   };
   const faults: readonly (readonly [number, () => void])[] = [
     [8, onMember(diverges)],
-    [5, onMember((h) => isUsed(h.volume.disk) && mayLose(w, h) && damage(w, h, anyDamage(random)))],
-    [2, () => damageMajority(w, random)],
-    [2, onMember((h) => setFirewall(w, h, true))],
-    [3, () => hosts.filter((h) => !h.process && random.percent(70)).forEach((h) => setFirewall(w, h, true))],
+    [5, onMember((h) => isUsed(h.volume.disk) && mayLose(world, h) && damage(world, h, anyDamage(random)))],
+    [2, () => damageMajority(world, random)],
+    [2, onMember((h) => setFirewall(world, h, true))],
+    [
+      3,
+      () => hosts.filter((h) => !h.process && random.percent(70)).forEach((h) => setFirewall(world, h, true)),
+    ],
   ];
   for (let left = random.int(1, 3); left > 0; left--) {
     const at = random.int(0, forMs);
-    w.time.after(at, () => random.weighted(faults)?.());
-    if (random.percent(60)) w.time.after(random.int(at, forMs), () => config.edit());
+    world.time.after(at, () => random.weighted(faults)?.());
+    if (random.percent(60)) world.time.after(random.int(at, forMs), () => config.edit());
   }
   // Two such hosts cannot talk to each other, so only one keeps its firewall when the faults end.
-  w.reversals.add(() => {
+  world.reversals.add(() => {
     const kept = random.pick(hosts.filter((h) => h.closedSince !== undefined));
-    for (const h of hosts) if (h !== kept) setFirewall(w, h, false);
+    for (const h of hosts) if (h !== kept) setFirewall(world, h, false);
   });
 }

@@ -12,60 +12,61 @@ import type { Random } from "../random.ts";
 import { DAMAGE_ERROR, type World } from "../world.ts";
 
 /** A follower keeps answering, and stores nothing until it is restarted. */
-function stopLogging(w: World, h: Host): void {
-  const { peer } = h;
-  if (peer === undefined || peer.leads || [...w.cluster.peers].some((p) => p.cannotLog)) return;
-  w.cluster.change(() => {
+function stopLogging(world: World, host: Host): void {
+  const { peer } = host;
+  if (peer === undefined || peer.leads || [...world.cluster.peers].some((p) => p.cannotLog)) return;
+  world.cluster.change(() => {
     peer.cannotLog = true;
   });
-  w.fault(h.name, "answers, but cannot write", "a voter answers but cannot write");
-  w.reversals.add(() =>
-    w.cluster.change(() => {
+  world.fault(host.name, "answers, but cannot write", "a voter answers but cannot write");
+  world.reversals.add(() =>
+    world.cluster.change(() => {
       peer.cannotLog = false;
     })
   );
 }
 
 /** Plans one such fault for the next `forMs`, and an edit of the config, so that a change encounters it. */
-export function planLatentFault(w: World, random: Random, config: EditedConfig, forMs: number): void {
-  const at = random.int(0, forMs / 2), isSilent = random.percent(50);
-  w.time.after(at, () => {
+export function planLatentFault(world: World, random: Random, config: EditedConfig, forMs: number): void {
+  const at = random.int(0, forMs / 2);
+  const isSilent = random.percent(50);
+  world.time.after(at, () => {
     const h = random.pick(
-      [...w.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
+      [...world.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
     );
     if (h === undefined) return;
-    if (isSilent) return stopLogging(w, h);
-    breakStarts(w, h, forMs - at);
-    w.fault(h.name, "could not start again", "a member runs but could not start again");
+    if (isSilent) return stopLogging(world, h);
+    breakStarts(world, h, forMs - at);
+    world.fault(h.name, "could not start again", "a member runs but could not start again");
     // The settings that this edit makes are corrected with a restart.
-    w.cluster.edit(h);
+    world.cluster.edit(h);
   });
-  if (random.percent(60)) w.time.after(random.int(at, forMs), () => config.edit());
+  if (random.percent(60)) world.time.after(random.int(at, forMs), () => config.edit());
 }
 
 /** A limit of the host ends the process, and each start logs the error of damaged data. `startsEmpty`: only the data exceeds it. */
-export function logDamage(w: World, h: Host, startsEmpty: boolean): void {
-  w.end(h, "exit-code");
-  Object.assign(h, { broken: DAMAGE_ERROR, lastError: DAMAGE_ERROR, startsEmpty });
-  w.fault(h.name, "logs damage because of a limit of its host", "a host fault logs damage");
+export function logDamage(world: World, host: Host, startsEmpty: boolean): void {
+  world.end(host, "exit-code");
+  Object.assign(host, { broken: DAMAGE_ERROR, lastError: DAMAGE_ERROR, startsEmpty });
+  world.fault(host.name, "logs damage because of a limit of its host", "a host fault logs damage");
 }
 
 /** The limit is removed. The error stays in the log. */
-export function endLimit(w: World, h: Host): void {
-  Object.assign(h, { broken: undefined, startsEmpty: false });
-  w.tell(h.name, "no longer has that limit");
-  w.lastRepair = w.time.now;
+export function endLimit(world: World, host: Host): void {
+  Object.assign(host, { broken: undefined, startsEmpty: false });
+  world.tell(host.name, "no longer has that limit");
+  world.lastRepair = world.time.now;
 }
 
 /** Plans that fault for the next `forMs`. Sometimes the data is damaged as well. */
-export function planFalseDamage(w: World, random: Random, forMs: number): void {
-  w.time.after(random.int(0, forMs / 2), () => {
+export function planFalseDamage(world: World, random: Random, forMs: number): void {
+  world.time.after(random.int(0, forMs / 2), () => {
     const h = random.pick(
-      [...w.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
+      [...world.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
     );
-    if (h === undefined || h.volume.disk?.pristine || w.acknowledged === undefined) return;
-    if (random.percent(30) && mayLose(w, h)) damage(w, h, { proof: "start", nameless: false });
-    logDamage(w, h, random.percent(50));
-    w.reversals.add(() => endLimit(w, h));
+    if (h === undefined || h.volume.disk?.pristine || world.acknowledged === undefined) return;
+    if (random.percent(30) && mayLose(world, h)) damage(world, h, { proof: "start", nameless: false });
+    logDamage(world, h, random.percent(50));
+    world.reversals.add(() => endLimit(world, h));
   });
 }

@@ -11,216 +11,222 @@ import { emptyLog } from "../peer.ts";
 import type { World } from "../world.ts";
 
 /** Injects a fault; false if it does not apply now, or would lose data. */
-type Fault = (w: World, h: Host, other: Host) => boolean;
+type Fault = (world: World, host: Host, other: Host) => boolean;
 
 /** Reverts a fault after a random delay, or when all faults end. */
-export const later = (w: World, lowMs: number, highMs: number, revert: () => void): void => {
+export const later = (world: World, lowMs: number, highMs: number, revert: () => void): void => {
   const revertOnce = (): void => {
-    if (!w.reversals.delete(revertOnce)) return;
-    w.lastRepair = w.time.now;
+    if (!world.reversals.delete(revertOnce)) return;
+    world.lastRepair = world.time.now;
     revert();
   };
-  w.reversals.add(revertOnce);
-  w.time.after(w.random.int(lowMs, highMs), revertOnce);
+  world.reversals.add(revertOnce);
+  world.time.after(world.random.int(lowMs, highMs), revertOnce);
 };
 
 /**
  * Without this disk, a majority of the recorded voters still holds every acknowledged write. If a wiped member returns under its old
  * id, it is enough that every majority of the members with data has a copy: the schedule then tests how they vote with an empty one.
  */
-export function mayLose(w: World, h: Host): boolean {
-  const record = w.record();
+export function mayLose(world: World, host: Host): boolean {
+  const record = world.record();
   if (record === undefined) return false;
-  if (!record.some((m) => m.id === h.own.disk?.memberId)) return true;
+  if (!record.some((m) => m.id === host.own.disk?.memberId)) return true;
   const voters = record.filter((m) => m.role === "voter");
-  const others = [...w.hosts.values()].filter((x) =>
-    x !== h && x.volume === x.own && x.own.disk?.torn !== true && x.own.disk?.damage === undefined &&
+  const others = [...world.hosts.values()].filter((x) =>
+    x !== host && x.volume === x.own && x.own.disk?.torn !== true && x.own.disk?.damage === undefined &&
     voters.some((m) => m.id === x.own.disk?.memberId)
   );
-  const copies = others.filter((x) => w.isCopy(x));
+  const copies = others.filter((x) => world.isCopy(x));
   const { needed } = quorumOf(voters.length, 0);
   return copies.length >= needed ||
-    (w.cluster.returnsEmpty && others.length >= needed && others.length - copies.length < needed);
+    (world.cluster.returnsEmpty && others.length >= needed && others.length - copies.length < needed);
 }
 
 /** Each start of the service on this host fails from now on. A running process does not show that. */
-export function breakStarts(w: World, h: Host, forMs: number): void {
-  h.broken = "open /etc/peer.key: permission denied";
-  later(w, forMs, forMs, () => {
-    h.broken = undefined;
+export function breakStarts(world: World, host: Host, forMs: number): void {
+  host.broken = "open /etc/peer.key: permission denied";
+  later(world, forMs, forMs, () => {
+    host.broken = undefined;
   });
 }
 
-const cutBoth = (w: World, a: string, b: string, closed: boolean): void => {
-  w.cut(a, b, closed);
-  w.cut(b, a, closed);
+const cutBoth = (world: World, a: string, b: string, closed: boolean): void => {
+  world.cut(a, b, closed);
+  world.cut(b, a, closed);
 };
 
 /** Cuts all paths between a host and the other hosts, or opens them again. */
-export function isolate(w: World, h: Host, closed: boolean): void {
-  for (const other of w.hosts.keys()) if (other !== h.name) cutBoth(w, h.name, other, closed);
+export function isolate(world: World, host: Host, closed: boolean): void {
+  for (const other of world.hosts.keys()) if (other !== host.name) cutBoth(world, host.name, other, closed);
 }
 
-export function switchOff(w: World, h: Host): void {
-  w.end(h, "success");
-  w.cluster.change(() => {
-    h.up = false;
+export function switchOff(world: World, host: Host): void {
+  world.end(host, "success");
+  world.cluster.change(() => {
+    host.up = false;
   });
-  h.lock = undefined;
-  h.lockLine = "";
-  h.returnNotes.clear();
+  host.lock = undefined;
+  host.lockLine = "";
+  host.returnNotes.clear();
 }
 
-export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void {
-  switchOff(w, h);
-  later(w, lowMs, highMs, () => switchOn(w, h));
+export function powerOff(world: World, host: Host, lowMs: number, highMs: number): void {
+  switchOff(world, host);
+  later(world, lowMs, highMs, () => switchOn(world, host));
 }
 
-export function switchOn(w: World, h: Host): void {
-  w.tell(h.name, "is switched on");
-  w.cluster.change(() => {
-    h.up = true;
+export function switchOn(world: World, host: Host): void {
+  world.tell(host.name, "is switched on");
+  world.cluster.change(() => {
+    host.up = true;
   });
-  h.boots++;
-  h.restarts = 0;
-  h.limitMs = UNIT_LIMIT_MS;
-  if (h.unit.enabled) w.start(h);
+  host.boots++;
+  host.restarts = 0;
+  host.limitMs = UNIT_LIMIT_MS;
+  if (host.unit.enabled) world.start(host);
 }
 
 /** The data directory is on the empty root disk from now on. */
-export function unmount(w: World, h: Host): void {
-  w.end(h, "exit-code");
-  h.volume = { mount: "/ /", fsUuid: `root${h.name}`, disk: undefined, files: new Map(), aside: [] };
+export function unmount(world: World, host: Host): void {
+  world.end(host, "exit-code");
+  host.volume = { mount: "/ /", fsUuid: `root${host.name}`, disk: undefined, files: new Map(), aside: [] };
 }
 
-export function mount(w: World, h: Host): void {
-  if (h.process) {
-    w.end(h, "exit-code");
-    w.lastFault = w.time.now;
+export function mount(world: World, host: Host): void {
+  if (host.process) {
+    world.end(host, "exit-code");
+    world.lastFault = world.time.now;
   }
-  h.volume = h.own;
+  host.volume = host.own;
 }
 
 /** Destroys the data on a host. Every second loss also replaces the disk. */
-export function wipe(w: World, h: Host): boolean {
-  if (!mayLose(w, h) || h.own.disk === undefined) return false;
-  h.losses++;
-  h.lostAt = w.time.now;
-  if (h.losses % 2 === 0) h.own.fsUuid = `${h.name}-${h.losses}`;
-  if (w.cluster.twoDisks === true && w.random.percent(60)) {
-    w.count("a host loses one of its two disks");
-    h.own.disk = { ...h.own.disk, log: emptyLog, commit: emptyLog, torn: true, damage: undefined };
-    w.end(h, "exit-code");
+export function wipe(world: World, host: Host): boolean {
+  if (!mayLose(world, host) || host.own.disk === undefined) return false;
+  host.losses++;
+  host.lostAt = world.time.now;
+  if (host.losses % 2 === 0) host.own.fsUuid = `${host.name}-${host.losses}`;
+  if (world.cluster.twoDisks === true && world.random.percent(60)) {
+    world.count("a host loses one of its two disks");
+    host.own.disk = { ...host.own.disk, log: emptyLog, commit: emptyLog, torn: true, damage: undefined };
+    world.end(host, "exit-code");
     return true;
   }
-  erase(h.own);
-  w.end(h, "exit-code");
+  erase(host.own);
+  world.end(host, "exit-code");
   return true;
 }
 
 const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
-  [6, "is killed", (w, h) => h.peer !== undefined && (w.end(h, "signal"), true)],
-  [5, "crashes and stays down", (w, h) => h.peer !== undefined && (w.end(h, "exit-code"), true)],
-  [4, "loses power", (w, h) => h.up && (powerOff(w, h, 3_000, 90_000), true)],
-  [5, "freezes", (w, h) => {
-    if (h.frozen) return false;
+  [6, "is killed", (world, host) => host.peer !== undefined && (world.end(host, "signal"), true)],
+  [
+    5,
+    "crashes and stays down",
+    (world, host) => host.peer !== undefined && (world.end(host, "exit-code"), true),
+  ],
+  [4, "loses power", (world, host) => host.up && (powerOff(world, host, 3_000, 90_000), true)],
+  [5, "freezes", (world, host) => {
+    if (host.frozen) return false;
     const set = (frozen: boolean) =>
-      w.cluster.change(() => {
-        h.frozen = frozen;
+      world.cluster.change(() => {
+        host.frozen = frozen;
       });
     set(true);
-    later(w, 500, 40_000, () => set(false));
+    later(world, 500, 40_000, () => set(false));
     return true;
   }],
-  [4, "is cut off from the other hosts", (w, h) => {
-    isolate(w, h, true);
-    later(w, 1_000, 90_000, () => isolate(w, h, false));
+  [4, "is cut off from the other hosts", (world, host) => {
+    isolate(world, host, true);
+    later(world, 1_000, 90_000, () => isolate(world, host, false));
     return true;
   }],
-  [4, "cannot reach one other host", (w, h, other) => {
-    w.cut(h.name, other.name, true);
-    later(w, 1_000, 90_000, () => w.cut(h.name, other.name, false));
+  [4, "cannot reach one other host", (world, host, other) => {
+    world.cut(host.name, other.name, true);
+    later(world, 1_000, 90_000, () => world.cut(host.name, other.name, false));
     return true;
   }],
   [3, "loses its data", wipe],
   [
     1,
     "loses its data and is switched off and on",
-    (w, h) => wipe(w, h) && (powerOff(w, h, 1_000, 9_000), true),
+    (world, host) => wipe(world, host) && (powerOff(world, host, 1_000, 9_000), true),
   ],
-  [1, "is installed anew", (w, h) => {
-    if (!wipe(w, h)) return false;
-    h.marks.clear();
-    h.env.clear();
-    h.fence = false;
-    h.stoppedByPerson = undefined;
-    h.unit = { ...h.unit, enabled: false, active: "inactive" };
+  [1, "is installed anew", (world, host) => {
+    if (!wipe(world, host)) return false;
+    host.marks.clear();
+    host.env.clear();
+    host.fence = false;
+    host.stoppedByPerson = undefined;
+    host.unit = { ...host.unit, enabled: false, active: "inactive" };
     return true;
   }],
-  [2, "has its disk not mounted", (w, h) => {
-    if (h.volume !== h.own || h.own.disk === undefined || !mayLose(w, h)) return false;
-    unmount(w, h);
-    const root = h.volume;
+  [2, "has its disk not mounted", (world, host) => {
+    if (host.volume !== host.own || host.own.disk === undefined || !mayLose(world, host)) return false;
+    unmount(world, host);
+    const root = host.volume;
     // The mount hides what a first start has written to the root disk, which may be the last copy of a write.
     const mountLater = (): void =>
-      root.disk !== undefined && !mayLose(w, h) ? w.time.after(5_000, mountLater) : mount(w, h);
-    later(w, 5_000, 120_000, mountLater);
+      root.disk !== undefined && !mayLose(world, host)
+        ? world.time.after(5_000, mountLater)
+        : mount(world, host);
+    later(world, 5_000, 120_000, mountLater);
     return true;
   }],
-  [2, "has a full disk", (w, h) => {
-    if (h.full) return false;
-    h.full = true;
-    if (h.peer !== undefined) w.end(h, "exit-code");
-    later(w, 5_000, 60_000, () => {
-      h.full = false;
+  [2, "has a full disk", (world, host) => {
+    if (host.full) return false;
+    host.full = true;
+    if (host.peer !== undefined) world.end(host, "exit-code");
+    later(world, 5_000, 60_000, () => {
+      host.full = false;
     });
     return true;
   }],
-  [3, "cannot start its service any more", (w, h) => {
-    if (h.broken !== undefined) return false;
-    breakStarts(w, h, w.random.int(10_000, 120_000));
+  [3, "cannot start its service any more", (world, host) => {
+    if (host.broken !== undefined) return false;
+    breakStarts(world, host, world.random.int(10_000, 120_000));
     return true;
   }],
-  [3, "has its settings edited", (w, h) => w.cluster.edit(h) && ++h.edits > 0],
-  [3, "is slow", (w, h) => {
-    if (h.slowMs > 0) return false;
-    h.slowMs = w.random.int(200, 4_000);
-    later(w, 5_000, 60_000, () => {
-      h.slowMs = 0;
+  [3, "has its settings edited", (world, host) => world.cluster.edit(host) && ++host.edits > 0],
+  [3, "is slow", (world, host) => {
+    if (host.slowMs > 0) return false;
+    host.slowMs = world.random.int(200, 4_000);
+    later(world, 5_000, 60_000, () => {
+      host.slowMs = 0;
     });
     return true;
   }],
-  [3, "takes long to start", (w, h) => {
-    if (h.loadsMs > 0) return false;
-    h.loadsMs = w.random.int(5_000, 150_000);
-    if (h.peer !== undefined && w.random.percent(50)) w.end(h, "signal");
-    later(w, 10_000, 120_000, () => {
-      h.loadsMs = 0;
+  [3, "takes long to start", (world, host) => {
+    if (host.loadsMs > 0) return false;
+    host.loadsMs = world.random.int(5_000, 150_000);
+    if (host.peer !== undefined && world.random.percent(50)) world.end(host, "signal");
+    later(world, 10_000, 120_000, () => {
+      host.loadsMs = 0;
     });
     return true;
   }],
-  [1, "hangs when it starts", (w, h) => {
+  [1, "hangs when it starts", (world, host) => {
     // If systemd treats every process as up, only an operator can distinguish a hung start from a slow one.
-    if (h.loadsMs > 0 || !w.cluster.notifies) return false;
-    h.loadsMs = Infinity;
-    if (h.peer !== undefined && w.random.percent(50)) w.end(h, "signal");
-    later(w, 5_000, 60_000, () => {
-      h.loadsMs = 0;
+    if (host.loadsMs > 0 || !world.cluster.notifies) return false;
+    host.loadsMs = Infinity;
+    if (host.peer !== undefined && world.random.percent(50)) world.end(host, "signal");
+    later(world, 5_000, 60_000, () => {
+      host.loadsMs = 0;
     });
     return true;
   }],
-  [1, "has its clock set", (w, h) => {
-    h.clockMs += w.random.int(-3_600_000, 3_600_000);
+  [1, "has its clock set", (world, host) => {
+    host.clockMs += world.random.int(-3_600_000, 3_600_000);
     return true;
   }],
-  [2, "is stopped and disabled by a person", (w, h) => {
-    if (h.peer === undefined || !h.unit.enabled) return false;
-    w.end(h, "success");
-    h.unit = { ...h.unit, enabled: false };
-    h.stoppedByPerson = w.time.now;
-    later(w, 5_000, 90_000, () => {
-      if (h.stoppedByPerson !== undefined) h.unit = { ...h.unit, enabled: true };
-      h.stoppedByPerson = undefined;
+  [2, "is stopped and disabled by a person", (world, host) => {
+    if (host.peer === undefined || !host.unit.enabled) return false;
+    world.end(host, "success");
+    host.unit = { ...host.unit, enabled: false };
+    host.stoppedByPerson = world.time.now;
+    later(world, 5_000, 90_000, () => {
+      if (host.stoppedByPerson !== undefined) host.unit = { ...host.unit, enabled: true };
+      host.stoppedByPerson = undefined;
     });
     return true;
   }],
@@ -228,49 +234,50 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
 
 /** Faults of a manager and of its paths to the hosts. They affect no voter. */
 const managerFaults:
-  readonly (readonly [weight: number, name: string, (w: World, m: Manager, h: Host) => void])[] = [
-    [3, "cannot reach a host", (w, m, h) => {
-      cutBoth(w, m.name, h.name, true);
-      later(w, 1_000, 120_000, () => cutBoth(w, m.name, h.name, false));
-    }],
-    [3, "hears nothing from a host", (w, m, h) => {
-      w.cut(h.name, m.name, true);
-      later(w, 1_000, 60_000, () => w.cut(h.name, m.name, false));
-    }],
-    [2, "cannot send to a host", (w, m, h) => {
-      w.cut(m.name, h.name, true);
-      later(w, 1_000, 60_000, () => w.cut(m.name, h.name, false));
-    }],
-    [1, "has its clock set back", (_, m) => {
-      m.clockMs -= 3_600_000;
-    }],
-    [1, "has its clock set forward", (_, m) => {
-      m.clockMs += 3_600_000;
-    }],
-  ];
+  readonly (readonly [weight: number, name: string, (world: World, manager: Manager, host: Host) => void])[] =
+    [
+      [3, "cannot reach a host", (world, manager, host) => {
+        cutBoth(world, manager.name, host.name, true);
+        later(world, 1_000, 120_000, () => cutBoth(world, manager.name, host.name, false));
+      }],
+      [3, "hears nothing from a host", (world, manager, host) => {
+        world.cut(host.name, manager.name, true);
+        later(world, 1_000, 60_000, () => world.cut(host.name, manager.name, false));
+      }],
+      [2, "cannot send to a host", (world, manager, host) => {
+        world.cut(manager.name, host.name, true);
+        later(world, 1_000, 60_000, () => world.cut(manager.name, host.name, false));
+      }],
+      [1, "has its clock set back", (_, manager) => {
+        manager.clockMs -= 3_600_000;
+      }],
+      [1, "has its clock set forward", (_, manager) => {
+        manager.clockMs += 3_600_000;
+      }],
+    ];
 
 /** Injects one random fault. */
-export function injectFault(w: World, managers: readonly Manager[]): void {
-  const hosts = [...w.hosts.values()];
-  const h = w.random.pick(hosts);
-  const other = w.random.pick(hosts.filter((x) => x !== h));
-  const manager = w.random.pick(managers);
+export function injectFault(world: World, managers: readonly Manager[]): void {
+  const hosts = [...world.hosts.values()];
+  const h = world.random.pick(hosts);
+  const other = world.random.pick(hosts.filter((x) => x !== h));
+  const manager = world.random.pick(managers);
   if (h === undefined || other === undefined || manager === undefined) return;
-  if (w.random.percent(25)) {
-    const [, name, fault] = pickOne(w, managerFaults);
-    w.tell(manager.name, name.replace("a host", h.name));
-    w.count(`a manager ${name}`);
-    w.lastCut = w.time.now;
-    return fault(w, manager, h);
+  if (world.random.percent(25)) {
+    const [, name, fault] = pickOne(world, managerFaults);
+    world.tell(manager.name, name.replace("a host", h.name));
+    world.count(`a manager ${name}`);
+    world.lastCut = world.time.now;
+    return fault(world, manager, h);
   }
-  if (w.random.percent(12)) return void w.cluster.changeByHand(h, () => mayLose(w, h));
-  const [, name, fault] = pickOne(w, faults);
-  if (!fault(w, h, other)) return;
-  w.fault(h.name, name, `a host ${name}`);
+  if (world.random.percent(12)) return void world.cluster.changeByHand(h, () => mayLose(world, h));
+  const [, name, fault] = pickOne(world, faults);
+  if (!fault(world, h, other)) return;
+  world.fault(h.name, name, `a host ${name}`);
 }
 
-function pickOne<T extends readonly [number, ...unknown[]]>(w: World, list: readonly T[]): T {
-  const found = w.random.weighted(list.map((one) => [one[0], one] as const));
+function pickOne<T extends readonly [number, ...unknown[]]>(world: World, list: readonly T[]): T {
+  const found = world.random.weighted(list.map((one) => [one[0], one] as const));
   if (found === undefined) throw new TypeError("Cannot pick from an empty list");
   return found;
 }

@@ -15,42 +15,42 @@ import type { World } from "../world.ts";
 const NOTICED_MS = 20_000;
 
 /** Called when a step begins on a host. A restart may coincide with the death of another member. */
-export function failDuringStep(w: World, h: Host, { does }: Effect): void {
-  if (does !== "restarts" || !w.random.percent(40)) return;
-  const others = [...w.hosts.values()].filter((x) => x !== h && x.peer !== undefined);
+export function failDuringStep(world: World, host: Host, { does }: Effect): void {
+  if (does !== "restarts" || !world.random.percent(40)) return;
+  const others = [...world.hosts.values()].filter((x) => x !== host && x.peer !== undefined);
   // A removed member still counts until all others have the new list.
-  const leaving = others.filter((x) => w.record()?.every((m) => m.id !== x.peer?.id) === true);
-  killMember(w, "while another one restarts", leaving.length > 0 ? leaving : others);
+  const leaving = others.filter((x) => world.record()?.every((m) => m.id !== x.peer?.id) === true);
+  killMember(world, "while another one restarts", leaving.length > 0 ? leaving : others);
 }
 
 /** Edits the config. Half of the time a member dies first, and the edit removes it. A new node may be unable to start. */
-export function killAndEdit(w: World, config: EditedConfig): void {
-  const dead = w.random.percent(50) ? killMember(w, "and is to be replaced") : undefined;
-  w.time.after(NOTICED_MS, () => {
+export function killAndEdit(world: World, config: EditedConfig): void {
+  const dead = world.random.percent(50) ? killMember(world, "and is to be replaced") : undefined;
+  world.time.after(NOTICED_MS, () => {
     // The config is not edited after the faults have ended.
-    if (w.begins === undefined) return;
+    if (world.begins === undefined) return;
     const before = config.desired;
     config.edit(dead);
     for (const { name } of config.desired.filter((n) => !before.includes(n))) {
-      const host = w.host(name);
-      if (host.broken !== undefined || !w.random.percent(40)) continue;
-      w.tell(name, "cannot start its service");
-      w.count("a host that the config names anew cannot start its service");
-      breakStarts(w, host, w.random.int(60_000, 150_000));
+      const host = world.host(name);
+      if (host.broken !== undefined || !world.random.percent(40)) continue;
+      world.tell(name, "cannot start its service");
+      world.count("a host that the config names anew cannot start its service");
+      breakStarts(world, host, world.random.int(60_000, 150_000));
     }
   });
 }
 
 /** Takes a member down for a long time: its host is off, or its service exits at each start. */
-function killMember(w: World, when: string, hosts = [...w.hosts.values()]): HostNode | undefined {
-  const host = w.random.pick(hosts.filter((h) => h.peer !== undefined && h.broken === undefined));
+function killMember(world: World, when: string, hosts = [...world.hosts.values()]): HostNode | undefined {
+  const host = world.random.pick(hosts.filter((h) => h.peer !== undefined && h.broken === undefined));
   if (host === undefined) return undefined;
-  w.fault(host.name, "dies", `a host dies ${when}`);
-  const forMs = w.random.int(30_000, 120_000);
-  if (w.random.percent(50)) powerOff(w, host, forMs, forMs);
+  world.fault(host.name, "dies", `a host dies ${when}`);
+  const forMs = world.random.int(30_000, 120_000);
+  if (world.random.percent(50)) powerOff(world, host, forMs, forMs);
   else {
-    breakStarts(w, host, forMs);
-    w.end(host, "exit-code");
+    breakStarts(world, host, forMs);
+    world.end(host, "exit-code");
   }
   return host.node;
 }

@@ -34,13 +34,13 @@ export abstract class RaftCluster extends Cluster implements Medium {
   stored(_: Host, { commit }: Disk): readonly RecordedMember[] {
     return commit.config;
   }
-  started(m: RecordedMember): boolean {
-    return m.name !== "";
+  started(member: RecordedMember): boolean {
+    return member.name !== "";
   }
-  protected launch(h: Host, disk: Disk): Peer {
+  protected launch(host: Host, disk: Disk): Peer {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
-    return new Peer(h.name, disk, time.now + 50, this.fetchMs(random), patience);
+    return new Peer(host.name, disk, time.now + 50, this.fetchMs(random), patience);
   }
 
   /** The data that a founding member of a new cluster creates at its first start. */

@@ -29,7 +29,7 @@ export function onDefaultModel(plugin: Service, target: Target): Subject {
   const service: Service = {
     ...rest,
     shell: "",
-    claims: (m, n) => m.peerUrls.includes(urlOf(n)),
+    claims: (m, node) => m.peerUrls.includes(urlOf(node)),
     caughtUp: (learner, leader) => learner.term === leader.term ? learner.local : "no",
     drift: () => ({ settings: {} }),
     forbids: () => undefined,
@@ -108,8 +108,8 @@ function simulated(step: Step, context: Context): readonly Step[] {
 
 /** The text of a command without its arguments. */
 const outline = ({ sh: parts, args }: Command): string =>
-  parts.map((part, i) => {
-    const arg = args[i];
+  parts.map((part, index) => {
+    const arg = args[index];
     return typeof arg === "object" && "sh" in arg ? part + outline(arg) : part;
   }).join("");
 
@@ -150,32 +150,38 @@ function replacement(effect: Effect, context: Context, lates: readonly Late[]): 
 }
 
 /** A command that has this effect; undefined where a simulated host needs none. */
-function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | undefined {
-  const of = (build: (n: HostNode) => Step): Command | undefined => {
-    const n = nodes.find(({ name }) => name === hostOf(e)), action = n && build(n).action;
+function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command | undefined {
+  const of = (build: (node: HostNode) => Step): Command | undefined => {
+    const n = nodes.find(({ name }) => name === hostOf(effect));
+    const action = n && build(n).action;
     return action?.do === "run" ? action.command : undefined;
   };
-  switch (e.does) {
+  switch (effect.does) {
     case "nothing":
-      return e.tries === undefined ? undefined : sh`raft_preflight`;
+      return effect.tries === undefined ? undefined : sh`raft_preflight`;
     case "intends":
       return of((n) =>
-        shared.writeIntent(n, nodes.filter((x) => e.intent.members.includes(x.name)), e.intent.token, k)
+        shared.writeIntent(
+          n,
+          nodes.filter((x) => effect.intent.members.includes(x.name)),
+          effect.intent.token,
+          k,
+        )
       );
     case "configures":
       return {
         new: sh`quorate_disable ${k.unit}`,
         existing: sh`quorate_unmark ${k.service} intent started && quorate_enable ${k.unit}`,
         formed: sh`quorate_enable ${k.unit}`,
-        unchanged: e.program === undefined ? undefined : sh`raft_install ${e.program}`,
-      }[e.join];
+        unchanged: effect.program === undefined ? undefined : sh`raft_install ${effect.program}`,
+      }[effect.join];
     case "starts":
-      return of((n) =>
-        e.as === "itself"
-          ? shared.startOwn(n, seen, k)
-          : e.as === "new"
-          ? shared.startNew(n, k)
-          : shared.startExisting(n, k)
+      return of((node) =>
+        effect.as === "itself"
+          ? shared.startOwn(node, seen, k)
+          : effect.as === "new"
+          ? shared.startNew(node, k)
+          : shared.startExisting(node, k)
       );
     case "restarts":
       return sh`quorate_restart ${k.unit}`;
@@ -184,33 +190,38 @@ function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | und
     case "unfences":
       return of((n) => shared.stageNode(n, k));
     case "setsAside":
-      return e.rebuilds
-        ? sh`quorate_set_aside ${k.dataDir} ${e.whose} ${k.diskId} ${k.unit} ${k.process} unreadable`
-        : of((n) => shared.setAside(n, e.whose, k));
+      return effect.rebuilds
+        ? sh`quorate_set_aside ${k.dataDir} ${effect.whose} ${k.diskId} ${k.unit} ${k.process} unreadable`
+        : of((n) => shared.setAside(n, effect.whose, k));
     case "prunes":
-      return of((n) => shared.prune(n, e.paths, k));
+      return of((n) => shared.prune(n, effect.paths, k));
     case "latches":
       return of((n) => shared.latch(n, k, [...formerClusters(seen.nodes)]));
     case "unlatches":
       return sh`quorate_unmark ${k.service} latch`;
     case "forgets":
-      return sh`quorate_forget ${k.service} ${e.cluster}`;
+      return sh`quorate_forget ${k.service} ${effect.cluster}`;
     case "succeeds": {
-      const identity = seen.nodes[e.node]?.data.identity;
+      const identity = seen.nodes[effect.node]?.data.identity;
       return of((n) =>
-        shared.activateNewCluster(n, typeof identity === "object" ? identity.memberId : "none", e.former, k)
+        shared.activateNewCluster(
+          n,
+          typeof identity === "object" ? identity.memberId : "none",
+          effect.former,
+          k,
+        )
       );
     }
     case "formed":
       return of((n) => shared.clearIntent(n, k));
     case "registersLearner":
-      return sh`raft_register ${e.node}`;
+      return sh`raft_register ${effect.node}`;
     case "promotes":
-      return sh`raft_promote ${e.node}`;
+      return sh`raft_promote ${effect.node}`;
     case "removes":
-      return sh`raft_remove ${e.member}`;
+      return sh`raft_remove ${effect.member}`;
     case "movesLeaderFrom":
-      return sh`raft_transfer ${e.member}`;
+      return sh`raft_transfer ${effect.member}`;
     // The first runs on the management node, and the rules refuse the second.
     case "provisions":
     case "tests":

@@ -19,7 +19,7 @@ import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { newVoter, RaftCluster, realmOf, successorOf } from "./cluster.ts";
 
-export const urlOf = (n: HostNode): string => `raft://${n.name}`;
+export const urlOf = (node: HostNode): string => `raft://${node.name}`;
 
 /** Whether the service has a command that transfers leadership, and one that registers a learner. */
 interface Abilities {
@@ -68,34 +68,36 @@ class DefaultRaft extends RaftCluster {
     this.listsRunningLearners = !registers;
   }
 
-  open(h: Host): Disk | string {
-    const disk = h.volume.disk ?? this.#firstStart(h);
-    if (typeof disk !== "string") h.volume.disk = disk;
+  open(host: Host): Disk | string {
+    const disk = host.volume.disk ?? this.#firstStart(host);
+    if (typeof disk !== "string") host.volume.disk = disk;
     return disk;
   }
-  #firstStart(h: Host): Disk | string {
-    const [as] = h.volume.files.get(FIRST_START)?.split(" ") ?? [];
+  #firstStart(host: Host): Disk | string {
+    const [as] = host.volume.files.get(FIRST_START)?.split(" ") ?? [];
     if (as === undefined) return "there is no data";
-    const isOwn = (m: RecordedMember): boolean => this.world.nodeOf(m) === h.node && !this.started(m);
-    const founders = this.#founders(h), founder = founders.find((m) => this.world.nodeOf(m) === h.node);
+    const isOwn = (member: RecordedMember): boolean =>
+      this.world.nodeOf(member) === host.node && !this.started(member);
+    const founders = this.#founders(host);
+    const founder = founders.find((m) => this.world.nodeOf(m) === host.node);
     if (founder !== undefined) return this.founderDisk(founders, founder.id);
-    const leader = this.#leaderFrom(h);
+    const leader = this.#leaderFrom(host);
     if (leader === undefined) return "no leader answers";
-    const former = leader.members.find((m) => this.world.nodeOf(m) === h.node);
+    const former = leader.members.find((m) => this.world.nodeOf(m) === host.node);
     if (as === "same" && former !== undefined) return copyOf(leader, former.id);
-    if (as === "voter" && !leader.members.some(isOwn)) return this.#joinAsVoter(h, leader);
-    if (as === "learner" && !leader.members.some(isOwn)) this.#joinAsLearner(h, leader);
+    if (as === "voter" && !leader.members.some(isOwn)) return this.#joinAsVoter(host, leader);
+    if (as === "learner" && !leader.members.some(isOwn)) this.#joinAsLearner(host, leader);
     const own = leader.members.find(isOwn);
     return own ? diskWith(emptyLog, leader.disk.clusterId, own.id) : "no cluster expects this member";
   }
   /** The process copies the data, and asks for its vote until it has got it once. */
-  #joinAsVoter(h: Host, source: Peer): Disk {
-    const member: RecordedMember = { ...this.#newLearner(h), ...this.nameOf(h.name), role: "voter" };
+  #joinAsVoter(host: Host, source: Peer): Disk {
+    const member: RecordedMember = { ...this.#newLearner(host), ...this.nameOf(host.name), role: "voter" };
     const disk = copyOf(source, member.id);
     const ask = (): void => {
-      const leader = h.peer && this.#leaderFrom(h);
-      if (h.own.disk !== disk || leader?.members.some((m) => m.id === member.id)) return;
-      if (leader && this.reconfigure(leader, [...leader.members, member], `${h.name} joins`, undefined)) {
+      const leader = host.peer && this.#leaderFrom(host);
+      if (host.own.disk !== disk || leader?.members.some((m) => m.id === member.id)) return;
+      if (leader && this.reconfigure(leader, [...leader.members, member], `${host.name} joins`, undefined)) {
         return;
       }
       this.world.time.after(1_000, ask);
@@ -104,15 +106,16 @@ class DefaultRaft extends RaftCluster {
     return disk;
   }
   /** No command has registered this learner, so it leaves the list when its process exits. */
-  #joinAsLearner(h: Host, leader: Peer): void {
-    const learner = this.#newLearner(h);
-    const others = leader.members.filter((m) => m.role !== "learner" || this.world.nodeOf(m) !== h.node);
-    this.reconfigure(leader, [...others, learner], `${h.name} joins`, undefined);
+  #joinAsLearner(host: Host, leader: Peer): void {
+    const learner = this.#newLearner(host);
+    const others = leader.members.filter((m) => m.role !== "learner" || this.world.nodeOf(m) !== host.node);
+    this.reconfigure(leader, [...others, learner], `${host.name} joins`, undefined);
     const check = (): void => {
-      const [now] = this.world.leaders(), own = now?.members.find((m) => m.id === learner.id);
+      const [now] = this.world.leaders();
+      const own = now?.members.find((m) => m.id === learner.id);
       if (now !== undefined && own?.role !== "learner") return;
-      if (now !== undefined && h.peer?.id !== learner.id) {
-        this.reconfigure(now, now.members.filter((m) => m !== own), `${h.name} is gone`, undefined);
+      if (now !== undefined && host.peer?.id !== learner.id) {
+        this.reconfigure(now, now.members.filter((m) => m !== own), `${host.name} is gone`, undefined);
       }
       this.world.time.after(1_000, check);
     };
@@ -130,12 +133,12 @@ class DefaultRaft extends RaftCluster {
       ...isNamed && this.nameOf(name),
     }));
   }
-  realmTold(h: Host): string {
-    return realmOf(this.#founders(h));
+  realmTold(host: Host): string {
+    return realmOf(this.#founders(host));
   }
   /** The leader that a client on this host reaches through any member. */
-  #leaderFrom(h: Host): Peer | undefined {
-    return [...this.peers].filter((p) => this.world.connects(h.name, p.host))
+  #leaderFrom(host: Host): Peer | undefined {
+    return [...this.peers].filter((p) => this.world.connects(host.name, p.host))
       .map((p) => this.leaderOf(p)).find((leader) => leader !== undefined);
   }
 
@@ -156,11 +159,11 @@ class DefaultRaft extends RaftCluster {
   }
 
   /** The commands that `declared_effects.ts` puts in the place of the plugin's own. */
-  commands(h: Host, by: RunHistory | undefined): Commands {
+  commands(host: Host, by: RunHistory | undefined): Commands {
     const { world: w } = this;
     const viaLeader = (act: (leader: Peer, ...args: string[]) => Said): Program => async ([, ...args]) => {
       await w.time.sleep(w.random.int(10, 30));
-      const leader = this.#leaderFrom(h);
+      const leader = this.#leaderFrom(host);
       if (leader !== undefined) return act(leader, ...args);
       await w.time.sleep(5_000);
       return TIMEOUT;
@@ -175,15 +178,15 @@ class DefaultRaft extends RaftCluster {
     const learnerOn = ({ members }: Peer, name: string): RecordedMember | undefined =>
       members.find((m) => m.role === "learner" && w.nodeOf(m)?.name === name);
     return {
-      raft_preflight: () => preflight(w, h),
+      raft_preflight: () => preflight(w, host),
       raft_install: ([, version = ""]) => {
-        this.programs.install(h.name, version);
+        this.programs.install(host.name, version);
         return ok;
       },
       raft_first_start: ([, as = "", ...founders]) => {
         if (as === "voter" && by !== undefined) addsVoter(by);
-        const token = h.marks.get("intent")?.get("token") ?? "";
-        h.volume.files.set(FIRST_START, [as, token, ...founders].join(" "));
+        const token = host.marks.get("intent")?.get("token") ?? "";
+        host.volume.files.set(FIRST_START, [as, token, ...founders].join(" "));
         return ok;
       },
       raft_register: viaLeader((leader, name) => {
@@ -204,7 +207,8 @@ class DefaultRaft extends RaftCluster {
       raft_transfer: viaLeader((leader, from) => {
         if (leader.id !== from) return ok;
         // The effect names no successor. The voters take turns, so that `move-leader NODE` always reaches its node.
-        const all = votersOf(leader.members), at = all.findIndex((m) => m.id === from);
+        const all = votersOf(leader.members);
+        const at = all.findIndex((m) => m.id === from);
         const others = [...all.slice(at), ...all.slice(0, at)].filter((m) => m.id !== from);
         const [heir] = others.flatMap((m) => this.inSync(leader, m.id) ?? []);
         if (heir === undefined) return failed("no other voter is in sync");
@@ -212,12 +216,12 @@ class DefaultRaft extends RaftCluster {
         return ok;
       }),
       raft_prepare_successor: ([, ...former]) => {
-        const { disk } = h.volume;
+        const { disk } = host.volume;
         // An earlier try has prepared the data, or has put it in place.
-        if (h.next !== undefined || (disk !== undefined && !former.includes(disk.clusterId))) return ok;
+        if (host.next !== undefined || (disk !== undefined && !former.includes(disk.clusterId))) return ok;
         const log = w.restored ?? (disk?.damage === undefined ? disk?.log : undefined);
         if (log === undefined) return failed("there is no usable data");
-        h.next = { ...successorOf(log, urlOf(h.node), w.random.hex(16)), gaps: disk?.gaps };
+        host.next = { ...successorOf(log, urlOf(host.node), w.random.hex(16)), gaps: disk?.gaps };
         return ok;
       },
     };
@@ -233,15 +237,16 @@ class DefaultRaft extends RaftCluster {
   edit(): boolean {
     return false;
   }
-  async changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
+  async changeByHand(host: Host, mayLose: () => boolean): Promise<void> {
     const { world: w } = this;
-    const record = w.record(), [leader] = w.leaders();
-    const own = record?.find((m) => w.nodeOf(m) === h.node);
+    const record = w.record();
+    const [leader] = w.leaders();
+    const own = record?.find((m) => w.nodeOf(m) === host.node);
     if (!record || !leader || (!own && !this.#registers)) return;
     const mayLeave = own?.role === "learner" ||
       (votersOf(record).length > 2 && own?.id !== leader.id && mayLose());
     const [verb, subject] = own === undefined
-      ? ["register", h.name]
+      ? ["register", host.name]
       : mayLeave
       ? ["remove", own.id]
       : ["transfer", leader.id];

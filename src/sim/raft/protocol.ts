@@ -22,8 +22,8 @@ const ELECTION_MS = 1_000;
 export class Raft extends Elections<Peer, Medium> {
   protected readonly timeoutMs = ELECTION_MS;
 
-  protected mayStand(p: Peer): boolean {
-    return isVoter(p.members, p.id);
+  protected mayStand(peer: Peer): boolean {
+    return isVoter(peer.members, peer.id);
   }
 
   /** The leader of this peer's cluster, if it has a majority and the peer can hear it. */
@@ -147,25 +147,27 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** Pre-vote and vote in one: a voter votes for a candidate that is not behind it, unless it hears a leader. */
-  #stand(p: Peer, up: readonly Peer[], now: number): boolean {
-    if (!this.mayStand(p)) return false;
+  #stand(peer: Peer, up: readonly Peer[], now: number): boolean {
+    if (!this.mayStand(peer)) return false;
     const voters = up.filter((q) =>
-      q !== p && q.disk.realm === p.disk.realm && isVoter(p.members, q.id) && this.linked(p, q)
+      q !== peer && q.disk.realm === peer.disk.realm && isVoter(peer.members, q.id) && this.linked(peer, q)
     );
     const granted = voters.filter((q) =>
       !q.hearing && (q.leads ? q.lostSince !== undefined : now - q.heard >= ELECTION_MS) &&
-      !newer(q.disk.log, p.disk.log) && (q.disk.log === emptyLog || q.members.some((m) => m.id === p.id))
+      !newer(q.disk.log, peer.disk.log) && (q.disk.log === emptyLog || q.members.some((m) =>
+        m.id === peer.id
+      ))
     );
-    if (granted.length + 1 <= votersOf(p.members).length / 2) return false;
-    const term = Math.max(p.disk.term, ...voters.map((q) => q.disk.term)) + 1;
-    const { disk } = p;
+    if (granted.length + 1 <= votersOf(peer.members).length / 2) return false;
+    const term = Math.max(peer.disk.term, ...voters.map((q) => q.disk.term)) + 1;
+    const { disk } = peer;
     disk.term = term;
     disk.log = following(disk.log, term);
-    p.leads = true;
-    p.followers.clear();
-    p.lostSince = undefined;
+    peer.leads = true;
+    peer.followers.clear();
+    peer.lostSince = undefined;
     for (const q of granted) if (q.leads) this.stepDown(q, now);
-    this.medium.elected(p);
+    this.medium.elected(peer);
     return true;
   }
 

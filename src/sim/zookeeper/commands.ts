@@ -23,11 +23,11 @@ const TRIES = 60;
 const IDS_LEFT_OUT = 10;
 const EPOCHS_LEFT_OUT = 1_000;
 
-export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
+export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands {
   const { world: w, consensus: zab } = zk;
   const pause = (low: number, high: number) => w.time.sleep(w.random.int(low, high));
   const soon = delayed(w);
-  const leader = () => session(zk, h)?.leader;
+  const leader = () => session(zk, host)?.leader;
   /** `zk_record`: a session of its own. */
   const record = async (): Promise<List | undefined> => {
     await pause(20, 80);
@@ -35,7 +35,7 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
   };
   /** `zk_role`: read again and again; undefined where it cannot be read. */
   const role = async (id: string): Promise<"participant" | "observer" | "" | undefined> => {
-    for (let tries = 0; tries < TRIES && h.up; tries++) {
+    for (let tries = 0; tries < TRIES && host.up; tries++) {
       const list = await record();
       const found = list?.find((m) => m.id === id);
       if (list !== undefined) {
@@ -45,7 +45,7 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
     }
     return undefined;
   };
-  const reconfig = (wish: Wish) => reconfigure(zk, h, wish, by);
+  const reconfig = (wish: Wish) => reconfigure(zk, host, wish, by);
   /** `set` and `create` of /quorate, through whoever leads. */
   const note = async (text: string): Promise<boolean> => {
     await pause(200, 600);
@@ -55,12 +55,12 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
   /** `zk_over` */
   const over = (version: string): void => {
     const { programs, back } = zk;
-    const failed = version !== programs.former(h.name)
+    const failed = version !== programs.former(host.name)
       ? undefined
-      : back.get(h.name) ?? programs.failed.get(h.name);
-    programs.clean(h.name);
-    back.delete(h.name);
-    if (failed !== undefined) programs.failed.set(h.name, failed);
+      : back.get(host.name) ?? programs.failed.get(host.name);
+    programs.clean(host.name);
+    back.delete(host.name);
+    if (failed !== undefined) programs.failed.set(host.name, failed);
   };
   const keepId = async (ensemble: string, id: string): Promise<Said> => {
     const highest = () => Number(readNote(leader()?.disk.commit.note)?.highest ?? 0);
@@ -71,7 +71,7 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
   };
   const begins = (next: Disk | undefined, lines: readonly string[]): Said => {
     if (next === undefined) return failed("all 255 ids of servers were given");
-    h.next = {
+    host.next = {
       ...next,
       brings: new Map([...pairs(lines), [SERVERS, writeList(next.log.config, zxidOf(next.log))]]),
     };
@@ -86,63 +86,63 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
   };
   const configure = soon(([, , , , , myid = "", ensemble = "", servers = "", ...lines]) => {
     if (!/^\d+$/.test(myid)) return failed("no id was given to this server");
-    setKeys(h, lines);
-    h.env.set(SERVERS, servers.split(" ").join("\n"));
+    setKeys(host, lines);
+    host.env.set(SERVERS, servers.split(" ").join("\n"));
     // Over the data of a server these files only say what they said.
-    h.volume.files.set("quorate-ensemble", ensemble);
-    h.volume.files.set("myid", myid);
+    host.volume.files.set("quorate-ensemble", ensemble);
+    host.volume.files.set("myid", myid);
     // The folder exists again. The data of a server without its log is useless.
-    if (h.volume.disk?.torn === true) h.volume.disk = undefined;
-    h.volume.files.delete("initialize");
+    if (host.volume.disk?.torn === true) host.volume.disk = undefined;
+    host.volume.files.delete("initialize");
     return ok;
   });
 
   const saveSnapshot = async (file: string): Promise<Said> => {
     const list = await record();
-    const server = zk.on(h);
+    const server = zk.on(host);
     if (list === undefined || server === undefined) return failed("the server here serves no read");
-    h.files.set(file, server.disk.commit);
+    host.files.set(file, server.disk.commit);
     return ok;
   };
   return {
-    ...listCommands(zk, h, by, { leader, role, note }),
-    zk_unit: soon(() => loadUnit(h)),
+    ...listCommands(zk, host, by, { leader, role, note }),
+    zk_unit: soon(() => loadUnit(host)),
     zk_super: () => ok,
     zk_stage: soon(() => {
-      h.marks.delete("restart");
-      return stage(h);
+      host.marks.delete("restart");
+      return stage(host);
     }),
-    zk_try: () => preflight(w, h),
+    zk_try: () => preflight(w, host),
     zk_can_tls: () => ok,
     zk_has_netty: () => ok,
     zk_defaults: soon(([, , ...lines]) => {
-      pairs(lines).forEach((value, key) => h.env.has(key) || h.env.set(key, value));
+      pairs(lines).forEach((value, key) => host.env.has(key) || host.env.set(key, value));
       return ok;
     }),
     zk_first_start: ([, , , ...lines]) => {
-      h.marks.set("first", pairs(lines));
+      host.marks.set("first", pairs(lines));
       return ok;
     },
     zk_configure: configure,
     zk_configure_static: async (...args) => {
       const said = await configure(...args);
-      if (said.code === 0 && w.record() !== undefined) judgeWrittenList(zk, h);
+      if (said.code === 0 && w.record() !== undefined) judgeWrittenList(zk, host);
       return said;
     },
     zk_start: soon(async () => {
-      const { disk } = h.volume;
-      disk?.brings?.forEach((value, key) => h.env.set(key, value));
+      const { disk } = host.volume;
+      disk?.brings?.forEach((value, key) => host.env.set(key, value));
       if (disk !== undefined) disk.brings = undefined;
-      const lost = lacksLog(h);
+      const lost = lacksLog(host);
       if (lost !== undefined) return lost;
-      h.unit.enabled = true;
-      return await systemctl(w, h, ["start"]);
+      host.unit.enabled = true;
+      return await systemctl(w, host, ["start"]);
     }),
     zk_ready_disk: soon(async ([, , , , , , , , spec = "", token = "", known = "0", ...lines]) => {
-      if (h.process) return failed("the unit is not stopped");
-      const { disk } = h.volume;
+      if (host.process) return failed("the unit is not stopped");
+      const { disk } = host.volume;
       if (disk === undefined) return failed("there is no data");
-      h.next = undefined;
+      host.next = undefined;
       await pause(2_000, 20_000);
       if (disk.damage !== undefined) return failed("ZooKeeper does not start on a copy of the data");
       const next = successorOf(disk.log, disk.term, spec, token, Number(known), zk.fixed);
@@ -150,58 +150,58 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
     }),
     zk_ready_snapshot: soon(
       async ([, file = "", , , , , , , , spec = "", token = "", known = "0", ...lines]) => {
-        if (h.process) return failed("the unit is not stopped");
-        const kept = h.files.get(file);
+        if (host.process) return failed("the unit is not stopped");
+        const kept = host.files.get(file);
         if (kept === undefined) return failed("cannot unpack the snapshot");
-        h.next = undefined;
+        host.next = undefined;
         await pause(2_000, 20_000);
-        const term = Math.max(kept.term, h.volume.disk?.term ?? 0);
+        const term = Math.max(kept.term, host.volume.disk?.term ?? 0);
         return begins(successorOf(kept, term, spec, token, Number(known), zk.fixed), lines);
       },
     ),
     zk_start_new: soon(async () => {
-      h.volume.files.set("initialize", "");
-      const said = await startNew(w, h);
-      if (said.code !== 0) h.volume.files.delete("initialize");
+      host.volume.files.set("initialize", "");
+      const said = await startNew(w, host);
+      if (said.code !== 0) host.volume.files.delete("initialize");
       return said;
     }),
     zk_set: soon(([, , , ...lines]) => {
-      h.marks.set("restart", new Map());
-      return setKeys(h, lines);
+      host.marks.set("restart", new Map());
+      return setKeys(host, lines);
     }),
     zk_take_back: soon(([, , ...words]) => {
-      words.forEach((word) => h.env.delete(word));
-      return setKeys(h, words.filter((word) => word.includes("=")));
+      words.forEach((word) => host.env.delete(word));
+      return setKeys(host, words.filter((word) => word.includes("=")));
     }),
-    zk_restart: ([, , , at]) => restart(zk, h, at?.includes(":") === true),
+    zk_restart: ([, , , at]) => restart(zk, host, at?.includes(":") === true),
     zk_install: soon(async ([, , , , version = ""]) => {
       await pause(200, 3_000);
-      zk.programs.exchange(h.name, version);
+      zk.programs.exchange(host.name, version);
       return ok;
     }),
     zk_put_back: soon(async ([, , , , , program = ""]) => {
-      const former = zk.programs.former(h.name);
+      const former = zk.programs.former(host.name);
       if (former === undefined) return failed("no other version was installed here");
-      zk.back.set(h.name, program);
+      zk.back.set(host.name, program);
       await pause(200, 3_000);
-      zk.programs.install(h.name, former);
-      const said = lacksLog(h) ?? heldNow(h) ?? await systemctl(w, h, ["restart"]);
+      zk.programs.install(host.name, former);
+      const said = lacksLog(host) ?? heldNow(host) ?? await systemctl(w, host, ["restart"]);
       if (said.code === 0) over(former);
       return said;
     }),
     zk_settle: soon(async ([, , , , , version = ""]) => {
-      if (zk.programs.on(h.name) !== version) {
-        const own = zk.on(h);
+      if (zk.programs.on(host.name) !== version) {
+        const own = zk.on(host);
         if (own === undefined || zk.programs.of(own) !== version) return failed("it runs another version");
         await pause(200, 3_000);
-        zk.programs.install(h.name, version);
-        if (zk.on(h) !== own) return failed("it restarted during the installation");
+        zk.programs.install(host.name, version);
+        if (zk.on(host) !== own) return failed("it restarted during the installation");
       }
       over(version);
       return ok;
     }),
     zk_named: soon(([, , ensemble = "", myid]) => {
-      const { disk } = h.volume;
+      const { disk } = host.volume;
       if (disk === undefined || disk.clusterId !== "") return ok;
       if (disk.memberId !== myid) return failed("it holds the data of another server");
       disk.clusterId = ensemble;

@@ -26,10 +26,10 @@ export function readServer(text: string): RecordedMember | undefined {
 
 export const readList = (text: string): List => text.split(/\s+/).flatMap((line) => readServer(line) ?? []);
 
-export const writeServer = (m: RecordedMember): string =>
-  `server.${m.id}=${m.peerUrls[0]}:${m.role === "voter" ? "participant" : "observer"};0.0.0.0:${
-    /\d+$/.exec(m.clientUrls[0] ?? "")?.[0] ?? ""
-  }`;
+export const writeServer = (member: RecordedMember): string =>
+  `server.${member.id}=${member.peerUrls[0]}:${
+    member.role === "voter" ? "participant" : "observer"
+  };0.0.0.0:${/\d+$/.exec(member.clientUrls[0] ?? "")?.[0] ?? ""}`;
 
 export const writeList = (list: List, version: number): string =>
   [...list.map(writeServer), ...(version === 0 ? [] : [`version=${version.toString(16)}`])].join("\n");

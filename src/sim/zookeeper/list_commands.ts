@@ -24,12 +24,12 @@ export const lacksLog = ({ volume }: Host): Said | undefined =>
     : undefined;
 
 /** `zk_depose`: the server is stopped until another one leads; whether one does. */
-async function depose(zk: ZooKeeper, h: Host, own: Server, forMs: number): Promise<boolean> {
+async function depose(zk: ZooKeeper, host: Host, own: Server, forMs: number): Promise<boolean> {
   const { world: w } = zk;
-  await systemctl(w, h, ["stop"]);
+  await systemctl(w, host, ["stop"]);
   const led = () =>
-    [...zk.peers].some((s) => s.reigns && isVoter(own.list, s.id) && w.linked(h.name, s.host));
-  for (const until = w.time.now + forMs; w.time.now < until && !led() && h.up;) {
+    [...zk.peers].some((s) => s.reigns && isVoter(own.list, s.id) && w.linked(host.name, s.host));
+  for (const until = w.time.now + forMs; w.time.now < until && !led() && host.up;) {
     await w.time.sleep(250);
     zk.catchUp();
   }
@@ -37,17 +37,17 @@ async function depose(zk: ZooKeeper, h: Host, own: Server, forMs: number): Promi
 }
 
 /** `zk_restart`; `spared`: if it leads, another one can. */
-export async function restart(zk: ZooKeeper, h: Host, spared: boolean): Promise<Said> {
-  const not = lacksLog(h) ?? heldNow(h);
+export async function restart(zk: ZooKeeper, host: Host, spared: boolean): Promise<Said> {
+  const not = lacksLog(host) ?? heldNow(host);
   if (not !== undefined) return not;
-  const own = zk.on(h);
-  const pauses = spared && own?.reigns === true && h.unit.enabled;
+  const own = zk.on(host);
+  const pauses = spared && own?.reigns === true && host.unit.enabled;
   if (pauses) {
-    restarts(zk.world, h);
-    await depose(zk, h, own, 3_000);
+    restarts(zk.world, host);
+    await depose(zk, host, own, 3_000);
   }
-  const said = await systemctl(zk.world, h, [pauses ? "start" : "restart"]);
-  if (said.code === 0) h.marks.delete("restart");
+  const said = await systemctl(zk.world, host, [pauses ? "start" : "restart"]);
+  if (said.code === 0) host.marks.delete("restart");
   return said;
 }
 
@@ -58,14 +58,14 @@ interface Reach {
   readonly note: (text: string) => Promise<boolean>;
 }
 
-export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reach): Commands {
+export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: Reach): Commands {
   const { world: w } = zk;
   return {
     zk_near: () => ok,
     zk_servers: async ([, , servers = ""]) => {
       await w.time.sleep(w.random.int(2, 15));
-      h.env.set(SERVERS, servers.split(" ").join("\n"));
-      judgeWrittenList(zk, h);
+      host.env.set(SERVERS, servers.split(" ").join("\n"));
+      judgeWrittenList(zk, host);
       return ok;
     },
     zk_note: async ([, version = "", text = ""]) => {
@@ -79,39 +79,39 @@ export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reac
     },
     zk_reload: async ([, , , id = "", servers = ""]) => {
       await w.time.sleep(w.random.int(50, 300));
-      if (!h.process) return failed("the unit was stopped meanwhile");
-      const own = zk.on(h);
+      if (!host.process) return failed("the unit was stopped meanwhile");
+      const own = zk.on(host);
       const stop = own === undefined || zk.leaderOf(own) === undefined
         ? undefined
         : notSpared(zk, own, id, readList(servers)) ?? notAlike(zk, own, readList(servers));
-      return stop === undefined ? await restart(zk, h, true) : failed(`${stop}: not yet spared`);
+      return stop === undefined ? await restart(zk, host, true) : failed(`${stop}: not yet spared`);
     },
     zk_renew: async () => {
       await w.time.sleep(w.random.int(50, 300));
-      if (!h.process) return failed("the unit was stopped meanwhile");
-      const own = zk.on(h);
-      if (own === undefined || voterText(own.list) !== voterText(readList(h.env.get(SERVERS) ?? ""))) {
-        return await restart(zk, h, false);
+      if (!host.process) return failed("the unit was stopped meanwhile");
+      const own = zk.on(host);
+      if (own === undefined || voterText(own.list) !== voterText(readList(host.env.get(SERVERS) ?? ""))) {
+        return await restart(zk, host, false);
       }
-      h.marks.delete("restart");
+      host.marks.delete("restart");
       return ok;
     },
     zk_anew: async ([, , , seconds = "0"]) => {
       await w.time.sleep(1_000 * Number(seconds) + w.random.int(2, 15));
       zk.catchUp();
-      const own = zk.on(h);
-      return own !== undefined && zk.leaderOf(own) !== undefined ? ok : await restart(zk, h, false);
+      const own = zk.on(host);
+      return own !== undefined && zk.leaderOf(own) !== undefined ? ok : await restart(zk, host, false);
     },
     zk_yield: async () => {
       await w.time.sleep(w.random.int(20, 80));
-      const own = zk.on(h);
+      const own = zk.on(host);
       if (own === undefined || !own.reigns) return ok;
       const stop = notSpared(zk, own, own.id, own.list);
       if (stop !== undefined) return failed(`${stop}: not yet spared`);
-      const lost = lacksLog(h);
+      const lost = lacksLog(host);
       if (lost !== undefined) return lost;
-      const other = await depose(zk, h, own, 15_000);
-      const up = await systemctl(w, h, ["start"]);
+      const other = await depose(zk, host, own, 15_000);
+      const up = await systemctl(w, host, ["start"]);
       return up.code !== 0 || other ? up : failed("no other server came to lead");
     },
   };
@@ -119,8 +119,9 @@ export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reac
 
 /** Others serve, by sessions that this host can open, and hold the new list without it, and each of them its own. */
 function notSpared(zk: ZooKeeper, own: Server, id: string, next: List): string | undefined {
-  const serves = (s: Server) =>
-    s !== own && s.id !== id && zk.world.linked(own.host, s.host) && zk.leaderOf(s) !== undefined;
+  const serves = (server: Server) =>
+    server !== own && server.id !== id && zk.world.linked(own.host, server.host) &&
+    zk.leaderOf(server) !== undefined;
   const up = [...zk.peers].filter((s) =>
     serves(s) && isVoter(s.list, s.id) &&
     [...own.list, ...next].some((m) => m.id === s.id && m.peerUrls.includes(zk.addressOf(s.host)))
@@ -171,9 +172,9 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
 }
 
 /** The list that a host has just been given shares a quorum with each list in use. */
-export function judgeWrittenList(zk: ZooKeeper, h: Host): void {
-  const list = readList(h.env.get(SERVERS) ?? "");
-  judgeLists(zk, `${h.name} gets ${voterText(list)}`, list, list);
+export function judgeWrittenList(zk: ZooKeeper, host: Host): void {
+  const list = readList(host.env.get(SERVERS) ?? "");
+  judgeLists(zk, `${host.name} gets ${voterText(list)}`, list, list);
 }
 
 /** Any majorities of two lists that somebody works with share a server; who is fenced is in none. */

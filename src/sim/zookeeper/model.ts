@@ -26,14 +26,21 @@ import {
 } from "../../../plugins/zookeeper/options.ts";
 
 /** ZooKeeper with these options. */
-export const modelFor = (o: ZooKeeperOptions, on: (node: string) => ZooKeeperOptions): Model => ({
+export const modelFor = (options: ZooKeeperOptions, on: (node: string) => ZooKeeperOptions): Model => ({
   peerUrl: (n) => peerAddress(n, on(n.name)),
   clientUrl: (n) => clientAddress(n, on(n.name)),
   versions: ["3.8.0", "3.9.3"],
-  wanted: wantedOf(o.archives),
-  ...(isStatic(o) ? { fewest: 3 } : {}),
+  wanted: wantedOf(options.archives),
+  ...(isStatic(options) ? { fewest: 3 } : {}),
   members: (world, version) =>
-    new ZooKeeper(world, version, isStatic(o), o, o.dataLogDir !== undefined, o.allowPause === true),
+    new ZooKeeper(
+      world,
+      version,
+      isStatic(options),
+      options,
+      options.dataLogDir !== undefined,
+      options.allowPause === true,
+    ),
 });
 
 export class ZooKeeper extends Cluster<Server> implements Medium {
@@ -80,17 +87,20 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
   addressOf(host: string): string {
     return this.world.model.peerUrl(this.world.host(host).node);
   }
-  listed(s: Server): void {
-    this.world.host(s.host).env.set(SERVERS, writeList(s.list, this.consensus.versionOf(s.list)));
+  listed(server: Server): void {
+    this.world.host(server.host).env.set(
+      SERVERS,
+      writeList(server.list, this.consensus.versionOf(server.list)),
+    );
   }
-  synced(s: Server): void {
-    this.world.host(s.host).volume.disk = s.disk;
-    this.#ran.add(`${s.id} ${this.world.model.peerUrl(this.world.host(s.host).node)}`);
+  synced(server: Server): void {
+    this.world.host(server.host).volume.disk = server.disk;
+    this.#ran.add(`${server.id} ${this.world.model.peerUrl(this.world.host(server.host).node)}`);
   }
-  overwritten(s: Server, leader: Server): void {
+  overwritten(server: Server, leader: Server): void {
     this.world.violate(
       "data of another cluster stays",
-      `${s.host} follows ${leader.host}, and throws the data of ${s.disk.realm} away for that of ${leader.disk.realm}`,
+      `${server.host} follows ${leader.host}, and throws the data of ${server.disk.realm} away for that of ${leader.disk.realm}`,
     );
   }
 
@@ -100,8 +110,9 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     return readList(env.get(SERVERS) ?? "");
   }
   /** `options.allowPause` covers only the restarts that bring another list of a static ensemble into effect. */
-  override mayPause(h: Host): boolean {
-    return this.allowPause && this.fixed && voterText(this.on(h)?.list ?? []) !== voterText(this.stored(h));
+  override mayPause(host: Host): boolean {
+    return this.allowPause && this.fixed &&
+      voterText(this.on(host)?.list ?? []) !== voterText(this.stored(host));
   }
   /** Who has never been in sync may be named in a list all the same. */
   started({ id, peerUrls }: RecordedMember): boolean {
@@ -115,40 +126,40 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     return disk === undefined && files.has("myid") && !marks.has("guard") &&
       ((marks.get("first") ?? env).get("db.autocreate") !== "false" || files.has("initialize"));
   }
-  open(h: Host): Disk | string {
-    const { env, volume } = h;
+  open(host: Host): Disk | string {
+    const { env, volume } = host;
     // datadir.autocreate=false
     if (volume.disk?.torn === true) return "Missing data directory";
     const myid = volume.disk?.memberId ?? volume.files.get("myid");
     // It was read when the process began, however long that has loaded since.
-    if ((h.told ?? env).get("dataDir") === undefined) return "zoo.cfg is missing, or names no dataDir";
+    if ((host.told ?? env).get("dataDir") === undefined) return "zoo.cfg is missing, or names no dataDir";
     if (myid === undefined) return "myid file is missing";
     if (!readList(env.get(SERVERS) ?? "").some((m) => m.id === myid)) {
       return `My id ${myid} not in the peer list`;
     }
-    const votes = this.votesEmpty(h);
+    const votes = this.votesEmpty(host);
     volume.files.delete("initialize");
     const disk = volume.disk ??
-      diskWith(emptyLog, volume.files.get("quorate-ensemble") ?? "", myid, this.realmTold(h));
+      diskWith(emptyLog, volume.files.get("quorate-ensemble") ?? "", myid, this.realmTold(host));
     // Without a vote it has nothing before a leader has brought it up to date.
     if (votes) volume.disk = disk;
     return disk;
   }
-  protected launch(h: Host, disk: Disk): Server {
+  protected launch(host: Host, disk: Disk): Server {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
     const fetch = drawFetchMs(random);
-    const text = h.env.get(SERVERS) ?? "";
+    const text = host.env.get(SERVERS) ?? "";
     const list = this.consensus.read(readList(text), versionIn(text));
     return new Server(
-      h.name,
+      host.name,
       disk,
       time.now + random.int(300, 1_500),
       fetch,
       patience,
       list,
       (own) => this.fixed ? readNote(own.disk.commit.note)?.list : undefined,
-      h.volume.disk === disk,
+      host.volume.disk === disk,
     );
   }
   /** What Quorate writes beside the data; one that was built by hand is told by its first servers. */
@@ -158,38 +169,39 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
 
-  view(h: Host): ServiceView {
-    return viewOf(this, h);
+  view(host: Host): ServiceView {
+    return viewOf(this, host);
   }
   /** Of an ensemble that others built no name lies beside the data; the running server tells it, or else the options. */
   override identity({ name, marks, volume: { disk } }: Host, view?: ServiceView): Identity | undefined {
     if (disk?.clusterId !== "") return disk;
-    const { memberId } = disk, clusterId = readNote(this.options.ensemble)?.name;
+    const { memberId } = disk;
+    const clusterId = readNote(this.options.ensemble)?.name;
     if (view?.identity?.memberId === memberId) return view.identity;
     const isGiven = this.options.unnamedData?.[name] === memberId && !marks.has("latch");
     return isGiven && clusterId !== undefined ? { clusterId, memberId } : undefined;
   }
-  settings(h: Host): Readonly<Record<string, string>> {
-    return Object.fromEntries([...h.env].filter(([key]) => key !== SERVERS));
+  settings(host: Host): Readonly<Record<string, string>> {
+    return Object.fromEntries([...host.env].filter(([key]) => key !== SERVERS));
   }
-  details(h: Host): ZooKeeperDetails {
-    return detailsOf(this, h);
+  details(host: Host): ZooKeeperDetails {
+    return detailsOf(this, host);
   }
-  commands(h: Host, by: RunHistory): Commands {
-    return commandsOf(this, h, by);
+  commands(host: Host, by: RunHistory): Commands {
+    return commandsOf(this, host, by);
   }
   form(nodes: readonly HostNode[]): void {
     form(this, nodes);
   }
-  edit(h: Host): boolean {
-    if (!h.env.has("tickTime")) return false;
-    h.env.set("tickTime", "9999");
+  edit(host: Host): boolean {
+    if (!host.env.has("tickTime")) return false;
+    host.env.set("tickTime", "9999");
     return true;
   }
   override manualTask(refusal: Refusal): ManualTask | undefined {
     return finishingOfList(this, refusal.unblock) ?? removalOfObserver(this, refusal);
   }
-  changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
-    return changeByHand(this, h, mayLose);
+  changeByHand(host: Host, mayLose: () => boolean): Promise<void> {
+    return changeByHand(this, host, mayLose);
   }
 }

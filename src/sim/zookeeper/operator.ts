@@ -12,22 +12,22 @@ import { SERVERS, writeServer } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 
-const lineOf = ({ world: { model } }: ZooKeeper, n: HostNode, id: string, role: "voter" | "learner") =>
-  writeServer({ id, name: "", role, peerUrls: [model.peerUrl(n)], clientUrls: [model.clientUrl(n)] });
+const lineOf = ({ world: { model } }: ZooKeeper, node: HostNode, id: string, role: "voter" | "learner") =>
+  writeServer({ id, name: "", role, peerUrls: [model.peerUrl(node)], clientUrls: [model.clientUrl(node)] });
 
 /** With settings of its own, never seen by a manager; and named soon, unless the manager's config has a name for it. */
 export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
   const { world } = zk;
   const servers = nodes.map((n, i) => lineOf(zk, n, `${i + 1}`, "voter")).join("\n");
   const name = idOf(servers);
-  nodes.forEach((n, i) => {
-    const h = world.host(n.name);
+  nodes.forEach((node, index) => {
+    const h = world.host(node.name);
     h.env.set("dataDir", world.dataDir);
     h.env.set("reconfigEnabled", zk.fixed ? "false" : "true");
     h.env.set("standaloneEnabled", "false");
     h.env.set("tickTime", "2000");
     h.env.set(SERVERS, servers);
-    h.volume.files.set("myid", `${i + 1}`);
+    h.volume.files.set("myid", `${index + 1}`);
     h.volume.files.set("built by hand", name);
     h.unit.enabled = true;
     world.start(h);
@@ -43,7 +43,7 @@ export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
 }
 
 /** Somebody changes the members without telling anybody. */
-export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolean): Promise<void> {
+export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boolean): Promise<void> {
   const { world: w } = zk;
   // Files are not changed behind a manager's back here.
   if (zk.fixed) return;
@@ -54,22 +54,22 @@ export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolea
     w.fault("hand", `${what} ${wish.add ?? wish.remove}`, `another hand: ${what}`);
     await reconfigure(zk, w.host(leader.host), wish, undefined);
   };
-  const own = record.find((m) => m.peerUrls.includes(w.model.peerUrl(h.node)));
+  const own = record.find((m) => m.peerUrls.includes(w.model.peerUrl(host.node)));
   const voters = record.filter((m) => m.role === "voter");
   if (own === undefined) {
     // A server that was removed runs on: nobody would name it anew before it is stopped.
-    if (h.process) return;
+    if (host.process) return;
     // Who gives an id a second time, while data of the first one is left, has two servers of one id.
     const given = [...w.hosts.values()].flatMap(({ own: { disk } }) => disk?.memberId ?? []);
     const id = `${Math.max(0, ...[...record.map((m) => m.id), ...given].map(Number)) + 1}`;
     // Somebody who does not know of observers adds a voter that does not run: while all are well that costs no quorum.
     const asVoter = voters.length > 2 && w.random.percent(40);
     await hand(`adds ${asVoter ? "a participant" : "an observer"}`, {
-      add: lineOf(zk, h.node, id, asVoter ? "voter" : "learner"),
+      add: lineOf(zk, host.node, id, asVoter ? "voter" : "learner"),
     });
   } else if (own.role !== "voter") {
     if (w.random.percent(50)) {
-      await hand("promotes an observer", { add: lineOf(zk, h.node, own.id, "voter") });
+      await hand("promotes an observer", { add: lineOf(zk, host.node, own.id, "voter") });
     } else await hand("removes an observer", { remove: own.id });
   } else if (!zk.started(own) || (voters.length > 2 && mayLose())) {
     await hand("removes a participant", { remove: own.id });
@@ -101,7 +101,8 @@ export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | und
 /** Follows the advice to remove an observer that does not run, and so keeps Quorate from naming the ensemble. */
 export function removalOfObserver(zk: ZooKeeper, { reason }: Refusal): ManualTask | undefined {
   if (zk.fixed || reason?.kind !== "unsupported" || reason.what !== "unnamed") return undefined;
-  const { world: w } = zk, [leader] = w.leaders();
+  const { world: w } = zk;
+  const [leader] = w.leaders();
   const stopped = reason.nodes?.filter((name) => w.hosts.get(name)?.process === false) ?? [];
   const observer = w.record()?.find((m) => m.role !== "voter" && stopped.includes(w.nodeOf(m)?.name ?? ""));
   return leader && observer && {

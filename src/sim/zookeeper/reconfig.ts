@@ -24,13 +24,13 @@ export interface Wish {
 /** Through the server on a host; nobody's `by` is another hand's. It tells the version of the list that it has made. */
 export async function reconfigure(
   zk: ZooKeeper,
-  h: Host,
+  host: Host,
   wish: Wish,
   by: RunHistory | undefined,
 ): Promise<Said> {
   const { world: w } = zk;
   await w.time.sleep(w.random.int(200, 700));
-  const server = zk.on(h);
+  const server = zk.on(host);
   const leader = server === undefined ? undefined : zk.leaderOf(server);
   if (server === undefined || leader === undefined) {
     // A leader that has lost its majority still takes what it is told, and may make it true much later.
@@ -94,9 +94,9 @@ export function judgeId(
   id: string,
   address: string | undefined,
 ): void {
-  const other = [...w.hosts.values()].find((h) =>
-    h.own.disk?.memberId === id && h.own.disk.realm === leader.disk.realm &&
-    w.model.peerUrl(h.node) !== address
+  const other = [...w.hosts.values()].find((host) =>
+    host.own.disk?.memberId === id && host.own.disk.realm === leader.disk.realm &&
+    w.model.peerUrl(host.node) !== address
   );
   if (other !== undefined) w.violate("an id is given once", `${other.name} holds data of server ${id}`);
 }

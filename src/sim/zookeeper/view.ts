@@ -16,8 +16,8 @@ import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 const silent: ServiceView = { ...noAnswer, trouble: "ZooKeeper does not listen yet" };
 
 /** The server on a host, if it serves, and the leader that it serves by. */
-export function session(zk: ZooKeeper, h: Host): Record<"server" | "leader", Server> | undefined {
-  const server = zk.on(h);
+export function session(zk: ZooKeeper, host: Host): Record<"server" | "leader", Server> | undefined {
+  const server = zk.on(host);
   const leader = server === undefined || server.listensAt > zk.world.time.now
     ? undefined
     : zk.leaderOf(server);
@@ -49,10 +49,10 @@ function fingerprintsOf({ world }: ZooKeeper, { host, disk }: Server): readonly 
   return [turn, turn + 1].map((session) => ({ at: `${at}+${session}`, is }));
 }
 
-export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
-  const server = zk.on(h);
+export function viewOf(zk: ZooKeeper, host: Host): ServiceView {
+  const server = zk.on(host);
   if (server === undefined || server.listensAt > zk.world.time.now) return silent;
-  const at = session(zk, h);
+  const at = session(zk, host);
   const follows = server.leads
     ? server.established
     : server.hearing || zk.world.time.now - server.heard < SILENT_MS;
@@ -73,7 +73,7 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
   // It still takes somebody for its leader, or itself: who opens a session waits.
   if (at === undefined) return { ...common, trouble: "no session could be opened in time" };
   const note = noteOf(server);
-  const clusterId = note?.name ?? (server.disk.clusterId || (nameToGet(zk, h, server) ?? ""));
+  const clusterId = note?.name ?? (server.disk.clusterId || (nameToGet(zk, host, server) ?? ""));
   // Whom it follows it knows by the record; that it leads it knows itself.
   const listed = (at.leader === server ? at.leader.list : server.members)
     .find((m) => m.id === at.leader.id && m.role === "voter");
@@ -90,26 +90,27 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
   };
 }
 
-export function detailsOf(zk: ZooKeeper, h: Host): ZooKeeperDetails {
-  const at = session(zk, h);
+export function detailsOf(zk: ZooKeeper, host: Host): ZooKeeperDetails {
+  const at = session(zk, host);
   return {
-    restartDue: h.marks.has("restart") || undefined,
+    restartDue: host.marks.has("restart") || undefined,
     ...(zk.fixed
-      ? listsOf(h, at?.server)
+      ? listsOf(host, at?.server)
       : { listVersion: at && zk.consensus.versionOf(at.server.list).toString(16) }),
-    former: zk.programs.former(h.name),
-    age: isUpgraded(zk, h) ? ageOf(zk.programs, h, zk.world.time.now) : undefined,
-    back: zk.back.get(h.name),
-    failed: zk.programs.failed.get(h.name),
+    former: zk.programs.former(host.name),
+    age: isUpgraded(zk, host) ? ageOf(zk.programs, host, zk.world.time.now) : undefined,
+    back: zk.back.get(host.name),
+    failed: zk.programs.failed.get(host.name),
     highest: at && noteOf(at.server)?.highest,
-    unnamed: (at && nameToGet(zk, h, at.server) !== undefined) || undefined,
+    unnamed: (at && nameToGet(zk, host, at.server) !== undefined) || undefined,
   };
 }
 
 /** It has restarted since another version was installed, or since the way back began. */
-function isUpgraded(zk: ZooKeeper, h: Host): boolean {
-  const server = zk.on(h);
-  return zk.back.has(h.name) || server === undefined || zk.programs.of(server) !== zk.programs.former(h.name);
+function isUpgraded(zk: ZooKeeper, host: Host): boolean {
+  const server = zk.on(host);
+  return zk.back.has(host.name) || server === undefined ||
+    zk.programs.of(server) !== zk.programs.former(host.name);
 }
 
 /** What a static ensemble's server works with, and its files and `/quorate` say. */

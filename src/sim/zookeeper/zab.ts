@@ -113,7 +113,7 @@ export class Zab extends Elections<Server, Medium> {
   /** Leader.isQuorumSynced: a majority of these voters follows and is in sync; observers do not count, silent ones do. */
   inSync(leader: Server, list: List): boolean {
     const { now } = this.medium.world.time;
-    const observes = (s: Server) => leader.list.some((m) => m.id === s.id && m.role !== "voter");
+    const observes = (server: Server) => leader.list.some((m) => m.id === server.id && m.role !== "voter");
     const able = [...this.peers].filter((s) =>
       s === leader || (s.follows === leader && !observes(s) && s.disk.log === leader.disk.log &&
         (this.linked(s, leader) || now - s.heard < SYNC_MS))
@@ -122,27 +122,27 @@ export class Zab extends Elections<Server, Medium> {
   }
 
   /** The lists by which it counts a majority: the one in force, and the one that was proposed last. */
-  #views(s: Server): readonly List[] {
-    const { config } = s.disk.log;
-    if (this.fixed) return [s.list];
-    return this.versionOf(config) > this.versionOf(s.list) ? [s.list, config] : [s.list];
+  #views(server: Server): readonly List[] {
+    const { config } = server.disk.log;
+    if (this.fixed) return [server.list];
+    return this.versionOf(config) > this.versionOf(server.list) ? [server.list, config] : [server.list];
   }
   /** A static server that its own list makes an observer neither votes nor acknowledges, whatever other lists say. */
   #holdsMajority(list: List, servers: readonly Server[]): boolean {
     return majority(list, this.fixed ? servers.filter((s) => isVoter(s.list, s.id)) : servers);
   }
-  #counts(s: Server, id: string): boolean {
-    return this.#views(s).some((list) => isVoter(list, id));
+  #counts(server: Server, id: string): boolean {
+    return this.#views(server).some((list) => isVoter(list, id));
   }
   /** A leader is reached at the address that one's own list has for it. */
-  #reaches(s: Server, leader: Server): boolean {
+  #reaches(server: Server, leader: Server): boolean {
     return !this.fixed ||
-      s.list.some((m) => m.id === leader.id && m.peerUrls.includes(this.medium.addressOf(leader.host)));
+      server.list.some((m) => m.id === leader.id && m.peerUrls.includes(this.medium.addressOf(leader.host)));
   }
-  #takes(s: Server, list: List): void {
-    if (this.fixed || this.versionOf(list) <= this.versionOf(s.list)) return;
-    s.list = list;
-    this.medium.listed(s);
+  #takes(server: Server, list: List): void {
+    if (this.fixed || this.versionOf(list) <= this.versionOf(server.list)) return;
+    server.list = list;
+    this.medium.listed(server);
   }
 
   protected stir(now: number): void {
@@ -170,12 +170,12 @@ export class Zab extends Elections<Server, Medium> {
    * that a majority of this list follows (FastLeaderElection). It does not follow a leader whose epoch is older than the one
    * that it has accepted (Learner.registerWithLeader).
    */
-  #leaderFor(s: Server, leaders: readonly Server[]): Server | undefined {
-    const near = leaders.filter((l) => this.linked(s, l));
-    return near.find((l) => l === s.follows) ??
+  #leaderFor(server: Server, leaders: readonly Server[]): Server | undefined {
+    const near = leaders.filter((l) => this.linked(server, l));
+    return near.find((l) => l === server.follows) ??
       near.find((l) =>
-        this.#counts(s, l.id) && this.#reaches(s, l) && l.disk.term >= s.disk.term &&
-        this.#holdsMajority(s.list, [...this.peers].filter((q) => q === l || q.follows === l))
+        this.#counts(server, l.id) && this.#reaches(server, l) && l.disk.term >= server.disk.term &&
+        this.#holdsMajority(server.list, [...this.peers].filter((q) => q === l || q.follows === l))
       );
   }
 
@@ -251,43 +251,46 @@ export class Zab extends Elections<Server, Medium> {
   }
 
   /** FastLeaderElection: votes go to the newest history, then to the highest id, among those whom the voter's list knows. */
-  #stand(s: Server, up: readonly Server[], now: number): boolean {
+  #stand(server: Server, up: readonly Server[], now: number): boolean {
     const looking = up.filter((q) =>
-      q === s || (!q.leads && !q.hearing && q.votes && now - q.heard >= SILENT_MS / 2)
+      q === server || (!q.leads && !q.hearing && q.votes && now - q.heard >= SILENT_MS / 2)
     );
     const near = (a: Server) =>
       looking.filter((b) => b === a || (this.linked(a, b) && this.#counts(a, b.id) && this.#counts(b, a.id)));
     const votesFor = (a: Server) =>
-      near(a).filter((b) => isVoter(b.list, b.id)).reduce((best, b) => better(b, best) ? b : best, s);
-    const supporters = near(s).filter((q) => votesFor(q) === s);
-    if (votesFor(s) !== s || !this.#views(s).every((list) => this.#holdsMajority(list, supporters))) {
+      near(a).filter((b) => isVoter(b.list, b.id)).reduce((best, b) => better(b, best) ? b : best, server);
+    const supporters = near(server).filter((q) => votesFor(q) === server);
+    if (
+      votesFor(server) !== server ||
+      !this.#views(server).every((list) => this.#holdsMajority(list, supporters))
+    ) {
       return false;
     }
-    const { disk } = s;
+    const { disk } = server;
     disk.term = Math.max(...supporters.map((q) => q.disk.term)) + 1;
-    const newest = !this.fixed && this.versionOf(disk.log.config) > this.versionOf(s.list);
-    const list = newest ? disk.log.config : s.list;
+    const newest = !this.fixed && this.versionOf(disk.log.config) > this.versionOf(server.list);
+    const list = newest ? disk.log.config : server.list;
     disk.log = following(disk.log, disk.term, list);
     if (!this.fixed && this.versionOf(list) === 0) this.#versions.set(list, zxidOf(disk.log));
-    s.leads = true;
-    s.established = false;
-    s.lostSince = undefined;
-    s.follows = undefined;
+    server.leads = true;
+    server.established = false;
+    server.lostSince = undefined;
+    server.follows = undefined;
     for (const q of supporters) {
-      if (q === s || !this.#reaches(q, s)) continue;
-      q.follows = s;
+      if (q === server || !this.#reaches(q, server)) continue;
+      q.follows = server;
       q.disk.term = disk.term;
     }
     return true;
   }
 
-  protected mayStand(s: Server): boolean {
-    return s.votes && isVoter(s.list, s.id);
+  protected mayStand(server: Server): boolean {
+    return server.votes && isVoter(server.list, server.id);
   }
 }
 
 /** A transaction's id: its epoch, and its place. */
-export const zxidOf = (e: Entry): number => e.term * 2 ** 32 + e.index;
+export const zxidOf = (entry: Entry): number => entry.term * 2 ** 32 + entry.index;
 
 const better = (a: Server, b: Server): boolean =>
   newer(a.disk.log, b.disk.log) || (!newer(b.disk.log, a.disk.log) && Number(a.id) > Number(b.id));

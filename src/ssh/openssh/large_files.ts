@@ -85,7 +85,8 @@ export async function uploadFile(
   // The startup files of the login shell may have read some of the input. Then nothing is written.
   const program = `read -r w && [ "$w" = quorate ] && IFS= read -r p && umask 077 && exec cat >"$p"`;
   const { process, kill } = await spawn(`${become ? "sudo -n " : ""}sh -c '${program}'`);
-  const output = process.output(), input = process.stdin.getWriter();
+  const output = process.output();
+  const input = process.stdin.getWriter();
   const write = (bytes: Uint8Array): Promise<boolean> => input.write(bytes).then(() => true, () => false);
   const late = Promise.withResolvers<Reply>();
   const timer = setTimeout(

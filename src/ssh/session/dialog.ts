@@ -18,8 +18,12 @@ export async function openDialog(
   script: string,
   { become }: Manner,
 ): Promise<Dialog | Trouble> {
-  const tag = newTag(), input = dialogInput(tag, script), decoder = new TextDecoder();
-  let next = Promise.withResolvers<string | undefined>(), rest = "", isOver = false;
+  const tag = newTag();
+  const input = dialogInput(tag, script);
+  const decoder = new TextDecoder();
+  let next = Promise.withResolvers<string | undefined>();
+  let rest = "";
+  let isOver = false;
   const stdout = (piece: Uint8Array): void => {
     const lines = (rest + decoder.decode(piece, { stream: true })).split("\n");
     rest = lines.pop()?.slice(-LONGEST_LINE) ?? "";

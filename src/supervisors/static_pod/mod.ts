@@ -103,7 +103,8 @@ function settingsOf({ service, manifest, name, dataDir, argument, binaries }: St
 function read(asks: Asks, { manifest }: StaticPod): UnitReading {
   const lines = asks.unit?.code === 0 ? asks.unit.out.split("\n") : [];
   const get = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
-  const state = get("ActiveState"), enabled = get("UnitFileState") ?? "";
+  const state = get("ActiveState");
+  const enabled = get("UnitFileState") ?? "";
   const facts: UnitFacts = {
     load: state === undefined ? "unknown" : "loaded",
     // A pod that should run and has no process waits for the end of the kubelet's back-off, which takes up to 5 minutes.

@@ -203,7 +203,8 @@ export const etcdAdapter = (
     )),
     "alarm: NOSPACE is refused with the command that helps": onHosts(scenario(
       withSite(Site, async (site, s) => {
-        const host = s.host("leader"), alarm = '{"action":"ACTIVATE","alarm":"NOSPACE"}';
+        const host = s.host("leader");
+        const alarm = '{"action":"ACTIVATE","alarm":"NOSPACE"}';
         const own = (path: string) => `${site.lab.dir}/tls/${host}/${basename(path)}`;
         const tls = hosts.tls
           ? ["--cacert", own(TLS.ca), "--cert", own(TLS.clientCert), "--key", own(TLS.clientKey)]

@@ -36,7 +36,8 @@ const DROP_IN = `${DROP_INS}/format.conf`;
 /** The unit formats an empty disk before each start, as many set-ups do. `how` gives the flags, from the member's ids. */
 const formatsAtStart = (how: (voter: string) => string): Step =>
   withSite(Controllers, async (site, s) => {
-    const host = s.host("follower"), cluster = await site.meta(host, "cluster.id");
+    const host = s.host("follower");
+    const cluster = await site.meta(host, "cluster.id");
     const voter = (await site.memberId(host)).replace(":", `@${site.address(host)}:9093:`);
     const format = `/opt/kafka/bin/kafka-storage.sh format -g -t ${cluster} -c ${site.properties} ${
       how(voter)
@@ -131,7 +132,8 @@ const traps: Scenarios = {
     fault("stopped", "all"),
     hidesFromClients("add"),
     withSite(Controllers, async (site, s) => {
-      const host = s.host("follower"), cluster = await site.meta(host, "cluster.id");
+      const host = s.host("follower");
+      const cluster = await site.meta(host, "cluster.id");
       await s.bed.cause("wiped", host);
       await site.lab.must(
         host,
@@ -228,7 +230,8 @@ export const kafkaAdapter = (version: KafkaVersion): Adapter => ({
   up: (hosts) => ControllersWithBroker.up(`k${Deno.pid}`, hosts, version),
 });
 
-const dedicated = kafkaAdapter("4.4"), { recover: _, ...lacksWithRecovery } = dedicated.lacks;
+const dedicated = kafkaAdapter("4.4");
+const { recover: _, ...lacksWithRecovery } = dedicated.lacks;
 /** The simulator plays `recover` with its opt-in. On real hosts, test/lab/kafka_recovery_test.ts does. */
 export const simulatedKafka: Adapter = {
   ...dedicated,
@@ -257,7 +260,8 @@ const electsIfAdvised = withSite(
   CombinedWithLoad,
   (site, s) =>
     s.bed.until("the wiped node has joined", async () => {
-      const { text } = await s.bed.run(["apply"]), host = s.host("follower");
+      const { text } = await s.bed.run(["apply"]);
+      const host = s.host("follower");
       if (text.includes("kafka-leader-election.sh --election-type unclean")) {
         await site.lab.on(
           host,

@@ -18,7 +18,8 @@ import { unnamedEnsemble } from "./zookeeper_unnamed.ts";
 const ZOO_CFG = "/etc/zookeeper/quorate/zoo.cfg";
 const idOn = async ({ lab }: Ensemble, host: string): Promise<number> =>
   Number(await lab.must(host, `cat ${DATA}/myid`));
-const formerId = (s: Scene, role: string): number => Number.parseInt(s.ids.get(s.host(role)) ?? "");
+const formerId = (scene: Scene, role: string): number =>
+  Number.parseInt(scene.ids.get(scene.host(role)) ?? "");
 
 function adapter(
   membership: "dynamic" | "static",
@@ -140,7 +141,9 @@ export const staticZooKeeper: Adapter = {
       step.fault("crashed", "follower"),
       step.members("leader other fifth"),
       withSite(Ensemble, async (site, s) => {
-        const { lab } = site, host = s.host("fifth"), dir = ZOO_CFG.replace(/[^/]*$/, "");
+        const { lab } = site;
+        const host = s.host("fifth");
+        const dir = ZOO_CFG.replace(/[^/]*$/, "");
         await lab.freshDisk(host);
         await lab.must(host, `mkdir -p ${dir} && echo tickTime=often >${ZOO_CFG}`);
         const others = async () =>

@@ -40,7 +40,8 @@ export const unnamedEnsemble: NonNullable<Adapter["simulator"]["firstContact"]> 
   },
 
   configure(world, options) {
-    const zk = modelIn(world), { ensemble: _, unnamedData: __, ...others } = zk.options;
+    const zk = modelIn(world);
+    const { ensemble: _, unnamedData: __, ...others } = zk.options;
     zk.options = { ...others, ...options };
   },
 };

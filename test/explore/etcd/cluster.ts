@@ -45,7 +45,8 @@ function fleetOf(setUp: Scenario["setUp"]): EtcdFleet {
 
 /** The mount points of the set-up's further disks. */
 export function disksOf(setUp: Scenario["setUp"]): readonly string[] {
-  const { mounted, settings } = merged(setUp), { dataDir, container } = fleetOf(setUp);
+  const { mounted, settings } = merged(setUp);
+  const { dataDir, container } = fleetOf(setUp);
   return [
     ...mounted ? [dataDir] : [],
     ..."wal-dir" in settings ? [LOG_DISK] : [],
@@ -108,7 +109,8 @@ export class EtcdCluster implements Cluster {
   }
 
   async install(): Promise<void> {
-    const { lab } = this, { fleet = "", settings, peers = "http", srv, mounted, login } = this.#setUp;
+    const { lab } = this;
+    const { fleet = "", settings, peers = "http", srv, mounted, login } = this.#setUp;
     await this.#authority?.installAll();
     if (this.#fleet.container !== undefined) await this.#installContainers();
     if (srv) await this.#installDns();
@@ -150,7 +152,8 @@ export class EtcdCluster implements Cluster {
   }
 
   async #installDns(): Promise<void> {
-    const { lab } = this, service = this.#setUp.peers ? "_etcd-server-ssl" : "_etcd-server";
+    const { lab } = this;
+    const service = this.#setUp.peers ? "_etcd-server-ssl" : "_etcd-server";
     const command = `python3 /srv/dns.py ${service} ${DOMAIN} ${
       THREE.map((h) => `${h}=${this.#ip(h)}`).join(" ")
     }`;
@@ -201,7 +204,8 @@ export class EtcdCluster implements Cluster {
    * it fails. The test of the port saves its wait for a member that does not run.
    */
   async #etcdctl(host: string, command: string, seconds = 3): Promise<string | undefined> {
-    const { clients, login } = this.#setUp, pki = this.#authority?.dir;
+    const { clients, login } = this.#setUp;
+    const pki = this.#authority?.dir;
     const port = Number(this.#port(host, "client")).toString(16).toUpperCase().padStart(4, "0");
     const env = {
       GOMAXPROCS: "1",

@@ -62,7 +62,8 @@ export class Authority {
   async installAll(): Promise<void> {
     await Deno.mkdir(this.dir);
     await this.#run(AUTHORITIES, 3_000 * DAY_S);
-    const hosts = this.lab.hosts.map(({ name }) => name), isShared = this.kind === "shared";
+    const hosts = this.lab.hosts.map(({ name }) => name);
+    const isShared = this.kind === "shared";
     // `openssl ca` cannot run twice at once.
     for (const name of isShared ? ["etcd"] : hosts) await this.#sign(name, 365 * DAY_S);
     await Promise.all(hosts.map((host) => this.#install(isShared ? "etcd" : host, host)));

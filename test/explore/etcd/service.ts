@@ -38,7 +38,8 @@ const events: Table = {
   "databases-behind-log": {
     fits: ({ setUp }) => setUp.snapshots === "frequent",
     async happen(scene) {
-      const { lab, cluster } = scene, hosts = scene.members();
+      const { lab, cluster } = scene;
+      const hosts = scene.members();
       if (hosts.some((host) => scene.isDown(host) || !lab.hosts.some(({ name }) => name === host))) {
         throw new Skip("a host is down");
       }

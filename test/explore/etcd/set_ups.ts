@@ -160,7 +160,8 @@ export const allows = (setUp: Scenario["setUp"]): boolean =>
 
 /** All values of a set-up in one entry. */
 export function merged(setUp: Scenario["setUp"]): Entry & { readonly settings: Settings } {
-  const entries = entriesOf(setUp), all: Entry = Object.assign({}, ...entries);
+  const entries = entriesOf(setUp);
+  const all: Entry = Object.assign({}, ...entries);
   const added = entries.filter((one) => !(all.ownTls && one.pki !== undefined));
   return { ...all, settings: Object.assign({}, ...added.map((one) => one.settings)) };
 }

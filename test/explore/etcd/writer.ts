@@ -14,7 +14,9 @@ const REGISTER_PAUSE_MS = 400;
 /** The first tries are short, to get past a dead host. Later ones wait for a slow disk or a busy machine. */
 const ANSWER_MS = { first: 1_000, later: 4_000 };
 
-const urls = Deno.args, tls = Deno.env.get("WRITER_TLS"), password = Deno.env.get("WRITER_PASSWORD");
+const urls = Deno.args;
+const tls = Deno.env.get("WRITER_TLS");
+const password = Deno.env.get("WRITER_PASSWORD");
 const read = (name: string): string => Deno.readTextFileSync(`${tls}/${name}`);
 const connect = (): Deno.HttpClient =>
   Deno.createHttpClient({
@@ -44,7 +46,8 @@ function field(bytes: Uint8Array, number: number): Uint8Array | undefined {
     return value;
   };
   while (at < bytes.length) {
-    const tag = varint(), length = varint();
+    const tag = varint();
+    const length = varint();
     if ((tag & 7) !== 2) continue;
     if (tag >> 3 === number) return bytes.subarray(at, at + length);
     at += length;
@@ -93,7 +96,8 @@ const urlAt = (turn: number): string => urls[turn % urls.length] ?? "";
 
 async function writeKeys(): Promise<never> {
   for (let number = 1, turn = 0, failures = 0;; await sleep(PAUSE_MS)) {
-    const key = `writer/${number}`, ms = failures < 2 * urls.length ? ANSWER_MS.first : ANSWER_MS.later;
+    const key = `writer/${number}`;
+    const ms = failures < 2 * urls.length ? ANSWER_MS.first : ANSWER_MS.later;
     const isAcknowledged = await call(urlAt(turn), "KV/Put", [key, "x"], ms) !== undefined;
     console.log(`${isAcknowledged ? key : "-"} ${Date.now()}`);
     if (isAcknowledged) [number, failures] = [number + 1, 0];
@@ -104,7 +108,8 @@ async function writeKeys(): Promise<never> {
 async function useRegister(): Promise<never> {
   const record = (operation: Operation) => console.error(JSON.stringify(operation));
   for (let turn = 0;; turn++, await sleep(REGISTER_PAUSE_MS)) {
-    const start = performance.now(), url = urlAt(turn);
+    const start = performance.now();
+    const url = urlAt(turn);
     // Five has no common divisor with the number of hosts, so each host gets writes too.
     if (turn % 5 === 0) {
       const answer = await call(url, "KV/Put", ["register", `${turn}`], ANSWER_MS.first);
@@ -113,8 +118,8 @@ async function useRegister(): Promise<never> {
     }
     const answer = await call(url, "KV/Range", ["register"], ANSWER_MS.first);
     if (answer === undefined) continue;
-    const found = field(answer, 2),
-      get = found === undefined ? null : new TextDecoder().decode(field(found, 5));
+    const found = field(answer, 2);
+    const get = found === undefined ? null : new TextDecoder().decode(field(found, 5));
     record({ start, end: performance.now(), does: { get } });
   }
 }

@@ -25,7 +25,9 @@ function faultsOf(expr: string, legend = ""): readonly string[] {
   const query = expr.replaceAll("$service", "a").replaceAll("$__rate_interval", "5m");
   const text = ({ from, to }: { readonly from: number; readonly to: number }): string =>
     query.slice(from, to);
-  const faults: string[] = [], labels = new Set<string>(), groupings: string[][] = [];
+  const faults: string[] = [];
+  const labels = new Set<string>();
+  const groupings: string[][] = [];
   parser.parse(query).iterate({
     enter({ type, node }): void {
       if (type.isError) faults.push("syntax error");

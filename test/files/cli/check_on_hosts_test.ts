@@ -34,7 +34,8 @@ function read(given: Partial<HostFlags>) {
 }
 
 Deno.test("wrong flags of check --on get a clear error", () => {
-  const on = "a,b,c,d", config = "quorate.yaml";
+  const on = "a,b,c,d";
+  const config = "quorate.yaml";
   const wrong: readonly (readonly [Partial<HostFlags>, RegExp])[] = [
     [{ answers: true }, /--answers needs --on/],
     [{ on: "" }, /names no host/],

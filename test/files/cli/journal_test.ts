@@ -47,7 +47,8 @@ emptyFolder.test("routine backups share a line, a failed one does not, and --sin
 });
 
 emptyFolder.test("a refusal after a completed change is not shown as that change's, and may need no operator", async ({ dir, run }) => {
-  const journal = fileJournal(`${dir}/state`), change = { case: "task", subject: "snapshot" };
+  const journal = fileJournal(`${dir}/state`);
+  const change = { case: "task", subject: "snapshot" };
   for (const actionable of [false, true]) {
     const happenings: readonly Happening[] = [
       { event: "changeStarted", ...change, steps: [] },

@@ -52,7 +52,8 @@ export async function inFolder(
     await test({
       dir,
       async run(...args) {
-        let out = "", err = "";
+        let out = "";
+        let err = "";
         const around = aroundNobody(piped((text) => out += text), piped((text) => err += text), dir, own);
         const code = await runLine(args, around);
         return { code, out, err };

@@ -23,7 +23,8 @@ async function interviewed(
 ) {
   await Deno.mkdir(`${dir}/share`, { recursive: true });
   await Deno.writeTextFile(`${dir}/share/.quorate-copies`, "");
-  const left = [...lines], errors: string[] = [];
+  const left = [...lines];
+  const errors: string[] = [];
   const around = aroundNobody(piped(() => {}), piped((text) => errors.push(text)), dir, { HOME: dir });
   const interview = new Interview(
     cliOf({ ...around, ask: () => left.shift() ?? null }),

@@ -27,7 +27,8 @@ Deno.test("a config is looked for in the order of the manual", () => {
 });
 
 Deno.test("the config of the working directory wins over that of the user", async () => {
-  using xdg = tempFolder({ "quorate/quorate.yaml": GOOD }), cwd = tempFolder();
+  using xdg = tempFolder({ "quorate/quorate.yaml": GOOD });
+  using cwd = tempFolder();
   const wanted = { env: { XDG_CONFIG_HOME: xdg.path }, cwd: cwd.path };
   assert.equal((await loadConfig(wanted, configFormat)).config?.path, `${xdg.path}/quorate/quorate.yaml`);
   await Deno.writeTextFile(`${cwd.path}/quorate.yaml`, GOOD);

@@ -69,7 +69,8 @@ Deno.test("a file that was cut off anywhere, or changed anywhere, is named as da
 
 Deno.test("a copy of a member's database is accepted with a caveat, unless it lacks pages", async () => {
   for (const bytes of [older, newer, of36, of37]) {
-    const database = bytes.subarray(0, -32), whole = await readSnapshot(fileOf(bytes));
+    const database = bytes.subarray(0, -32);
+    const whole = await readSnapshot(fileOf(bytes));
     const { caveat, ...sight } = await readSnapshot(fileOf(database));
     assert.deepEqual(sight, whole);
     assert.match(caveat ?? "", /only in the member's log are lost/);

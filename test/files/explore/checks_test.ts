@@ -126,8 +126,10 @@ Deno.test("status must make a claim, and the claim must hold for writes", async 
 });
 
 Deno.test("an incident must open for a lost quorum, and close when all serve but not earlier", async () => {
-  const time = new Date().toISOString(), out = lines({ event: "runEnded", outcome: "quorumLost", time });
-  const lost = { kind: "quorumLost", changes: [], time }, over = { ...lost, kind: "recovery" };
+  const time = new Date().toISOString();
+  const out = lines({ event: "runEnded", outcome: "quorumLost", time });
+  const lost = { kind: "quorumLost", changes: [], time };
+  const over = { ...lost, kind: "recovery" };
   assert.equal(await failed({ out, alerts: [lost, over] }, check.incidentsAreClosed), undefined);
   assert.equal(await failed({ out }, check.incidentsAreClosed), "incident");
   assert.equal(await failed({ out, alerts: [lost] }, check.incidentsAreClosed), "incident");

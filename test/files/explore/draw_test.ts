@@ -5,7 +5,8 @@ import { type Result, summaryOf } from "../../explore/results.ts";
 import { eventsOf, lineOf, scenarioOf } from "../../explore/scenario.ts";
 import { shrink } from "../../explore/shrink.ts";
 
-const drawn = draw(1).take(100).toArray(), lines = drawn.map(lineOf);
+const drawn = draw(1).take(100).toArray();
+const lines = drawn.map(lineOf);
 
 Deno.test("a seed always draws the same scenarios, and all differ", () => {
   assert.deepEqual(draw(1).take(10).map(lineOf).toArray(), lines.slice(0, 10));

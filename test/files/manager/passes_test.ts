@@ -13,7 +13,9 @@ Deno.test("each pass has its own run id, bindings, checks and metrics, over the 
     services: { kv: { plugin: etcd, members: [n1] } } }`;
   const config = parseConfig(text, "q.yaml", configFormat).config ?? assert.fail();
   const composed = compose(config.services.map((service) => ({ config, service })), dir);
-  const events: Event[] = [], runs: Composition[] = [], metrics: string[] = [];
+  const events: Event[] = [];
+  const runs: Composition[] = [];
+  const metrics: string[] = [];
   const manager = new Manager(composed, {
     dir,
     version: "0",

@@ -43,7 +43,8 @@ for (const { name, plugin: pluginName, text } of playbookSources) {
   });
 
   Deno.test(`${name}: the file names the steps of each plan, in their order`, () => {
-    const table = builtInTables[name], plugin = plugins.find((p) => p.name === pluginName);
+    const table = builtInTables[name];
+    const plugin = plugins.find((p) => p.name === pluginName);
     assert.ok(table !== undefined && plugin !== undefined);
     const stepsOfPhase = new Map(
       [...text.matchAll(/^ {2}(\w+), +(\/\/.*\n(?: {3,}\/\/.*\n)*)/gm)].map((

@@ -19,9 +19,9 @@ function after(count: number, services: readonly string[] = ["metadata"], option
 
 function film(run: readonly Happening[], options = quietly): string {
   const live = liveList(options);
-  return events("metadata", run).map((event, i) => {
-    const stays = ink(live.onEvent(event, i * 1000), false);
-    return `=== ${event.event}\n${stays}--- below\n${draw(live, i * 1000 + 500)}`;
+  return events("metadata", run).map((event, index) => {
+    const stays = ink(live.onEvent(event, index * 1000), false);
+    return `=== ${event.event}\n${stays}--- below\n${draw(live, index * 1000 + 500)}`;
   }).join("");
 }
 

@@ -11,7 +11,9 @@ import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { withConfig } from "../cli/run.ts";
 import { cluster, idOf, input, sick, target } from "../../unit/core_samples.ts";
 
-const THREE = "n1 n2 n3", FIVE = "n1 n2 n3 n4 n5", SEVEN = `${FIVE} n6 n7`;
+const THREE = "n1 n2 n3";
+const FIVE = "n1 n2 n3 n4 n5";
+const SEVEN = `${FIVE} n6 n7`;
 const restart = (node: string): Effect => ({ does: "restarts", node });
 const withDown = (names: string, ...down: readonly string[]): Observation =>
   cluster(target(names), names, { members: Object.fromEntries(down.map((node) => [node, sick])) });
@@ -30,7 +32,8 @@ Deno.test("only rules that protect availability have risks, and all of them do",
 });
 
 Deno.test("an acceptance covers neither another node, nor another step, nor a worse state", () => {
-  const shown = withDown(SEVEN, "n7"), seen = accepting(shown, restart("n2"));
+  const shown = withDown(SEVEN, "n7");
+  const seen = accepting(shown, restart("n2"));
   assert.equal(forbidsEffect(seen, restart("n2")), undefined);
   assert.equal(forbidsEffect(seen, restart("n3"))?.rule, "S7");
   assert.equal(forbidsEffect(seen, { does: "removes", member: idOf(seen, "n2") })?.rule, "S7");
@@ -40,7 +43,8 @@ Deno.test("an acceptance covers neither another node, nor another step, nor a wo
 });
 
 Deno.test("S6 may be passed for a restart, but not for a removal, a fence or an upgrade", () => {
-  const seen = accepting(withDown(THREE, "n3"), restart("n2")), [, member] = seen.members;
+  const seen = accepting(withDown(THREE, "n3"), restart("n2"));
+  const [, member] = seen.members;
   assert.equal(forbidsEffect(seen, restart("n2")), undefined);
   const node = target(THREE).nodes[1];
   assert.ok(member && node);
@@ -53,7 +57,8 @@ Deno.test("S6 may be passed for a restart, but not for a removal, a fence or an 
 });
 
 Deno.test("an accepted objection hides no other", () => {
-  const shown = withDown(FIVE, "n5"), { n1 } = shown.nodes;
+  const shown = withDown(FIVE, "n5");
+  const { n1 } = shown.nodes;
   assert.ok(n1);
   const busy = { ...shown, nodes: { ...shown.nodes, n1: { ...n1, otherTool: "kubeadm" } } };
   assert.equal(
@@ -81,9 +86,9 @@ Deno.test("a rolling restart skips an unhealthy member, and each stop is asked f
 });
 
 Deno.test("a removal beyond the limit that stops another unit needs both confirmations", () => {
-  const t = { ...target(THREE), desired: target("n1 n2").desired },
-    seen = cluster(t, THREE),
-    { n3 } = seen.nodes;
+  const t = { ...target(THREE), desired: target("n1 n2").desired };
+  const seen = cluster(t, THREE);
+  const { n3 } = seen.nodes;
   assert.ok(n3);
   const nodes = { ...seen.nodes, n3: { ...n3, unit: { ...n3.unit, dependents: ["patroni.service"] } } };
   const i = input(t, { ...seen, nodes }, { removals: { done: 1, votersAtStart: 4 } });
@@ -91,7 +96,8 @@ Deno.test("a removal beyond the limit that stops another unit needs both confirm
 });
 
 Deno.test("a stop is accepted once", () => {
-  const accepted = new Acceptances(), risk = forbidsEffect(withDown(FIVE, "n5"), restart("n2"))?.risk;
+  const accepted = new Acceptances();
+  const risk = forbidsEffect(withDown(FIVE, "n5"), restart("n2"))?.risk;
   assert.ok(risk);
   accepted.add(risk);
   assert.deepEqual([accepted.spendStopOf("n3"), accepted.spendStopOf("n2"), accepted.risks], [

@@ -40,7 +40,8 @@ Deno.test("no source file is named like a test", () => {
 });
 
 Deno.test("a missing program skips only the files that need it", () => {
-  const [job = assert.fail()] = jobsOf(["shellcheck"]), path = Deno.env.get("PATH") ?? "";
+  const [job = assert.fail()] = jobsOf(["shellcheck"]);
+  const path = Deno.env.get("PATH") ?? "";
   Deno.env.set("PATH", "/nonexistent");
   try {
     assert.equal(runnablePart(job).part, undefined);
@@ -53,12 +54,14 @@ Deno.test("a missing program skips only the files that need it", () => {
   } finally {
     Deno.env.set("PATH", path);
   }
-  const users = programs.flatMap((program) => program.users), names = [...tests, ...groupNames];
+  const users = programs.flatMap((program) => program.users);
+  const names = [...tests, ...groupNames];
   assert.deepEqual(users.filter((user) => !names.some((name) => name.startsWith(user))), [], "gone");
 });
 
 Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
-  const all = jobsOf([], true), known: Readonly<Record<string, number>> = times;
+  const all = jobsOf([], true);
+  const known: Readonly<Record<string, number>> = times;
   assert.deepEqual(all.filter((job) => !groupNames.includes(job.group)), []);
   const seconds = jobsOf([]).map((job) => known[job.name] ?? 0);
   assert.deepEqual(seconds, seconds.toSorted((a, b) => b - a));

@@ -8,7 +8,8 @@ const schema = v.object({ count: v.number() });
 
 Deno.test("a record is written with its folder, only for its owner, and is read back and deleted", async () => {
   using dir = tempFolder();
-  const path = `${dir.path}/folder/record.json`, record = storedRecord(path, schema);
+  const path = `${dir.path}/folder/record.json`;
+  const record = storedRecord(path, schema);
   assert.deepEqual([record.read(), record.holds(undefined)], [{ state: "missing" }, true]);
   await record.write(undefined);
   assert.deepEqual([...Deno.readDirSync(dir.path)], []);

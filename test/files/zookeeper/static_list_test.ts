@@ -96,7 +96,8 @@ Deno.test("who alone still counts one that is gone is given the list: nobody els
   );
 });
 
-const without4 = list(1, 2, 3), with4 = list(1, 2, 3, 4);
+const without4 = list(1, 2, 3);
+const with4 = list(1, 2, 3, 4);
 /** Server 4 has left the record, serves and leads; these still count it. */
 const leftBy = (...late: readonly number[]): Observation => {
   const left = withNode(seenOf([1, 2, 3], without4), "n4", {
@@ -306,7 +307,8 @@ Deno.test("a former server is not stopped while others count it, and nobody is l
 // ---- steps -------------------------------------------------------------------------------------------------------
 
 Deno.test("the cases of a static ensemble keep the order of the rules, and restart the leader last", () => {
-  const three = seenOf([1, 2, 3]), four = seenOf([1, 2, 3, 4]);
+  const three = seenOf([1, 2, 3]);
+  const four = seenOf([1, 2, 3, 4]);
   const dead = unwell(four, "4");
   for (
     const [change, seen] of [
@@ -533,7 +535,8 @@ Deno.test("a leader whose host cannot be reached is not removed, because it cann
 });
 
 Deno.test("the restart that allows `conf` is a repair only if a server has failed (S30)", () => {
-  const words = { [WORDS]: "srvr,conf" }, drift = { settings: { ...words, tickTime: "3000" } };
+  const words = { [WORDS]: "srvr,conf" };
+  const drift = { settings: { ...words, tickTime: "3000" } };
   const marked = (ensemble: Observation) => {
     const { running: _, ...details } = detailsOf(ensemble.nodes["n2"]);
     const seen = withNode(ensemble, "n2", { details });

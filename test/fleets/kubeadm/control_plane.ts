@@ -105,7 +105,8 @@ export class ControlPlane {
   }
 
   async startServer(): Promise<void> {
-    const { lab } = this, pki = `${lab.dir}/pki`;
+    const { lab } = this;
+    const pki = `${lab.dir}/pki`;
     const flags = {
       "etcd-servers": lab.hosts.map((h) => `https://${h.address}:2379`).join(","),
       "etcd-cafile": `${pki}/etcd/ca.crt`,
@@ -173,7 +174,8 @@ export class ControlPlane {
   }
 
   async #request(path: string, body?: object): Promise<string | undefined> {
-    const pki = `${this.lab.dir}/pki`, client = `${pki}/apiserver-kubelet-client`;
+    const pki = `${this.lab.dir}/pki`;
+    const client = `${pki}/apiserver-kubelet-client`;
     const tls = ["--cacert", `${pki}/ca.crt`, "--cert", `${client}.crt`, "--key", `${client}.key`];
     const curl = ["curl", "-fsm", "10", "--noproxy", "*", ...tls];
     const post = body === undefined

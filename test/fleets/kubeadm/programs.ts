@@ -38,7 +38,8 @@ const BUILD = `${ONE_AT_A_TIME}
 
 /** Returns a folder with `kube-apiserver`, and with `host.tar`: the files of a host below /usr/local. */
 export async function providePrograms(): Promise<string> {
-  const to = cached(`kubernetes-${KUBERNETES}`), etcd = laterEtcd("3.5");
+  const to = cached(`kubernetes-${KUBERNETES}`);
+  const etcd = laterEtcd("3.5");
   if (exists(to) || etcd === undefined) return to;
   await etcd.provide();
   console.error(

@@ -78,8 +78,8 @@ export class KubeadmSite extends Theirs {
 
   /** Sets a key below the service, such as `policy.paused`; undefined deletes it. */
   async set(key: string, value: unknown): Promise<void> {
-    const config = parseDocument(await Deno.readTextFile(this.config)),
-      path = ["services", "etcd", ...key.split(".")];
+    const config = parseDocument(await Deno.readTextFile(this.config));
+    const path = ["services", "etcd", ...key.split(".")];
     if (value === undefined) config.deleteIn(path);
     else config.setIn(path, value);
     await Deno.writeTextFile(this.config, config.toString({ lineWidth: 0 }));

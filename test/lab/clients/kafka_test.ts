@@ -32,15 +32,16 @@ Deno.test(
   "brokers keep their records through the replacement of all controllers and a recovery",
   async () => {
     await using site = await Controllers.up("client-kafka", 8, "4.4");
-    const { lab } = site, controllers = [...FIRST, ...LAST];
+    const { lab } = site;
+    const controllers = [...FIRST, ...LAST];
     const ids = Object.fromEntries(controllers.map((host, index) => [host, `${3001 + index}`]));
     using operator = new Operator(site, brokers(site), {
       nodes: [...controllers, "n7"],
       options: { ids, unofficialRecovery: true },
     });
     await operator.types("apply");
-    const cluster = await site.meta("n1", "cluster.id"),
-      first = FIRST.map((host) => `${site.address(host)}:9093`);
+    const cluster = await site.meta("n1", "cluster.id");
+    const first = FIRST.map((host) => `${site.address(host)}:9093`);
     await Promise.all(
       HOSTS.map((host, index) => startBroker(lab, host, { id: index + 1, cluster, controllers: first })),
     );

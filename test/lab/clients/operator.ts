@@ -195,7 +195,8 @@ export class Operator implements Disposable {
 
   /** Restarts one instance after the other. After each, the application must accept a value. */
   async restarts(value: string): Promise<void> {
-    const { lab } = this.site, { hosts, unit } = this.application;
+    const { lab } = this.site;
+    const { hosts, unit } = this.application;
     for (const host of hosts) {
       const invocation = () => lab.must(host, `systemctl show -p InvocationID '${unit}'`);
       const before = await invocation();

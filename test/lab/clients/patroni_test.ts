@@ -73,7 +73,8 @@ async function install(site: Site, host: string): Promise<void> {
 
 /** Runs the manual's example. Only the path of `ssh` differs, so that it uses the lab's keys. */
 async function publishAsDocumented(operator: Operator): Promise<void> {
-  const { lab } = operator.site, { bash } = await operatorShell(lab);
+  const { lab } = operator.site;
+  const { bash } = await operatorShell(lab);
   const page = await Deno.readTextFile(new URL("../../../docs/clients.md", import.meta.url));
   const [onEachHost, restart, ...rest] = shellOf(page).filter(({ heading }) =>
     heading === "Example: Patroni"
@@ -146,7 +147,8 @@ Deno.test(
 
     // The snapshot names a primary that then misses a row, and starts again during the outage.
     await operator.types("backup metadata");
-    const stale = await leaderAt("n4"), primary = otherThan(stale);
+    const stale = await leaderAt("n4");
+    const primary = otherThan(stale);
     await lab.must(stale, "systemctl stop patroni");
     await operator.writes("after-backup", (value) => insert(lab, value));
     await operator.losesDisks(LAST);

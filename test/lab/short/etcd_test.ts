@@ -17,7 +17,8 @@ async function siteWith(file: string): Promise<Site> {
 
 /** Repairs a crashed and a wiped member, and replaces the leader, under a writing client. Returns the members. */
 async function survivesChanges(site: Site): Promise<readonly string[]> {
-  const { lab, data } = site, config = await site.formed(THREE);
+  const { lab, data } = site;
+  const config = await site.formed(THREE);
   await site.mustBeSteady(config, ...THREE);
   const client = await site.client();
   await lab.must("n2", "systemctl stop etcd");
@@ -25,7 +26,8 @@ async function survivesChanges(site: Site): Promise<readonly string[]> {
   await lab.must("n1", `systemctl stop etcd && rm -r ${data}/* && ! systemctl start etcd`);
   await site.converges(config, ...THREE);
 
-  const leader = await site.leader(THREE), members = [...THREE.filter((name) => name !== leader), "n4"];
+  const leader = await site.leader(THREE);
+  const members = [...THREE.filter((name) => name !== leader), "n4"];
   await site.converges(site.config(members), ...members);
   await lab.must(leader, `test -d ${data}.quorate-*/member && test -z "$(ls -A ${data})"`);
   await client.goesOn("after the changes");
@@ -35,7 +37,8 @@ async function survivesChanges(site: Site): Promise<readonly string[]> {
 
 furtherTest("the short form manages a service with learners, whose files show no id", async () => {
   await using site = await siteWith("etcd_plugin.ts");
-  const members = await survivesChanges(site), config = site.config(members);
+  const members = await survivesChanges(site);
+  const config = site.config(members);
   assert.doesNotMatch(await site.prints(config, 0, "backup metadata -v"), /restore the snapshot/);
   assert.match(
     await site.prints(config, 1, "recover metadata --dry-run"),
@@ -51,7 +54,8 @@ furtherTest("the short form manages a service with learners, whose files show no
 
 furtherTest("the short form manages and restores a service that has no cluster id", async () => {
   await using site = await siteWith("unnamed_plugin.ts");
-  const members = await survivesChanges(site), config = site.config(members, { policy: { deadAfter: "3s" } });
+  const members = await survivesChanges(site);
+  const config = site.config(members, { policy: { deadAfter: "3s" } });
   await site.put("n4", "kept", "yes");
   await site.exits(config, 0, "backup metadata");
   await site.lab.each(members.slice(0, 2), `systemctl stop etcd && rm -r ${site.data}/*`);

@@ -167,7 +167,8 @@ Deno.test("a requested upgrade pause is one notice, and keeps no incident open",
 });
 
 Deno.test("a resolve ends when its alert began, which is in the past also if Alertmanager's clock is behind", () => {
-  const since = "2026-01-01T09:00:00.000Z", message = testMessage(["a"], "mg", "2026-01-01T12:00:00.000Z");
+  const since = "2026-01-01T09:00:00.000Z";
+  const message = testMessage(["a"], "mg", "2026-01-01T12:00:00.000Z");
   const [request] = requestsOf("alertmanager", "", { ...message, kind: "recovery", since });
   assert.deepEqual(JSON.stringify(request?.body).match(/(?<="endsAt":")[^"]+/g), [since, since]);
 });
@@ -205,7 +206,8 @@ Deno.test("the alert for a failed afterJoin step has its error, and promises no 
 });
 
 Deno.test("the alert for a change that only writes a latch does not say that a member was reconfigured", async () => {
-  const events: Happening[] = [], { run } = world("n1 n2 n3");
+  const events: Happening[] = [];
+  const { run } = world("n1 n2 n3");
   for (const [name, latchOnly] of [["n1", true], ["n2", false]] as const) {
     const change = { case: "repairConfig", node: host(name), latchOnly } as Change;
     reportStart({ run, emit: (h) => void events.push(h) }, namedChange(change), [])();

@@ -11,7 +11,9 @@ const everything = ["change", "refusal", "failure", "quorumLost", "recovery"] as
 
 /** A manager with its own state directory, and a webhook whose URL contains a secret. */
 function manager(answer: () => Response | Promise<Response> = () => new Response()) {
-  const dir = Deno.makeTempDirSync(), told: Message[] = [], warned: string[] = [];
+  const dir = Deno.makeTempDirSync();
+  const told: Message[] = [];
+  const warned: string[] = [];
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     told.push(await request.json());
     return await answer();
@@ -245,7 +247,8 @@ Deno.test("the manager's own network is one message for all services, and what o
     await all.close();
     return m.told.map(({ kind, services, service }) => `${kind} ${services ?? service}`).sort();
   };
-  const every = { a: cutOff, b: cutOff, c: cutOff }, { steady, refused } = runs;
+  const every = { a: cutOff, b: cutOff, c: cutOff };
+  const { steady, refused } = runs;
   assert.deepEqual(await run(every), ["refusal a,b,c"]);
   assert.match(m.told[0]?.text ?? "", /^a, b, c: no host can be reached\. /);
   assert.deepEqual(await run(every), []);

@@ -25,7 +25,9 @@ const held: Happening = { event: "observed", case: "change", state: "held", quor
 const restart = { case: "restart", subject: "n1,n2" };
 
 function manager() {
-  const dir = Deno.makeTempDirSync(), sent: Message[] = [], textfile = `${dir}/q.prom`;
+  const dir = Deno.makeTempDirSync();
+  const sent: Message[] = [];
+  const textfile = `${dir}/q.prom`;
   const receiver = { isUp: true };
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     const message = await request.json();
@@ -41,7 +43,8 @@ function manager() {
   /** A run whose delayed signals are sent by `pass`. */
   function run() {
     const notifier = signals([config], { dir, host: "mg", version: "1", warn: () => {}, torn: false });
-    const timers: (() => void)[] = [], pending: Promise<unknown>[] = [];
+    const timers: (() => void)[] = [];
+    const pending: Promise<unknown>[] = [];
     const clock = {
       now: () => 0,
       wall: () => 0,
@@ -145,7 +148,8 @@ Deno.test("if the repair fails, one more alert has the cause, and the duration s
 
 Deno.test("a receiver that misses the second alert still gets the end of the outage", async () => {
   await using m = manager();
-  const first = m.run(), second = m.run();
+  const first = m.run();
+  const second = m.run();
   first.at(0, lost);
   await first.settle();
   m.receiver.isUp = false;
@@ -170,7 +174,8 @@ Deno.test("a check that falls into a planned election changes no metric, and sen
 
 Deno.test("a pass that ends late does not replace the metrics of a newer run", async () => {
   await using m = manager();
-  const early = m.run(), newer = m.run();
+  const early = m.run();
+  const newer = m.run();
   early.at(10, held);
   await early.end(10, "steady", "flush");
   newer.at(25, lost, { event: "quorumLost", refusal: outage });

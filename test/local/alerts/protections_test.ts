@@ -31,7 +31,8 @@ const bad = (name: ProtectionName, ...subjects: readonly string[]): Protection =
 const good = (name: ProtectionName): Protection => ({ name, ...working("fine") });
 
 function manager(alerts: Partial<Receivers> = {}, alertAfterMs = 0, services: readonly string[] = ["kv"]) {
-  const dir = Deno.makeTempDirSync(), answer = { status: 200 };
+  const dir = Deno.makeTempDirSync();
+  const answer = { status: 200 };
   let bodies: unknown[] = [];
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     bodies.push(await request.json());

@@ -44,7 +44,8 @@ const refusal = (site: Site) => badAddress(nodeAt(site), seenAt(site), options);
 const advised = (site: Site) =>
   refusal(site)?.remedies?.map((r) => r.do === "set" ? `${r.key} ${r.value}` : r.do);
 
-const STORAGE = "172.29.7.0/24", SSH = "10.0.0.0/24";
+const STORAGE = "172.29.7.0/24";
+const SSH = "10.0.0.0/24";
 
 Deno.test("an address outside the network is refused wherever that is set, and the advised one is accepted", () => {
   const sites: readonly Site[] = [

@@ -31,7 +31,8 @@ const format = { ...defaultInventory("kv"), vars: { id: "{id}" } };
 const provision: Provision = { command: ["true"], folder: "/", timeoutMs: 1_000, inventory: format };
 const configured = { judge: { drift: () => ({ settings: {} }), forbids: () => undefined, provision } };
 const bare: Partial<NodeFacts> = { ...empty, missing: ["etcdctl"] };
-const PROVISION = "task provision on n4", KEY = "task:provision on n4";
+const PROVISION = "task provision on n4";
+const KEY = "task:provision on n4";
 
 /** n3 is dead, and n4 is to replace it. */
 const withN4 = (facts: Partial<NodeFacts>): Over => ({
@@ -75,7 +76,8 @@ Deno.test("the command never runs on a node with data, with a process, or that a
       "refused",
     );
   }
-  const t = target("n1 n2 n3 n4", hosts), seen = cluster(t, three, { nodes: { n4: { fenced: "yes" } } });
+  const t = target("n1 n2 n3 n4", hosts);
+  const seen = cluster(t, three, { nodes: { n4: { fenced: "yes" } } });
   const rules = ["n1", "n4", "n5"].map((node) => forbidsEffect(seen, { does: "provisions", node })?.rule);
   assert.deepEqual(rules, ["S16", undefined, "S16"]);
 });
@@ -90,7 +92,8 @@ Deno.test("the dead member stays while the command fails, is not allowed, or has
   });
   assert.equal(replacing(bare, allowing("add", "remove")), "refused S23");
   assert.equal(replacing(bare, allowing("provision")), PROVISION);
-  const memory = { attempts: {}, done: { [KEY]: 999_000 } }, fenced = { ...bare, fenced: "yes" } as const;
+  const memory = { attempts: {}, done: { [KEY]: 999_000 } };
+  const fenced = { ...bare, fenced: "yes" } as const;
   assert.equal(replacing(fenced, { memory }), "refused node");
   assert.equal(replacing(fenced, { memory: withoutFailures(memory) }), PROVISION);
   assert.equal(replacing(bare, { memory }), PROVISION, "the host was reinstalled");
@@ -206,15 +209,16 @@ Deno.test("the command gets its values as variables, runs in the config's folder
       "pwd; printenv QUORATE_ID QUORATE_ADDRESS LC_ALL; cat $QUORATE_INVENTORY; echo $QUORATE_INVENTORY; exit 7";
     const { config = assert.fail() } = read(`provision: { command: "${line}" }`, folder);
     const { service, target: t } = bind(config, config.services[0] ?? assert.fail());
-    const id = "'$(exit 1); `false`",
-      work = { do: "provision", id, hostname: "h", inventory: "a: 1\n", replaces: undefined } as const;
+    const id = "'$(exit 1); `false`";
+    const work = { do: "provision", id, hostname: "h", inventory: "a: 1\n", replaces: undefined } as const;
     const { action } = provisionSteps(service, host("n4"), work, cluster(t, three)).find((one) =>
       one.id === "provision:n4"
     ) ?? assert.fail();
     assert.ok(action.do === "run");
     const reply = await here(renderCommand(action.command, () => ""), { timeoutMs: 60_000 });
     assert.ok(reply.kind === "exited");
-    const lines = new TextDecoder().decode(reply.stdout).trim().split("\n"), file = lines.pop() ?? "";
+    const lines = new TextDecoder().decode(reply.stdout).trim().split("\n");
+    const file = lines.pop() ?? "";
     assert.deepEqual([reply.code, ...lines], [7, folder, id, "10.0.0.4", "C.UTF-8", "a: 1"]);
     await assert.rejects(Deno.stat(file), Deno.errors.NotFound);
   } finally {

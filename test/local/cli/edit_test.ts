@@ -17,7 +17,8 @@ async function edit(
   const turns = editors.map((text, i) => `${i}) ${text} ;;\n`).join("");
   const count = "n=$(cat turn 2>/dev/null || echo 0); echo $((n + 1)) >turn";
   await write("editor.sh", `${count}\ncd ${dir}\ncase $n in\n${turns}esac\n`);
-  let out = "", err = "";
+  let out = "";
+  let err = "";
   const asked: string[] = [];
   const env = { HOME: dir, QUORATE_STATE: `${dir}/state`, VISUAL: `cd ${dir}; sh editor.sh` };
   const around = aroundNobody(piped((text) => out += text), piped((text) => err += text), dir, env);

@@ -10,7 +10,8 @@ async function sh(script: string): Promise<Extract<Reply, { kind: "exited" }>> {
 }
 
 emptyFolder.test("a file on a node is used only if it has not changed during the download", async ({ dir }) => {
-  const from = `${dir}/a db`, folder = `${dir}/snapshots`;
+  const from = `${dir}/a db`;
+  const folder = `${dir}/snapshots`;
   const download = (changes: number) =>
     downloadFromNode(
       {

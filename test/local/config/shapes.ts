@@ -1,5 +1,5 @@
 /** Configs that grow in one direction. Each shape makes the files of a folder, of a size proportional to `n`. */
-const times = (n: number, one: (i: number) => string, between = ""): string =>
+const times = (n: number, one: (index: number) => string, between = ""): string =>
   Array.from({ length: n }, (_, i) => one(i)).join(between);
 
 const nodes = (n: number, prefix = "h"): string =>
@@ -7,7 +7,7 @@ const nodes = (n: number, prefix = "h"): string =>
 const service = (more = "", members = "n0, n1, n2"): string =>
   `services:\n  s: { plugin: etcd, members: [${members}]${more} }\n`;
 const small = (more = ""): string => `version: 1\n${nodes(3)}${service(more)}`;
-const fleet = (n: number, more: (i: number) => string, prefix = "h"): string =>
+const fleet = (n: number, more: (index: number) => string, prefix = "h"): string =>
   `version: 1\n${nodes(3 * n, prefix)}services:\n` +
   times(
     n,

@@ -35,8 +35,8 @@ count<object>(String.prototype, ["matchAll", "replaceAll", "split"], (text) => S
 
 function workOf(texts: string | readonly string[]): number {
   const before = work;
-  const files = [texts].flat().map((text, i) => {
-    const path = `${i}.yaml`;
+  const files = [texts].flat().map((text, index) => {
+    const path = `${index}.yaml`;
     return { path, text, ...parseConfig(text, path, configFormat) };
   });
   for (const { problems, text, config } of together(files)) {

@@ -70,7 +70,8 @@ Deno.test("in the environment file only the old address is replaced", () => {
     "ETCD_LISTEN_METRICS_URLS=http://10.9.0.11:2381",
     "ETCD_ADVERTISE_CLIENT_URLS=http://10.9.0.11:2379",
   ]);
-  const said = (out: string) => ({ code: 0, out, err: "" }), named = { ...n1, address: "n1.example" };
+  const said = (out: string) => ({ code: 0, out, err: "" });
+  const named = { ...n1, address: "n1.example" };
   const resolving = (to: string): EtcdSettings => ({
     ...moved,
     ...staleKeys({ addresses: said("127.0.1.1\n10.9.0.11\n"), "own-name": said(`${to} STREAM\n`) }, {

@@ -277,7 +277,8 @@ issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.
 
 Deno.test("a comparison asks etcdctl only for the hash if the member answers over HTTP", async () => {
   await using one = await host(() => all);
-  const s = one.service(one.options()), { ask, read } = etcdComparison(one.options());
+  const s = one.service(one.options());
+  const { ask, read } = etcdComparison(one.options());
   const member = voterOn("n1", { id: "c43a67ce07cdef7a" });
   const text = ask({ ...n1, address: "127.0.0.1" }, { ...seeing({}), members: [member] }).replace(
     / 0\n$/,

@@ -88,23 +88,23 @@ exit "$(cat answers/$name.code)"
   options(): EtcdOptions {
     return { ...options, dataDir: this.path("data"), envFile: this.path("etc/env"), clientPort: this.port };
   }
-  service(o: EtcdOptions): Service {
+  service(options: EtcdOptions): Service {
     return service(this, {
       shell: etcdShell,
-      check: (n) => etcdCheck(o, n),
-      read: (asks, n) => readEtcd(asks, n, o),
-      askPeers: (members, from) => etcdAskPeers(o, members, from),
+      check: (n) => etcdCheck(options, n),
+      read: (asks, n) => readEtcd(asks, n, options),
+      askPeers: (members, from) => etcdAskPeers(options, members, from),
       readPeers,
     });
   }
-  async look(o = this.options(), node = n1): Promise<NodeFacts> {
-    const s = this.service(o);
+  async look(options = this.options(), node = n1): Promise<NodeFacts> {
+    const s = this.service(options);
     const { bytes } = await this.sh(checkScript([s], node));
     return readCheck(bytes, s, node, { sentMs: 0, receivedMs: 0 });
   }
   /** The answers of a look, as they came. */
-  async answers(o = this.options()): Promise<Asks> {
-    const s = this.service(o);
+  async answers(options = this.options()): Promise<Asks> {
+    const s = this.service(options);
     const { bytes } = await this.sh(checkScript([s], n1));
     return readAsks(bytes, s) ?? {};
   }

@@ -68,15 +68,16 @@ Deno.test("a format is found in the unit and in its scripts, and no secret leave
   ) {
     const files = { "start.sh": `${script}\n`, "inner.sh": `${tool} format --initial-controllers $ALL\n` };
     const shown = `ExecStartPre={ argv[]=${pre} ; }\nExecStart={ argv[]=/bin/sh $here/start.sh ; }`;
-    const command = await ask(`kafka_start_words unit ${CONFIG}`, files, shown),
-      format = formatIn({ command });
+    const command = await ask(`kafka_start_words unit ${CONFIG}`, files, shown);
+    const format = formatIn({ command });
     assert.deepEqual([format?.source, emptyStart(format, false).does], [source, does], pre + script);
     assert.doesNotMatch(command.out, /secret/);
   }
 });
 
 Deno.test("a format that needs static voters prevents a join, and a restart if it surely fails", async () => {
-  const format = `/k/bin/kafka-storage.sh format -t x -c ${CONFIG}`, always = `${format} --ignore-formatted`;
+  const format = `/k/bin/kafka-storage.sh format -t x -c ${CONFIG}`;
+  const always = `${format} --ignore-formatted`;
   const pre = (command: string, ignores = "no") =>
     `ExecStartPre={ path=${command.split(" ")[0]} ; argv[]=${command} ; ignore_errors=${ignores} }`;
   for (

@@ -23,7 +23,8 @@ export function mockKafka(
 ): MockKafka {
   const at = { hostname: "127.0.0.1", port: 0 };
   const listener = tls === undefined ? Deno.listen(at) : Deno.listenTls({ ...at, ...tls });
-  const requests: string[] = [], served: Promise<void>[] = [];
+  const requests: string[] = [];
+  const served: Promise<void>[] = [];
   async function serve(connection: Deno.Conn): Promise<void> {
     const writer = connection.writable.getWriter();
     let pending = "";

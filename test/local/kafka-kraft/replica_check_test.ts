@@ -63,20 +63,20 @@ async function judgeStop({ topics = { t: [1, 2] }, folders = [], foreign, closes
   const brokers = [one, two];
   using data = tempFolder(Object.fromEntries(folders.map((name) => [`${name}/0.log`, ""])));
 
-  const nodes = brokers.map((_, i): HostNode => ({
-    name: `n${i + 1}`,
+  const nodes = brokers.map((_, index): HostNode => ({
+    name: `n${index + 1}`,
     host: "h",
     address: "127.0.0.1",
     labels: {},
   }));
-  const facts = brokers.map(({ address }, i) => {
+  const facts = brokers.map(({ address }, index) => {
     const settings = {
       "process.roles": "broker,controller",
-      "node.id": `${i + 1}`,
+      "node.id": `${index + 1}`,
       listeners: `PLAINTEXT://${address}`,
       "log.dirs": data.path,
     };
-    return [`n${i + 1}`, { ...sampleNode(`n${i + 1}`), process: "yes", settings }] as const;
+    return [`n${index + 1}`, { ...sampleNode(`n${index + 1}`), process: "yes", settings }] as const;
   });
   const { service } = bound({ plugin: kafkaKraft });
   const seen = { ...cluster(target("n1 n2"), "n1 n2"), nodes: Object.fromEntries(facts) };

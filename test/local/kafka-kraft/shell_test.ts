@@ -53,8 +53,8 @@ Deno.test("a key is replaced with its continued lines, and all other lines stay"
 
 Deno.test("a property is set in its place, and taking it back restores the file", async () => {
   await using host = new Host();
-  const before = "# Maintained by Ansible\na = 1\nnode.id=3 \nlog.dirs=/data\nz=9\n",
-    file = host.write("properties", before);
+  const before = "# Maintained by Ansible\na = 1\nnode.id=3 \nlog.dirs=/data\nz=9\n";
+  const file = host.write("properties", before);
   const run = async (command: string) => {
     assert.equal((await host.sh(`${shellFor(command, shell)}${command}\n`)).err, "");
     return host.read("properties");

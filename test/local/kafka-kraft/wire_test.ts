@@ -5,10 +5,14 @@ import { tempFolder } from "../../unit/temp_folder.ts";
 import captured from "../../unit/kafka-kraft/asks-4.4.0.json" with { type: "json" };
 import { hexOf, intOf, mockKafka, onNode } from "./mock_kafka.ts";
 
-const HEADER = "00000001000771756f7261746500", ANSWER = "0000000100";
-const CLUSTER = "adb9523478d80d2f3766eA", CLUSTER_HEX = `17${hexOf(CLUSTER)}`;
-const N1 = "3001:3175be2f31f0000003001A", N2 = "3002:3175be2f31f0000003002A";
-const N3 = "3003:VdTYIiHLEx592OXoUtaFHw", N3_HEX = "00000bbb55d4d82221cb131e7dd8e5e852d6851f";
+const HEADER = "00000001000771756f7261746500";
+const ANSWER = "0000000100";
+const CLUSTER = "adb9523478d80d2f3766eA";
+const CLUSTER_HEX = `17${hexOf(CLUSTER)}`;
+const N1 = "3001:3175be2f31f0000003001A";
+const N2 = "3002:3175be2f31f0000003002A";
+const N3 = "3003:VdTYIiHLEx592OXoUtaFHw";
+const N3_HEX = "00000bbb55d4d82221cb131e7dd8e5e852d6851f";
 const DESCRIBE = `00370002${HEADER}02135f5f636c75737465725f6d657461646174610200000000000000`;
 
 const answersOf = ({ quorum }: typeof captured.follower): readonly string[] => quorum.out.trim().split("\n");

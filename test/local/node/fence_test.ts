@@ -59,7 +59,8 @@ onHost.test("quorate_pids names a process that the unit runs", async (host) => {
 
 // https://github.com/kubernetes-sigs/kubespray/issues/894
 onHost.test("a script that has the name of the service counts only while the service itself does not run", async (host) => {
-  const script = host.path(`bin/wrapper/${host.process}`), env = { ETCD_DATA_DIR: host.path("data") };
+  const script = host.path(`bin/wrapper/${host.process}`);
+  const env = { ETCD_DATA_DIR: host.path("data") };
   Deno.mkdirSync(host.path("bin/wrapper"), { recursive: true });
   Deno.writeTextFileSync(script, "#!/bin/sh\necho started\nread -r _\n", { mode: 0o755 });
   await using wrapper = new Deno.Command(script, { env, stdin: "piped", stdout: "piped" }).spawn();

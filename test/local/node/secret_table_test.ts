@@ -169,7 +169,8 @@ async function gathered(host: Host, secret: string): Promise<Gathered> {
 
 Deno.test("a host sends no secret for a diagnosis, which still finds the one that differs", async () => {
   await using host = new Host();
-  const own = await gathered(host, "hunter2"), peer = await gathered(host, "hunter3");
+  const own = await gathered(host, "hunter2");
+  const peer = await gathered(host, "hunter3");
   assert.match(own.asks.logs?.out ?? "", /ERROR bad \(hidden\)/);
   const stateOf = (one: Gathered) => hostStateOf(one, new Secrets([]));
   const found = differencesOf({ own: stateOf(own), peers: [stateOf(peer)], errors: "", nowMs: own.nowMs });

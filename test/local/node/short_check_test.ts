@@ -38,7 +38,8 @@ for (const { plugin, example, first, later } of BUDGETS) {
   Deno.test(`the checks of ${plugin} stay within their size`, async () => {
     const path = fileURLToPath(new URL(`../../../examples/${example}.yaml`, import.meta.url));
     const [one, node] = await configured(path, plugin);
-    const full = checkScript([one], node), sent = shortCheckScript([one], node) ?? full;
+    const full = checkScript([one], node);
+    const sent = shortCheckScript([one], node) ?? full;
     assert.ok(sent.length <= first, `the first check has ${sent.length} bytes`);
     assert.ok(full.length <= later, `the full check has ${full.length} bytes`);
     const defined = functionNames(one.shell);

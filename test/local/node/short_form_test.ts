@@ -9,7 +9,8 @@ import { onHost } from "./on_host.ts";
 
 /** Runs a command in which `$dir` is the data directory. */
 function run(host: Host, data: Omit<RaftService["data"], "dir">, command: string): ReturnType<Host["sh"]> {
-  const nothing = () => sh`true`, dir = host.path("data");
+  const nothing = () => sh`true`;
+  const dir = host.path("data");
   const commands = { status: nothing, create: nothing, join: nothing, remove: nothing };
   const names = { name: "short", process: "shortd", unit: "short.service", port: 7000 };
   const plugin = raftService({

@@ -62,7 +62,8 @@ Deno.test("the surveys of Ceph and etcd probe the ports of an unreachable host",
 });
 
 Deno.test("a survey distinguishes a host that answers from one that it cannot test", () => {
-  const n3 = [nodeNamed("n3")], asked = (code: number, err = "") => ({ code, out: "", err });
+  const n3 = [nodeNamed("n3")];
+  const asked = (code: number, err = "") => ({ code, out: "", err });
   const probed = (first: number, second: number) =>
     hostsProbed({ "host.n3.1": asked(first), "host.n3.2": asked(second) }, n3, [1, 2]);
   assert.deepEqual(probed(1, 1), { answering: [] });

@@ -6,7 +6,9 @@ import { shellFor } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../../unit/node/host.ts";
 import { rootTest } from "../../needs.ts";
 
-const USER = 4711, OTHER = 4712, NOBODY = 65533;
+const USER = 4711;
+const OTHER = 4712;
+const NOBODY = 65533;
 
 /** `theirs` belongs to USER, `etc/secret` only to root, and `opt/tool` prints its user. */
 function test(name: string, fn: (host: Host, run: (text: string) => Promise<Ran>) => Promise<void>): void {

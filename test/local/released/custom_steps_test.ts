@@ -38,13 +38,15 @@ for (const [name, change, isOnPath] of folders) {
     using folder = new Author({});
     const create = "mkdir 'my tools' real && echo 'echo ran' >'my tools'/own && chmod -R 755 .";
     assert.equal(outputOf(`${create} && ${change} && echo ready`, folder.dir), "ready\n");
-    const service = serviceWith("etcd", { toolsDir: `${folder.dir}/my tools` }), command = "own; echo $?";
+    const service = serviceWith("etcd", { toolsDir: `${folder.dir}/my tools` });
+    const command = "own; echo $?";
     assert.equal(outputOf(preambleFor(command, service) + command), isOnPath ? "ran\n0\n" : "127\n");
   });
 }
 
 Deno.test("each former name of a shell function has its successor, and passes its arguments on", () => {
-  const zookeeper = serviceWith("zookeeper"), etcd = serviceWith("etcd", { container: true });
+  const zookeeper = serviceWith("zookeeper");
+  const etcd = serviceWith("etcd", { container: true });
   const names = functionNames(`${etcd.shell}\n${zookeeper.shell}`, etcd.supervisor);
   assert.deepEqual([...renamedFunctions.keys()].filter((former) => !names.includes(former)), []);
   const command = "node=n1; zk_untried 'no Java'";
@@ -67,7 +69,8 @@ Deno.test("each shell function of 0.3.0 and 0.4.0 still exists, or is listed in 
 
 Deno.test("a plugin has every shell function that the manual lists", () => {
   const manual = Deno.readTextFileSync(new URL("../../../docs/plugin-checks.md", import.meta.url));
-  const listed = manual.match(/(?<=`)quorate_[a-z]\w+/g) ?? [], names = functionNames("");
+  const listed = manual.match(/(?<=`)quorate_[a-z]\w+/g) ?? [];
+  const names = functionNames("");
   assert.ok(listed.length > 15);
   assert.deepEqual(listed.filter((name) => !names.includes(name)), []);
 });

@@ -26,10 +26,10 @@ const looked: readonly CheckedService[] = [
       ...seen,
       service: "locks",
       state: "lost",
-      members: seen.members.map((m, i) =>
-        i === 2
+      members: seen.members.map((m, index) =>
+        index === 2
           ? { ...m, node: undefined, name: "", role: "learner", health: "unknown", version: undefined }
-          : { ...m, leader: false, health: "unhealthy", version: `3.5.1${i}` }
+          : { ...m, leader: false, health: "unhealthy", version: `3.5.1${index}` }
       ),
       nodes: {
         ...seen.nodes,

@@ -11,7 +11,8 @@ import { etcdOptions } from "../../sim/subject.ts";
 import { cluster, input, target } from "../../unit/core_samples.ts";
 import { Host } from "../../unit/node/host.ts";
 
-const t = target("n1 n2 n3"), KEY = "ETCD_MAX_WALS";
+const t = target("n1 n2 n3");
+const KEY = "ETCD_MAX_WALS";
 const service = etcd.bind({
   name: t.service,
   options: { ...etcdOptions, env: { [KEY]: "9" } },
@@ -76,7 +77,9 @@ Deno.test("a setting that was reverted twice is not written again, unless an ope
     return beforeWrite(memory, service, found.change, reverted, isRetry);
   };
   const round = (memory: Memory, isRetry = false) => afterCheck(write(memory, isRetry), service, t, right);
-  const fresh = { attempts: {} }, twice = round(round(fresh)), stopped = verdict(twice);
+  const fresh = { attempts: {} };
+  const twice = round(round(fresh));
+  const stopped = verdict(twice);
   assert.equal(stopped.kind, "refused");
   assert.match(
     stopped.refusals[0]?.evidence ?? "",

@@ -11,7 +11,8 @@ const result = (name: string, commit: string, day: number, passed = true): Resul
 );
 
 function repository() {
-  const root = Deno.makeTempDirSync(), record = new TestRecord(root);
+  const root = Deno.makeTempDirSync();
+  const record = new TestRecord(root);
   const sh = (script: string): void => {
     const { success, stderr } = new Deno.Command("sh", { args: ["-ec", script], cwd: root }).outputSync();
     assert.ok(success, new TextDecoder().decode(stderr));

@@ -26,7 +26,9 @@ const resultOf = (reply: Awaited<ReturnType<typeof download>>) =>
   "kind" in reply && reply.kind !== "exited" ? reply.kind : reply.code;
 
 Deno.test("a file arrives unchanged in both directions, and each failure is reported", async () => {
-  const dir = await Deno.makeTempDir(), path = `${dir}/it's a file`, pieces: Buffer[] = [];
+  const dir = await Deno.makeTempDir();
+  const path = `${dir}/it's a file`;
+  const pieces: Buffer[] = [];
   try {
     assert.equal(resultOf(await upload(shell(), path)), 0);
     const greeting = shell((command) => `echo welcome; ${command}`);
@@ -48,7 +50,9 @@ Deno.test("a file arrives unchanged in both directions, and each failure is repo
 });
 
 Deno.test("a piece stays unchanged while a slow sink works on it, and the sink's late failure is reported", async () => {
-  const path = await Deno.makeTempFile(), large = randomBytes(5_500_000), pieces: Buffer[] = [];
+  const path = await Deno.makeTempFile();
+  const large = randomBytes(5_500_000);
+  const pieces: Buffer[] = [];
   const pause = () => new Promise((done) => setTimeout(done, 30));
   try {
     await Deno.writeFile(path, large);

@@ -55,9 +55,9 @@ const ways: Readonly<Record<string, (host: Host, path: string) => Promise<string
 
 for (const [name, write] of Object.entries(ways)) {
   test(`${name} refuses a link of another user to a file or folder of root`, async (host) => {
-    const link = prepare(host),
-      file = link("theirs/file", "etc/secret"),
-      folder = link("theirs/folder", "etc");
+    const link = prepare(host);
+    const file = link("theirs/file", "etc/secret");
+    const folder = link("theirs/folder", "etc");
     Deno.symlinkSync(file, host.path("ours"));
     const dangling = link("theirs/dangling", "etc/new");
     for (const path of [file, `${folder}/secret`, `${folder}/new`, dangling, host.path("ours")]) {
@@ -77,7 +77,8 @@ for (const [name, write] of Object.entries(ways)) {
 }
 
 test("a link at the name of the temporary file is not followed", async (host) => {
-  const link = prepare(host), own = host.path("theirs/own");
+  const link = prepare(host);
+  const own = host.path("theirs/own");
   link(`theirs/own.${Deno.pid}.new`, "etc/secret");
   await writeAside(own, "new\n", 0o666);
   assert.equal((Deno.lstatSync(own).mode ?? 0) & 0o777, 0o666);
@@ -91,7 +92,8 @@ test("a link at the name of the temporary file is not followed", async (host) =>
 });
 
 test("a file that is replaced does not land in a folder that a link of another user names", async (host) => {
-  const link = prepare(host), folder = link("theirs/folder", "etc");
+  const link = prepare(host);
+  const folder = link("theirs/folder", "etc");
   const replace = (path: string) =>
     host.sh(`${shellFor("quorate_replace", "")}quorate_replace ${path} 644 1`);
   await assert.rejects(writeAside(`${folder}/quorate.prom`, ""), REFUSED);
@@ -101,7 +103,8 @@ test("a file that is replaced does not land in a folder that a link of another u
 });
 
 test("data directories, ZooKeeper's marker and certificates are not written through a link of the service's user", async (host) => {
-  const link = prepare(host), theirs = host.path("theirs");
+  const link = prepare(host);
+  const theirs = host.path("theirs");
   const run = (command: string) =>
     host.sh(`${shellFor(command, `${zookeeperShell}\n${certificates}`)}${command}`);
   const data = await run(`quorate_data_dir kv.service ${link("theirs/data", "etc/new")}/data`);

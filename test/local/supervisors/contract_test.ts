@@ -20,9 +20,9 @@ function processOn(host: Host): { readonly start: string; readonly stop: string 
   };
 }
 
-async function play(t: Deno.TestContext, host: Host, supervisor: Supervisor): Promise<void> {
+async function play(test: Deno.TestContext, host: Host, supervisor: Supervisor): Promise<void> {
   try {
-    await supervisorContract(t, { service: service(host, { supervisor }), sh: (text) => host.sh(text) });
+    await supervisorContract(test, { service: service(host, { supervisor }), sh: (text) => host.sh(text) });
   } finally {
     await host.sh(`${shellFor("sv_stop", "", supervisor)}sv_stop etcd.service 10`);
   }

@@ -18,7 +18,8 @@ class Node implements AsyncDisposable {
   readonly #kubelet: Promise<void>;
 
   constructor() {
-    const { host } = this, name = host.process;
+    const { host } = this;
+    const name = host.process;
     Deno.copyFileSync("/bin/sleep", host.path(name));
     host.write("manifests/.pod.yaml.disabled", `metadata:\n  name: ${name}\n`);
     host.write("kubelet", "");
@@ -133,7 +134,8 @@ Deno.test("a pod that could not start again is not stopped for a restart or an e
 
 Deno.test("an edit does not overwrite a manifest that another tool writes while the pod stops", async () => {
   await using node = new Node();
-  const { host } = node, live = host.path("manifests/pod.yaml");
+  const { host } = node;
+  const live = host.path("manifests/pod.yaml");
   assert.equal((await node.run("quorate_start pod.yaml")).code, 0);
   const { err } = await node.run(`pod_stop() { pod_move "$1"; echo upgraded >${live}; }\npod_edit sed 1d`);
   assert.match(err, /another tool has written/);
@@ -154,7 +156,8 @@ Deno.test("the log of the former container is no failed start, also if the kubel
   for (const fate of ["is deleted while it is read", "has the time of the manifest"]) {
     await t.step(`it ${fate}`, async () => {
       await using node = new Node();
-      const { host } = node, live = host.path("manifests/pod.yaml");
+      const { host } = node;
+      const live = host.path("manifests/pod.yaml");
       const log = host.write(`log/ns_${host.process}-n1_0a/${host.process}/0.log`, 'T stderr F "600"\n');
       Deno.removeSync(host.path("kubelet"));
       Deno.renameSync(host.path("manifests/.pod.yaml.disabled"), live);
@@ -205,7 +208,8 @@ async function withContainer(node: Node): Promise<(command: string) => Promise<R
 
 Deno.test("tools come from the image, and never from the running container", async () => {
   await using node = new Node();
-  const { host } = node, run = await withContainer(node);
+  const { host } = node;
+  const run = await withContainer(node);
   host.program(
     "ctr",
     `for last; do :; done; case $4 in mount) cp -r ${host.path("image")}/. $last ;; *) rm -r $last/* ;; esac`,
@@ -228,7 +232,8 @@ Deno.test("tools come from the image, and never from the running container", asy
 
 Deno.test("without containerd, tools come from the read-only layers of a static pod, and of no other pod", async () => {
   await using node = new Node();
-  const { host } = node, run = await withContainer(node);
+  const { host } = node;
+  const run = await withContainer(node);
   host.program("ctr", "exit 1");
   const mount = (...layers: readonly string[]) =>
     host.write(

@@ -19,8 +19,8 @@ async function read(shown: string, files: Readonly<Record<string, string>> = {},
   const { success, stdout, stderr } = await new Deno.Command("sh", { args }).output();
   assert.equal(new TextDecoder().decode(stderr), "");
   assert.deepEqual([...Deno.readDirSync(folder.path)].length, Object.keys(files).length, "nothing was run");
-  const [where, cwd, ...lines] = new TextDecoder().decode(stdout).trimEnd().split("\n"),
-    at = lines.indexOf("--");
+  const [where, cwd, ...lines] = new TextDecoder().decode(stdout).trimEnd().split("\n");
+  const at = lines.indexOf("--");
   return success
     ? { where, cwd, variables: lines.slice(0, at).sort(), command: lines.slice(at + 1).join(" ") }
     : undefined;

@@ -194,7 +194,8 @@ for (const membership of ["static", "dynamic"] as const) {
       assert.deepEqual([code, err, host.read("etc/zoo.cfg")], [0, "", before]);
     }
     assert.equal(undoOf(wiped, withNode(seen, "n1", { latch: "none" })), undefined);
-    const key = "ssl.keyStore.password", more = { [key]: "new", "db.autocreate": "false" };
+    const key = "ssl.keyStore.password";
+    const more = { [key]: "new", "db.autocreate": "false" };
     const partial = undoOf(wiped, setting(seen, "n1", { [key]: "former" }), more) ?? assert.fail();
     assert.doesNotMatch(renderCommand(partial.command, () => ""), /former|autocreate/);
   });

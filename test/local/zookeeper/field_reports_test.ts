@@ -12,7 +12,8 @@ const [stopped, electing] = await Promise.all([recorded("stopped"), recorded("no
 const listOf = (...ids: readonly number[]) =>
   answered(ids.map((id, i) => `server.${id}=${nodes[i]?.address}:2888:3888\n`).join(""));
 const latchOf = (id: number) => answered(`quorate=1\nmemberId=${id}\n`);
-const ABSENT = answered("", 1), MYID = `${options.dataDir}/myid`;
+const ABSENT = answered("", 1);
+const MYID = `${options.dataDir}/myid`;
 
 /** The causes that the check of n2 finds, each with its cure. */
 const causes = (asks: Asks): string =>

@@ -101,7 +101,8 @@ Deno.test("a process that has only its log open is one of the service", async ()
 });
 
 Deno.test("what was set aside is listed once, and pruned with its log", async () => {
-  const old = "quorate-20260101T000000Z-abc-3", alone = "quorate-20260201T000000Z-abc-3";
+  const old = "quorate-20260101T000000Z-abc-3";
+  const alone = "quorate-20260201T000000Z-abc-3";
   const newest = "quorate-20260301T000000Z-abc-3";
   await using host = hostWith({
     [`data.${old}/x`]: "",

@@ -26,7 +26,8 @@ export interface LoginServerOptions {
   readonly slow?: boolean;
 }
 
-const NONCE = "bm9uY2U=", REFUSED = -124;
+const NONCE = "bm9uY2U=";
+const REFUSED = -124;
 const md5 = (...parts: readonly (string | Uint8Array)[]) =>
   parts.reduce((hash, part) => hash.update(part), createHash("md5")).digest();
 
@@ -138,7 +139,8 @@ export class LoginServer implements AsyncDisposable {
   /** RFC 2831, with what the server itself knows of the password. */
   #isRight(token: string): boolean {
     const of = (key: string) => new RegExp(`(?:^|,)${key}="?([^",]*)`).exec(token)?.[1] ?? "";
-    const name = nameIn(token), password = this.options.users[name];
+    const name = nameIn(token);
+    const password = this.options.users[name];
     if (password === undefined) return false;
     const secret = md5(md5(`${name}:${of("realm")}:${password}`), `:${NONCE}:${of("cnonce")}`).toString(
       "hex",

@@ -39,15 +39,15 @@ const factsOf = (found: Found) => ({
 /** Three servers of ids 1 to 3, whose nodes tell this. */
 function seenWith(found: Found, n4: Partial<NodeFacts> = {}): Observation {
   const seen = sampleCluster(target, nodes.slice(0, 3));
-  const members = seen.members.map((m, i) => ({
+  const members = seen.members.map((m, index) => ({
     ...m,
-    id: `${i + 1}`,
-    peerUrls: [`10.90.132.1${i + 1}:2888:3888`],
+    id: `${index + 1}`,
+    peerUrls: [`10.90.132.1${index + 1}:2888:3888`],
   }));
-  const told = (name: string, f: NodeFacts): NodeFacts =>
+  const told = (name: string, facts: NodeFacts): NodeFacts =>
     name === "n4"
-      ? { ...f, ...n4 }
-      : { ...f, ...factsOf(found), latch: "none", data: { ...f.data, identity: "unknown" } };
+      ? { ...facts, ...n4 }
+      : { ...facts, ...factsOf(found), latch: "none", data: { ...facts.data, identity: "unknown" } };
   const facts = Object.entries(seen.nodes).map(([name, f]) => [name, told(name, f)] as const);
   return { ...seen, members, nodes: Object.fromEntries(facts) };
 }
@@ -77,8 +77,8 @@ Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks 
 
 Deno.test("a server joins or begins again with znodes that expire where another one has them, or it would delete them", () => {
   const seen = seenWith({ ...named, extendedTypesEnabled: "True" });
-  const written = (o: ZooKeeperOptions, among: Observation, change = add) =>
-    /'?extendedTypesEnabled=\w+/.exec(commandsOf(change, among, o))?.[0];
+  const written = (options: ZooKeeperOptions, among: Observation, change = add) =>
+    /'?extendedTypesEnabled=\w+/.exec(commandsOf(change, among, options))?.[0];
   assert.equal(written(options, seen), "extendedTypesEnabled=true");
   assert.equal(written(options, seenWith(named)), undefined);
   assert.equal(
@@ -99,7 +99,9 @@ Deno.test("a server joins or begins again with znodes that expire where another 
 });
 
 Deno.test("an id that a person gave is written down before its server is latched, or finishes its join", () => {
-  const seen = seenWith(named), third = memberOf(seen, 3), n3 = node("n3");
+  const seen = seenWith(named);
+  const third = memberOf(seen, 3);
+  const n3 = node("n3");
   const byHand = { ...third, id: "4", name: "server.4", node: "n4", role: "learner" } as const;
   const grown = { ...seen, members: [...seen.members, byHand] };
   const latch = { case: "repairConfig", member: third, node: n3, settings: {}, latchOnly: true } as const;
@@ -222,9 +224,9 @@ Deno.test("a server that is recorded at another node's address is told, and noth
 });
 
 Deno.test("a static ensemble is formed with a /quorate that whoever changes it later may write", () => {
-  const named = (o: ZooKeeperOptions): string => {
+  const named = (options: ZooKeeperOptions): string => {
     const { change, seen } = samplesOf(target, "bootstrap")[0] ?? assert.fail();
-    return commandsOf(change, seen, o, "name-ensemble").split(" && ").at(-1) ?? "";
+    return commandsOf(change, seen, options, "name-ensemble").split(" && ").at(-1) ?? "";
   };
   const fixed = { ...options, membership: "static" } as const;
   assert.match(named(fixed), /^zk_name_static \S+ kv zookeeper\.service$/, "its unit tells");
@@ -336,8 +338,8 @@ Deno.test("an ensemble that others built is named with the first latch, once, wh
   const own = { clusterId: "abc", memberId: "2", dataPath: "/d", fsId: "1", voters: [] };
   assert.deepEqual(steps(withNode(seen, "n2", { latch: own })), ["latch:n1"], "n2 had the first latch");
 
-  const stop = (o: Observation, change: Parameters<typeof service.forbids>[0] = latch) =>
-    service.forbids(change, o);
+  const stop = (observation: Observation, change: Parameters<typeof service.forbids>[0] = latch) =>
+    service.forbids(change, observation);
   assert.equal(stop(seen), undefined);
   assert.equal(whatOf(stop(seen, add)), "unnamed");
   assert.equal(whatOf(stop(seen, { ...latch, latchOnly: false })), "unnamed");

@@ -9,14 +9,16 @@ import { cluster, clusterId, holds, input, latch, masked, target } from "../../u
 import { answered, Host } from "../../unit/node/host.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 
-const shared = { newestLog: { first: 1n, last: 9n } }, alone = { newestLog: { first: 10n, last: 12n } };
+const shared = { newestLog: { first: 1n, last: 9n } };
+const alone = { newestLog: { first: 10n, last: 12n } };
 const running = { process: "yes", fenced: "no" } as const;
 
 function starts(disks: readonly Partial<NodeFacts>[], mayWait = true): string {
-  const names = disks.map((_, i) => `n${i + 1}`).join(" "), t = target(names);
-  const facts = disks.map((one, i): readonly [string, Partial<NodeFacts>] => {
-    const id = { clusterId, memberId: `a${i + 1}` };
-    return [`n${i + 1}`, { fenced: "yes", view: undefined, ...holds(id), ...latch(id, names), ...one }];
+  const names = disks.map((_, i) => `n${i + 1}`).join(" ");
+  const t = target(names);
+  const facts = disks.map((one, index): readonly [string, Partial<NodeFacts>] => {
+    const id = { clusterId, memberId: `a${index + 1}` };
+    return [`n${index + 1}`, { fenced: "yes", view: undefined, ...holds(id), ...latch(id, names), ...one }];
   });
   const v = classify({
     ...input(t, cluster(t, "", { nodes: Object.fromEntries(facts), state: "lost" })),
@@ -63,7 +65,8 @@ Deno.test("a member that cannot start is passed over, and so is the log of anoth
 
 Deno.test("the end of a log is found before the space that is allocated ahead", async () => {
   await using host = new Host();
-  const first = 0x100000005n, file = `${host.root}/version-2/log.${first.toString(16)}`;
+  const first = 0x100000005n;
+  const file = `${host.root}/version-2/log.${first.toString(16)}`;
   await Deno.mkdir(`${host.root}/version-2`);
   const read = async () =>
     newestLogIn({

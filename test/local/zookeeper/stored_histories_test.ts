@@ -11,16 +11,20 @@ import { cluster, clusterId, holds, input, latch, masked, target } from "../../u
 import { answered, Host } from "../../unit/node/host.ts";
 import { nodes, options, recorded } from "../../unit/zookeeper/options.ts";
 
-const t = target("n1 n2 n3"), stopped = await recorded("stopped"), ZXID = 0x100000005n;
+const t = target("n1 n2 n3");
+const stopped = await recorded("stopped");
+const ZXID = 0x100000005n;
 
 /** A log with one transaction. */
 function log(session: bigint, size = 32): Uint8Array {
-  const bytes = new Uint8Array(200), view = new DataView(bytes.buffer);
+  const bytes = new Uint8Array(200);
+  const view = new DataView(bytes.buffer);
   view.setUint32(24, size);
   view.setBigUint64(28, session);
   view.setBigUint64(40, ZXID);
   view.setBigUint64(48, 1_700_000_000_000n);
-  let a = 1, b = 0;
+  let a = 1;
+  let b = 0;
   for (const byte of bytes.subarray(28, 28 + size)) b += a += byte;
   view.setUint16(20, b % 65521);
   view.setUint16(22, a % 65521);
@@ -38,9 +42,15 @@ async function disk(bytes: Uint8Array, epoch = "1"): Promise<Partial<NodeFacts>>
 }
 
 function down(...disks: readonly Partial<NodeFacts>[]) {
-  const facts = disks.map((one, i): readonly [string, Partial<NodeFacts>] => {
-    const id = { clusterId, memberId: `a${i + 1}` };
-    return [`n${i + 1}`, { fenced: "yes", view: undefined, ...holds(id), ...latch(id, "n1 n2 n3"), ...one }];
+  const facts = disks.map((one, index): readonly [string, Partial<NodeFacts>] => {
+    const id = { clusterId, memberId: `a${index + 1}` };
+    return [`n${index + 1}`, {
+      fenced: "yes",
+      view: undefined,
+      ...holds(id),
+      ...latch(id, "n1 n2 n3"),
+      ...one,
+    }];
   });
   return cluster(t, "", { nodes: Object.fromEntries(facts), state: "lost" });
 }
@@ -51,7 +61,8 @@ function verdictOn(...disks: readonly Partial<NodeFacts>[]): string {
 }
 
 const keptOut: Partial<NodeFacts> = { ...masked, fenced: "no" };
-const one = await disk(log(1n)), other = await disk(log(2n));
+const one = await disk(log(1n));
+const other = await disk(log(2n));
 
 Deno.test("servers with different transactions under one zxid are not started together", () => {
   assert.equal(verdictOn(one, one, other), "S27");
@@ -79,11 +90,11 @@ Deno.test("recover does not choose between histories, and accepts the operator's
 
 Deno.test("disks with different histories are not tested by a start together", () => {
   const tested = (...disks: readonly Partial<NodeFacts>[]) =>
-    toTestByStart(down(...disks.map((disk, i): Partial<NodeFacts> => ({
+    toTestByStart(down(...disks.map((disk, index): Partial<NodeFacts> => ({
       ...disk,
       fenced: "no",
       unit: { ...masked.unit!, load: "loaded", enabled: "enabled" },
-      data: { ...holds({ clusterId, memberId: `a${i + 1}` }).data!, state: "damaged", suspected: true },
+      data: { ...holds({ clusterId, memberId: `a${index + 1}` }).data!, state: "damaged", suspected: true },
     })))).map(({ node }) => node);
   assert.deepEqual([tested(one, one), tested(one, other)], [["n1", "n2"], ["n1"]]);
 });

@@ -82,7 +82,8 @@ export class Judge {
 
   async #firstScreen(line: string): Promise<Screen> {
     using site = await Site.of(this.scenario, !line.includes("--from"));
-    const { text } = await this.#run(site, line), screen = screenOf(text);
+    const { text } = await this.#run(site, line);
+    const screen = screenOf(text);
     const isComplete = screen.problems.length > 0 && actionOf(screen) !== "";
     this.#expect(isComplete || !site.hasStoppedMember, invariants.shown, `${line}: ${text}`);
     this.screens.push(screen);
@@ -104,7 +105,8 @@ export class Judge {
 
   /** `apply` writes latches and waits, and reports the state at its end. So it is compared with the `status` after it. */
   async #apply(): Promise<void> {
-    using forPlan = await Site.of(this.scenario, true), site = await Site.of(this.scenario, true);
+    using forPlan = await Site.of(this.scenario, true);
+    using site = await Site.of(this.scenario, true);
     const planned = JSON.parse((await this.#run(forPlan, "plan -o json")).text).services[0].changes[0]?.case;
     const applied = await this.#run(site, "apply");
     if (planned !== undefined) {

@@ -34,7 +34,8 @@ function screenLines(text: string): readonly string[] {
 }
 
 export function screenOf(text: string): Screen {
-  const lines = screenLines(text), next = section(lines, "Next");
+  const lines = screenLines(text);
+  const next = section(lines, "Next");
   const isCommand = (line: string): boolean => line.startsWith("quorate ");
   const firstCommand = next.findIndex(isCommand);
   return {

@@ -68,7 +68,8 @@ const VARIANTS: readonly Variant[] = [
 function configOf({ service, seed }: Scenario, size: number): string {
   const members = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const variant = seed % 2 === 0 ? VARIANTS[seed / 2 % VARIANTS.length] : undefined;
-  const nodes = [...members, ...variant?.spares ?? []], policy = { ...variant?.policy, alertAfter: "0s" };
+  const nodes = [...members, ...variant?.spares ?? []];
+  const policy = { ...variant?.policy, alertAfter: "0s" };
   return stringify({
     version: 1,
     nodes: Object.fromEntries(nodes.map((name, at) => [name, { host: `192.0.2.${at + 1}` }])),
@@ -102,7 +103,8 @@ class Process extends Run {
   async complete(command: Promise<number>): Promise<number> {
     let code: number | undefined;
     command.then((exitCode) => code = exitCode);
-    const { time } = this.world, deadline = time.now + 3_600_000;
+    const { time } = this.world;
+    const deadline = time.now + 3_600_000;
     while (code === undefined) {
       await setImmediate();
       assert.ok(
@@ -144,7 +146,8 @@ export class Site implements Disposable {
   }
 
   async #build({ isAdopted }: Scenario): Promise<void> {
-    const { world } = this, { target } = this.#subject;
+    const { world } = this;
+    const { target } = this.#subject;
     const write = (): void => {
       world.write();
       world.time.after(3_000, write);
@@ -172,11 +175,14 @@ export class Site implements Disposable {
 
   /** Runs `quorate` with these arguments, and confirms whatever it asks. */
   async quorate(...args: readonly string[]): Promise<Output> {
-    const { service, target } = this.#subject, id = `${++this.#commands}`;
+    const { service, target } = this.#subject;
+    const id = `${++this.#commands}`;
     const process = new Process(this.world, this.#manager, this.#random.fork(), id, target, () => true);
     process.history.gone = valuesOf(args, "--gone");
     if (args[0] === "rebuild") process.history.rebuilds = args[2];
-    const events: Event[] = [], alerts: Message[] = [], printed: string[] = [];
+    const events: Event[] = [];
+    const alerts: Message[] = [];
+    const printed: string[] = [];
     using _environment = enter({
       service,
       config: this.#config,

@@ -138,7 +138,8 @@ const withoutLog = (
 
 /** What is left of a node's report on its disk, and on the hosts that Quorate cannot reach. */
 export function blindedSurvey(surveyed: Surveyed, { data, log, peers }: Blindness): Surveyed {
-  const answering = peers ? [] : surveyed.answering, failure = data ?? log;
+  const answering = peers ? [] : surveyed.answering;
+  const failure = data ?? log;
   if (failure === undefined) return { ...surveyed, answering };
   return { log: "unknown", why: `the answer is ${failure}`, answering, ready: surveyed.ready ?? "none" };
 }

@@ -29,12 +29,14 @@ export function blindedOutside(outside: Outside, blindnessOf: (node: string) => 
     checks: {
       ...checks,
       async check(service, node, ...rest) {
-        const facts = await checks.check(service, node, ...rest), blindness = blindnessOf(node.name);
+        const facts = await checks.check(service, node, ...rest);
+        const blindness = blindnessOf(node.name);
         if (Object.values(blindness).includes("late")) await clock.sleep(TIMEOUT_MS);
         return blindedFacts(service, node, facts, blindness);
       },
       async survey(service, node, ...rest) {
-        const surveyed = await checks.survey(service, node, ...rest), blindness = blindnessOf(node.name);
+        const surveyed = await checks.survey(service, node, ...rest);
+        const blindness = blindnessOf(node.name);
         return surveyed === undefined || blindness.login ? undefined : blindedSurvey(surveyed, blindness);
       },
       peers: (service, members, from, ...rest) =>

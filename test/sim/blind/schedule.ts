@@ -73,9 +73,11 @@ class Played {
   #isReconfigured = false;
 
   constructor(readonly subject: Subject, seed: number, readonly only: string | undefined) {
-    const random = this.#random = new Random(seed), { target, model, service } = subject;
+    const random = this.#random = new Random(seed);
+    const { target, model, service } = subject;
     const size = random.pick([1, 2, 3, 3, 3, 3, 4, 5].filter((count) => count >= (model.fewest ?? 1))) ?? 3;
-    const desired = target.nodes.slice(0, size), nodes = random.percent(70) ? desired : target.nodes;
+    const desired = target.nodes.slice(0, size);
+    const nodes = random.percent(70) ? desired : target.nodes;
     const policy = { ...target.policy, existing: true, deadAfterMs: 3_000, deadlineMs: 60_000 } as const;
     this.#target = { ...target, nodes, desired, policy };
     this.world = new World(random.fork(), nodes, model, random.pick(model.versions) ?? "", service.dataDir);
@@ -83,7 +85,8 @@ class Played {
   }
 
   async play(): Promise<void> {
-    const { world } = this, random = this.#random;
+    const { world } = this;
+    const random = this.#random;
     world.cluster.form(this.#target.desired);
     this.#write();
     await world.settle(SETTLE_MS);
@@ -118,7 +121,8 @@ class Played {
 
   /** A wrong password or CA affects all nodes alike. Other causes differ from node to node. */
   #blind(): void {
-    const random = this.#random, common = random.percent(50) ? drawBlindness(random) : undefined;
+    const random = this.#random;
+    const common = random.percent(50) ? drawBlindness(random) : undefined;
     const chance = random.pick([50, 100, 100]) ?? 0;
     for (const { name } of this.#target.nodes) {
       this.#blindness.set(name, random.percent(chance) ? common ?? drawBlindness(random) : {});
@@ -127,8 +131,12 @@ class Played {
   }
 
   async #operate(): Promise<void> {
-    const { world } = this, random = this.#random, { service } = this.#target;
-    const said = await this.#statusAndAudit(), truth = this.#truth(), declarable = declarableAsGone(truth);
+    const { world } = this;
+    const random = this.#random;
+    const { service } = this.#target;
+    const said = await this.#statusAndAudit();
+    const truth = this.#truth();
+    const declarable = declarableAsGone(truth);
     const advised = remediesIn(said).flatMap((remedy) => remedy.do === "quorate" ? [remedy.args] : [])
       .filter((args) => valuesOf(args, "--gone").every((node) => declarable.includes(node)));
     const gone = (): readonly string[] =>
@@ -158,7 +166,8 @@ class Played {
   }
 
   async #statusAndAudit(): Promise<Statements> {
-    const { run } = this.#start(), before = this.#truth();
+    const { run } = this.#start();
+    const before = this.#truth();
     const read = async (): Promise<Statements> => {
       const { seen, memory, verdict } = await checkReadOnly(run);
       return statementsOf(inputOf(run, seen, memory, false), verdict, await survey(run, seen));
@@ -172,8 +181,11 @@ class Played {
   }
 
   async #command(args: readonly string[]): Promise<Outcome | undefined> {
-    const { world } = this, { process, run } = this.#start(), before = this.#truth();
-    const turns = this.#members.map(({ turn }) => turn), refusals: Refusal[] = [];
+    const { world } = this;
+    const { process, run } = this.#start();
+    const before = this.#truth();
+    const turns = this.#members.map(({ turn }) => turn);
+    const refusals: Refusal[] = [];
     const emit = (event: Happening): void => {
       process.follow(event);
       if (event.event === "refused") refusals.push(...event.refusals);
@@ -204,7 +216,8 @@ class Played {
   }
 
   #method(args: readonly string[]): RecoveryMethod {
-    const [from] = valuesOf(args, "--from"), judge = args[0] === "restore" ? judgeRestore : judgeRecovery;
+    const [from] = valuesOf(args, "--from");
+    const judge = args[0] === "restore" ? judgeRestore : judgeRecovery;
     const wishes = { gone: valuesOf(args, "--gone"), known: this.#manager.memory, ...from && { from } };
     return {
       judge: (seen, surveyed) => judge(this.#target, seen, surveyed, wishes),

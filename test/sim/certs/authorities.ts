@@ -30,7 +30,8 @@ export interface Issued {
 }
 
 const { keys: nodeKeys } = await newKey();
-const byName = new Map<string, Issued>(), byPem = new Map<string, Issued>();
+const byName = new Map<string, Issued>();
+const byPem = new Map<string, Issued>();
 const caKeys = new Map<CaName, CryptoKeyPair>();
 
 async function sign(name: string, ca: CaName, from: number, until: number, node?: HostNode): Promise<void> {

@@ -17,19 +17,24 @@ import { issuedIn } from "./authorities.ts";
 import { type Clients, replaces } from "./invariants.ts";
 import type { TrustWorld } from "./world.ts";
 
-const RESTART = "certificates-restart", REPLACED = "certificates-replaced", FAILED = "certificates-failed";
+const RESTART = "certificates-restart";
+const REPLACED = "certificates-replaced";
+const FAILED = "certificates-failed";
 const FULL = failed("cannot write: No space left on device");
 
-const isRestarted = (w: TrustWorld, h: Host): boolean =>
-  h.process && w.pki(h.name).starts > Number(h.marks.get(REPLACED)?.get("starts") ?? Infinity);
+const isRestarted = (w: TrustWorld, host: Host): boolean =>
+  host.process && w.pki(host.name).starts > Number(host.marks.get(REPLACED)?.get("starts") ?? Infinity);
 
-export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clients: Clients): Commands {
-  const pki = w.pki(h.name), { leaf } = w, paths = filesOf(w.certificates), { boots } = h;
+export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, clients: Clients): Commands {
+  const pki = w.pki(host.name);
+  const { leaf } = w;
+  const paths = filesOf(w.certificates);
+  const { boots } = host;
   const closed = new Set<string>();
-  const stamp = (starts: number) => h.marks.set(REPLACED, pairs([`starts=${starts}`]));
-  const unmark = () => [RESTART, REPLACED].forEach((mark) => h.marks.delete(mark));
+  const stamp = (starts: number) => host.marks.set(REPLACED, pairs([`starts=${starts}`]));
+  const unmark = () => [RESTART, REPLACED].forEach((mark) => host.marks.delete(mark));
   const tidy = () => {
-    if (!h.marks.has(RESTART)) pki.previous.clear();
+    if (!host.marks.has(RESTART)) pki.previous.clear();
     return ok;
   };
   const loaded = () => {
@@ -37,14 +42,14 @@ export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clie
     return tidy();
   };
   const undo = () => {
-    w.tell(h.name, "puts the previous files back");
+    w.tell(host.name, "puts the previous files back");
     w.count("files are put back");
-    w.changeFiles(h, ({ files, previous }) => {
+    w.changeFiles(host, ({ files, previous }) => {
       for (const [path, file] of previous) file === undefined ? files.delete(path) : files.set(path, file);
       previous.clear();
     });
-    if (h.marks.has(RESTART)) stamp(pki.starts);
-    h.marks.set(FAILED, pairs([`failed=${Math.floor(w.wallMs / 1000)}`]));
+    if (host.marks.has(RESTART)) stamp(pki.starts);
+    host.marks.set(FAILED, pairs([`failed=${Math.floor(w.wallMs / 1000)}`]));
     return ok;
   };
   return {
@@ -54,10 +59,10 @@ export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clie
         if (pki.room-- <= 0) return FULL;
         pki.newKey = w.random.int(1, 1e9);
       }
-      return { code: 0, out: h.name };
+      return { code: 0, out: host.name };
     },
     certs_begin: () => {
-      if (isRestarted(w, h)) loaded();
+      if (isRestarted(w, host)) loaded();
       pki.staged.clear();
       return tidy();
     },
@@ -81,20 +86,20 @@ export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clie
       }
       if (until !== undefined) {
         stamp(Infinity);
-        h.marks.set(RESTART, pairs([`restart=${until}`, `loaded=${cas}`]));
+        host.marks.set(RESTART, pairs([`restart=${until}`, `loaded=${cas}`]));
       }
       for (const path of paths) {
         const file = pki.staged.get(path);
         if (file === undefined) continue;
         await w.time.sleep(w.random.int(2, 40));
-        if (!h.up || h.boots !== boots) return failed("the host has lost its power");
-        w.tell(h.name, `${path} now has ${file.certificates.map(({ ca }) => ca).join(", ") || "a key"}`);
-        replaces(w, h, by, clients, ({ files }) => files.set(path, file));
+        if (!host.up || host.boots !== boots) return failed("the host has lost its power");
+        w.tell(host.name, `${path} now has ${file.certificates.map(({ ca }) => ca).join(", ") || "a key"}`);
+        replaces(w, host, by, clients, ({ files }) => files.set(path, file));
         pki.staged.delete(path);
         if (path === leaf.key) pki.newKey = undefined;
       }
-      h.marks.delete(FAILED);
-      if (!h.process) unmark();
+      host.marks.delete(FAILED);
+      if (!host.process) unmark();
       else if (until !== undefined) stamp(pki.starts);
       return ok;
     },
@@ -102,36 +107,37 @@ export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clie
     certs_loaded: loaded,
     certs_undo: undo,
     certs_take_back: () => ({ ...undo(), ...failed("the previous files were put back") }),
-    certs_still_starting: () => h.process ? ok : failed("it has not started"),
+    certs_still_starting: () => host.process ? ok : failed("it has not started"),
     certs_note_port: ([, port = ""]) => {
-      if (!h.peer?.ready) closed.add(port);
+      if (!host.peer?.ready) closed.add(port);
       return ok;
     },
     certs_prove: ([, port = ""]) => {
-      const [used, disk] = [w.inUse(h.name), w.onDisk(h.name)];
-      const works = h.peer !== undefined && used.own === disk.own && w.handshake(h.name, h.name, used, disk);
+      const [used, disk] = [w.inUse(host.name), w.onDisk(host.name)];
+      const works = host.peer !== undefined && used.own === disk.own &&
+        w.handshake(host.name, host.name, used, disk);
       return works || closed.has(port) ? ok : failed(`a new connection to ${port} fails`);
     },
   };
 }
 
-function withFiles(w: TrustWorld, h: Host, facts: NodeFacts): NodeFacts {
-  const pki = w.pki(h.name);
+function withFiles(w: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
+  const pki = w.pki(host.name);
   const output = [
-    `pid=${h.process ? 1 : ""}`,
+    `pid=${host.process ? 1 : ""}`,
     ...[RESTART, FAILED, "certificates-rotation"].flatMap((mark) =>
-      [...h.marks.get(mark) ?? []].map(([key, value]) => `${key}=${value}`)
+      [...host.marks.get(mark) ?? []].map(([key, value]) => `${key}=${value}`)
     ),
     ...[...pki.files].flatMap(([path, { key, certificates }]) => [
       path,
       ...key === undefined ? [] : ["key"],
       ...certificates.map(({ pem }) => pem),
     ]),
-    ...isRestarted(w, h) ? ["restarted=yes"] : [],
+    ...isRestarted(w, host) ? ["restarted=yes"] : [],
   ].join("\n");
   // etcd is checked over TLS, with the files on the disk. ZooKeeper has a plain client port here.
   const isDeaf = w.certificates.reloads && facts.view !== undefined &&
-    !w.handshake(h.name, h.name, w.inUse(h.name), w.onDisk(h.name));
+    !w.handshake(host.name, host.name, w.inUse(host.name), w.onDisk(host.name));
   return {
     ...facts,
     tasks: { [CERTIFICATES]: output },

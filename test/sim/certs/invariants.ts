@@ -38,10 +38,11 @@ export function replaces(
   clients: Clients,
   change: (pki: Pki) => void,
 ): void {
-  const { name } = host, voters = w.voters();
+  const { name } = host;
+  const voters = w.voters();
   // Nobody can know the clock of a host that is not checked, and that of a stopped member matters only once it runs.
-  const isJudged = (h: Host): boolean =>
-    w.pki(h.name).clockBehindMs === 0 || (h.process && !by.missed.has(h.name) && known(w));
+  const isJudged = (host: Host): boolean =>
+    w.pki(host.name).clockBehindMs === 0 || (host.process && !by.missed.has(host.name) && known(w));
   const others = voters.includes(host) ? voters.filter((h) => h !== host && isJudged(h)) : [];
   const [trusted, before, couldStart] = [trustOf(w, host, others), w.onDisk(name), !w.cannotStart(name)];
   w.changeFiles(host, change);
@@ -69,7 +70,8 @@ export function replaces(
 /** A run is about to restart a member. */
 export function restarts(w: TrustWorld, host: Host): void {
   const voters = w.voters();
-  const isMajority = (test: (h: Host) => boolean): boolean => 2 * voters.filter(test).length > voters.length;
+  const isMajority = (test: (host: Host) => boolean): boolean =>
+    2 * voters.filter(test).length > voters.length;
   if (host.process && !w.isValid(w.onDisk(host.name))) {
     w.violate("no member is restarted with expired files", host.name);
   }
@@ -101,14 +103,18 @@ export function unconverged(
   w.cluster.catchUp();
   const voters = w.voters();
   if (voters.length !== size) return `there are ${voters.length} voters`;
-  return voters.flatMap((h) => {
-    const [disk, used] = [w.onDisk(h.name), w.inUse(h.name)];
+  return voters.flatMap((host) => {
+    const [disk, used] = [w.onDisk(host.name), w.inUse(host.name)];
     const trusted = used.cas.filter(({ until }) => until > w.wallMs).map(({ ca }) => ca).sort().join();
-    if (h.peer === undefined || w.cluster.leaderOf(h.peer) === undefined) return `${h.name} does not serve`;
-    if (!w.isValid(used) || used.own !== disk.own) return `${h.name} has not loaded valid files`;
-    if (trusted !== cas.toSorted().join()) return `${h.name} trusts ${trusted}`;
+    if (host.peer === undefined || w.cluster.leaderOf(host.peer) === undefined) {
+      return `${host.name} does not serve`;
+    }
+    if (!w.isValid(used) || used.own !== disk.own) return `${host.name} has not loaded valid files`;
+    if (trusted !== cas.toSorted().join()) return `${host.name} trusts ${trusted}`;
     if (signer === undefined) return [];
-    if (used.own?.ca !== signer) return `${h.name} presents a certificate of ${used.own?.ca}`;
-    return 3 * (used.own.until - w.wallMs) < used.own.until - used.own.from ? `${h.name} is not renewed` : [];
+    if (used.own?.ca !== signer) return `${host.name} presents a certificate of ${used.own?.ca}`;
+    return 3 * (used.own.until - w.wallMs) < used.own.until - used.own.from
+      ? `${host.name} is not renewed`
+      : [];
   })[0];
 }

@@ -90,7 +90,8 @@ export class TrustWorld extends World {
     return this.certificates.reloads ? { own: this.onDisk(host).own, cas: loaded.cas } : loaded;
   }
   cannotStart(host: string): string | undefined {
-    const { files } = this.pki(host), { cert, key, ca } = this.leaf;
+    const { files } = this.pki(host);
+    const { cert, key, ca } = this.leaf;
     if (!files.has(ca) || !files.has(cert) || !files.has(key)) {
       return `open ${filesOf(this.certificates).find((path) => !files.has(path))}: no such file`;
     }
@@ -115,7 +116,8 @@ export class TrustWorld extends World {
     if (!super.linked(a, b)) return false;
     const [one, other] = [this.hosts.get(a)?.peer, this.hosts.get(b)?.peer];
     if (a === b || one === undefined || other === undefined) return true;
-    const pair = a < b ? `${a} ${b}` : `${b} ${a}`, starts = this.pki(a).starts + this.pki(b).starts;
+    const pair = a < b ? `${a} ${b}` : `${b} ${a}`;
+    const starts = this.pki(a).starts + this.pki(b).starts;
     // ZooKeeper's followers connect to each new leader.
     const lasts = this.certificates.reloads || one.leads || other.leads;
     if (this.handshake(a, b)) this.#connections.set(pair, starts);
@@ -128,7 +130,9 @@ export class TrustWorld extends World {
   }
 
   override start(host: Host): boolean {
-    const wasRunning = host.process, started = super.start(host), pki = this.pki(host.name);
+    const wasRunning = host.process;
+    const started = super.start(host);
+    const pki = this.pki(host.name);
     if (started && !wasRunning) {
       pki.loaded = this.onDisk(host.name);
       pki.starts++;
@@ -164,7 +168,8 @@ export class TrustWorld extends World {
 export const withCommands = (model: Model, more: Cluster["commands"]): Model => ({
   ...model,
   members(world, version) {
-    const cluster = model.members(world, version), own = cluster.commands.bind(cluster);
+    const cluster = model.members(world, version);
+    const own = cluster.commands.bind(cluster);
     cluster.commands = (host, by) => ({ ...own(host, by), ...more(host, by) });
     return cluster;
   },

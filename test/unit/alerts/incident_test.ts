@@ -35,8 +35,8 @@ const all: AlertOptions = {
   host: "mg",
   alertAfterMs: 300_000,
 };
-const webhook: AlertOptions = { ...all, channels: ["webhook"] },
-  command: AlertOptions = { ...all, channels: ["command"] };
+const webhook: AlertOptions = { ...all, channels: ["webhook"] };
+const command: AlertOptions = { ...all, channels: ["command"] };
 const fingerprintOf = (summary: RunSummary): string => problemsOf(summary)[0]?.key ?? "none";
 
 /** The incident in a file with this content. */
@@ -53,7 +53,8 @@ function alertsIn(
   let left: Incident | undefined;
   let late: MissedChanges = {};
   summaries.forEach((summary, run) => {
-    const transition = serviceAlerts(left, summary, { ...options, missed: late }), { alerts } = transition;
+    const transition = serviceAlerts(left, summary, { ...options, missed: late });
+    const { alerts } = transition;
     const done = alerts.filter((one) => reached(one.channel, run));
     late = missedAfter(late, summary, alerts, new Set(done));
     sent.push(...done.map((one) => `${run} ${one.channel} ${one.message.kind}`));

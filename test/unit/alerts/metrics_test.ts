@@ -6,7 +6,8 @@ import { runs } from "../report/samples.ts";
 import { summaryOf } from "./receiver.ts";
 
 const summary = (service: string, name: keyof typeof runs): RunSummary => summaryOf(runs[name], service);
-const steady = summary("a", "steady"), seen = steady.seen ?? assert.fail();
+const steady = summary("a", "steady");
+const seen = steady.seen ?? assert.fail();
 const none: Samples = new Map();
 const FILE = "/metrics/quorate.prom";
 
@@ -111,7 +112,8 @@ Deno.test("the pause before the next try of a change counts as no rule that refu
 });
 
 Deno.test("unproven voters are counted while there are any", () => {
-  const key = 'quorate_voters_unproven{service="a"}', quorum = { ...seen.quorum, unproven: 1 };
+  const key = 'quorate_voters_unproven{service="a"}';
+  const quorum = { ...seen.quorum, unproven: 1 };
   const some = updated(none, [{ ...steady, seen: { ...seen, quorum } }], ["a"]);
   assert.deepEqual([some.get(key), updated(some, [steady], ["a"]).get(key)], [1, undefined]);
 });

@@ -15,7 +15,8 @@ import { TEST_SERVICE } from "../../../src/rules/test_hosts.ts";
 import { cluster, holds, idOf, target, unreachable } from "../core_samples.ts";
 
 const seen = cluster(target("n1 n2 n3", "n1 n2 n3 n4"), "n1 n2 n3");
-const member = seen.nodes.n1 ?? assert.fail(), spare = seen.nodes.n4 ?? assert.fail();
+const member = seen.nodes.n1 ?? assert.fail();
+const spare = seen.nodes.n4 ?? assert.fail();
 
 Deno.test("the rules allow the faults of a check only for its own service", () => {
   const effect = { does: "tests", node: "n1" } as const;

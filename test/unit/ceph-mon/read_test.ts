@@ -245,7 +245,8 @@ Deno.test("the leader's one read makes all that are in its quorum healthy, and n
 
 Deno.test("a monitor counts only if its store was written, and no request hangs in it", () => {
   const peon = (proof: Asked, quorumAge = 600) => {
-    const quorum = [0, 1], leader = { status: status("n1", "leader", { quorum }), record: dump(quorum) };
+    const quorum = [0, 1];
+    const leader = { status: status("n1", "leader", { quorum }), record: dump(quorum) };
     const facts = (node: HostNode, asks: Asks) => ({
       ...sampleNode(node.name),
       disk: { freeBytes: 1e9, totalBytes: 1e9, readOnly: false },

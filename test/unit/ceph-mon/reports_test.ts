@@ -34,7 +34,8 @@ const options = { ids: {}, createCluster: false, port: 3300, legacyPort: 6789 };
 
 // https://github.com/ceph/ceph-ansible/issues/1342
 Deno.test("a member whose map was overwritten is not called a failed join, and is advised a rebuild", () => {
-  const t = target("n1 n2 n3"), fsid = "5d1c7a527a0e4c0b9d550c2f3e1a9b40";
+  const t = target("n1 n2 n3");
+  const fsid = "5d1c7a527a0e4c0b9d550c2f3e1a9b40";
   const members = t.nodes.map(({ name }) => recorded(name, name));
   const reader: Reader = {
     name: "storage",
@@ -127,9 +128,9 @@ Deno.test("a recovery is refused before its first step if a host has no room for
 
 // https://github.com/canonical/microceph/issues/232
 Deno.test("a monitor whose host has lost the mapped address is not restarted, whichever address the config has", () => {
-  const t = target("n1 n2 n3"),
-    node = host("n3"),
-    members = { n3: { id: "n3", peerUrls: ["v2:10.0.0.3:3300"] } };
+  const t = target("n1 n2 n3");
+  const node = host("n3");
+  const members = { n3: { id: "n3", peerUrls: ["v2:10.0.0.3:3300"] } };
   const refusal = (facts: Partial<NodeFacts>) =>
     hasMoved(node, cluster(t, "n1 n2 n3", { members, nodes: { n3: facts } }), options);
   assert.match(refusal({ staleAddress: "10.0.0.3" })?.evidence ?? "", /n3 no longer has that address/);
@@ -146,7 +147,8 @@ Deno.test("a store of RocksDB that Ceph has labelled as LevelDB's gets its label
 
 // https://github.com/canonical/microceph/issues/570
 Deno.test("monitors that all fail on their former addresses get those addresses, or else a recovery", () => {
-  const t = target("n1 n2 n3"), unit = masked.unit ?? assert.fail();
+  const t = target("n1 n2 n3");
+  const unit = masked.unit ?? assert.fail();
   const failed = (memberId: string): Partial<NodeFacts> => ({
     ...latch({ clusterId, memberId }),
     process: "no",
@@ -156,7 +158,8 @@ Deno.test("monitors that all fail on their former addresses get those addresses,
     staleAddress: host(memberId).address,
   });
   const nodes = Object.fromEntries(t.nodes.map(({ name }) => [name, failed(name)]));
-  const seen = cluster(t, "", { nodes, state: "lost" }), i = input(t, seen);
+  const seen = cluster(t, "", { nodes, state: "lost" });
+  const i = input(t, seen);
   const [first, second] = wayOut(i, classify(i)).ways;
   assert.match(first?.text ?? "", /10\.0\.0\.1, which its host no longer has.* former address/);
   assert.equal(second?.rung, "recover");
@@ -181,7 +184,8 @@ Deno.test("monitors that all fail on their former addresses get those addresses,
 
 // https://github.com/allenporter/k8s-gitops/issues/489
 Deno.test("a healthy member that has crashed within the last hour is reported", () => {
-  const t = target("n1 n2 n3"), unit = cluster(t, "n1 n2 n3").nodes.n2?.unit ?? assert.fail();
+  const t = target("n1 n2 n3");
+  const unit = cluster(t, "n1 n2 n3").nodes.n2?.unit ?? assert.fail();
   const warnings = (restarts: number, ageMs: number) => {
     const n2 = { unit: { ...unit, restarts }, activity: { run: "7@1", workBytes: 0, ageMs } };
     return warningsOf(cluster(t, "n1 n2 n3", { nodes: { n2 } }), t.policy).map(({ evidence, unblock }) =>

@@ -196,7 +196,8 @@ Deno.test("the refusal of a full disk names the directory", () => {
 Deno.test("restore is refused if any node has OSDs, unless the config accepts that", () => {
   const begins = { node, others: [], former: [], memberId: "n4", token: "t", decided: false };
   const restore: Change = { case: "restore", ...begins, snapshot: { path: "/s", sha256: "0" } };
-  const n4 = { installed: "18.2.7" }, n1 = { details: { hasOsds: true } };
+  const n4 = { installed: "18.2.7" };
+  const n1 = { details: { hasOsds: true } };
   assert.match(said(restore, n4, n1)?.evidence ?? "", /^n1 has OSDs/);
   assert.match(said(restore, n4, n1)?.unblock ?? "", /Recovery using OSDs/);
   assert.equal(said({ case: "recover", ...begins }, n4, n1), undefined);

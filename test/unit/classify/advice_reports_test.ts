@@ -55,7 +55,9 @@ const curing = (cure: string): Facts => ({ notices: [{ code: "unit", text: "a se
 function outage(factsOf: (node: string) => Facts, policy: Partial<Policy> = {}) {
   const t = target(three, three, policy);
   const nodes = Object.fromEntries(three.split(" ").map((node) => [node, factsOf(node)]));
-  const seen = cluster(t, "", { nodes, state: "lost" }), i = input(t, seen), verdict = classify(i);
+  const seen = cluster(t, "", { nodes, state: "lost" });
+  const i = input(t, seen);
+  const verdict = classify(i);
   const status = ink(statusText(assessed({ plugin: "kv", target: t, seen, verdict })), false);
   const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
   const fixes = [...new Set(refusals.map(({ unblock }) => unblock))];
@@ -174,7 +176,8 @@ Deno.test("a voter that was added since the latches counts for the quorum, and i
 
 // https://github.com/ceph/ceph-cookbook/issues/202
 Deno.test("the members of an adopted cluster are not called disposable when the config grows early", () => {
-  const t = target("n1 n2 n3 n4", "n1 n2 n3 n4", { existing: true }), unlatched = { latch: "none" } as const;
+  const t = target("n1 n2 n3 n4", "n1 n2 n3 n4", { existing: true });
+  const unlatched = { latch: "none" } as const;
   const verdict = classify(input(t, cluster(t, "n1 n2", { nodes: { n1: unlatched, n2: unlatched } })));
   assert.match(JSON.stringify(verdict), /"rule":"S1".*list exactly its members/);
   assert.doesNotMatch(JSON.stringify(verdict), /aside/);
@@ -182,7 +185,8 @@ Deno.test("the members of an adopted cluster are not called disposable when the 
 
 // https://github.com/etcd-io/etcd/issues/6103
 Deno.test("without a quorum, a stray cluster is not taken for this service because its node comes first", () => {
-  const t = target(three), reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
+  const t = target(three);
+  const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
   const identity = { clusterId: "stray", memberId: "b1" };
   const says = view("b1", { identity, linearizable: "no", local: "no", members: [recorded("b1", "n1")] });
   for (const more of [{}, { process: "yes", view: says }] as const) {
@@ -203,7 +207,8 @@ Deno.test("without a quorum, a stray cluster is not taken for this service becau
 
 // https://github.com/etcd-io/etcd/issues/6103
 Deno.test("a stray cluster that serves does not make the data of the other nodes disposable", () => {
-  const t = target(three), reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
+  const t = target(three);
+  const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
   const identity = { clusterId: "stray", memberId: "b1" };
   const says = view("b1", { identity, members: [recorded("b1", "n1")] });
   const n1 = { ...holds(identity), process: "yes", view: says } as const;

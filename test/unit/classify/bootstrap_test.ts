@@ -167,7 +167,9 @@ Deno.test("a stopped cluster of two is started although the config keeps only on
 
 Deno.test("a member that no latch names yet is started with the others: its vote may be the one that is missing", () => {
   const seen = cluster(target("n1 n2 n3 n4", "n1 n2 n3 n4"), "n1 n2 n3 n4");
-  const at = latched(seen), runs = { process: "yes" } as const, n4 = at("n4", three, { latch: "none" });
+  const at = latched(seen);
+  const runs = { process: "yes" } as const;
+  const n4 = at("n4", three, { latch: "none" });
   const nodes = { n1: at("n1", three, runs), n2: empty, n3: at("n3", three, runs), n4 };
   assert.equal(judge("n1 n2 n3 n4", "", { state: "lost", nodes }), "restart n4");
   // Two of three are enough, and one of the two is that one.

@@ -270,7 +270,7 @@ Deno.test("a stopped member is reconfigured if its address has changed or a star
   assert.equal(judge(three, three, seen, { judge: told }), "repairCrashed n3");
   assert.equal(judge(three, three, seen, { judge: told, memory: tried }), "repairConfig n3");
   const no = { rule: "S22", evidence: "", unblock: "" } as const;
-  const kept = { ...moved, forbids: (c: Change) => c.case === "repairConfig" ? no : undefined };
+  const kept = { ...moved, forbids: (change: Change) => change.case === "repairConfig" ? no : undefined };
   assert.equal(judge(three, three, seen, { judge: kept }), "repairCrashed n3", "what cannot be corrected");
   const failed = { attempts: { "repairConfig:n3": { count: 3, lastMs: 900_000 } } };
   assert.equal(judge(three, three, seen, { judge: moved, memory: failed }), "repairCrashed n3");
@@ -291,7 +291,7 @@ Deno.test("S22: a change that the version forbids does not block other changes",
     unblock: "wait",
     reason,
   } as const;
-  const forbids: Input["judge"]["forbids"] = (c) => (c.case === "repairConfig" ? stop : undefined);
+  const forbids: Input["judge"]["forbids"] = (change) => (change.case === "repairConfig" ? stop : undefined);
   const drift = { drift: () => ({ settings: { A: "b" } }), forbids };
   assert.equal(judge(four, three, {}, { judge: drift }), "add n4");
   assert.equal(judge(three, three, {}, { judge: drift }), "refused S22", "the same of each is said once");

@@ -14,7 +14,8 @@ class Checks {
     this.target = target("n1 n2 n3", "n1 n2 n3", { replaceAfterMs: replaceAfter * 60_000 });
   }
   at(minute: number) {
-    const t = this.target, seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: down } });
+    const t = this.target;
+    const seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: down } });
     const next = withDowntime(input(t, seen, { memory: this.memory, wallMs: minute * 60_000 }), t.desired);
     this.memory = memoryOf(JSON.stringify(next)) ?? assert.fail("the state file cannot be read");
     return this.memory.down!.n3!.forMs / 60_000;
@@ -39,7 +40,8 @@ Deno.test("every schedule with a random delay completes the count, and none does
   for (const replaceAfter of [0.5, 2, 10, 60]) {
     for (const every of [1, 2, 3, 5, 6, 10, 15, 60]) {
       for (let trial = 0; trial < 10; trial++) {
-        const checks = new Checks(replaceAfter), what = `replaceAfter ${replaceAfter}m, every ${every}m`;
+        const checks = new Checks(replaceAfter);
+        const what = `replaceAfter ${replaceAfter}m, every ${every}m`;
         const latest = 2 * Math.max(replaceAfter, 12) + 5 * every;
         let minute = 0;
         for (let run = 1; checks.at(minute) < replaceAfter; run++) {
@@ -83,7 +85,8 @@ Deno.test("a state file with the former list of long gaps opens", () => {
 });
 
 Deno.test("a full system disk counts as down on a node that must join, but not on a healthy member", () => {
-  const t = target("n1 n2 n3", "n1 n2 n3"), full = { nodes: { n3: { noRoomIn: "/var/lib" } } };
+  const t = target("n1 n2 n3", "n1 n2 n3");
+  const full = { nodes: { n3: { noRoomIn: "/var/lib" } } };
   const isN3Down = (members: string, over = {}) => isDown(input(t, cluster(t, members, over)), t.desired[2]!);
   assert.equal(isN3Down("n1 n2", full), true);
   assert.equal(isN3Down("n1 n2"), false);

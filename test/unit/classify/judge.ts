@@ -6,17 +6,17 @@ import { cluster, down, input, type Over, rulesOf, sick, target } from "../core_
 
 export const hosts = "n1 n2 n3 n4 n5 n6";
 /** "add n4", "replace n3→n4 dead", "refused S4 S7", "wait S24", "lost", "steady". */
-export function text(v: Verdict): string {
-  switch (v.kind) {
+export function text(verdict: Verdict): string {
+  switch (verdict.kind) {
     case "change":
-      return `${v.change.case} ${subjectOf(v.change)}` +
-        ("dead" in v.change && v.change.dead ? " dead" : "") +
-        ("latchOnly" in v.change && v.change.latchOnly ? " latch" : "");
+      return `${verdict.change.case} ${subjectOf(verdict.change)}` +
+        ("dead" in verdict.change && verdict.change.dead ? " dead" : "") +
+        ("latchOnly" in verdict.change && verdict.change.latchOnly ? " latch" : "");
     case "refused":
     case "wait":
-      return [v.kind === "wait" ? "wait" : "refused", ...rulesOf(v.refusals)].join(" ");
+      return [verdict.kind === "wait" ? "wait" : "refused", ...rulesOf(verdict.refusals)].join(" ");
     case "quorumLost":
-      return `lost ${v.lost.join(",")}`;
+      return `lost ${verdict.lost.join(",")}`;
     case "steady":
       return "steady";
   }

@@ -72,7 +72,8 @@ Deno.test("a dead member is removed without waiting for a successor that is unre
 });
 
 Deno.test("a healthy member stays while its successor is a learner that cannot finish its join", () => {
-  const t = target("n1 n2 n4", hosts), before = cluster(t, three);
+  const t = target("n1 n2 n4", hosts);
+  const before = cluster(t, three);
   const n4 = { role: "learner", name: "", health: "unhealthy" } as const;
   const verdict = (fault = {}, other: Over = {}) => {
     const { members } = cluster(t, four, { members: { ...other.members, n4 } });

@@ -11,9 +11,11 @@ import { recoveryNotNeeded } from "../../../src/rules/recovery/s19_recover_not_n
 import { checkedSurvivors } from "../../../src/playbook/survey/survivors.ts";
 import { cluster, clusterId, holds, input, recorded, target, unreachable, view } from "../core_samples.ts";
 
-const THREE = "n1 n2 n3", wanted = target(THREE, THREE, { existing: true });
+const THREE = "n1 n2 n3";
+const wanted = target(THREE, THREE, { existing: true });
 const listOf = (...ids: readonly string[]) => ids.map((id, at) => recorded(id, `n${at + 1}`));
-const STALE = listOf("old", "b", "c"), CURRENT = listOf("new", "b", "c");
+const STALE = listOf("old", "b", "c");
+const CURRENT = listOf("new", "b", "c");
 
 const leaderless = (memberId: string, more: Partial<NodeFacts>): Partial<NodeFacts> => ({
   ...holds({ clusterId, memberId }),
@@ -27,11 +29,12 @@ function lost(n1: Partial<NodeFacts>, n3: Partial<NodeFacts>): Input {
   const nodes = { n1: leaderless("new", n1), n2: unreachable, n3: leaderless("c", n3) };
   return input(wanted, { ...cluster(wanted, THREE, { nodes, state: "lost" }), members: [] });
 }
-function evidenceOf(i: Input): string {
-  const verdict = restartOrLost(i);
+function evidenceOf(input: Input): string {
+  const verdict = restartOrLost(input);
   return verdict.kind === "quorumLost" ? verdict.refusal.evidence : verdict.kind;
 }
-const stale = { storedMembers: STALE }, current = { storedMembers: CURRENT };
+const stale = { storedMembers: STALE };
+const current = { storedMembers: CURRENT };
 
 Deno.test("a disk that is no voter does not count, and the way out is the voter that is lost", () => {
   const i = lost(stale, stale);

@@ -33,7 +33,8 @@ Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong cl
         copies.map((n2, at) => [`n${at + 1}`, { latch: { former }, maintenanceMark: { n2 } }]),
       ),
     } as never).quorum.margin;
-  const held = { seq: 1, hold }, expired = { ...held, expired: true };
+  const held = { seq: 1, hold };
+  const expired = { ...held, expired: true };
   assert.equal(marginWith(held, held, { seq: 2 }), 1);
   assert.equal(marginWith({ seq: 1 }, held), 0);
   assert.equal(marginWith(held, held, expired), 0);

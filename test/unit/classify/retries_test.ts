@@ -8,8 +8,8 @@ import { cluster, clusterId, down, input, sick, target } from "../core_samples.t
 const DAY_MS = 86_400_000;
 
 /** The next change, a day after the last failure. */
-function next(t: Target, seen: Observation, attempts: Memory["attempts"]): string {
-  const verdict = classify(input(t, seen, { memory: { attempts }, wallMs: DAY_MS }));
+function next(target: Target, seen: Observation, attempts: Memory["attempts"]): string {
+  const verdict = classify(input(target, seen, { memory: { attempts }, wallMs: DAY_MS }));
   return verdict.kind === "change" ? `${verdict.change.case} ${subjectOf(verdict.change)}` : verdict.kind;
 }
 
@@ -31,7 +31,8 @@ Deno.test("a change that keeps failing comes after the others, however rare the 
 });
 
 Deno.test("a healthy member without a replacement stays while another node keeps failing to join", () => {
-  const t = target("n1 n4", "n1 n2 n3 n4"), seen = cluster(t, "n1 n2 n3");
+  const t = target("n1 n4", "n1 n2 n3 n4");
+  const seen = cluster(t, "n1 n2 n3");
   assert.equal(next(t, seen, { "add:n4": { count: 3, lastMs: 0 } }), "replace n2→n4");
 });
 

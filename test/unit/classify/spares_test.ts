@@ -91,7 +91,8 @@ Deno.test("no replacement is promised for the last member that the config keeps"
 });
 
 Deno.test("a spare takes a vacant place whose node fails the preflight of every run", () => {
-  const seen = cluster(t, "n1 n3"), refusal = cannotStart("n2", "its port is in use", "free it");
+  const seen = cluster(t, "n1 n3");
+  const refusal = cannotStart("n2", "its port is in use", "free it");
   let memory: Memory = { attempts: {} };
   const runs = Array.from({ length: 11 }, (_, minute) => {
     const first = decide(seen, memory, NOW + minute * 60_000).input;

@@ -15,8 +15,10 @@ import { restartPreflightRefusal } from "../../../src/rules/s12_restart_prefligh
 import { isDown } from "../../../src/classify/spares/downtime.ts";
 import { cluster, host, input, sick, target } from "../core_samples.ts";
 
-const THREE = "n1 n2 n3", MINUTE = 60_000;
-const wanted = target(THREE), node = host("n2");
+const THREE = "n1 n2 n3";
+const MINUTE = 60_000;
+const wanted = target(THREE);
+const node = host("n2");
 const factsIn = (seen: Observation): NodeFacts => seen.nodes.n2!;
 const memberIn = (seen: Observation): Member => seen.members.find((m) => m.node === "n2")!;
 
@@ -50,10 +52,12 @@ function found(
   const finding = notServing(i, memberIn(seen), node, factsIn(seen));
   return finding.kind === "change" ? finding : { ...finding, refusal: advised(i, finding.refusal) };
 }
-const changeOf = (f: Finding): Change | undefined => f.kind === "change" ? f.change : undefined;
-const isRestart = (f: Finding): boolean =>
-  f.kind === "change" && f.change.case === "repairCrashed" && f.change.stalled === true;
-const said = (f: Finding): string => f.kind === "change" ? "" : `${f.refusal.evidence}\n${f.refusal.unblock}`;
+const changeOf = (finding: Finding): Change | undefined =>
+  finding.kind === "change" ? finding.change : undefined;
+const isRestart = (finding: Finding): boolean =>
+  finding.kind === "change" && finding.change.case === "repairCrashed" && finding.change.stalled === true;
+const said = (finding: Finding): string =>
+  finding.kind === "change" ? "" : `${finding.refusal.evidence}\n${finding.refusal.unblock}`;
 
 Deno.test("a member that makes no progress is restarted after the grace period, and not before", () => {
   assert.match(said(found(running({ error: "no space" }), MINUTE - 1)), /its log repeats: no space/);
@@ -76,7 +80,8 @@ function restartMinute(
 ): number | undefined {
   let memory: Memory = { attempts };
   return Array.from({ length: 120 }, (_, minute) => minute).find((minute) => {
-    const seen = running(at(minute)), wallMs = minute * MINUTE;
+    const seen = running(at(minute));
+    const wallMs = minute * MINUTE;
     memory = countStalls(memory, seen, wallMs, wanted.policy);
     return isRestart(
       notServing(input(wanted, seen, { memory, wallMs }), memberIn(seen), node, factsIn(seen)),
@@ -85,7 +90,8 @@ function restartMinute(
 }
 
 Deno.test("a member whose data does not grow is restarted, whatever it transfers", () => {
-  const GB = 1e9, afterTimeout = wanted.policy.joinTimeoutMs / MINUTE + 1;
+  const GB = 1e9;
+  const afterTimeout = wanted.policy.joinTimeoutMs / MINUTE + 1;
   const chatter = (m: number) => ({ workBytes: m * 1e7, storedBytes: GB });
   assert.equal(restartMinute(chatter), 1);
   const sameSnapshot = (m: number) => ({ workBytes: m * GB, storedBytes: m % 2 * GB });
@@ -98,7 +104,8 @@ Deno.test("a member that loads for longer than policy.joinTimeout gets more time
   const loads = (m: number) => ({ memoryBytes: m * 1e8, storedBytes: 1e11 });
   const after = (count: number) => restartMinute(loads, { "repairCrashed:n2": { count, lastMs: 0 } });
   assert.deepEqual([restartMinute(loads), after(1), after(2)], [31, 61, undefined]);
-  const loading = running({ memoryBytes: 1e8 }), attempts = { "repairCrashed:n2": { count: 1, lastMs: 0 } };
+  const loading = running({ memoryBytes: 1e8 });
+  const attempts = { "repairCrashed:n2": { count: 1, lastMs: 0 } };
   assert.match(said(found(loading, MINUTE)), /to take 30m; if it needs longer, raise policy\.joinTimeout/);
   assert.match(said(found(loading, MINUTE, { attempts })), /to take 1h; .* raise policy\.joinTimeout/);
   assert.doesNotMatch(said(found(loading, 10_000)), /joinTimeout/);
@@ -207,7 +214,8 @@ Deno.test("a start that has failed and still makes no progress is reported witho
 });
 
 Deno.test("a member with a full disk may be taken out for maintenance, but not restarted", () => {
-  const seen = running({}, {}, { disk: fullDisk }), member = memberIn(seen);
+  const seen = running({}, {}, { disk: fullDisk });
+  const member = memberIn(seen);
   const refusal = (requested: RequestedWork): string | undefined =>
     restartPreflightRefusal(
       seen,

@@ -19,7 +19,7 @@ const work = (
 ) => [step("work", run(sh`work`), { on: node(n), effect, idempotent: true })];
 const DAY = 86_400_000;
 
-function inputOf(effect: (n: HostNode) => Effect, members = "n1 n2 n3", down?: string): Input {
+function inputOf(effect: (node: HostNode) => Effect, members = "n1 n2 n3", down?: string): Input {
   const t = target(members, members);
   const all = sampleCluster(t, t.desired);
   const seen = recount({
@@ -37,14 +37,14 @@ function inputOf(effect: (n: HostNode) => Effect, members = "n1 n2 n3", down?: s
 }
 
 /** The nodes on which the task runs, and the input after that. */
-function round(i: Input): [string[], Input] {
-  const verdict = classify(i);
-  if (verdict.kind !== "change" || verdict.change.case !== "task") return [[], i];
-  const [rest, end] = round({ ...i, memory: afterTask(i.memory, verdict.change, i.wallMs) });
+function round(input: Input): [string[], Input] {
+  const verdict = classify(input);
+  if (verdict.kind !== "change" || verdict.change.case !== "task") return [[], input];
+  const [rest, end] = round({ ...input, memory: afterTask(input.memory, verdict.change, input.wallMs) });
   return [[verdict.change.node.name, ...rest], end];
 }
-const rulesOf = (i: Input) => {
-  const verdict = classify(i);
+const rulesOf = (input: Input) => {
+  const verdict = classify(input);
   return verdict.kind === "refused" ? verdict.refusals.map((r) => r.rule) : verdict.kind;
 };
 
@@ -103,7 +103,8 @@ Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () =>
 });
 
 Deno.test("a task waits while the data of a member that has just started is not seen", () => {
-  const i = { ...inputOf(pauses), mayWait: true }, n3 = i.seen.nodes.n3!;
+  const i = { ...inputOf(pauses), mayWait: true };
+  const n3 = i.seen.nodes.n3!;
   const verdictWith = (data: typeof n3.data) => {
     const activity = { run: "1", workBytes: 0, ageMs: 1_000 };
     return rulesOf({ ...i, seen: { ...i.seen, nodes: { ...i.seen.nodes, n3: { ...n3, data, activity } } } });

@@ -26,7 +26,8 @@ import {
   unreachable,
 } from "../core_samples.ts";
 
-const THREE = "n1 n2 n3", FIVE = `${THREE} n4 n5`;
+const THREE = "n1 n2 n3";
+const FIVE = `${THREE} n4 n5`;
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
 const stopped = (node: string, voters = THREE): Partial<NodeFacts> => ({
   process: "no",
@@ -43,7 +44,8 @@ function lost(
   copies: Copies = {},
   forbids: Judge["forbids"] = () => undefined,
 ) {
-  const t = target(Object.keys(nodes).join(" ")), given = input(t, cluster(t, "", { nodes, state: "lost" }));
+  const t = target(Object.keys(nodes).join(" "));
+  const given = input(t, cluster(t, "", { nodes, state: "lost" }));
   const i = { ...given, judge: { ...given.judge, forbids } };
   return wayOut(i, classify(i), copies).ways;
 }
@@ -94,7 +96,8 @@ Deno.test("a limit of the plugin closes its rung, and the next one is recommende
 });
 
 Deno.test("recover says that it is not needed before it asks for a host to be declared gone", () => {
-  const t = target(THREE), nodes = { n1: stopped("n1"), n2: stopped("n2"), n3: unreachable };
+  const t = target(THREE);
+  const nodes = { n1: stopped("n1"), n2: stopped("n2"), n3: unreachable };
   const found = judgeRecovery(t, cluster(t, "", { nodes, state: "lost" }), { n1: log(7n), n2: log(7n) }, {
     gone: [],
   });
@@ -102,8 +105,8 @@ Deno.test("recover says that it is not needed before it asks for a host to be de
 });
 
 Deno.test("no objection to a change hides another", () => {
-  const t = target(`${THREE} n4`),
-    given = input(t, cluster(t, THREE, { nodes: { n4: { noRoomIn: "/etc" } } }));
+  const t = target(`${THREE} n4`);
+  const given = input(t, cluster(t, THREE, { nodes: { n4: { noRoomIn: "/etc" } } }));
   const no = (what: string): Objection => ({
     rule: "S22",
     evidence: what,
@@ -124,7 +127,8 @@ function refusalsFor(
   over: Partial<Input> = {},
   blocked: readonly BlockedPath[] = [],
 ) {
-  const t = target(THREE), seen = cluster(t, THREE, { members: { n3: sick }, nodes: { n3 } });
+  const t = target(THREE);
+  const seen = cluster(t, THREE, { members: { n3: sick }, nodes: { n3 } });
   const verdict = classify(input(t, { ...seen, blocked }, over));
   return verdict.kind === "refused" ? verdict.refusals : assert.fail(verdict.kind);
 }
@@ -158,9 +162,11 @@ Deno.test("a member behind a blocked port is not rebuilt: every blocked path has
 });
 
 Deno.test("all that keeps a node from joining is named at once", () => {
-  const t = target(`${THREE} n4`), disk = { freeBytes: 0, totalBytes: 1e9, readOnly: true };
+  const t = target(`${THREE} n4`);
+  const disk = { freeBytes: 0, totalBytes: 1e9, readOnly: true };
   const n4 = { ...masked, ...holds({ clusterId: "0ther", memberId: "1" }), disk };
-  const seen = cluster(t, THREE, { nodes: { n4 } }), verdict = classify(input(t, seen));
+  const seen = cluster(t, THREE, { nodes: { n4 } });
+  const verdict = classify(input(t, seen));
   assert.deepEqual(
     verdict.kind === "refused" && verdict.refusals.map((r) => [r.reason?.kind, "also" in r]),
     ["diskReadOnly", "diskFull", "heldByPerson", "holdsData"].map((kind) => [kind, false]),
@@ -172,7 +178,8 @@ Deno.test("all that keeps a node from joining is named at once", () => {
 Deno.test("a disk that may still come back is named before any snapshot", () => {
   const unmounted = { ...wiped("n1"), data: { state: "unknown", identity: "none", place } } as const;
   for (const [n1, kind] of [[unreachable, "hostUp"], [unmounted, "dataMounted"]] as const) {
-    const nodes = { n1, n2: wiped("n2"), n3: wiped("n3") }, t = target(THREE);
+    const nodes = { n1, n2: wiped("n2"), n3: wiped("n3") };
+    const t = target(THREE);
     const ways = lost(nodes).map(({ rung, preconditions }) => [rung, preconditions]);
     assert.deepEqual(ways, [["recover", [{ kind, node: "n1" }]], ["restore", []]]);
     const verdict = classify(input(t, cluster(t, "", { nodes, state: "lost" })));
@@ -184,7 +191,8 @@ Deno.test("a disk that may still come back is named before any snapshot", () => 
 });
 
 Deno.test("a way that restores always says what it loses", () => {
-  const t = target(THREE, THREE, { existing: true }), i = input(t, cluster(t, ""));
+  const t = target(THREE, THREE, { existing: true });
+  const i = input(t, cluster(t, ""));
   const [way] = wayOut(i, classify(i)).ways;
   assert.match(JSON.stringify(way?.remedies[0]), /"restore"/);
   assert.equal(way?.loses, "any write that the restored file lacks");
@@ -219,7 +227,8 @@ Deno.test("a snapshot with a higher revision is named, but may be of a former cl
 });
 
 Deno.test("a wiped member whose host cannot start the service may be replaced", () => {
-  const t = target(THREE), refusal = cannotStart("n3", "its unit is wrong", "correct it");
+  const t = target(THREE);
+  const refusal = cannotStart("n3", "its unit is wrong", "correct it");
   const ways = (health: "healthy" | "unhealthy") => {
     const seen = cluster(t, THREE, {
       members: { n3: { health } },

@@ -10,7 +10,7 @@ const problem: Problem = {
   endColumn: 5,
   message: "wrong",
 };
-const plain = (p: Problem, text: string) => renderProblem(p, text, { colour: false }).split("\n");
+const plain = (problem: Problem, text: string) => renderProblem(problem, text, { colour: false }).split("\n");
 
 Deno.test("a problem shows its place, its line and the one before, and what was expected", () => {
   assert.deepEqual(plain({ ...problem, expected: "x", didYouMean: "y", hint: "z" }, "one\ntwo 2\nthree\n"), [

@@ -61,6 +61,6 @@ Deno.test("options of a spec are told from others", () => {
 });
 
 Deno.test("etcd's spec gives etcd's options", () => {
-  const same = (o: OptionsOf<typeof etcdOptions>): EtcdOptions => o;
+  const same = (options: OptionsOf<typeof etcdOptions>): EtcdOptions => options;
   assert.equal(typeof same, "function");
 });

@@ -23,13 +23,13 @@ function looked(joinsAs?: "learner" | "voter"): FactCache {
 const services = (l: FactCache) =>
   [n1, n2, n3, n4].map((n) => n.name).filter((name) => l.knowsService(name, MAX_MS)).join(" ");
 const after = (
-  e: Effect,
+  effect: Effect,
   over: Partial<AppliedEffect> = {},
   before = seen,
   joinsAs?: "learner" | "voter",
 ): FactCache => {
   const cache = looked(joinsAs);
-  cache.recordEffect({ effect: e, on: "n2", succeeded: true, ...over }, before);
+  cache.recordEffect({ effect, on: "n2", succeeded: true, ...over }, before);
   return cache;
 };
 

@@ -8,13 +8,13 @@ import { cluster, target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
 
 /** These nodes have a name for an address: n4 is at db4. */
-function named(t: Target, ...names: readonly string[]): Target {
-  const known = (n: HostNode): HostNode =>
-    names.includes(n.name) ? { ...n, address: n.name.replace("n", "db") } : n;
-  return { ...t, desired: t.desired.map(known), nodes: t.nodes.map(known) };
+function named(target: Target, ...names: readonly string[]): Target {
+  const known = (node: HostNode): HostNode =>
+    names.includes(node.name) ? { ...node, address: node.name.replace("n", "db") } : node;
+  return { ...target, desired: target.desired.map(known), nodes: target.nodes.map(known) };
 }
-const asked = (w: World) => w.log.filter((line) => line.includes("getent")).sort();
-const refusals = (w: World) => w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
+const asked = (world: World) => world.log.filter((line) => line.includes("getent")).sort();
+const refusals = (world: World) => world.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
 const nobody = (command: string) => command.startsWith("getent") ? { says: "", code: 2 } : undefined;
 
 Deno.test("a dead member is not removed while no host can resolve its successor's name", async () => {
@@ -30,8 +30,8 @@ Deno.test("a dead member is not removed while no host can resolve its successor'
   assert.deepEqual(w.memory.attempts, {});
 });
 
-const change = (t: Target, seen: Observation, settings: Readonly<Record<string, string>>): Change => {
-  const [member, node] = [seen.members[1], t.nodes[1]];
+const change = (target: Target, seen: Observation, settings: Readonly<Record<string, string>>): Change => {
+  const [member, node] = [seen.members[1], target.nodes[1]];
   assert.ok(member && node);
   return { case: "repairConfig", member, node, settings, latchOnly: false };
 };

@@ -13,14 +13,15 @@ import { World, world } from "./world.ts";
 const THREE = "n1 n2 n3";
 
 /** The run of a world in which these nodes' members name themselves as the leader, in the term that `term` gives. */
-function ledBy(w: World, own: string, term: () => bigint | undefined) {
-  return w.runWith({
+function ledBy(world: World, own: string, term: () => bigint | undefined) {
+  return world.runWith({
     checks: {
       async check(_service, n): Promise<NodeFacts> {
-        const facts = await w.check(n), other = n.name === own ? term() : undefined;
+        const facts = await world.check(n);
+        const other = n.name === own ? term() : undefined;
         return other === undefined || facts.view === undefined
           ? facts
-          : { ...facts, view: { ...facts.view, leaderId: w.idOf(own), term: other } };
+          : { ...facts, view: { ...facts.view, leaderId: world.idOf(own), term: other } };
       },
     },
   });
@@ -62,7 +63,8 @@ function adopted(hashes: Readonly<Record<string, readonly Fingerprint[]>> | unde
         ]
         : fakeService.steps(change, context),
   };
-  const w = new World(target(THREE, THREE, { stabilizeMs: 0 }), THREE, service), latched = new Set<string>();
+  const w = new World(target(THREE, THREE, { stabilizeMs: 0 }), THREE, service);
+  const latched = new Set<string>();
   const asked: string[] = [];
   w.onRun = (command) => {
     if (command.startsWith("latch ")) latched.add(command.slice(6));

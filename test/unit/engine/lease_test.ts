@@ -64,21 +64,21 @@ for (const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", re
 }
 
 Deno.test("a manager that has lost the lease reports neither a refusal nor a lost quorum", async () => {
-  const told = async (hold: Hold, change: (w: World) => void) => {
+  const told = async (hold: Hold, change: (world: World) => void) => {
     const w = new World(target("n1 n2 n3", "n1 n2 n3 n4 n5"), "n1 n2 n3");
     w.leases = leased(() => hold).leases;
     change(w);
     const { outcome } = await w.apply();
     return [outcome, w.told("refused").length + w.told("quorumLost").length];
   };
-  const dead = (w: World) => {
-    w.kill("n2");
-    w.silent.add("n2");
+  const dead = (world: World) => {
+    world.kill("n2");
+    world.silent.add("n2");
   };
-  const gone = (w: World) =>
+  const gone = (world: World) =>
     ["n2", "n3"].forEach((n) => {
-      w.kill(n);
-      w.data.delete(n);
+      world.kill(n);
+      world.data.delete(n);
     });
   const held: Hold = { kind: "held" };
   for (const [change, outcome] of [[dead, "refused"], [gone, "quorumLost"]] as const) {
@@ -90,7 +90,7 @@ Deno.test("a manager that has lost the lease reports neither a refusal nor a los
 for (
   const [what, ends] of [
     ["the deadline", () => {}],
-    ["a stop that is asked for", (w: World) => w.stop.abort("asked to stop")],
+    ["a stop that is asked for", (world: World) => world.stop.abort("asked to stop")],
   ] as const
 ) {
   Deno.test(`a slow lease store is not waited for beyond ${what}`, async () => {

@@ -11,7 +11,7 @@ const tried = (...keys: string[]): Memory => ({
   clusterId,
   attempts: Object.fromEntries(keys.map((key) => [key, { count: 2, lastMs: 500 }])),
 });
-const keysAfter = (m: Memory, seen = three) => Object.keys(remember(m, seen, 900).attempts);
+const keysAfter = (memory: Memory, seen = three) => Object.keys(remember(memory, seen, 900).attempts);
 
 Deno.test("the cluster is remembered once it was seen to hold its quorum, and not before", () => {
   assert.equal(remember({ attempts: {} }, three, 1).clusterId, clusterId);
@@ -56,8 +56,8 @@ Deno.test("the new half of a replacement is tried as an addition", () => {
 });
 
 Deno.test("a join's timeout counts from when the learner was first seen, and leaves a second for the promotion", () => {
-  const left = (wall: number, m = remember({ attempts: {} }, joining, 1_000)) =>
-    joinTimeLeft(m, joining, "n4", 60_000, wall);
+  const left = (wall: number, memory = remember({ attempts: {} }, joining, 1_000)) =>
+    joinTimeLeft(memory, joining, "n4", 60_000, wall);
   assert.equal(left(1_000), 60_000);
   assert.equal(left(31_000), 30_000);
   assert.equal(left(999_000), 1_000);

@@ -23,7 +23,8 @@ const turn = () => new Promise<void>((resolve) => setTimeout(resolve));
 
 Deno.test("parallel work respects its limit, runs every item, and keeps the order of results", async () => {
   const { clock, asleep } = handClock();
-  let now = 0, most = 0;
+  let now = 0;
+  let most = 0;
   const results = await sideBySide([1, 2, 3, 4, 5], 2, clock, async (n) => {
     most = Math.max(most, ++now);
     await turn();

@@ -19,7 +19,8 @@ const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 /** One peer, whose answers the test supplies. */
 function peer() {
-  let now = 0, answer: Tri = "no";
+  let now = 0;
+  let answer: Tri = "no";
   const questions: PromiseWithResolvers<Reply>[] = [];
   const run = () => {
     questions.push(Promise.withResolvers());
@@ -44,7 +45,8 @@ function peer() {
 }
 
 async function afterFirstTimeout() {
-  const one = peer(), first = one.ask(2_000);
+  const one = peer();
+  const first = one.ask(2_000);
   await one.answer(2_100, "no");
   assert.equal(await first, "no");
   return one;
@@ -84,7 +86,8 @@ Deno.test("the renewals end when no decision needs them", async () => {
 });
 
 Deno.test("a fast answer is not renewed", async () => {
-  const { ask, answer, questions } = peer(), first = ask(2_000);
+  const { ask, answer, questions } = peer();
+  const first = ask(2_000);
   await answer(50, "no");
   assert.deepEqual([await first, questions.length], ["no", 1]);
 });

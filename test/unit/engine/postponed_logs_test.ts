@@ -10,7 +10,8 @@ Deno.test("a repair begins before the logs have answered, and its run still coun
   w.term += 2n;
   const atStart: boolean[] = [];
   const answer = Promise.withResolvers<undefined>();
-  let isAsked = false, hasAnswered = false;
+  let isAsked = false;
+  let hasAnswered = false;
   w.onRun = () => {
     atStart.push(isAsked && !hasAnswered);
     hasAnswered = true;
@@ -34,7 +35,8 @@ for (const isInterrupted of [false, true]) {
     w.term += 2n;
     w.kill("n3");
     if (isInterrupted) w.onRun = () => w.stop.abort();
-    const checked: Disturbance[] = [], late: Disturbance[] = [];
+    const checked: Disturbance[] = [];
+    const late: Disturbance[] = [];
     await w.apply({
       ...w.run,
       outside: {

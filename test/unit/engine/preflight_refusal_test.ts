@@ -30,7 +30,7 @@ function refusing(desired: string, ...nodes: readonly string[]): World {
       : undefined;
   return w;
 }
-const refusals = (w: World) => w.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
+const refusals = (world: World) => world.events.flatMap((e) => e.event === "refused" ? e.refusals : []);
 
 Deno.test("S12: a dead member stays while its successor fails the preflight, and no try is counted", async () => {
   const w = refusing("n1 n2 n4", "n4");

@@ -15,25 +15,25 @@ const world = (members = THREE, stabilizeMs = 5_000) =>
   new World(target(members, members, { stabilizeMs }), members, service);
 
 /** One run sees the host off the network, and the next one sees it healthy. */
-async function flap(w: World, node: string): Promise<void> {
-  w.silent.add(node);
-  w.running.delete(node);
-  await w.apply();
-  w.silent.delete(node);
-  w.running.add(node);
-  await ends(w, "steady", 0);
+async function flap(world: World, node: string): Promise<void> {
+  world.silent.add(node);
+  world.running.delete(node);
+  await world.apply();
+  world.silent.delete(node);
+  world.running.add(node);
+  await ends(world, "steady", 0);
 }
 
 /** The time from now until the first command, which needs a restart of n2. */
-async function delayOfRestart(w: World): Promise<number> {
-  const began = w.now;
+async function delayOfRestart(world: World): Promise<number> {
+  const began = world.now;
   let first = Infinity;
-  w.onRun = (command) => {
-    first = Math.min(first, w.now);
-    if (command === "restart n2") w.drifted.clear();
+  world.onRun = (command) => {
+    first = Math.min(first, world.now);
+    if (command === "restart n2") world.drifted.clear();
   };
-  w.drifted.add("n2");
-  await ends(w, "converged", 1);
+  world.drifted.add("n2");
+  await ends(world, "converged", 1);
   return first - began;
 }
 

@@ -41,7 +41,7 @@ const yes = () => Promise.resolve(true);
 
 /** Three of five hosts are gone, and of n1 and n2 the second one's log goes further. */
 function lost(
-  confirm: (p: Proposal) => Promise<boolean> = yes,
+  confirm: (proposal: Proposal) => Promise<boolean> = yes,
   desired = "n1 n2 n3 n4 n5",
   first: readonly Step[] = [],
   more: Partial<Service> = {},
@@ -109,7 +109,8 @@ Deno.test("a dry run takes no lock and changes nothing", async () => {
 });
 
 Deno.test("the proposal names stranded clients, and an unreadable memory does not hold it up", async () => {
-  const { given, how } = lost(yes, "n1 n2"), { outside } = given;
+  const { given, how } = lost(yes, "n1 n2");
+  const { outside } = given;
   const clientsWith = async (readMemory: () => Promise<Memory>): Promise<string | undefined> => {
     const found = await proposeRecovery({
       ...given,
@@ -131,9 +132,11 @@ Deno.test("the proposal names stranded clients, and an unreadable memory does no
 
 // https://github.com/etcd-io/etcd/issues/11949
 Deno.test("a damaged disk is not chosen in the moment in which systemd tries its member again", async () => {
-  const { world, given, how } = lost(), { outside } = given;
+  const { world, given, how } = lost();
+  const { outside } = given;
   const check: typeof outside.checks.check = async (_, node) => {
-    const facts = await world.check(node), unit = { ...facts.unit, restarts: 3 };
+    const facts = await world.check(node);
+    const unit = { ...facts.unit, restarts: 3 };
     if (node.name !== "n2") return facts;
     return world.now < 2_000
       ? { ...facts, unit, activity: { run: "9@1", workBytes: 0, ageMs: 100 } }
@@ -213,7 +216,8 @@ async function rehearsed(meanwhile: (one: ReturnType<typeof lost>) => void, trou
     effect: nothing,
     idempotent: true,
   });
-  const one = lost(yes, undefined, [rehearse]), { world } = one;
+  const one = lost(yes, undefined, [rehearse]);
+  const { world } = one;
   world.onRun = (command) => void (command === "rehearse" && meanwhile(one));
   world.luck = (command) => command === "rehearse" && trouble !== undefined ? { says: trouble } : undefined;
   return { world, outcome: (await one.go()).outcome, deeds: deeds(world).slice(0, 4) };

@@ -4,9 +4,9 @@ import { target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
 
 const shrinking = () => new World(target("n3", "n1 n2 n3", { removalWindowMs: 60_000 }), "n1 n2 n3");
-const removedAt = (w: World) => {
+const removedAt = (world: World) => {
   const times: number[] = [];
-  w.onRun = (command) => void (command.startsWith("remove") && times.push(w.now));
+  world.onRun = (command) => void (command.startsWith("remove") && times.push(world.now));
   return times;
 };
 

@@ -23,7 +23,8 @@ function replacing(slowMs: number, options = {}): World {
   };
   return w;
 }
-const matter = (w: World) => w.log.filter((l) => /try|slow|remove|register/.test(l)).map((l) => l.slice(4));
+const matter = (world: World) =>
+  world.log.filter((l) => /try|slow|remove|register/.test(l)).map((l) => l.slice(4));
 
 Deno.test("S12: an old preflight is repeated before a member is removed", async () => {
   const quick = replacing(1_000);
@@ -54,7 +55,8 @@ Deno.test("S12: where preflights and checks always take long, the last proof cou
 });
 
 Deno.test("S12: repeated preflights do not use up the deadline of a run whose checks are slow", async () => {
-  const w = replacing(30_000), { onRun, run: { target } } = w;
+  const w = replacing(30_000);
+  const { onRun, run: { target } } = w;
   w.onRun = (command) => {
     onRun(command);
     if (command === "slow") w.onLook = () => w.now += target.policy.deadlineMs / 20;

@@ -7,7 +7,7 @@ const stopped = (): World => {
   for (const name of ["n1", "n2", "n3"]) w.kill(name);
   return w;
 };
-const lost = (w: World) => w.events.flatMap((e) => e.event === "quorumLost" ? [e.refusal] : []);
+const lost = (world: World) => world.events.flatMap((e) => e.event === "quorumLost" ? [e.refusal] : []);
 
 Deno.test("members that were started and find no leader are a lost quorum, and the next run tries again", async () => {
   const w = stopped();

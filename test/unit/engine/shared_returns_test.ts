@@ -15,7 +15,8 @@ const none = { n1: Infinity, n2: Infinity, n3: Infinity };
 
 /** A node that is not in `ages` can neither store nor provide a note. */
 async function share(isBack: boolean, ages: Record<string, number>, memory = counting, paused = false) {
-  const t = target("n1 n2 n3", "n1 n2 n3", { paused }), written: string[] = [];
+  const t = target("n1 n2 n3", "n1 n2 n3", { paused });
+  const written: string[] = [];
   const returns: ReturnNotes = {
     write: (on, node) => Promise.resolve(ages[on] !== undefined && written.push(`${node} on ${on}`) > 0),
     ageMs: (on) => Promise.resolve(ages[on]),

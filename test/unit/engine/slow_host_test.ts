@@ -11,7 +11,8 @@ import { hosts, World } from "./world.ts";
 function slowN3(peers: Tri, replaceAfterMs = 1_000) {
   const t = target("n1 n2 n3", hosts, { replaceAfterMs });
   const w = new World({ ...t, spares: t.nodes.filter(({ name }) => name === "n4") }, "n1 n2 n3");
-  const timeout = Promise.withResolvers<void>(), id = w.idOf("n3");
+  const timeout = Promise.withResolvers<void>();
+  const id = w.idOf("n3");
   w.kill("n3");
   w.silent.add("n3");
   const run = w.runWith({
@@ -29,7 +30,8 @@ async function turns(): Promise<void> {
 }
 
 Deno.test("the first answer shows the quorum, and calls the silent host neither healthy nor dead", async () => {
-  const { run, timeOut } = slowN3("no"), lines: string[] = [];
+  const { run, timeOut } = slowN3("no");
+  const lines: string[] = [];
   const complete = viewOf({
     ...run,
     outside: {
@@ -44,7 +46,8 @@ Deno.test("the first answer shows the quorum, and calls the silent host neither 
 });
 
 Deno.test("a spare replaces a member that the others call dead, while its host's timeout still runs", async () => {
-  const { w, run, timeOut } = slowN3("no"), applied = w.apply(run);
+  const { w, run, timeOut } = slowN3("no");
+  const applied = w.apply(run);
   await turns();
   assert.equal(w.names, "n1 n2 n4");
   timeOut();
@@ -53,7 +56,8 @@ Deno.test("a spare replaces a member that the others call dead, while its host's
 
 Deno.test("no spare is used before policy.replaceAfter, or without the word of the others", async () => {
   for (const [peers, replaceAfterMs] of [["no", 600_000], ["unknown", 1_000], ["yes", 1_000]] as const) {
-    const { w, run, timeOut } = slowN3(peers, replaceAfterMs), applied = w.apply(run);
+    const { w, run, timeOut } = slowN3(peers, replaceAfterMs);
+    const applied = w.apply(run);
     await turns();
     timeOut();
     await applied;

@@ -4,7 +4,8 @@ import type { DataFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 
 Deno.test("a doubtful reading is repeated until the files stop changing, and a lasting one only once", async () => {
-  const readings = new StableReadings({ sleep: () => Promise.resolve() }), sample = sampleNode("n1");
+  const readings = new StableReadings({ sleep: () => Promise.resolve() });
+  const sample = sampleNode("n1");
   const read = async (...script: (readonly [DataFacts["state"], string])[]): Promise<string> => {
     const { data } = await readings.read("db n1", () => {
       const [state, out] = script.shift() ?? assert.fail("one check too many");

@@ -7,16 +7,16 @@ import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
 
 /** Each removal answers with this exit code, and removes n2 instead. */
-function removesWrongMember(w: World, code: number): World {
-  w.luck = (command) => {
+function removesWrongMember(world: World, code: number): World {
+  world.luck = (command) => {
     if (!command.startsWith("remove")) return undefined;
-    w.members = w.members.filter(({ name }) => name !== "n2");
-    w.kill("n2");
+    world.members = world.members.filter(({ name }) => name !== "n2");
+    world.kill("n2");
     return { code, says: "not yet" };
   };
-  return w;
+  return world;
 }
-const failureOf = (w: World): string => JSON.stringify(w.told("stepFailed"));
+const failureOf = (world: World): string => JSON.stringify(world.told("stepFailed"));
 
 for (const code of [0, 1]) {
   Deno.test(`a wrong removal with exit code ${code} is named, and only starts follow until --retry`, async () => {
@@ -48,7 +48,8 @@ Deno.test("a wrong removal that ends the quorum is named too", async () => {
 });
 
 Deno.test("a wrong removal by the undo of a failed join is not repeated", async () => {
-  const w = removesWrongMember(world("n1 n2 n3 n4"), 0), { luck } = w;
+  const w = removesWrongMember(world("n1 n2 n3 n4"), 0);
+  const { luck } = w;
   w.luck = (command, times) => command === "start n4" ? { says: "no such unit" } : luck(command, times);
   await ends(w, "failed");
   assert.match(JSON.stringify(w.told("undone")), /\(n2\) left the member list/);

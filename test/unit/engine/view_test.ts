@@ -288,7 +288,8 @@ Deno.test("a dead member's silent host is checked again right before the removal
 });
 
 Deno.test("a wait polls only the member that is missing, and ends with a check of all", async () => {
-  const w = world("n1 n2 n3"), checked: string[] = [];
+  const w = world("n1 n2 n3");
+  const checked: string[] = [];
   w.kill("n3");
   const check: Checks["check"] = (_, node) => {
     checked.push(node.name);
@@ -302,7 +303,8 @@ Deno.test("a wait polls only the member that is missing, and ends with a check o
 });
 
 Deno.test("a long wait polls less often, and still checks all nodes every few seconds", async () => {
-  const w = world("n1 n2 n3"), checkedAt: Record<string, number[]> = {};
+  const w = world("n1 n2 n3");
+  const checkedAt: Record<string, number[]> = {};
   w.kill("n3");
   const check: Checks["check"] = (_, node) => {
     (checkedAt[node.name] ??= []).push(w.now);

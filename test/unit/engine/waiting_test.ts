@@ -6,14 +6,14 @@ import { host } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, World, world } from "./world.ts";
 
-const warnings = (w: World) => w.told("warned").map((e) => e.event === "warned" ? e.text : "");
-const outages = (w: World) => w.told("observed").filter((e) => e.event === "observed" && e.outage);
+const warnings = (world: World) => world.told("warned").map((e) => e.event === "warned" ? e.text : "");
+const outages = (world: World) => world.told("observed").filter((e) => e.event === "observed" && e.outage);
 
 /** Does something once, at the first check after this time has passed. */
-function after(w: World, ms: number, act: () => void): void {
-  let at = w.now + ms;
-  w.onLook = () => {
-    if (w.now < at) return;
+function after(world: World, ms: number, act: () => void): void {
+  let at = world.now + ms;
+  world.onLook = () => {
+    if (world.now < at) return;
     at = Infinity;
     act();
   };
@@ -44,8 +44,10 @@ Deno.test("a member that stops during policy.stabilize is started at once, and t
 });
 
 Deno.test("the time that a check has waited for a dead host counts, so a second slow check is not needed", async () => {
-  const w = world("n1 n2 n3", "n1 n2 n3", { deadlineMs: 100_000 }), check = w.check.bind(w);
-  let diedAt = Infinity, reportedAt = Infinity;
+  const w = world("n1 n2 n3", "n1 n2 n3", { deadlineMs: 100_000 });
+  const check = w.check.bind(w);
+  let diedAt = Infinity;
+  let reportedAt = Infinity;
   w.kill("n1");
   w.loads.set("n1", Infinity);
   w.onRun = () =>
@@ -79,7 +81,8 @@ Deno.test("a lost quorum is reported before the starts that bring it back", asyn
 });
 
 Deno.test("a lost quorum is the outcome, also if the service is paused or a start fails", async () => {
-  const paused = world("n1 n2 n3", "n1 n2 n3", { paused: true }), failing = world("n1 n2 n3");
+  const paused = world("n1 n2 n3", "n1 n2 n3", { paused: true });
+  const failing = world("n1 n2 n3");
   failing.luck = (command) => command.startsWith("start") ? { says: "no such user" } : undefined;
   for (const [w, cause] of [[paused, /paused/], [failing, /no such user/]] as const) {
     w.kill("n1");
@@ -113,7 +116,8 @@ Deno.test("a wait without progress ends with its evidence long before the deadli
 });
 
 Deno.test("a learner that keeps receiving data on a full disk makes no progress", async () => {
-  const w = withLearner(1e6, 600_000), check = w.check.bind(w);
+  const w = withLearner(1e6, 600_000);
+  const check = w.check.bind(w);
   w.check = async (node) => {
     const facts = await check(node);
     return facts.activity === undefined
@@ -125,7 +129,8 @@ Deno.test("a learner that keeps receiving data on a full disk makes no progress"
 });
 
 Deno.test("runs with a near deadline add up the time without progress", async () => {
-  const w = withLearner(100, 25_000), outcomes = [];
+  const w = withLearner(100, 25_000);
+  const outcomes = [];
   for (let runs = 0; runs < 4; runs++) outcomes.push((await w.apply()).outcome);
   assert.deepEqual(outcomes, ["unfinished", "unfinished", "unfinished", "failed"]);
 });
@@ -146,10 +151,12 @@ Deno.test("runs with a near deadline restart a stalled member once, and then adv
     step("wait", wait(settled([n2], []))),
   ];
   const { target } = world("n1 n2 n3", "n1 n2 n3", { deadlineMs: 40_000 });
-  const w = new World(target, "n1 n2 n3", { ...fakeService, steps }), check = w.check.bind(w);
+  const w = new World(target, "n1 n2 n3", { ...fakeService, steps });
+  const check = w.check.bind(w);
   let restarts = 0;
   w.check = async (n) => {
-    const facts = await check(n), activity = { run: `${restarts}@1`, workBytes: 0 };
+    const facts = await check(n);
+    const activity = { run: `${restarts}@1`, workBytes: 0 };
     const view = facts.view && { ...facts.view, local: "no", linearizable: "no" } as const;
     const unit = { ...facts.unit, active: "active" } as const;
     return n.name === "n2" ? { ...facts, unit, view, activity } : facts;

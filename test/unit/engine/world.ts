@@ -106,7 +106,8 @@ export class World {
   }
   /** The run, with these functions in place of the scripted ones. */
   runWith(over: { readonly [K in "checks" | "fleet" | "store"]?: Partial<Outside[K]> }): ServiceRun {
-    const { run } = this, { checks, fleet, store } = run.outside;
+    const { run } = this;
+    const { checks, fleet, store } = run.outside;
     const parts = {
       checks: { ...checks, ...over.checks },
       fleet: { ...fleet, ...over.fleet },
@@ -170,10 +171,10 @@ export class World {
       here: (script) => Promise.resolve(this.#execute("here", script)),
       store: {
         readMemory: () => Promise.resolve(this.memory),
-        writeMemory: (m) => {
+        writeMemory: (member) => {
           const why = this.unwritable.get("memory");
           if (why !== undefined) return Promise.reject(new StateError(why));
-          this.memory = m;
+          this.memory = member;
           return Promise.resolve();
         },
         lock: () => {
@@ -290,26 +291,28 @@ export class World {
   }
 
   #address = (name: string): string => `//${this.target.nodes.find((n) => n.name === name)?.address}:`;
-  #nodeOf(m: RecordedMember): string | undefined {
-    return this.target.nodes.find((n) => m.peerUrls.some((u) => u.includes(this.#address(n.name))))?.name;
+  #nodeOf(member: RecordedMember): string | undefined {
+    return this.target.nodes.find((n) => member.peerUrls.some((u) => u.includes(this.#address(n.name))))
+      ?.name;
   }
-  #runs(m: RecordedMember): boolean {
-    return this.running.has(this.#nodeOf(m) ?? "");
+  #runs(member: RecordedMember): boolean {
+    return this.running.has(this.#nodeOf(member) ?? "");
   }
   #held(): boolean {
     const voters = this.members.filter((m) => m.role === "voter");
     return !this.electing && voters.filter((m) => this.#runs(m)).length > voters.length / 2;
   }
-  #serves(m: RecordedMember): boolean {
-    return this.#held() && this.#runs(m) && this.now >= (this.loads.get(this.#nodeOf(m) ?? "") ?? 0);
+  #serves(member: RecordedMember): boolean {
+    return this.#held() && this.#runs(member) &&
+      this.now >= (this.loads.get(this.#nodeOf(member) ?? "") ?? 0);
   }
 
-  #facts(n: HostNode): NodeFacts {
-    const base = sampleNode(n.name);
-    if (this.silent.has(n.name)) return { ...base, ...unreachable };
-    const memberId = this.data.get(n.name);
-    const process = this.running.has(n.name) ? "yes" : "no";
-    const fenced = this.fenced.has(n.name) ? "yes" : "no";
+  #facts(node: HostNode): NodeFacts {
+    const base = sampleNode(node.name);
+    if (this.silent.has(node.name)) return { ...base, ...unreachable };
+    const memberId = this.data.get(node.name);
+    const process = this.running.has(node.name) ? "yes" : "no";
+    const fenced = this.fenced.has(node.name) ? "yes" : "no";
     if (memberId === undefined) return { ...base, process, fenced };
     const own = this.members.find((m) => m.id === memberId);
     const identity = { clusterId, memberId };
@@ -322,7 +325,7 @@ export class World {
       unit: { ...base.unit, enabled: "enabled", load: "loaded" },
       data: { state: "present", identity, place },
       latch: { ...identity, ...place, voters: voters.flatMap((m) => this.#nodeOf(m) ?? []) },
-      settings: { DRIFT: this.drifted.has(n.name) ? "yes" : "no" },
+      settings: { DRIFT: this.drifted.has(node.name) ? "yes" : "no" },
       view: process === "no" ? undefined : view(memberId, {
         linearizable: reads,
         local: this.#held() ? "yes" : "no",
@@ -340,11 +343,15 @@ export const hosts = "n1 n2 n3 n4 n5";
 export const world = (desired: string, members = "n1 n2 n3", policy: Partial<Policy> = {}): World =>
   new World(target(desired, hosts, policy), members);
 /** Applies, and expects this end; every lock is let go. */
-export const ends = async (w: World, outcome: keyof typeof exitCodeOf, changed?: number): Promise<void> => {
-  const end = await w.apply();
-  assert.equal(end.outcome, outcome, JSON.stringify(w.events.slice(-3)));
+export const ends = async (
+  world: World,
+  outcome: keyof typeof exitCodeOf,
+  changed?: number,
+): Promise<void> => {
+  const end = await world.apply();
+  assert.equal(end.outcome, outcome, JSON.stringify(world.events.slice(-3)));
   if (changed !== undefined) assert.equal(end.changed, changed);
-  const last = w.events.at(-1);
+  const last = world.events.at(-1);
   assert.equal(last?.event, "runEnded");
-  for (const session of w.open.values()) assert.equal(session.held, false, "every lock is let go");
+  for (const session of world.open.values()) assert.equal(session.held, false, "every lock is let go");
 };

@@ -32,7 +32,7 @@ function stepsOf(kind: Case, over: { readonly ctlEnv?: string } = {}) {
 Deno.test("S3: that a disk is empty is seen after the snapshot, right before its member is removed", () => {
   const { steps, seen, change } = stepsOf("repairWiped");
   assert.ok(change.case === "repairWiped");
-  const at = (id: string) => steps.findIndex((s: Step) => s.id.startsWith(id));
+  const at = (id: string) => steps.findIndex((step: Step) => step.id.startsWith(id));
   // No rule would notice that the data is back.
   const { node: n, member } = change;
   const facts = seen.nodes[n.name];
@@ -43,12 +43,12 @@ Deno.test("S3: that a disk is empty is seen after the snapshot, right before its
     nodes: { ...seen.nodes, [n.name]: { ...facts, data: { ...facts.data, state: "present", identity } } },
   } as const;
   assert.equal(forbidsEffect(back, { does: "removes", member: member.id }), undefined);
-  assert.ok(at("must-be-empty") > at("fetch-snapshot"), `${steps.map((s: Step) => s.id).join(" ")}`);
+  assert.ok(at("must-be-empty") > at("fetch-snapshot"), `${steps.map((step: Step) => step.id).join(" ")}`);
 });
 
 Deno.test("a learner is promoted through whoever leads by then", () => {
   const { steps } = stepsOf("add", { ctlEnv: "/etc/etcd/ctl.env" });
-  const promote = steps.find((s: Step) => s.id.startsWith("promote"));
+  const promote = steps.find((step: Step) => step.id.startsWith("promote"));
   assert.ok(promote?.action.do === "run");
   const text = JSON.stringify(promote.action.command);
   const urls = text.match(/http:\/\/[^",]+/g) ?? [];
@@ -81,7 +81,8 @@ Deno.test("a variable of the config with which a healthy member does not start i
   const service = etcd.bind({ name: "kv", options: { ...plain, env }, nodes });
   const [{ change, seen } = assert.fail()] = samplesOf(t, "repairConfig");
   assert.ok(change.case === "repairConfig");
-  const { name } = change.node, facts = seen.nodes[name] ?? assert.fail();
+  const { name } = change.node;
+  const facts = seen.nodes[name] ?? assert.fail();
   const undoFor = (health: "healthy" | "unhealthy") =>
     service.steps({ ...change, member: { ...change.member, health }, settings: env, latchOnly: false }, {
       seen: {
@@ -91,7 +92,7 @@ Deno.test("a variable of the config with which a healthy member does not start i
       desired: t.desired,
       backup: false,
       joinTimeoutMs: 1,
-    }).find((s: Step) => s.id === `configure:${name}`)?.undo;
+    }).find((step: Step) => step.id === `configure:${name}`)?.undo;
   const { command, if: when } = undoFor("healthy") ?? assert.fail();
   assert.match(renderCommand(command, () => ""), / ETCD_HEARTBEAT_INTERVAL= ETCD_MAX_TXN_OPS=128$/);
   assert.deepEqual(when, not(running(change.node)));

@@ -138,8 +138,8 @@ Deno.test("a downgrade that was enabled is read from the status", () => {
 
 Deno.test("a flag that keeps the peers on http is reported if the config asks for TLS", () => {
   const flags = { "--listen-peer-urls": "http://10.0.0.11:2380" };
-  const isReported = (o: EtcdOptions) =>
-    etcdNotices(runs("3.6.17"), "3.6.17", flags, o).some((n) =>
+  const isReported = (options: EtcdOptions) =>
+    etcdNotices(runs("3.6.17"), "3.6.17", flags, options).some((n) =>
       n.text.startsWith("peers connect without TLS")
     );
   assert.deepEqual([{ ...options, tls }, options].map(isReported), [true, false]);

@@ -75,9 +75,9 @@ Deno.test("what could not be put anywhere is told", () => {
 
 Deno.test("many writes without an answer, most of them never seen, cost nothing", () => {
   const lost = Array.from({ length: 500 }, (_, i) => op(i, null, { put: `lost${i}` }));
-  const rest = Array.from({ length: 200 }, (_, i) => [
-    op(1_000 + 4 * i, 1_001 + 4 * i, { put: `v${i}` }),
-    op(1_002 + 4 * i, 1_003 + 4 * i, { get: `v${i}` }),
+  const rest = Array.from({ length: 200 }, (_, index) => [
+    op(1_000 + 4 * index, 1_001 + 4 * index, { put: `v${index}` }),
+    op(1_002 + 4 * index, 1_003 + 4 * index, { get: `v${index}` }),
   ]).flat();
   good(...lost, ...rest);
   bad(...lost, ...rest, op(9_000, 9_001, { get: "v3" }));

@@ -38,7 +38,8 @@ Deno.test("SCRAM between controllers is reported while the quorum is held", () =
 
 // https://github.com/bitnami/containers/issues/41415
 Deno.test("a rejected SCRAM login names the mechanism as the cause, unless the voter is alone", () => {
-  const scram = sasl("SCRAM-SHA-256"), alone = [...scram, "controller.quorum.voters=3001@n1:9093"];
+  const scram = sasl("SCRAM-SHA-256");
+  const alone = [...scram, "controller.quorum.voters=3001@n1:9093"];
   assert.match(causes(read(captured.lost, scram, rejected)), /SCRAM-SHA-256.*right password.* => .*PLAIN/);
   assert.equal(causes(read(captured.lost, sasl("PLAIN"), rejected)), "");
   assert.equal(causes(read(captured.lost, alone, rejected)), "");
@@ -81,8 +82,8 @@ Deno.test("an authorizer that refuses the controllers' SASL user names that user
 });
 
 Deno.test("the principal of a certificate is suspected only while the controller refuses it", () => {
-  const tls = ["listener.security.protocol.map=CONTROLLER:SSL"],
-    asks = { ...authorizer("User:a"), user: ok() };
+  const tls = ["listener.security.protocol.map=CONTROLLER:SSL"];
+  const asks = { ...authorizer("User:a"), user: ok() };
   assert.equal(warnings(read(captured.follower, tls, asks)), "");
   assert.match(causes(read(captured.lost, tls, { ...asks, ...notReady })), /may be missing from super.users/);
 });

@@ -30,9 +30,9 @@ const serviceWith = (ids: Readonly<Record<string, string>>) =>
   bound({ plugin: kafkaKraft, options: { ids } }).service;
 const service = serviceWith({ n4: "3004" });
 
-const N1 = "3001:3175be2f31f0000003001A",
-  N2 = "3002:3175be2f31f0000003002A",
-  N3 = "3003:VdTYIiHLEx592OXoUtaFHw";
+const N1 = "3001:3175be2f31f0000003001A";
+const N2 = "3002:3175be2f31f0000003002A";
+const N3 = "3003:VdTYIiHLEx592OXoUtaFHw";
 const STRANGER = "3004:BBBBBBBBBBBBBBBBBBBBBA";
 const ok = (out: string): Asked => ({ code: 0, out, err: "" });
 const diskOf = (member: string, rest = "") => ok(`adb9523478d80d2f3766eA ${member}${rest}\n`);
@@ -46,8 +46,9 @@ const answering = (...lines: readonly string[]): Asks => ({
   quorum: ok(`${lines.join("\n")}\n`),
 });
 
-function factsOf(n: HostNode, asks: Asks): NodeFacts {
-  const { view, disk, details, settings } = service.read(asks, n), empty = sampleNode(n.name);
+function factsOf(node: HostNode, asks: Asks): NodeFacts {
+  const { view, disk, details, settings } = service.read(asks, node);
+  const empty = sampleNode(node.name);
   const data = typeof disk === "object"
     ? { ...empty.data, state: "present", identity: disk } as const
     : empty.data;
@@ -98,7 +99,8 @@ Deno.test("an answer that is cut short, or too long, counts as none", () => {
 });
 
 Deno.test("a peer is dead only if it does not fetch while the others commit", () => {
-  const { members } = observed(), said = (asks: Asks) => Object.values(service.readPeers(asks, members));
+  const { members } = observed();
+  const said = (asks: Asks) => Object.values(service.readPeers(asks, members));
   assert.deepEqual(said(captured.besideDead), ["yes", "yes", "no"]);
   for (const asks of [captured.lost, answering(FETCH, FIRST, FIRST), {}]) {
     assert.deepEqual(said(asks), ["unknown", "unknown", "unknown"]);
@@ -122,14 +124,16 @@ Deno.test("an observer is a learner only by the mark that names it, and a voter 
 });
 
 Deno.test("a directory without a log is blank, except that of a founder", () => {
-  const asks = { ...captured.stopped, disk: diskOf(N3, " blank") }, { formatted: _, ...wiped } = asks;
+  const asks = { ...captured.stopped, disk: diskOf(N3, " blank") };
+  const { formatted: _, ...wiped } = asks;
   const intent = ok("quorate=1\n");
   const all = [captured.stopped, asks, { ...asks, intent }, { ...wiped, intent }];
   assert.deepEqual(all.map((one) => service.read(one, n3).blank), [false, true, false, true]);
 });
 
 Deno.test("each unsupported set-up of a member is named, and forbids the changes of other nodes too", () => {
-  const { follower } = captured, args = follower.arguments.out;
+  const { follower } = captured;
+  const args = follower.arguments.out;
   const cases: readonly (readonly [string | undefined, Asks])[] = [
     [undefined, follower],
     [undefined, withLine(follower, "listener.security.protocol.map=CONTROLLER:PLAINTEXT,SSL:SSL")],
@@ -167,7 +171,8 @@ Deno.test("a broker is never fenced, even if nothing asks `forbids`; beside the 
 });
 
 Deno.test("a node joins only with a node id that nobody else has", () => {
-  const seen = observed(), add: Change = { case: "add", node: n4 };
+  const seen = observed();
+  const add: Change = { case: "add", node: n4 };
   assert.match(serviceWith({}).forbids(add, seen)?.evidence ?? "", /n4 has no node.id/);
   assert.match(serviceWith({ n4: "3002" }).forbids(add, seen)?.evidence ?? "", /which n2 has too/);
   const nodes = { ...seen.nodes, n3: { ...sampleNode("n3"), details: { observers: [STRANGER] } } };
@@ -182,7 +187,8 @@ Deno.test("a node joins only with a node id that nobody else has", () => {
 });
 
 Deno.test("a node without settings does not join beside combined nodes", () => {
-  const n1 = withLine(captured.follower, "process.roles=broker,controller"), seen = observed({ n1 });
+  const n1 = withLine(captured.follower, "process.roles=broker,controller");
+  const seen = observed({ n1 });
   assert.equal(detailsOf(seen.nodes.n1).unsupported, undefined);
   assert.match(service.forbids({ case: "add", node: n4 }, seen)?.evidence ?? "", /has no process.roles/);
 });
@@ -197,7 +203,8 @@ Deno.test("a voter whose file has lost the controller's role forbids every chang
 });
 
 Deno.test("a voter of a static quorum is rebuilt only after a confirmation", () => {
-  const seen = observed(), member = seen.members[2] ?? assert.fail();
+  const seen = observed();
+  const member = seen.members[2] ?? assert.fail();
   const rebuild: Change = { case: "rebuild", member, node: n3 };
   assert.equal(service.forbids(rebuild, seen), undefined);
   const nodes = { ...seen.nodes, n4: { ...sampleNode("n4"), details: { staticQuorum: true } } };
@@ -213,7 +220,8 @@ Deno.test("a voter of a static quorum is rebuilt only after a confirmation", () 
 
 // The set-up of https://github.com/Charans97/osk-ansible, after the loss of a host.
 Deno.test("the successor of a lost static voter needs its id, and a confirmation that names the brokers", () => {
-  const dynamic = observed(), [healthy, , member] = dynamic.members;
+  const dynamic = observed();
+  const [healthy, , member] = dynamic.members;
   assert.ok(healthy && member);
   const n2 = {
     ...dynamic.nodes.n2 ?? assert.fail(),
@@ -236,7 +244,8 @@ Deno.test("the successor of a lost static voter needs its id, and a confirmation
 
 // https://hossted.com/knowledge-base/expanding-a-kraft-kafka-cluster-by-two-brokers-without-data-loss/
 Deno.test("the advice for a new voter of a static quorum on Kafka 3.9 is an upgrade, or a broker", () => {
-  const seen = observed(), members = seen.members.map((m) => ({ ...m, version: "3.9.2" }));
+  const seen = observed();
+  const members = seen.members.map((m) => ({ ...m, version: "3.9.2" }));
   const nodes = { ...seen.nodes, n4: { ...sampleNode("n4"), details: { staticQuorum: true } } };
   assert.match(
     service.forbids({ case: "add", node: n4 }, { ...seen, members, nodes })?.unblock ?? "",
@@ -246,7 +255,8 @@ Deno.test("the advice for a new voter of a static quorum on Kafka 3.9 is an upgr
 
 Deno.test("a combined node with a new disk is not told to move its log", () => {
   const seen = observed({ n1: withLine(captured.follower, "process.roles=broker,controller") });
-  const member = seen.members[0] ?? assert.fail(), facts = seen.nodes.n1 ?? assert.fail();
+  const member = seen.members[0] ?? assert.fail();
+  const facts = seen.nodes.n1 ?? assert.fail();
   const advice = (data: NodeFacts["data"]): string =>
     service.forbids({ case: "rebuild", member, node: n1 }, {
       ...seen,
@@ -264,7 +274,8 @@ Deno.test("partitions are asked for on the inter-broker listener first", () => {
 });
 
 Deno.test("a node takes over the node.id of a dead voter after that voter's removal", () => {
-  const seen = observed(), [alive, , dead] = seen.members;
+  const seen = observed();
+  const [alive, , dead] = seen.members;
   const replacing = (member: typeof dead, id: string) =>
     serviceWith({ n4: id }).forbids(
       { case: "replace", member: member ?? assert.fail(), node: n4, dead: member === dead },
@@ -277,7 +288,8 @@ Deno.test("a node takes over the node.id of a dead voter after that voter's remo
 
 Deno.test("on 3.9, a joining node lists no controller that may be cut off, until its latch", () => {
   const kept = (version: string, process: NodeFacts["process"], third = "n3") => {
-    const { members, nodes, ...rest } = observed(), all = [n1, n2, n3, n4];
+    const { members, nodes, ...rest } = observed();
+    const all = [n1, n2, n3, n4];
     const settings = { [SERVERS]: ["n1", "n2", third, "n4"].map((name) => `${name}:9093`).join() };
     const seen = {
       ...rest,

@@ -6,7 +6,9 @@ import { completeId, staticIdOf } from "../../../plugins/kafka-kraft/static/ids.
 import { moved, successionIn } from "../../../plugins/kafka-kraft/static/voter_list.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 
-const OLD = "1:BBBBBBBBBBBBBBBBBBBBBA", NEW = "1:CCCCCCCCCCCCCCCCCCCCCA", LISTED = staticIdOf(OLD);
+const OLD = "1:BBBBBBBBBBBBBBBBBBBBBA";
+const NEW = "1:CCCCCCCCCCCCCCCCCCCCCA";
+const LISTED = staticIdOf(OLD);
 
 function holding(memberId: string, state: "present" | "blank" = "present", clusterId = "c"): NodeFacts {
   const empty = sampleNode("n1");

@@ -39,7 +39,8 @@ Deno.test("passing clients cause no alert during an outage or the replacement of
 });
 
 Deno.test("the assumed list of a client that uses newer members is named in the plan, and the operator renews it", () => {
-  const manager = new Manager(), from = [REMOTE];
+  const manager = new Manager();
+  const from = [REMOTE];
   assert.equal(manager.check({ from, desired: "n2 n3 n4" }).stranding, undefined);
   assert.deepEqual(manager.check({ from, members: "n2 n3 n4", desired: "n3 n4 n5" }).stranding, {
     stranded: [{ name: REMOTE, origin: "assumed", members: ["n3"] }],
@@ -57,7 +58,8 @@ Deno.test("the assumed list of a client that uses newer members is named in the 
 });
 
 Deno.test("the last address of a list that was read stays until the list is edited or the risk is accepted", () => {
-  const manager = new Manager(), desired = "n1 n2 n4";
+  const manager = new Manager();
+  const desired = "n1 n2 n4";
   const { verdict, state } = manager.check({ desired, app: ["running", "n3"] });
   const risk = verdict.kind === "refused" ? verdict.refusals[0]?.risk : undefined;
   assert.ok(risk?.rule === "S31");
@@ -68,7 +70,8 @@ Deno.test("the last address of a list that was read stays until the list is edit
 
 Deno.test("the replacement of a dead member does not wait for a client, and alerts", () => {
   for (const list of ["n3", "n2 n3"]) {
-    const manager = new Manager(), app = ["running", list] as const;
+    const manager = new Manager();
+    const app = ["running", list] as const;
     assert.equal(manager.check({ app, desired: "n1 n2 n4", dead: "n3" }).stranding?.stranded.length, 1);
     assert.deepEqual(manager.check({ app, members: "n1 n2 n4" }).alerts, ["clientStranded"]);
   }
@@ -86,7 +89,8 @@ Deno.test("with publish, only a client that is seen to have another list is repo
 
 Deno.test("after an outage, also one between two checks, failed units and missing clients are reported", () => {
   for (const isSeen of [true, false]) {
-    const manager = new Manager(), run = isSeen ? "first" : "second";
+    const manager = new Manager();
+    const run = isSeen ? "first" : "second";
     manager.check({ from: [REMOTE], app: ["running", "n1 n2"] });
     if (isSeen) manager.check({ isLost: true });
     const after = manager.check({ run, app: ["failed", "n1 n2"] });
@@ -98,7 +102,8 @@ Deno.test("after an outage, also one between two checks, failed units and missin
 });
 
 Deno.test("a failed unit is found without a history, and alerts only after an outage", () => {
-  const app = ["failed", "n1 n2"] as const, manager = new Manager();
+  const app = ["failed", "n1 n2"] as const;
+  const manager = new Manager();
   const calm = new Manager().check({ app });
   assert.deepEqual([calm.alerts, assess(calm.state).problems[0]?.evidence], [
     [],
@@ -110,7 +115,8 @@ Deno.test("a failed unit is found without a history, and alerts only after an ou
 });
 
 Deno.test("a steady run with known clients sends no command, and writes nothing", async () => {
-  const manager = new Manager(), scene = { from: [REMOTE], app: ["running", "n1 n2"] } as const;
+  const manager = new Manager();
+  const scene = { from: [REMOTE], app: ["running", "n1 n2"] } as const;
   manager.check(scene);
   const { target, seen, memory } = manager.check(scene).state;
   const outside: object = { clock: { wall: () => 1e9 }, ask: () => assert.fail("a survey") };
@@ -123,7 +129,8 @@ Deno.test("a steady run with known clients sends no command, and writes nothing"
 });
 
 Deno.test("a program that connects to localhost is assumed to know only the member on its host", () => {
-  const wanted = target("n1 n2 n4", ALL), outgoing = [{ to: "127.0.0.1", program: "api", isUnit: false }];
+  const wanted = target("n1 n2 n4", ALL);
+  const outgoing = [{ to: "127.0.0.1", program: "api", isUnit: false }];
   const connections = { own: [], incoming: [], isTruncated: false, logins: [], outgoing };
   const seen = cluster(wanted, "n1 n2 n3", { nodes: { n2: { connections }, n3: { connections } } });
   const clients = trackClients(undefined, {
@@ -145,7 +152,8 @@ Deno.test("a program that connects to localhost is assumed to know only the memb
 });
 
 Deno.test("a recovery names the clients whose members do not return", () => {
-  const manager = new Manager(), from = [REMOTE];
+  const manager = new Manager();
+  const from = [REMOTE];
   manager.check({ from });
   const strandedWith = (desired: string) =>
     strandedByRecovery(manager.check({ isLost: true, desired }).state)?.stranded;

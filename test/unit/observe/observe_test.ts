@@ -44,7 +44,7 @@ const seeing = (
   const facts = cluster(t, "", { nodes }).nodes;
   return observe(reader, t.nodes, { facts, peers, at: 7 });
 };
-const healthOf = (o: Observation) => o.members.map((m) => `${m.node ?? "?"} ${m.health}`);
+const healthOf = (observation: Observation) => observation.members.map((m) => `${m.node ?? "?"} ${m.health}`);
 
 Deno.test("three members that all serve are a held quorum with one leader", () => {
   const o = seeing({ n1: serves("a1"), n2: serves("a2"), n3: serves("a3") });
@@ -179,7 +179,7 @@ for (const [what, nodes, state] of traces) {
 
 // ---- which node is which member -------------------------------------------------------------------------------------
 
-const nodesOf = (o: Observation) => o.members.map((m) => m.node);
+const nodesOf = (observation: Observation) => observation.members.map((m) => m.node);
 const id = { clusterId, memberId: "a3" };
 const serving = { n1: serves("a1"), n2: serves("a2") };
 
@@ -245,7 +245,9 @@ Deno.test("a member that was registered anew for a wiped node finds it, although
 // https://github.com/deis/deis/issues/4515
 Deno.test("a member that serves a cluster of its own is no healthy voter, also on the first node", () => {
   for (const i of [1, 3]) {
-    const node = `n${i}`, id = `a${i}`, identity = { clusterId: "ffff", memberId: id };
+    const node = `n${i}`;
+    const id = `a${i}`;
+    const identity = { clusterId: "ffff", memberId: id };
     const nodes = Object.fromEntries(
       [1, 2, 3].map((
         k,

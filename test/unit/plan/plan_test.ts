@@ -214,7 +214,8 @@ Deno.test("no margin in a plan counts on a voter that cannot write its data", ()
   const margins = (over: Over) => {
     const five = "n1 n2 n3 n4 n5";
     const shown = withImpacts(plan(five, "n1 n2 n3 n4", over), latching, target(five, hosts));
-    const [json] = planDocument([shown]).services, impact = shown.impacts?.[0];
+    const [json] = planDocument([shown]).services;
+    const impact = shown.impacts?.[0];
     return [json?.quorum.margin, impact?.before.margin, impact?.during, json?.changes[0]?.quorumAfter.margin];
   };
   assert.deepEqual(margins({}), [1, 1, 1, 2]);

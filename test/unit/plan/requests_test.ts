@@ -17,7 +17,8 @@ import { joinersOf } from "../../../src/rules/s28_network.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { cluster, host, input, type Over, target, unreachable } from "../core_samples.ts";
 
-const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");
+const three = target("n1 n2 n3");
+const healthy = cluster(three, "n1 n2 n3");
 const unsure = cluster(three, "n1 n2 n3", { members: { n2: { health: "unknown" } } });
 const hold = { token: "ab", by: "ops", why: "", cluster: healthy.clusterId!, untilMs: 9e12 };
 const inMaintenance = afterMarks(healthy, {
@@ -155,7 +156,8 @@ Deno.test("the rebuild of a member of unknown health tests the network, and wait
   const rebuild = { case: "rebuild", member, node: host("n2") } as const;
   assert.equal(member.health, "unknown");
   assert.deepEqual(joinersOf(rebuild), [host("n2")]);
-  const i = input(three, unsure), memory = { ...i.memory, outages: { n3: { count: 1, atMs: i.wallMs } } };
+  const i = input(three, unsure);
+  const memory = { ...i.memory, outages: { n3: { count: 1, atMs: i.wallMs } } };
   const history = { ...i, memory, target: { policy: { stabilizeMs: 5_000 } } };
   assert.equal(reliesOnRecoveredVoter(history, rebuild)?.reason?.kind, "justRecovered");
   assert.equal(
@@ -165,7 +167,8 @@ Deno.test("the rebuild of a member of unknown health tests the network, and wait
 });
 
 Deno.test("a voter that keeps failing and an unproven one are both left out of the margin", () => {
-  const names = "n1 n2 n3 n4 n5", five = target(names, names, { stabilizeMs: 5_000 });
+  const names = "n1 n2 n3 n4 n5";
+  const five = target(names, names, { stabilizeMs: 5_000 });
   const i = input(five, cluster(five, names, { nodes: { n4: { disk: undefined } } }));
   const history = { ...i, memory: { ...i.memory, outages: { n3: { count: 2, atMs: i.wallMs } } } };
   const rebuild = { case: "rebuild", member: i.seen.members[1] ?? assert.fail(), node: host("n2") } as const;
@@ -174,7 +177,8 @@ Deno.test("a voter that keeps failing and an unproven one are both left out of t
 });
 
 Deno.test("the plan of a maintenance counts the member as down afterwards", () => {
-  const { service } = bound({ plugin: etcd } as never), asked = input(three, healthy, { request: maintain });
+  const { service } = bound({ plugin: etcd } as never);
+  const asked = input(three, healthy, { request: maintain });
   const plan = planService(service, three, { ...asked, verdict: classify(asked) }, maintain);
   assert.deepEqual(plan.changes[0]?.quorumAfter, { voters: 3, healthy: 2, needed: 2, margin: 0 });
 });

@@ -31,7 +31,7 @@ const none = () => [];
 const base = playbook<Options>()({
   bootstrap: none,
   restart: none,
-  add: (f) => [tell("stage"), tell(`start:${f.node.name}`), tell("start:n9")],
+  add: (facts) => [tell("stage"), tell(`start:${facts.node.name}`), tell("start:n9")],
   remove: () => [tell("leave")],
   replace: none,
   retire: none,
@@ -41,7 +41,7 @@ const base = playbook<Options>()({
   repairConfig: none,
   recover: none,
   restore: none,
-  quorumLost: (f) => [step("refuse", refuse("S19", f.refusal.evidence, f.refusal.unblock))],
+  quorumLost: (facts) => [step("refuse", refuse("S19", facts.refusal.evidence, facts.refusal.unblock))],
 });
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
@@ -60,7 +60,7 @@ Deno.test("extend() puts steps before, after and in place of a step, on every no
   const more = extend(base, {
     add: {
       before: { stage: () => [tell("ask-first")] },
-      after: { start: (f) => [tell(`told:${f.node.name}`)] },
+      after: { start: (facts) => [tell(`told:${facts.node.name}`)] },
     },
   });
   assert.deepEqual(ids(more), ["ask-first", "stage", "start:n4", "told:n4", "start:n9", "told:n4"]);
@@ -113,10 +113,10 @@ Deno.test("a step that acts without saying why twice is safe, or what it does, i
 });
 
 Deno.test("a case sees its own change, and not another's", () => {
-  const look = (f: Facts<"add", Options>) => {
+  const look = (facts: Facts<"add", Options>) => {
     // @ts-expect-error: add has no member to remove
-    f.member;
-    return f.node.name;
+    facts.member;
+    return facts.node.name;
   };
   assert.equal(look({ ...add, ...around }), "n4");
 });

@@ -7,8 +7,8 @@ import { unreached } from "../../../src/node/parse.ts";
 import { nodesToLatch } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 
-const facts = (n: HostNode, process: NodeFacts["process"], state: "present" | "empty"): NodeFacts => {
-  const { data, ...rest } = unreached(n, { kind: "lost", detail: "" });
+const facts = (node: HostNode, process: NodeFacts["process"], state: "present" | "empty"): NodeFacts => {
+  const { data, ...rest } = unreached(node, { kind: "lost", detail: "" });
   return { ...rest, reached: true, process, data: { ...data, state } };
 };
 

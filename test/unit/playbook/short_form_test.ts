@@ -82,7 +82,8 @@ Deno.test("an answer that cannot be read proves nothing, and its trouble names t
 
 Deno.test("data without recorded ids belongs to the running member, and is unknown otherwise", () => {
   const plugin = raftService({ ...minimal, hasClusterId: false });
-  const unrecorded = { disk: said("", 2), "recorded-ids": said("- -\n") }, status = statusWith();
+  const unrecorded = { disk: said("", 2), "recorded-ids": said("- -\n") };
+  const status = statusWith();
   assert.equal(read(plugin, unrecorded).disk, "unknown");
   assert.deepEqual(read(plugin, { ...unrecorded, status }).disk, { clusterId: "unnamed", memberId: "a" });
   assert.equal(read(plugin, { disk: said("own a\n"), status }).view?.identity?.clusterId, "own");
@@ -90,7 +91,8 @@ Deno.test("data without recorded ids belongs to the running member, and is unkno
 });
 
 Deno.test("a peer is dead if its port is closed or the leader has no contact, and an open port proves nothing", () => {
-  const { readPeers } = bound({ plugin: ovsdb }).service, peers = [memberAt("cccc", "tcp:n3:6643")];
+  const { readPeers } = bound({ plugin: ovsdb }).service;
+  const peers = [memberAt("cccc", "tcp:n3:6643")];
   const answer = (port: number, status: Asked) =>
     readPeers({ "peer.0": said("", port), "status.n1": status }, peers).cccc;
   assert.equal(answer(1, ovsdbStatus("bbbb", 1, 1)), "no");
@@ -173,7 +175,8 @@ Deno.test("placeholders become the addresses of the voter and of the leader", ()
 });
 
 Deno.test("a missing function is named", () => {
-  const plugin = raftService(minimal), { steps } = planCase({ plugin }, "add", { node: "n4" });
+  const plugin = raftService(minimal);
+  const { steps } = planCase({ plugin }, "add", { node: "n4" });
   assert.equal(steps.length, 1);
   assert.deepEqual(planCase({ plugin }, "rebuild").ids, ["snapshot"]);
   assert.match(JSON.stringify(steps), /has no `backup`/);

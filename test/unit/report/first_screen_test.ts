@@ -20,7 +20,8 @@ import { sentence } from "../../../src/report/sentence.ts";
 import { cluster, clusterId, empty, holds, input, masked, target, unreachable } from "../core_samples.ts";
 import { events, runs } from "./samples.ts";
 
-const INIT = "quorate init --from n1", NO_CONFIG = { search: "--from n1" };
+const INIT = "quorate init --from n1";
+const NO_CONFIG = { search: "--from n1" };
 const unit = { ...masked.unit ?? assert.fail(), load: "loaded", enabled: "enabled" } as const;
 const data = (memberId: string, cluster = clusterId) => ({
   ...holds({ clusterId: cluster, memberId }),
@@ -30,9 +31,10 @@ const at = (index: bigint) => ({ log: { term: 2n, index }, answering: [] });
 const surveyed = { n1: at(7n), n2: at(9n) };
 
 function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>, areMembersGuessed = false) {
-  const names = Object.keys(nodes).join(" "), run = { target: target(names, names, { existing: true }) };
-  const seen = cluster(run.target, "", { nodes, state: "lost" }),
-    assessment = assess(input(run.target, seen), { surveyed, areMembersGuessed });
+  const names = Object.keys(nodes).join(" ");
+  const run = { target: target(names, names, { existing: true }) };
+  const seen = cluster(run.target, "", { nodes, state: "lost" });
+  const assessment = assess(input(run.target, seen), { surveyed, areMembersGuessed });
   return {
     ...run,
     seen,
@@ -48,7 +50,8 @@ const screen = (assessed: Assessed, options?: ScreenOptions): string =>
 const lost = outage({ n1: data("a1"), n2: data("a2"), n3: empty, n4: unreachable, n5: unreachable });
 
 Deno.test("a lost quorum has one next action, in at most 12 lines and 100 words", () => {
-  const text = screen(lost, { ...NO_CONFIG, columns: 80 }), lines = text.trimEnd().split("\n");
+  const text = screen(lost, { ...NO_CONFIG, columns: 80 });
+  const lines = text.trimEnd().split("\n");
   assert.match(
     text,
     /^kv: not serving[^]*\nNext +Bring n4 or n5 back.*\n +quorate init --from n1\n +quorate apply kv\n/,
@@ -181,15 +184,16 @@ Deno.test("a sentence changes neither a name nor a shell command", () => {
 });
 
 function logOf(all: readonly Happening[]): string {
-  const render = plain({ quiet: false, verbose: false }), filter = endingInScreen({});
+  const render = plain({ quiet: false, verbose: false });
+  const filter = endingInScreen({});
   return ink(events("kv", all).flatMap((event) => filter(event, render(event))), false);
 }
 
 Deno.test("a refused apply prints the first screen, and loses no refusal that the assessment lacks", () => {
   const refusals = lost.assessment.problems.filter(isRefusal);
   const other = { rule: "S20", evidence: "the lock is gone", unblock: "try again" } as const;
-  const end = { event: "runEnded", outcome: "refused", changed: 0, ms: 0 } as const,
-    assessed = { ...end, [ASSESSED]: lost };
+  const end = { event: "runEnded", outcome: "refused", changed: 0, ms: 0 } as const;
+  const assessed = { ...end, [ASSESSED]: lost };
   assert.equal(logOf([{ event: "refused", refusals }, assessed]), `${screen(lost)}Nothing was changed.\n`);
   assert.match(
     logOf([{ event: "refused", refusals: [...refusals, other] }, assessed]),

@@ -46,8 +46,8 @@ export const steps = ids.map((id) => ({ id, title: id }));
 
 /** Events of one service, one a second. */
 export const events = (service: string, happenings: readonly Happening[]): readonly Event[] =>
-  happenings.map((h, i) => ({
-    time: `2026-01-02T03:04:${String(i).padStart(2, "0")}.000Z`,
+  happenings.map((h, index) => ({
+    time: `2026-01-02T03:04:${String(index).padStart(2, "0")}.000Z`,
     run: "r1",
     service,
     ...h,
@@ -211,8 +211,8 @@ function unchanged(name: string, kind: ServicePlan["case"], refusals: readonly R
   return { name, plugin: "etcd", case: kind, seen: observation({ service: name }), changes: [], refusals };
 }
 
-function nth(i: number) {
-  const member = observation().members[i];
-  if (member === undefined) throw new RangeError(`the sample has no member ${i}`);
+function nth(index: number) {
+  const member = observation().members[index];
+  if (member === undefined) throw new RangeError(`the sample has no member ${index}`);
   return member;
 }

@@ -73,7 +73,8 @@ Deno.test("members that run and cannot be read are no lost quorum in words", () 
 });
 
 Deno.test("after a lost quorum, status ranks the logs by term and index, and says what is at risk", () => {
-  const seen = observation(), identity = { clusterId: "c", memberId: "m" };
+  const seen = observation();
+  const identity = { clusterId: "c", memberId: "m" };
   const ending = (node: string, term: bigint, index: bigint): NodeFacts => {
     const own = facts(node, {});
     return { ...own, data: { ...own.data, state: "present", identity }, logEnd: { term, index } };

@@ -55,8 +55,10 @@ Deno.test("S14: the newest of a cluster stays, and so does everything while a me
   const all = [asideIn(1), asideIn(2), asideIn(1, "c2")];
   const [old, newest, other] = all.map((a) => a.path);
   const seen = (over: Over = {}) => cluster(t, "n1 n2 n3", { ...over, nodes: { n4: { aside: all } } });
-  const pruning = (o: Observation, ...paths: readonly (string | undefined)[]) =>
-    rulesOf([forbidsEffect(o, { does: "prunes", node: "n4", paths: paths.flatMap((p) => p ?? []) })]);
+  const pruning = (observation: Observation, ...paths: readonly (string | undefined)[]) =>
+    rulesOf([
+      forbidsEffect(observation, { does: "prunes", node: "n4", paths: paths.flatMap((p) => p ?? []) }),
+    ]);
   assert.deepEqual(pruning(seen(), old), []);
   assert.deepEqual(pruning(seen(), old, "/gone"), []);
   for (const paths of [[newest], [old, newest], [other]]) {

@@ -70,10 +70,10 @@ function observed(desired: string, revisions: string, more: Partial<Fingerprint>
   const t = target(desired, "n1 n2 n3 n4");
   const sample = cluster(t, "n1 n2 n3");
   const facts = { ...sample.nodes };
-  sample.members.forEach((m, i) => {
+  sample.members.forEach((m, index) => {
     const own = sample.nodes[m.node ?? ""];
     assert.ok(own !== undefined);
-    const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[i]}`, ...more }];
+    const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[index]}`, ...more }];
     facts[own.node] = {
       ...own,
       view: view(m.id, { members: sample.members, leaderId: idOf(sample, "n1"), fingerprints }),

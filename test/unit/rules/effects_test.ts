@@ -26,23 +26,26 @@ type Members = Readonly<Record<string, Partial<Member>>>;
 const seenWith = (recorded: string, members: Members = {}, state?: Observation["state"]) =>
   cluster(t, recorded, { members, ...(state === undefined ? {} : { state }) });
 
-const removes = (node: string) => (o: Observation): Effect => ({ does: "removes", member: idOf(o, node) });
+const removes = (node: string) => (observation: Observation): Effect => ({
+  does: "removes",
+  member: idOf(observation, node),
+});
 const on = (does: "registersLearner" | "promotes" | "restarts" | "fences", node: string) => (): Effect => ({
   does,
   node,
 });
 
 const votes = (node: string) => (): Effect => ({ does: "starts", node, as: "existing", votes: true });
-const moves = (node: string) => (o: Observation): Effect => ({
+const moves = (node: string) => (observation: Observation): Effect => ({
   does: "updatesPeerUrl",
-  member: idOf(o, node),
+  member: idOf(observation, node),
   peerUrl: "http://new",
 });
 const [three, four, five] = ["n1 n2 n3", "n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
 const behind: Partial<Member> = { role: "learner", caughtUp: "no" };
 
 /** What is done, to which members, which of them are out of order (n1 leads), and which rule forbids it. */
-type Row = readonly [string, string, (o: Observation) => Effect, Members, string?];
+type Row = readonly [string, string, (observation: Observation) => Effect, Members, string?];
 const table: readonly Row[] = [
   ["removing a healthy one of three", three, removes("n3"), {}],
   ["removing the dead one of three", three, removes("n3"), { n3: sick }],
@@ -209,8 +212,9 @@ Deno.test("the projection drops a removed member, stops a fenced one, and emptie
 });
 
 Deno.test("leadership goes from a member to a healthy voter, and stays where there is none", () => {
-  const leaderOf = (o: Observation) => o.members.find((m) => m.leader)?.node;
-  const from = (o: Observation) => project(o, { does: "movesLeaderFrom", member: idOf(o, "n1") });
+  const leaderOf = (observation: Observation) => observation.members.find((m) => m.leader)?.node;
+  const from = (observation: Observation) =>
+    project(observation, { does: "movesLeaderFrom", member: idOf(observation, "n1") });
   assert.equal(leaderOf(from(seenWith(three, { n2: sick }))), "n3");
   assert.equal(leaderOf(from(seenWith("n1 n2", { n2: sick }))), "n1");
 });

@@ -36,7 +36,8 @@ Deno.test("whatever is left on the hosts, nothing is bootstrapped, and no data i
       ...pairs.flatMap((two) => each.map((c) => [...two, c])),
     ]
   ) {
-    const verdict = verdictOf(states, true), text = `${states}: ${JSON.stringify(verdict)}`;
+    const verdict = verdictOf(states, true);
+    const text = `${states}: ${JSON.stringify(verdict)}`;
     if (verdict.kind === "change") assert.equal(verdict.change.case, "restart", text);
     assert.doesNotMatch(text, /nobody needs|data aside/);
     if (states.filter((state) => state === "off").length === 2 && states.includes("data")) {

@@ -80,7 +80,8 @@ Deno.test("if too many disks are lost, the advice is not to bring their hosts ba
 
 // https://ceph.io/en/news/blog/2026/mon-recovery-from-osds/
 Deno.test("the plugin's own way back is named at once, but only if no member has data", () => {
-  const voters = "n1 n2 n3", t = target(voters);
+  const voters = "n1 n2 n3";
+  const t = target(voters);
   const advice = (n1: Partial<NodeFacts>) => {
     const nodes = { n1, n2: wiped("n2", voters), n3: wiped("n3", voters) };
     const i = input(t, cluster(t, "", { nodes, state: "lost" }));

@@ -4,7 +4,8 @@ import { observe } from "../../../src/observe/observe.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { cluster, clusterId, idOf, target } from "../core_samples.ts";
 
-const three = target("n1 n2 n3"), sample = cluster(three, "n1 n2 n3");
+const three = target("n1 n2 n3");
+const sample = cluster(three, "n1 n2 n3");
 
 // deno-fmt-ignore
 const serving = (node: string): Partial<NodeFacts> => ({

@@ -58,7 +58,8 @@ Deno.test("a stop counts only on paths that are proven to carry large writes", (
 Deno.test("the leader after a stop must get large writes to a majority, whichever member wins", () => {
   const five = (words: string) =>
     seen("n1 n2 n3 n4 n5", blocked(words).map(({ bridged: _, ...path }) => ({ ...path, onlyLarge: true })));
-  const weakLeader = five("n1>n2 n1>n3"), weakFollower = five("n5>n2 n5>n3 n5>n4");
+  const weakLeader = five("n1>n2 n1>n3");
+  const weakFollower = five("n5>n2 n5>n3 n5>n4");
   assert.equal(weakLeader.quorum.margin, 0);
   assert.equal(forbidsEffect(weakLeader, { does: "pauses", node: "n4" })?.rule, "S28");
   assert.equal(forbidsEffect(weakFollower, { does: "pauses", node: "n1", elects: true })?.rule, "S28");
@@ -117,7 +118,8 @@ Deno.test("the endpoints of all services are read, and a wildcard is none", () =
 });
 
 Deno.test("a voter is tested at its recorded hosts, of which one has to be reachable", () => {
-  const { nodes: [a, b] } = target("n1 n2"), [first, second] = seen("n1 n2", []).members;
+  const { nodes: [a, b] } = target("n1 n2");
+  const [first, second] = seen("n1 n2", []).members;
   assert.ok(a && b && first && second);
   const service = {
     ports: () => [{ port: 1, use: "peer" } as const],

@@ -553,7 +553,8 @@ Deno.test("the database of a member that cannot start is not given up for an old
   });
   const nodes = { n1: broken("n1"), n2: broken("n2") };
   const ends = (revision: bigint): Surveyed => ({ ...at(2n, 9n), revision, database: "db" });
-  const logs = { n1: ends(70n), n2: ends(71n) }, file = `n2:${place.dataPath}/db`;
+  const logs = { n1: ends(70n), n2: ends(71n) };
+  const file = `n2:${place.dataPath}/db`;
   assert.deepEqual(remedies({ nodes, logs, gone: "n3" }), [
     "restore kv --gone n3 --dry-run",
     `restore kv --snapshot ${file} --gone n3 --dry-run`,

@@ -9,7 +9,8 @@ import { inOrderAfterRecovery, inRunOrder, isReusable } from "../../../src/rules
 import { cluster, host, idOf, target, unreachable } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
-const three = cluster(t, "n1 n2 n3"), n4 = host("n4");
+const three = cluster(t, "n1 n2 n3");
+const n4 = host("n4");
 const member = three.members.find((m) => m.node === "n3")!;
 const on = { on: node(n4), idempotent: true } as const;
 const doing = (id: string, effect: Effect = nothing): Step => step(id, run(sh`true`), { ...on, effect });

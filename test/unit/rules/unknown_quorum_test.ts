@@ -22,7 +22,8 @@ import {
 import { possibleQuorum } from "../../../src/rules/s24_unknown_quorum.ts";
 
 type Host = (node: string) => Partial<NodeFacts>;
-const names = ["n1", "n2", "n3"], config = target(names.join(" "), names.join(" "));
+const names = ["n1", "n2", "n3"];
+const config = target(names.join(" "), names.join(" "));
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
 const unit = { ...masked.unit!, name: "kv.service", load: "loaded", enabled: "enabled" } as const;
 const stopped: Host = (node) => ({ ...holds(id(node)), ...latch(id(node)), unit });
@@ -57,7 +58,8 @@ function assessed(...hosts: readonly Host[]) {
     peers: {},
     at: 0,
   });
-  const state = input(config, seen, { mayWait: false }), verdict = classify(state);
+  const state = input(config, seen, { mayWait: false });
+  const verdict = classify(state);
   return { seen, verdict, ...wayOut(state, verdict) };
 }
 
@@ -90,7 +92,8 @@ Deno.test("silent hosts prove a loss only beside a voter that finds no leader", 
 });
 
 Deno.test("without a member list, hosts without a member do not count against a majority", () => {
-  const notAdopted: Host = (node) => ({ ...stopped(node), latch: "none" }), spare: Host = () => empty;
+  const notAdopted: Host = (node) => ({ ...stopped(node), latch: "none" });
+  const spare: Host = () => empty;
   const five = target("n1 n2 n3", "n1 n2 n3 n4 n5");
   const unseenIn = (...hosts: readonly Host[]) => {
     const nodes = Object.fromEntries(five.nodes.map(({ name }, at) => [name, hosts[at]!(name)]));

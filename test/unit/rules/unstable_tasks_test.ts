@@ -6,7 +6,8 @@ import { waitsForStability } from "../../../src/rules/s30_unstable.ts";
 import { cluster, host, input, target } from "../core_samples.ts";
 
 Deno.test("instability holds up a routine task, but not the restart that loads new certificates", () => {
-  const three = target("n1 n2 n3", "n1 n2 n3", { stabilizeMs: 5_000 }), wallMs = 1_000_000;
+  const three = target("n1 n2 n3", "n1 n2 n3", { stabilizeMs: 5_000 });
+  const wallMs = 1_000_000;
   const stability = stabilityOf([], [{ kind: "election", count: 4, sinceMs: wallMs, atMs: wallMs }], wallMs);
   const seen = { ...cluster(three, "n1 n2 n3"), stability };
   const due = { member: memberOn(seen, "n2") ?? assert.fail(), node: host("n2"), why: "", disturbs: true };

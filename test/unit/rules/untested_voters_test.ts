@@ -11,7 +11,8 @@ import { advised } from "../../../src/classify/way_out/advice.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { cluster, idOf, input, recorded, sick, target, unreachable, view } from "../core_samples.ts";
 
-const THREE = "n1 n2 n3", FIVE = "n1 n2 n3 n4 n5";
+const THREE = "n1 n2 n3";
+const FIVE = "n1 n2 n3 n4 n5";
 const N2 = idOf(cluster(target(THREE), THREE), "n2");
 const restart: Effect = { does: "restarts", node: "n3" };
 const noSession = view("a2", { identity: undefined, linearizable: "unknown", members: undefined });
@@ -35,7 +36,8 @@ Deno.test("`status` counts no tolerated failure on a voter that cannot create fi
 });
 
 Deno.test("a full disk counts although the member has answered only its peers", () => {
-  const t = target(THREE), members = [1, 2, 3].map((n) => recorded(`a${n}`, `n${n}`));
+  const t = target(THREE);
+  const members = [1, 2, 3].map((n) => recorded(`a${n}`, `n${n}`));
   const { nodes: facts } = cluster(t, THREE, {
     nodes: {
       n1: { view: view("a1", { members }) },
@@ -54,7 +56,8 @@ Deno.test("a full disk counts although the member has answered only its peers", 
 
 for (const [name, facts] of Object.entries(untested)) {
   Deno.test(`no stop relies on a voter if ${name}`, () => {
-    const seen = withN2(facts), id = seen.members[2]?.id ?? "";
+    const seen = withN2(facts);
+    const id = seen.members[2]?.id ?? "";
     assert.deepEqual([seen.quorum.margin, withN2(facts, FIVE).quorum.margin], [0, 1], "the reported margin");
     const stops: readonly Effect[] = [
       restart,

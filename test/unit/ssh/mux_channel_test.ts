@@ -48,7 +48,8 @@ Deno.test("a command that the server starts has its exit code, and all output be
 });
 
 Deno.test("an exit code counts only once all output came, also where the connection goes", async () => {
-  const cut = opened(), whole = opened();
+  const cut = opened();
+  const whole = opened();
   for (const { channel, says } of [cut, whole]) {
     says(MESSAGE.success);
     channel.write(Buffer.from("x"));

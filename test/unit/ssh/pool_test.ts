@@ -12,7 +12,9 @@ const lostAfter = (checks: number) =>
   }) as Connection;
 
 Deno.test("a connection that breaks right after its check is returned, and replaced at the next use", async () => {
-  const first = lostAfter(1), second = lostAfter(Infinity), unopened = [first, second];
+  const first = lostAfter(1);
+  const second = lostAfter(Infinity);
+  const unopened = [first, second];
   const line = new Line(() => Promise.resolve(unopened.shift()!));
   await line.connection();
   assert.equal(await line.connection(), first);

@@ -16,7 +16,7 @@ export interface Supervised {
 }
 
 export async function supervisorContract(
-  t: Deno.TestContext,
+  test: Deno.TestContext,
   { service, sh, startEnables }: Supervised,
 ): Promise<void> {
   const { unit, name, process, dataDir } = service;
@@ -36,13 +36,13 @@ export async function supervisorContract(
   };
   const stopped = `quorate_stopped ${unit} ${process} ${dataDir}`;
 
-  await t.step("a stopped unit is reported as stopped", async () => {
+  await test.step("a stopped unit is reported as stopped", async () => {
     assert.deepEqual(await state(), { runs: "no", boot: "disabled", fenced: "no" });
     assert.equal(await must(`sv_state ${unit} || :`), "inactive");
     await must(stopped);
   });
 
-  await t.step("a start enables the unit, and the check finds its process", async () => {
+  await test.step("a start enables the unit, and the check finds its process", async () => {
     await must(`quorate_stage ${name} ${unit} ${dataDir} && quorate_start ${unit}`);
     assert.deepEqual(await state(), { runs: "yes", boot: "enabled", fenced: "no" });
     const pid = `${(await check()).unit.mainPid}`;
@@ -52,7 +52,7 @@ export async function supervisorContract(
     assert.equal((await run(stopped)).code, 1);
   });
 
-  await t.step("a restart replaces the process", async () => {
+  await test.step("a restart replaces the process", async () => {
     const before = (await check()).unit.mainPid;
     await must(`quorate_restart ${unit}`);
     const after = await check();
@@ -60,19 +60,19 @@ export async function supervisorContract(
     assert.notEqual(after.unit.mainPid, before);
   });
 
-  await t.step("a tool of the service runs, with a deadline", async () => {
+  await test.step("a tool of the service runs, with a deadline", async () => {
     assert.equal(await must("sv_exec 10 echo answer"), "answer");
     assert.equal((await run("sv_exec 0.1 sleep 60")).code, 124);
   });
 
-  await t.step("a fence stops the process and prevents a start, and can be repeated", async () => {
+  await test.step("a fence stops the process and prevents a start, and can be repeated", async () => {
     const fence = `quorate_fence ${unit} ${name} ${process} ${dataDir}`;
     await must(`${fence} && ${fence} && sv_fenced ${unit}`);
     assert.equal((await run(`sv_start ${unit}`)).code, 1);
     assert.deepEqual(await state(), { runs: "no", boot: "disabled", fenced: "yes" });
   });
 
-  await t.step("removing the fence starts nothing, and allows a start", async () => {
+  await test.step("removing the fence starts nothing, and allows a start", async () => {
     await must(`quorate_unfence ${unit} ${name} && ! sv_fenced ${unit}`);
     assert.deepEqual(await state(), { runs: "no", boot: "disabled", fenced: "no" });
     await must(`sv_launch ${unit} 10`);
@@ -83,7 +83,7 @@ export async function supervisorContract(
     });
   });
 
-  await t.step("a unit that an operator has stopped and disabled is not restarted", async () => {
+  await test.step("a unit that an operator has stopped and disabled is not restarted", async () => {
     await must(`quorate_enable ${unit} && quorate_disable ${unit} && sv_stop ${unit} 30`);
     assert.match((await run(`quorate_restart ${unit}`)).err, /is stopped and disabled/);
     await must(stopped);

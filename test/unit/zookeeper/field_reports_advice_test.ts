@@ -39,7 +39,8 @@ const lost = {
 // https://servicesunavailable.wordpress.com/2014/11/ and http://efod.se/zookeeper-initlimit/
 for (const [when, nodes] of Object.entries(lost)) {
   Deno.test(`a slow synchronization ${when} is cured, and no new cluster is offered`, () => {
-    const seen = cluster(t, "", { nodes: { ...nodes, n3: unreachable }, state: "lost" }), i = input(t, seen);
+    const seen = cluster(t, "", { nodes: { ...nodes, n3: unreachable }, state: "lost" });
+    const i = input(t, seen);
     assert.deepEqual(wayOut(i, classify(i)).ways.map(({ text }) => text), ["on n1: raise initLimit"]);
   });
 }

@@ -21,15 +21,15 @@ export const list = (...ids: readonly number[]): string => ids.map(at).join(" ")
 /** Servers of these ids on the nodes of the same numbers, all of whom work with this list. */
 export function seenOf(ids: readonly number[], running = list(...ids)): Observation {
   const seen = sampleCluster(target, nodes.slice(0, ids.length));
-  const members = ids.map((id, i): Member => {
-    const like = seen.members[i];
+  const members = ids.map((id, index): Member => {
+    const like = seen.members[index];
     assert.ok(like);
     const address = `10.90.132.1${id}`;
     return {
       ...like,
       id: `${id}`,
       node: `n${id}`,
-      leader: i === 0,
+      leader: index === 0,
       peerUrls: [`${address}:2888:3888`],
       clientUrls: [`${address}:2181`],
     };
@@ -121,8 +121,13 @@ export const stepsOf = (change: Change, seen: Observation, o: ZooKeeperOptions =
     joinTimeoutMs: 1,
   });
 /** The commands of a change, one a line; with `id`, only that of this step. */
-export const commandsOf = (change: Change, seen: Observation, o?: ZooKeeperOptions, id?: string): string =>
-  stepsOf(change, seen, o).flatMap((s) =>
+export const commandsOf = (
+  change: Change,
+  seen: Observation,
+  options?: ZooKeeperOptions,
+  id?: string,
+): string =>
+  stepsOf(change, seen, options).flatMap((s) =>
     s.action.do === "run" && (id ?? s.id) === s.id ? [renderCommand(s.action.command, () => "X")] : []
   ).join("\n");
 

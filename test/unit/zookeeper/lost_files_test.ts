@@ -22,8 +22,8 @@ import { nodes } from "./options.ts";
 const three = seenOf([1, 2, 3]);
 const about = { member: memberOf(three, 1), node: node("n1") };
 
-const configured = (change: Change, seen: Observation, o?: ZooKeeperOptions, id = "configure:n1") =>
-  commandsOf(change, seen, o, id);
+const configured = (change: Change, seen: Observation, options?: ZooKeeperOptions, id = "configure:n1") =>
+  commandsOf(change, seen, options, id);
 
 Deno.test("a server that gets a new zoo.cfg counts votes as the others do, or it could lead without their quorum", () => {
   const wiped: Change = { case: "repairWiped", ...about };

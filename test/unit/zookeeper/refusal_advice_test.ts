@@ -98,8 +98,8 @@ Deno.test("conf can be allowed while a host is lost, and no other setting is res
     /"srvr,conf" under options.settings, set options.allowPause: true, and apply/,
   );
   const settings = { [WORDS]: "srvr,conf", maxClientCnxns: "5" };
-  const drift = (o: ZooKeeperOptions) =>
-    zookeeper.bind({ name: "kv", options: { ...o, settings }, nodes })
+  const drift = (options: ZooKeeperOptions) =>
+    zookeeper.bind({ name: "kv", options: { ...options, settings }, nodes })
       .drift(seen.nodes.n1 ?? assert.fail(), node("n1"), memberOf(seen, 1), seen);
   assert.deepEqual(drift(pausing), { settings: { [WORDS]: "srvr,conf" }, mayStop: true, shared: true });
   assert.equal(drift(options).mayStop, undefined);

@@ -52,7 +52,8 @@ const valuesOf = (name: RateName, readings: readonly Reading[]): readonly (reado
   readings.flatMap(({ node, rates: { [name]: value } }) => value === undefined ? [] : [[node, value]]);
 
 function measured(name: RateName, rate: Rate, readings: readonly Reading[]): MeasuredRate {
-  const { resource, label, unit, floor } = rate, values = valuesOf(name, readings);
+  const { resource, label, unit, floor } = rate;
+  const values = valuesOf(name, readings);
   const high = values.filter(([, value]) => value >= floor).map(([node]) => node);
   return { name, resource, label, unit, byNode: Object.fromEntries(values), high };
 }
@@ -71,7 +72,8 @@ function resent(nodes: readonly string[], links: readonly Link[]): MeasuredRate 
 
 /** Compares with the lower median of the peers, so that a second slow member does not hide the first. */
 function outlier(name: RateName, rate: Rate, own: Reading, all: readonly Reading[]): readonly Bottleneck[] {
-  const value = own.rates[name], peers = valuesOf(name, all.filter((reading) => reading !== own));
+  const value = own.rates[name];
+  const peers = valuesOf(name, all.filter((reading) => reading !== own));
   const usual = peers.map(([, one]) => one).sort((a, b) => a - b)[Math.floor((peers.length - 1) / 2)] ??
     rate.normal;
   if (value === undefined || usual === undefined || value < Math.max(rate.floor, FACTOR * usual)) return [];

@@ -56,11 +56,14 @@ function ownersOf(nodes: readonly HostNode[], seen: Observation): Owners {
 }
 
 async function readAll(run: ServiceRun, seen: Observation, seconds: number): Promise<readonly Reading[]> {
-  const { service, outside } = run, nodes = measuredNodes(run, seen), limitMs = seconds * 1000 + GRACE_MS;
+  const { service, outside } = run;
+  const nodes = measuredNodes(run, seen);
+  const limitMs = seconds * 1000 + GRACE_MS;
   const owners = [...ownersOf(nodes, seen)];
   const ports = nodes.flatMap((node) => service.ports?.(node) ?? []).filter(({ use }) => use === "peer");
   const readings = await Promise.all(nodes.map(async (node) => {
-    const facts = seen.nodes[node.name], pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
+    const facts = seen.nodes[node.name];
+    const pid = /^\d+(?=@)/.exec(facts?.activity?.run ?? "")?.[0];
     // Without root, no thread would seem to wait.
     if (pid === undefined || facts?.notRoot) return [];
     const { dataDir, logDir = dataDir } = placedOn(service, node);

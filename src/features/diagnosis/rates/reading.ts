@@ -66,7 +66,8 @@ export function readingOf(node: string, asks: Asks): Reading | undefined {
   // proc_stat(5): steal is the eighth time, and the later ones are parts of the first two.
   const times = growth("cpu").get("cpu")?.slice(0, 8) ?? [];
   const [writes = 0, writeMs] = growth("disk").get("log") ?? [];
-  const samples = rowsOf(asks.samples.out), { stalled, longestStallMs } = stallsIn(samples);
+  const samples = rowsOf(asks.samples.out);
+  const { stalled, longestStallMs } = stallsIn(samples);
   return {
     node,
     longestStallMs,
@@ -130,7 +131,9 @@ function stallsIn(
   samples: readonly Row[],
 ): { readonly stalled: number | undefined; readonly longestStallMs: number } {
   if (samples.some((sample) => sample.includes("?"))) return { stalled: undefined, longestStallMs: 0 };
-  let since = new Map<string, number>(), stalls = 0, longestStallMs = 0;
+  let since = new Map<string, number>();
+  let stalls = 0;
+  let longestStallMs = 0;
   for (const [time, , ...waits] of samples) {
     const nowMs = Number(time) * TICK_MS;
     since = new Map(waits.map((wait) => [wait, since.get(wait) ?? nowMs]));
@@ -155,7 +158,8 @@ function comparable(before: readonly Row[] = [], after: readonly Row[] = []): re
 
 function trafficOf(before: readonly Row[] = [], after: readonly Row[] = []): readonly Traffic[] {
   return after.flatMap((row) => {
-    const [, remote = ""] = row, old = before.find((one) => isSameSocket(one, row));
+    const [, remote = ""] = row;
+    const old = before.find((one) => isSameSocket(one, row));
     const grown = (name: string): number => countIn(row, name) - countIn(old, name);
     const address = canonicalIp(remote.replace(/:\d+$/, "").replaceAll(/[[\]]|::ffff:/g, ""));
     // A connection that delivers nothing is idle or cut. The path matrix reports a cut.

@@ -93,9 +93,11 @@ const GRAIN = 0.25;
 
 /** Joins the bars of a state that are too close to tell apart. */
 function joined(bars: readonly Bar[], x: Scale): readonly (Bar & { readonly parts: number })[] {
-  const newest = new Map<State, number>(), all: (Bar & { readonly parts: number })[] = [];
+  const newest = new Map<State, number>();
+  const all: (Bar & { readonly parts: number })[] = [];
   for (const bar of bars) {
-    const at = newest.get(bar.state) ?? -1, last = all[at];
+    const at = newest.get(bar.state) ?? -1;
+    const last = all[at];
     if (last !== undefined && x(bar.fromMs) - x(last.toMs) < GRAIN) {
       all[at] = { ...last, toMs: bar.toMs, parts: last.parts + 1 };
     } else newest.set(bar.state, all.push({ ...bar, parts: 1 }) - 1);
@@ -139,7 +141,8 @@ interface Flag {
 }
 
 /** In percent: flags that are closer become one, and those that would touch on a phone go to another row. */
-const SAME_FLAG = 2.5, FLAG_WIDTH = 15;
+const SAME_FLAG = 2.5;
+const FLAG_WIDTH = 15;
 
 function flagsHtml(flags: readonly Flag[], x: Scale): string {
   const groups: { readonly first: Flag; last: Flag }[] = [];
@@ -150,7 +153,8 @@ function flagsHtml(flags: readonly Flag[], x: Scale): string {
   }
   const ends: number[] = [];
   const links = groups.map(({ first, last }) => {
-    const left = x(first.atMs), free = ends.findIndex((end) => end <= left);
+    const left = x(first.atMs);
+    const free = ends.findIndex((end) => end <= left);
     const row = free < 0 ? ends.length : free;
     ends[row] = left + FLAG_WIDTH;
     return `<a class="flag" style="left:${percent(left)};--row:${row}" href="#${escaped(first.anchor)}">${
@@ -195,7 +199,8 @@ function contentOf(history: History, period: Period) {
 }
 
 export function chartHtml(history: History, period: Period, flags: readonly Flag[] = []): string {
-  const x = scaleOf(period), { grid, labels } = axisOf(period);
+  const x = scaleOf(period);
+  const { grid, labels } = axisOf(period);
   const { quorum, lanes, marks } = contentOf(history, period);
   const bands = joined(quorum.filter(({ state }) => state === "lost"), x)
     .map((bar) => `<i class="band" ${place(bar, x)}></i>`);
@@ -218,7 +223,8 @@ export function chartHtml(history: History, period: Period, flags: readonly Flag
 
 /** Only the quorum, for the list of services. The time before the first record is unknown. */
 export function stripHtml(history: History | undefined, period: Period): string {
-  const spans = within(history?.quorum ?? [], period), firstMs = spans[0]?.fromMs ?? period.toMs;
+  const spans = within(history?.quorum ?? [], period);
+  const firstMs = spans[0]?.fromMs ?? period.toMs;
   const before: readonly QuorumSpan[] = firstMs > period.fromMs
     ? [{ fromMs: period.fromMs, toMs: firstMs, state: "unknown" }]
     : [];

@@ -62,7 +62,8 @@ export function pathsHtml(matrix: PathMatrix): string {
   const cellHtml = (from: string, to: string): string => {
     const cell = cellOf(matrix, from, to);
     if (cell === undefined || from === to) return `<td class="dim">–</td>`;
-    const { resolved, ...rest } = cell, isFaulty = faultOf(cell) !== undefined;
+    const { resolved, ...rest } = cell;
+    const isFaulty = faultOf(cell) !== undefined;
     return `<td${isFaulty ? ' class="fault"' : ""}>${isFaulty ? "✕" : isAnswered(cell) ? "✓" : "?"} ${
       spanHtml(pathCellText(resolved === common.get(to) ? rest : cell))
     }</td>`;

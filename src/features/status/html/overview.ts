@@ -30,7 +30,8 @@ export const isQuiet = (one: Listed, nowMs: number): boolean =>
 
 export function overviewHtml(services: readonly Listed[], nowMs: number): string {
   const rows = services.map((one) => {
-    const { result, history } = one, incidents = incidentsOf(one, nowMs);
+    const { result, history } = one;
+    const incidents = incidentsOf(one, nowMs);
     return [
       `<a href="#${escaped(anchorOf(result))}">${escaped(nameOf(result))}</a>`,
       spanHtml(urgencySpan(result)),

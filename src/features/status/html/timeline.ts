@@ -13,7 +13,8 @@ import { gridHtml } from "./table.ts";
 
 export const DAY_MS = 86_400_000;
 /** The page keeps its size however much has happened. It says what it leaves out. */
-const INCIDENTS = 12, LINES = 40;
+const INCIDENTS = 12;
+const LINES = 40;
 
 /** Stops that Quorate has planned are lines of the timeline, and no incidents on the page. */
 export const faultsIn = (history: History, period: Period = history): readonly Incident[] =>
@@ -21,7 +22,8 @@ export const faultsIn = (history: History, period: Period = history): readonly I
 
 /** The incidents that the page shows, and a period that covers them and the last day. */
 function shownOf(history: History): { readonly incidents: readonly Incident[]; readonly period: Period } {
-  const incidents = faultsIn(history).slice(-INCIDENTS), { toMs } = history;
+  const incidents = faultsIn(history).slice(-INCIDENTS);
+  const { toMs } = history;
   const firstMs = incidents[0]?.fromMs ?? toMs;
   const fromMs = Math.max(history.fromMs, Math.min(toMs - DAY_MS, firstMs - (toMs - firstMs) / 20));
   return { incidents, period: { fromMs: Math.round(fromMs), toMs } };
@@ -52,10 +54,11 @@ export function historyHtml(history: History | undefined): string {
       withCode("Nothing is recorded yet. `quorate apply` and `quorate watch` record the history.")
     }</p>\n`;
   }
-  const { incidents, period } = shownOf(history), earlier = faultsIn(history).length - incidents.length;
+  const { incidents, period } = shownOf(history);
+  const earlier = faultsIn(history).length - incidents.length;
   const flags = incidents.map((one, i) => ({ atMs: one.fromMs, number: i + 1, anchor: anchorOf(one) }));
-  const rows = incidents.map((one, i) => [
-    `<a class="number" href="#${escaped(anchorOf(one))}">${i + 1}</a>`,
+  const rows = incidents.map((one, index) => [
+    `<a class="number" href="#${escaped(anchorOf(one))}">${index + 1}</a>`,
     timeOf(one.fromMs),
     lasted(one),
     impactHtml(one),
@@ -80,20 +83,21 @@ const isRoutine = (entry: Entry | undefined): boolean => entry?.kind === "backup
 /** Hourly backups would bury the other lines. */
 function withoutRepeats(entries: readonly Entry[]): readonly Entry[] {
   let first = 0;
-  return entries.flatMap((entry, i) => {
-    if (!isRoutine(entry) || !isRoutine(entries[i - 1])) first = i;
-    if (isRoutine(entry) && isRoutine(entries[i + 1])) return [];
+  return entries.flatMap((entry, index) => {
+    if (!isRoutine(entry) || !isRoutine(entries[index - 1])) first = index;
+    if (isRoutine(entry) && isRoutine(entries[index + 1])) return [];
     const start = entries[first] ?? entry;
-    return first === i
+    return first === index
       ? entry
-      : { ...start, text: `${i - first + 1} backups, the last at ${timeOf(entry.atMs)}` };
+      : { ...start, text: `${index - first + 1} backups, the last at ${timeOf(entry.atMs)}` };
   });
 }
 
 /** A line has its date if that differs from the line before it. `day` is the date that the reader has already seen. */
 function linesHtml(entries: readonly Entry[], day?: string): string {
-  const lines = entries.map((entry, i) => {
-    const before = entries[i - 1], today = dayOf(entry.atMs);
+  const lines = entries.map((entry, index) => {
+    const before = entries[index - 1];
+    const today = dayOf(entry.atMs);
     const heading = today === (before === undefined ? day : dayOf(before.atMs))
       ? ""
       : `<li class="day">${today}</li>`;
@@ -111,7 +115,8 @@ function incidentHtml(history: History, incident: Incident, number: number): str
     fromMs: Math.max(history.fromMs, fromMs - margin),
     toMs: Math.min(history.toMs, toMs + margin),
   };
-  const entries = withoutRepeats(incident.entries), half = LINES / 2;
+  const entries = withoutRepeats(incident.entries);
+  const half = LINES / 2;
   const command = `quorate journal ${id}`;
   return [
     `<article class="incident${incident.lostMs > 0 ? " outage" : ""}" id="${escaped(anchorOf(incident))}">\n`,
@@ -142,7 +147,8 @@ export function timelineHtml(history: History | undefined): string {
   // The index of the incident that follows an entry.
   const gaps = Map.groupBy(others, ({ atMs }) => incidents.filter(({ fromMs }) => fromMs <= atMs).length);
   const gapHtml = (index: number): string => {
-    const lines = withoutRepeats(gaps.get(index) ?? []), before = incidents[index - 1];
+    const lines = withoutRepeats(gaps.get(index) ?? []);
+    const before = incidents[index - 1];
     return lines.length <= LINES
       ? linesHtml(lines, before && dayOf(before.toMs))
       : omittedHtml(count(lines.length - LINES, "line"), "quorate journal") + linesHtml(lines.slice(-LINES));

@@ -39,7 +39,8 @@ export class Author implements Disposable {
 
   /** Runs a command, over a config of the folder where one is named; the folder's own name does not stand in what is said. */
   async says(command: Command, config?: string): Promise<Said> {
-    let out = "", err = "";
+    let out = "";
+    let err = "";
     const cli = cliOf(aroundNobody(piped((text) => out += text), piped((text) => err += text), this.dir));
     const code = await command(cli, {
       ...(config === undefined ? {} : { config }),

@@ -322,7 +322,8 @@ Deno.test("if the named member is out, the member list is read from the others",
 });
 
 Deno.test("a follower that cannot prove the quorum leads to its leader, and is not reported as out", async () => {
-  const members = [1, 2, 3].map((n) => member(n)), identity = { clusterId: "c1", memberId: "a1" };
+  const members = [1, 2, 3].map((n) => member(n));
+  const identity = { clusterId: "c1", memberId: "a1" };
   const follower = nodeSays({ local: "yes", linearizable: "unknown", identity, leaderId: "a2", members });
   const plan = (text: string) =>
     text.includes("\n  n2: {")

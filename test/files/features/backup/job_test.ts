@@ -12,16 +12,22 @@ furtherTest(
   async () => {
     using m = manager();
     await m.run("none", true);
-    const [manual] = localBackups(m.backups), TICK = 6 * HOUR;
-    let outageMs = 0, caught = 0, incidents = 0;
+    const [manual] = localBackups(m.backups);
+    const TICK = 6 * HOUR;
+    let outageMs = 0;
+    let caught = 0;
+    let incidents = 0;
     for (let tick = 1; tick <= 4 * 365; tick++) {
       m.world.nowMs += TICK;
-      const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none", isOff = tick % 211 < 15;
-      const wasDue = m.schedule().isDue, code = isOff || !wasDue ? 0 : await m.run(fault);
+      const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none";
+      const isOff = tick % 211 < 15;
+      const wasDue = m.schedule().isDue;
+      const code = isOff || !wasDue ? 0 : await m.run(fault);
       if (!isOff && wasDue) assert.equal(code, fault === "none" ? 0 : 1, `tick ${tick}`);
       if (code !== 0 && fault === "rots") caught++;
       outageMs = isOff || fault !== "none" ? outageMs + TICK : 0;
-      const { verifiedMs = 0, problems, copies } = m.schedule(), ageMs = m.world.nowMs - verifiedMs;
+      const { verifiedMs = 0, problems, copies } = m.schedule();
+      const ageMs = m.world.nowMs - verifiedMs;
       assert.ok(ageMs < DAY + outageMs, `tick ${tick}`);
       assert.equal(copies[0]?.takenMs, verifiedMs, `tick ${tick}`);
       if (ageMs > 1.25 * DAY) assert.notDeepEqual(problems, [], `tick ${tick}`);
@@ -29,8 +35,8 @@ furtherTest(
       incidents += problems.length;
     }
     assert.ok(caught > 3 && incidents > 50, `${caught} damaged backups, ${incidents} incidents`);
-    const { copies } = await listCopies(m.backups),
-      names = localBackups(m.backups).map(({ name }) => name).sort();
+    const { copies } = await listCopies(m.backups);
+    const names = localBackups(m.backups).map(({ name }) => name).sort();
     assert.ok(names.includes(manual?.name ?? "") && names.length >= 10 && names.length <= 12, names.join());
     assert.deepEqual(copies.map(({ manifest }) => manifest.name).sort(), names);
     assert.equal(await m.restore(), m.schedule().newest?.name);
@@ -76,7 +82,8 @@ Deno.test("a wrong key, and a truncated or altered copy, are each refused with t
   assert.match(await m.restore(), /it is encrypted/);
   assert.match(await m.restore(await generateIdentity()), /no key in the identity file decrypts the copy/);
   assert.match(await m.restore("text"), /no valid line/);
-  const path = (await listCopies(m.backups)).copies[0]?.url ?? "", bytes = Deno.readFileSync(path);
+  const path = (await listCopies(m.backups)).copies[0]?.url ?? "";
+  const bytes = Deno.readFileSync(path);
   Deno.writeFileSync(path, bytes.subarray(0, -1));
   assert.match(await m.restore(identity), /it is truncated/);
   Deno.writeFileSync(path, bytes.with(-1, ~(bytes.at(-1) ?? 0)));

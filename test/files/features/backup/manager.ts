@@ -13,11 +13,13 @@ import { partFile } from "../../../../src/features/backup/part_file.ts";
 import { SnapshotSource } from "../../../../src/features/backup/snapshot_source.ts";
 import { scheduleOf } from "../../../../src/features/backup/schedule.ts";
 
-export const HOUR = 3_600_000, DAY = 24 * HOUR;
+export const HOUR = 3_600_000;
+export const DAY = 24 * HOUR;
 type Fault = "none" | "fails" | "rots";
 
 export function manager(policy: Partial<BackupPolicy> = {}) {
-  const dir = Deno.makeTempDirSync(), share = `${dir}/share`;
+  const dir = Deno.makeTempDirSync();
+  const share = `${dir}/share`;
   Deno.mkdirSync(share);
   Deno.writeTextFileSync(`${share}/.quorate-copies`, "");
   const unused = (): never => assert.fail("the cluster is simulated");
@@ -45,8 +47,8 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
       take() {
         if (fault === "fails") return Promise.resolve({ outcome: "failed", why: "the disk is full" });
-        const name = backupName(isManual, world.nowMs),
-          sha256 = createHash("sha256").update(name).digest("hex");
+        const name = backupName(isManual, world.nowMs);
+        const sha256 = createHash("sha256").update(name).digest("hex");
         const about = {
           service: "metadata",
           plugin: "etcd",
@@ -72,7 +74,8 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       stop: stop.signal,
       emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
       async take(onDownload) {
-        const name = backupName(true, world.nowMs), path = snapshotPath(backups, name);
+        const name = backupName(true, world.nowMs);
+        const path = snapshotPath(backups, name);
         let digest = { bytes: 0, sha256: "" };
         await download(async () => {
           const source = new SnapshotSource(name, path);

@@ -13,7 +13,8 @@ import { recount } from "../../../../src/playbook/projection.ts";
 import { target } from "../../../unit/core_samples.ts";
 import { NOW, testCa } from "./signers.ts";
 
-const DOWN = { health: "unhealthy" } as const, HELD = { ...DOWN, maintenance: true } as const;
+const DOWN = { health: "unhealthy" } as const;
+const HELD = { ...DOWN, maintenance: true } as const;
 const FIVE = "n1 n2 n3 n4 n5";
 
 const certificates: Certificates = {
@@ -49,7 +50,8 @@ function restarts(
 ): string {
   const { members = "n1 n2 n3", leader = "n3", state = "held", facts = {}, unread = "", unrenewed = "" } =
     more;
-  const t = target(members, members), all = sampleCluster(t, t.desired);
+  const t = target(members, members);
+  const all = sampleCluster(t, t.desired);
   const hold = { token: "t", cluster: "c", by: "operator", why: "", untilMs: 0 };
   const seen = recount({
     ...all,
@@ -140,7 +142,8 @@ Deno.test("a manager whose clock is ahead restarts nothing", () => {
 });
 
 Deno.test("the step of a joint restart needs no quorum, but a majority that can still be reached", () => {
-  const t = target("n1 n2 n3"), all = sampleCluster(t, t.desired);
+  const t = target("n1 n2 n3");
+  const all = sampleCluster(t, t.desired);
   const jointly = { valid: ["n1", "n2"], desired: ["n1", "n2", "n3"] };
   const rule = (reached: boolean, how: object) =>
     forbidsEffect(

@@ -7,7 +7,10 @@ import {
 } from "../../../../src/features/drill/record.ts";
 import { type Drill, type DrillCheck, verdictOf } from "../../../../src/model/drill.ts";
 
-const HOUR = 3_600_000, WEEK = 168 * HOUR, AT = "2027-01-04T02:00:00.000Z", AT_MS = Date.parse(AT);
+const HOUR = 3_600_000;
+const WEEK = 168 * HOUR;
+const AT = "2027-01-04T02:00:00.000Z";
+const AT_MS = Date.parse(AT);
 const check = (result: DrillCheck["result"]): DrillCheck => ({
   part: "spare",
   subject: "n4",

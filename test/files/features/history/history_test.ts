@@ -32,7 +32,8 @@ test("an incident has its cause, and the times with a reduced margin and without
   );
   night.check(9);
   night.check(60);
-  const history = await night.history(), [incident, ...others] = history.incidents;
+  const history = await night.history();
+  const [incident, ...others] = history.incidents;
   assert.equal(spans(history), "full 60, reduced 30, lost 40, reduced 10, full 60");
   assert.ok(incident && others.length === 0);
   const { id, lastHealthyMs, reducedMs, lostMs, ongoing, planned } = incident;

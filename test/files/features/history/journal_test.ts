@@ -76,8 +76,8 @@ for (const release of RELEASES) {
     const packed = Deno.readFileSync(
       new URL(`../../../unit/released/journal-${release}.jsonl.gz`, import.meta.url),
     );
-    const text = gunzipSync(packed).toString(),
-      parsed = (lines: string) => lines.trim().split("\n").map((one) => JSON.parse(one));
+    const text = gunzipSync(packed).toString();
+    const parsed = (lines: string) => lines.trim().split("\n").map((one) => JSON.parse(one));
     Deno.mkdirSync(`${dir}/state`);
     await write("state/journal.jsonl", text);
     const list = await run("journal");

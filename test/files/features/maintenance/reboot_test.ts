@@ -50,8 +50,8 @@ class Fleet implements Disposable {
   };
 
   #answer(node: string, script: string) {
-    const command = script.trim().split("\n").at(-1) ?? "",
-      count = this.rebooted.filter((one) => one === node).length;
+    const command = script.trim().split("\n").at(-1) ?? "";
+    const count = this.rebooted.filter((one) => one === node).length;
     if (this.world.silent.has(node)) return exited(255, "", "no route");
     if (command.includes("host_uptime")) return exited(this.isBooting ? 0 : 1);
     const needs = command.includes("host_unprotected")

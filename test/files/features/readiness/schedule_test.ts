@@ -32,7 +32,8 @@ Deno.test("a passed test counts until its node changes, or all tests are due", (
     ...failed.results,
     ...["n2", "n3"].map((node) => ({ ...about, node, result: "ok" as const })),
   ];
-  const nodeStamps = { n1: "1", n2: "2", n3: "3" }, last = { ...recordOf(...results), nodeStamps };
+  const nodeStamps = { n1: "1", n2: "2", n3: "3" };
+  const last = { ...recordOf(...results), nodeStamps };
   const kept = (record: typeof passed, hours: number, changed = {}) =>
     stillPassed(record, { stamp: "b", nodeStamps: { ...nodeStamps, ...changed } }, hours * HOUR_MS)
       .map(({ node }) => node);

@@ -24,7 +24,9 @@ const prints = (text: string): Reply => ({
 
 /** Passes that check the one host of both services. The test decides when the commands on that host end. */
 async function watching() {
-  const dir = await Deno.makeTempDir(), stop = new AbortController(), thaw = Promise.withResolvers<void>();
+  const dir = await Deno.makeTempDir();
+  const stop = new AbortController();
+  const thaw = Promise.withResolvers<void>();
   const config = parseConfig(CONFIG, "q.yaml", configFormat).config ?? assert.fail();
   const real = compose(config.services.map((service) => ({ config, service })), dir);
   const host = { isZkFrozen: false, waits: new Map<string, (reply: Reply) => void>() };
@@ -97,7 +99,8 @@ Deno.test("the exits of one member do not count as flapping of another service o
 });
 
 Deno.test("slow work gives up its place in a limit, and gives it up only once", async () => {
-  const limited = limit(1, 1), slow = Promise.withResolvers<void>();
+  const limited = limit(1, 1);
+  const slow = Promise.withResolvers<void>();
   const first = limited(() => slow.promise);
   await limited(() => Promise.resolve());
   slow.resolve();

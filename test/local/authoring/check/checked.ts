@@ -23,7 +23,8 @@ export async function checked(
   assert.ok(config && one);
   const problems = rehearsed(config);
   if (problems.length > 0) return { problems, isLoaded: false };
-  const service = serviceOf(config, one, one.playbook?.cases), target = targetIn(config)(one);
+  const service = serviceOf(config, one, one.playbook?.cases);
+  const target = targetIn(config)(one);
   return {
     ...await checkWithoutHosts({ service, target, plugin: one.own && one.plugin }, own.modules, [path]),
     isLoaded: true,

@@ -93,7 +93,8 @@ Deno.test("an unsafe order is rejected with its rule, at its list", async () => 
     ["kafka-kraft", "broker: [preflight, snapshot, ", "broker: [preflight, ", "S18"],
   ] as const;
   for (const [name, from, to, rule] of mistakes) {
-    const text = await changed(name, from, to), line = text.split(to)[0]?.split("\n").length;
+    const text = await changed(name, from, to);
+    const line = text.split(to)[0]?.split("\n").length;
     const { code, err } = await validated(text, name);
     assert.equal(code, 78, to);
     assert.match(err, new RegExp(`^my.ts:${line}:\\d+: error: .*\\(rule ${rule}\\)\n`), to);

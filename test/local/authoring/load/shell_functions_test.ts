@@ -33,7 +33,8 @@ const layouts: Readonly<Record<string, string>> = {
 
 for (const [name, text] of Object.entries(layouts)) {
   Deno.test(`a node gets a function with ${name}`, () => {
-    const call = "f 'a b'", sent = shellFor(call, normalizedShell(`${text}\nunused() {\n\t:\n}\n`));
+    const call = "f 'a b'";
+    const sent = shellFor(call, normalizedShell(`${text}\nunused() {\n\t:\n}\n`));
     const expected = run("bash", `${text}\n${call}`);
     assert.notEqual(expected[1], "");
     assert.doesNotMatch(sent, /unused/);

@@ -47,7 +47,8 @@ const quotedIn = (page: string): readonly string[] =>
   [...pageOf(page).matchAll(/^```(?:ts|sh)\n([^]*?)^```$/gm)].map(([, text = ""]) => bare(text));
 
 Deno.test("the plugin guide builds the whole example, and its commands work with it", async () => {
-  const text = exampleOf("ovsdb/ovsdb.ts"), blocks = blocksOf(pageOf("plugins.md"));
+  const text = exampleOf("ovsdb/ovsdb.ts");
+  const blocks = blocksOf(pageOf("plugins.md"));
   assert.equal(quotedIn("plugins.md").join(""), bare(text.slice(text.indexOf("import"))));
   assert.ok(blocks.length > 1);
   await follow([{ kind: "file", name: "ovsdb.ts", text }, ...blocks]);

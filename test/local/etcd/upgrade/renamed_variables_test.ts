@@ -13,7 +13,8 @@ import { Host } from "../../../unit/node/host.ts";
 import { cluster, host, target } from "../../../unit/core_samples.ts";
 import { options } from "../../../unit/etcd/options.ts";
 
-const OLD = "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", NOW = "ETCD_COMPACTION_BATCH_LIMIT";
+const OLD = "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT";
+const NOW = "ETCD_COMPACTION_BATCH_LIMIT";
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const { tls: _tls, ctlEnv: _env, ...plain } = options;
 const hash = "0".repeat(64);

@@ -254,7 +254,8 @@ Deno.test("a downgrade does not accept the data format that members reported bef
 });
 
 Deno.test("a resumed downgrade asks a member whether it is enabled, and not a spare", () => {
-  const on = target("n2 n3 n4", "n1 n2 n3 n4"), later = { installed: "3.6.17" };
+  const on = target("n2 n3 n4", "n1 n2 n3 n4");
+  const later = { installed: "3.6.17" };
   const members = Object.fromEntries(["n2", "n3", "n4"].map((n) => [n, { version: "3.6.17" }]));
   const seen = cluster(on, "n2 n3 n4", { members, nodes: { n1: later, n2: old, n3: later, n4: later } });
   const member = memberOn(seen, "n2") ?? assert.fail();

@@ -56,7 +56,8 @@ const pod = (uid: string, ...words: readonly string[]): Files => ({
   }.slice/cri-containerd-1.scope\n`,
   [`var/log/pods/shop_store-0_${uid}/main/0.log`]: "",
 });
-const UUID = "0b1c2d3e-1111-4222-8333-444455556666", STATIC = UUID.replaceAll("-", "");
+const UUID = "0b1c2d3e-1111-4222-8333-444455556666";
+const STATIC = UUID.replaceAll("-", "");
 const K3S: Files = { "var/lib/rancher/k3s/server/db/etcd/member/snap/db": "" };
 
 Deno.test("k3s, RKE2 and cephadm are named with their own commands", async () => {

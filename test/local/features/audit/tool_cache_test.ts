@@ -5,7 +5,8 @@ import { shellFor } from "../../../../src/node/shell.ts";
 import { Host } from "../../../unit/node/host.ts";
 
 const CACHE = "/var/cache/quorate";
-const CREATES = `mkdir -p ${CACHE}/images/kv`, COPIES_TOOLS = `quorate_mark_new_cache && ${CREATES}`;
+const CREATES = `mkdir -p ${CACHE}/images/kv`;
+const COPIES_TOOLS = `quorate_mark_new_cache && ${CREATES}`;
 
 /** Whether the cache exists after an audit that runs this script. */
 async function isLeft(script: string, existed: boolean): Promise<boolean> {

@@ -13,8 +13,10 @@ import { decrypted, encrypted } from "../../../../src/features/backup/encryption
 import { furtherTest } from "../../../lab/scope.ts";
 import { manager } from "../../../files/features/backup/manager.ts";
 
-const CHUNK = 64 * 1024, SEALED = CHUNK + 16;
-const identity = await generateIdentity(), recipient = await identityToRecipient(identity);
+const CHUNK = 64 * 1024;
+const SEALED = CHUNK + 16;
+const identity = await generateIdentity();
+const recipient = await identityToRecipient(identity);
 
 async function joined(chunks: Chunks): Promise<Buffer> {
   return Buffer.concat(await Array.fromAsync(chunks, (chunk) => Buffer.from(chunk)));
@@ -31,11 +33,13 @@ function* inPieces(bytes: Uint8Array, size: number): Generator<Uint8Array> {
 }
 
 Deno.test("the age library and Quorate decrypt each other's files, at every boundary of a chunk", async () => {
-  const decrypter = new Decrypter(), encrypter = new Encrypter();
+  const decrypter = new Decrypter();
+  const encrypter = new Encrypter();
   decrypter.addIdentity(identity);
   encrypter.addRecipient(recipient);
   for (const size of [0, 1, CHUNK - 1, CHUNK, CHUNK + 1, 2 * CHUNK, 3 * CHUNK + 5]) {
-    const plain = randomBytes(size), ours = await joined(encrypted(inPieces(plain, 999), [recipient]));
+    const plain = randomBytes(size);
+    const ours = await joined(encrypted(inPieces(plain, 999), [recipient]));
     assert.ok(plain.equals(await decrypter.decrypt(new Uint8Array(ours))), `${size} bytes`);
     const theirs = await encrypter.encrypt(plain);
     assert.ok(plain.equals(await joined(decrypted(inPieces(theirs, 57), identity))), `${size} bytes`);
@@ -43,10 +47,10 @@ Deno.test("the age library and Quorate decrypt each other's files, at every boun
 });
 
 Deno.test("an encrypted file that was altered, cut at a chunk, extended or reordered is rejected", async () => {
-  const file = await joined(encrypted([randomBytes(3 * CHUNK)], [recipient])),
-    start = file.length - 3 * SEALED;
-  const header = file.subarray(0, start),
-    chunk = (i: number) => file.subarray(start + i * SEALED).subarray(0, SEALED);
+  const file = await joined(encrypted([randomBytes(3 * CHUNK)], [recipient]));
+  const start = file.length - 3 * SEALED;
+  const header = file.subarray(0, start);
+  const chunk = (index: number) => file.subarray(start + index * SEALED).subarray(0, SEALED);
   for (
     const pieces of [
       [file.with(start + 9, ~(file[start + 9] ?? 0))],
@@ -92,7 +96,9 @@ for (const policy of [{}, { encryptTo: [recipient] }]) {
     async () => {
       await provide({ age: "decrypts a backup copy", zstd: "decompresses a backup copy" });
       using m = manager(policy);
-      const { backups } = m, { folder } = backups, out = `${folder}/out`;
+      const { backups } = m;
+      const { folder } = backups;
+      const out = `${folder}/out`;
       const data = Buffer.concat([randomBytes(3e6), Buffer.alloc(3e6)]);
       await m.stream(async (begin) => {
         const file = await begin();

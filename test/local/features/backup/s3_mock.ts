@@ -22,13 +22,16 @@ export function server(answer: Answer<Response>) {
 
 /** A bucket that keeps objects and uploads. `fault` may delay a request, or answer in its place. */
 export function store(fault: Answer<Response | undefined> = () => undefined) {
-  const objects = new Map<string, Uint8Array<ArrayBuffer>>(), uploads = new Map<string, Uint8Array[]>();
+  const objects = new Map<string, Uint8Array<ArrayBuffer>>();
+  const uploads = new Map<string, Uint8Array[]>();
   let lastId = 0;
   const s3 = server(async (request, body) => {
     const faulty = await fault(request, body);
     if (faulty !== undefined) return faulty;
-    const { method, headers } = request, { pathname, searchParams: query } = new URL(request.url);
-    const key = pathname.slice("/copies/".length), id = query.get("uploadId");
+    const { method, headers } = request;
+    const { pathname, searchParams: query } = new URL(request.url);
+    const key = pathname.slice("/copies/".length);
+    const id = query.get("uploadId");
     if (key === "") {
       const keys = query.has("uploads") ? [] : [...objects.keys()].map((one) => `<Key>${one}</Key>`);
       return new Response(`<ListBucketResult>${keys.join("")}</ListBucketResult>`);
@@ -38,7 +41,8 @@ export function store(fault: Answer<Response | undefined> = () => undefined) {
       return new Response(`<UploadId>${lastId}</UploadId>`);
     }
     if (id !== null) {
-      const parts = uploads.get(id), number = query.get("partNumber");
+      const parts = uploads.get(id);
+      const number = query.get("partNumber");
       if (parts === undefined) return error(404, "NoSuchUpload");
       if (number !== null) parts[Number(number)] = body;
       else uploads.delete(id);
@@ -51,7 +55,8 @@ export function store(fault: Answer<Response | undefined> = () => undefined) {
     if (method === "PUT") objects.set(key, body);
     if (method === "DELETE") objects.delete(key);
     if (method !== "GET") return new Response();
-    const object = objects.get(key), [, from, to] = /(\d+)-(\d+)/.exec(headers.get("range") ?? "") ?? [];
+    const object = objects.get(key);
+    const [, from, to] = /(\d+)-(\d+)/.exec(headers.get("range") ?? "") ?? [];
     if (object === undefined) return error(404, "NoSuchKey");
     if (from === undefined) return new Response(object);
     if (Number(from) >= object.length) return error(416, "InvalidRange");

@@ -56,7 +56,8 @@ Deno.test("without the permission to list uploads, the warning names that permis
 
 Deno.test("a bucket with a dot in its name is addressed by path", async () => {
   await using s3 = server(() => assert.fail("no request is sent"));
-  const urls: string[] = [], real = globalThis.fetch;
+  const urls: string[] = [];
+  const real = globalThis.fetch;
   globalThis.fetch = (url) => {
     urls.push(String(url).replace(/\?.*/, ""));
     return Promise.resolve(new Response("<ListBucketResult/>"));

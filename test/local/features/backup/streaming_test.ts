@@ -11,7 +11,8 @@ import { error, store } from "./s3_mock.ts";
 
 const MIB = 1024 ** 2;
 /** Six parts of S3, so that its buffers are used again. */
-const DATA = randomBytes(27 * MIB), SMALL = DATA.subarray(0, 12 * MIB);
+const DATA = randomBytes(27 * MIB);
+const SMALL = DATA.subarray(0, 12 * MIB);
 
 type Manager = ReturnType<typeof manager>;
 
@@ -42,7 +43,8 @@ function share() {
 }
 
 async function mustRestore({ backups }: Manager, count: number, bytes: Uint8Array): Promise<void> {
-  const { copies } = await listCopies(backups), path = `${backups.folder}/restored`;
+  const { copies } = await listCopies(backups);
+  const path = `${backups.folder}/restored`;
   assert.equal(copies.length, count);
   for (const copy of copies) {
     await downloadCopy(backups, copy, undefined, path);
@@ -115,7 +117,8 @@ Deno.test("a snapshot that changes on this machine's disk is not copied", async 
 });
 
 Deno.test("a target that fails or hangs costs neither the snapshot nor another copy, and a stop aborts its upload", async () => {
-  const over = Promise.withResolvers<undefined>(), hangs = Promise.withResolvers<void>();
+  const over = Promise.withResolvers<undefined>();
+  const hangs = Promise.withResolvers<void>();
   await using hanging = store((request) => {
     if (partOf(request) < 2) return undefined;
     hangs.resolve();
@@ -123,9 +126,11 @@ Deno.test("a target that fails or hangs costs neither the snapshot nor another c
   });
   await using full = store((request) => partOf(request) === 2 ? error(403, "QuotaExceeded") : undefined);
   using dir = share();
-  const failing = { ...full.target, url: "s3://copies/full" }, stop = new AbortController();
+  const failing = { ...full.target, url: "s3://copies/full" };
+  const stop = new AbortController();
   using m = manager({ copyTo: [hanging.target, failing, dir.target] });
-  const running = m.stream(whole(SMALL), stop), record = () => readRecord(m.backups).copies;
+  const running = m.stream(whole(SMALL), stop);
+  const record = () => readRecord(m.backups).copies;
   try {
     await hangs.promise;
     await until(
@@ -169,7 +174,8 @@ Deno.test("a restore asks again for a part that was cut off, and keeps nothing o
   await mustRestore(m, 1, SMALL);
   assert.equal(cuts, 2);
   const [copy = assert.fail()] = (await listCopies(m.backups)).copies;
-  const key = copy.url.slice("s3://copies/".length), stored = s3.objects.get(key) ?? assert.fail();
+  const key = copy.url.slice("s3://copies/".length);
+  const stored = s3.objects.get(key) ?? assert.fail();
   const flipped = (at: number) => stored.with(at, ~(stored[at] ?? 0));
   for (
     const [bytes, why] of [

@@ -29,8 +29,8 @@ const situation = (signer: Signer, ...outputs: readonly string[]): Situation => 
   ),
   nowMs: NOW,
 });
-const outcome = (s: Situation): string => {
-  const work = workOf(s);
+const outcome = (situation: Situation): string => {
+  const work = workOf(situation);
   return [...workText(work), ...work.refusals.map((r) => `${r.evidence}; ${r.unblock}`)].join("\n");
 };
 
@@ -44,7 +44,8 @@ Deno.test("a certificate is due when a third of its lifetime is left, or when it
     outcome(situation(ca.signer, holding(ca.pem, await ca.leaf({ names: [] })))),
     /lacks the name IP:10.0.0.1/,
   );
-  const shared = await ca.leaf({ names: [] }), id = shared[0]?.id;
+  const shared = await ca.leaf({ names: [] });
+  const id = shared[0]?.id;
   const after = (former: string) =>
     outcome(situation(ca.signer, holding(ca.pem, shared, `former=${former}`)));
   assert.match(after(`${id}`), /^issue /);
@@ -86,9 +87,11 @@ Deno.test("a new CA is used only as far as an operator has allowed, and other CA
 Deno.test("no certificate comes from the new CA while a member may not have loaded it", async () => {
   using old = await testCa("old");
   using next = await testCa("new");
-  const id = next.signer.cas[0]?.id, both = `${old.pem}\n${next.pem}`;
+  const id = next.signer.cas[0]?.id;
+  const both = `${old.pem}\n${next.pem}`;
   const mark = (phase: string) => `rotation=${phase} ${id} ${old.signer.cas[0]?.id}`;
-  const pending = `${mark("reissue")}\nrestart=${NOW + DAY}`, own = await old.leaf();
+  const pending = `${mark("reissue")}\nrestart=${NOW + DAY}`;
+  const own = await old.leaf();
   const beside = (marks: string) => outcome(situation(next.signer, holding(both, own, marks)));
   assert.match(beside(pending), /^no certificate .* n1 may not have loaded the new CA/);
   assert.match(beside(`${pending}\nloaded=${id}`), /^issue/);

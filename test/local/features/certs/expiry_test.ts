@@ -28,7 +28,8 @@ const KEY = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n"
 
 /** Runs the check on these two files, `days` from now. */
 function notices(own: string, cas: string, days: number, issue?: Certificates["issue"]): readonly Notice[] {
-  const dir = Deno.makeTempDirSync(), [cert, ca] = [`${dir}/own.pem`, `${dir}/ca.pem`];
+  const dir = Deno.makeTempDirSync();
+  const [cert, ca] = [`${dir}/own.pem`, `${dir}/ca.pem`];
   try {
     Deno.writeTextFileSync(cert, `${KEY}${own}\n`);
     Deno.writeTextFileSync(ca, `${cas}\n`);
@@ -77,7 +78,9 @@ Deno.test("of the CAs in a file, the one counts that has signed the certificate"
 
 Deno.test("the expiry of members' certificates is alerted once before and once after, and is a metric", async () => {
   using ca = await testCa("ca");
-  const leaf = await ca.leaf(), t = target("n1 n2", "n1 n2 n3"), cluster = sampleCluster(t, t.desired);
+  const leaf = await ca.leaf();
+  const t = target("n1 n2", "n1 n2 n3");
+  const cluster = sampleCluster(t, t.desired);
   const summaryAt = (days: number): RunSummary => {
     const own = notices(pemOf(leaf), ca.pem, days);
     const nodes = Object.fromEntries(

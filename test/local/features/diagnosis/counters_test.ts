@@ -18,7 +18,8 @@ ${ratesScript({ pid: `${pid}`, logDir: "/", peers: [], ports: [], seconds: 0.1 }
 }
 
 Deno.test("a sleeping, a stopped and an exited process give different readings", async () => {
-  const child = new Deno.Command("sleep", { args: ["600"] }).spawn(), { pid } = child;
+  const child = new Deno.Command("sleep", { args: ["600"] }).spawn();
+  const { pid } = child;
   try {
     assert.equal((await read(pid))?.rates.stopped, 0);
     const stop = `kill -s STOP ${pid}; until grep -q ') T ' /proc/${pid}/stat; do sleep 0.05; done`;

@@ -39,7 +39,8 @@ Deno.test("secrets in systemd's environment and checksums of scripts are neither
     files: "@@ named\n/opt/env.sh|root:root|700|regular file|20|1|1",
     checksums: `${sum} 20 /opt/env.sh`,
   });
-  const own = answers("hunter22", 987654), shown = differences(own, () => answers("other", 1));
+  const own = answers("hunter22", 987654);
+  const shown = differences(own, () => answers("other", 1));
   const stored = hostStateOf(host(3, own), new Secrets([])).facts.map(withoutSecret);
   assert.equal(shown.length, 5);
   assert.doesNotMatch(JSON.stringify([shown, stored]), /hunter22|987654/);

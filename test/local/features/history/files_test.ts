@@ -10,7 +10,8 @@ const states = async (night: Night): Promise<string> =>
 
 Deno.test("the history has a size limit, and keeps the state of a steady cluster across it", async () => {
   using dir = tempFolder();
-  const night = new Night(dir.path), folder = `${dir.path}/history`;
+  const night = new Night(dir.path);
+  const folder = `${dir.path}/history`;
   night.check(0);
   const filler = {
     kind: "diagnosis",
@@ -30,7 +31,8 @@ Deno.test("the history has a size limit, and keeps the state of a steady cluster
 
 Deno.test("a history that cannot be written throws nothing, and that time is unknown", async () => {
   using dir = tempFolder();
-  const night = new Night(dir.path), { history } = servicePaths(dir.path, "kv");
+  const night = new Night(dir.path);
+  const { history } = servicePaths(dir.path, "kv");
   night.check(0);
   night.check(60);
   Deno.renameSync(history, `${history}.kept`);
@@ -49,7 +51,8 @@ Deno.test("a history that cannot be written throws nothing, and that time is unk
 
 Deno.test("damaged lines, unknown records, a damaged last check and a clock that is set back lose nothing else", async () => {
   using dir = tempFolder();
-  const night = new Night(dir.path), { history, lastCheck } = servicePaths(dir.path, "kv");
+  const night = new Night(dir.path);
+  const { history, lastCheck } = servicePaths(dir.path, "kv");
   night.check(0);
   night.check(60, cluster({ n2: CRASHED }));
   Deno.writeTextFileSync(history, 'null\n{"kind":"newer"}\n{"kind":"check","time":"x"}\n{"kind":', {

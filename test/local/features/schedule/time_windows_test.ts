@@ -13,7 +13,9 @@ import { cluster, target } from "../../../unit/core_samples.ts";
 import { world } from "../../../unit/engine/world.ts";
 import { tempFolder } from "../../../unit/temp_folder.ts";
 
-const HOUR_MS = 3_600_000, CONFIG = "/etc/quorate/quorate.yaml", JANUARY = Date.UTC(2025, 0, 10, 23);
+const HOUR_MS = 3_600_000;
+const CONFIG = "/etc/quorate/quorate.yaml";
+const JANUARY = Date.UTC(2025, 0, 10, 23);
 const kv = target("n1 n2 n3");
 
 /** The problems of the protections `reboots` and `defrag`, if both have this window. */
@@ -58,7 +60,8 @@ Deno.test("a window that is shorter than the interval is reported, unless cron s
 
 Deno.test("a time zone is reported if the machine has another offset for it", async () => {
   using dir = tempFolder();
-  const window = "02:00-05:00 America/Vancouver", { sh } = localMachine(here);
+  const window = "02:00-05:00 America/Vancouver";
+  const { sh } = localMachine(here);
   assert.match(
     await problems(dir.path, window, () => Promise.resolve("-0700\n")),
     /offset -0800 for America\/Vancouver, but .* has -0700/,

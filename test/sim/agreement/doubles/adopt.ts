@@ -5,7 +5,8 @@ import { current } from "./current.ts";
 export * from "../../../../src/features/adopt/adopt.ts";
 
 export const adopt: typeof real.adopt = async (outside) => {
-  const text = current().config, plan = await outside.plan(text);
+  const text = current().config;
+  const plan = await outside.plan(text);
   if ("kind" in plan) return plan;
   await outside.readiness(text, plan.seen);
   return { kind: "config", text, plan, unseen: [], doubts: [], remarks: [] };

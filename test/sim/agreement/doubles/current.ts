@@ -27,7 +27,8 @@ export function current(): Environment {
 
 /** Until it is disposed, commands use this environment, and `Date` shows its time. */
 export function enter(next: Environment): Disposable {
-  const RealDate = Date, { wall } = next.outside.clock;
+  const RealDate = Date;
+  const { wall } = next.outside.clock;
   environment = next;
   globalThis.Date = new Proxy(RealDate, {
     construct: (target, args) => Reflect.construct(target, args.length === 0 ? [wall()] : args),

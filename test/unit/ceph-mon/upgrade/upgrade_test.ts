@@ -90,7 +90,8 @@ Deno.test("a pause before the last monitor promises no way back", () => {
 });
 
 Deno.test("nothing undoes the restart of an upgrade: the former release cannot read the store", () => {
-  const seen = seenAs("16.2.15 16.2.15 16.2.15"), member = seen.members[1] ?? assert.fail();
+  const seen = seenAs("16.2.15 16.2.15 16.2.15");
+  const member = seen.members[1] ?? assert.fail();
   const change = { case: "upgrade", member, node: host("n2"), from: "16.2.15", to: "18.2.7" } as const;
   const steps = bound().steps(change, { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 });
   assert.ok(steps.some((s) => s.id === "restart:n2") && steps.every((s) => s.undo === undefined));

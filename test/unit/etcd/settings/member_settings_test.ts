@@ -14,28 +14,34 @@ import { unreached } from "../../../../src/node/parse.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../sample_member.ts";
 
-const host = (i: number): HostNode => ({ name: `n${i}`, host: `n${i}`, address: `n${i}`, labels: {} });
-const n3 = host(3), nodes = [1, 2, 3].map(host);
+const host = (index: number): HostNode => ({
+  name: `n${index}`,
+  host: `n${index}`,
+  address: `n${index}`,
+  labels: {},
+});
+const n3 = host(3);
+const nodes = [1, 2, 3].map(host);
 
 /** Peers use names in one network, and clients addresses in another. */
-const urls = (i: number): EtcdSettings => ({
-  ETCD_LISTEN_PEER_URLS: `http://10.0.0.${i}:2380`,
-  ETCD_LISTEN_CLIENT_URLS: `http://10.8.0.${i}:2379`,
-  ETCD_ADVERTISE_CLIENT_URLS: `http://10.8.0.${i}:2379`,
+const urls = (index: number): EtcdSettings => ({
+  ETCD_LISTEN_PEER_URLS: `http://10.0.0.${index}:2380`,
+  ETCD_LISTEN_CLIENT_URLS: `http://10.8.0.${index}:2379`,
+  ETCD_ADVERTISE_CLIENT_URLS: `http://10.8.0.${index}:2379`,
 });
-const file = (i: number): EtcdSettings => ({
-  ...urls(i),
-  ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://n${i}:2380`,
+const file = (index: number): EtcdSettings => ({
+  ...urls(index),
+  ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://n${index}:2380`,
   ETCD_MAX_WALS: "7",
 });
-const entry = (i: number): Member => ({
+const entry = (index: number): Member => ({
   ...member,
-  id: `a${i}`,
-  name: `infra${i}`,
-  node: `n${i}`,
-  health: i === 3 ? "unhealthy" : "healthy",
-  peerUrls: [`http://n${i}:2380`],
-  clientUrls: [`http://10.8.0.${i}:2379`],
+  id: `a${index}`,
+  name: `infra${index}`,
+  node: `n${index}`,
+  health: index === 3 ? "unhealthy" : "healthy",
+  peerUrls: [`http://n${index}:2380`],
+  clientUrls: [`http://10.8.0.${index}:2379`],
 });
 
 /** n3 has these settings, and this entry in the member list. */
@@ -75,7 +81,8 @@ Deno.test("a new member listens in the networks of its peers, also if its own fi
 });
 
 Deno.test("a member keeps its name and all its peer URLs", () => {
-  const peerUrls = ["http://backup-n3:2380", "http://n3:2380"], c = cluster({}, { ...entry(3), peerUrls });
+  const peerUrls = ["http://backup-n3:2380", "http://n3:2380"];
+  const c = cluster({}, { ...entry(3), peerUrls });
   assert.equal(nameToJoin(n3, c), "infra3");
   assert.deepEqual(peerUrlsToJoin(n3, c), peerUrls.toReversed());
   assert.equal(nameToJoin(n3, cluster({}, { ...entry(3), name: "infra1" })), "n3");

@@ -18,7 +18,7 @@ const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const wanted: EtcdOptions = { ...plain, tls };
 
 /** A cluster whose members take whatever drift asks for. */
-function running(o: EtcdOptions) {
+function running(options: EtcdOptions) {
   let seen = cluster(t, "n1 n2 n3");
   const set = (name: string, more: Record<string, string>, member: Partial<Member> = {}) => {
     const settings = { ...seen.nodes[name]!.settings, ...more };
@@ -32,7 +32,7 @@ function running(o: EtcdOptions) {
       members: seen.members.map((m) => m.node === name ? { ...m, ...urls, ...member } : m),
     };
   };
-  for (const n of t.desired) set(n.name, ownSettings(o, n));
+  for (const n of t.desired) set(n.name, ownSettings(options, n));
   const drift = (to: EtcdOptions, at: number) =>
     etcdDrift(inTransition(to, seen), seen.nodes[`n${at + 1}`]!, t.desired[at]!, seen.members[at]!);
   return {
@@ -59,7 +59,8 @@ Deno.test("no member gets an https peer URL before all are healthy and can call 
 Deno.test("a member proves that it can call each member that has switched before it", () => {
   const c = running(plain);
   c.restart(wanted, 0, 1, 2, 0);
-  const seen = c.seen(), about = { node: t.desired[1]!, member: seen.members[1]!, latchOnly: false };
+  const seen = c.seen();
+  const about = { node: t.desired[1]!, member: seen.members[1]!, latchOnly: false };
   const [check] = preflightTls({ ...about, ...c.drift(wanted, 1) }, inTransition(wanted, seen), seen);
   assert.ok(check?.action.do === "run");
   assert.ok(renderCommand(check.action.command, () => "").endsWith(` ${seen.members[0]!.peerUrls[0]}`));
@@ -81,8 +82,8 @@ Deno.test("http stays for clients until the config drops it, and until all membe
 });
 
 Deno.test("a peer CA is refused beside members that sign their own certificates", () => {
-  const seen = running({ ...plain, autoTls: "peers" }).seen(),
-    add = { case: "add", node: t.nodes[3]! } as const;
+  const seen = running({ ...plain, autoTls: "peers" }).seen();
+  const add = { case: "add", node: t.nodes[3]! } as const;
   assert.match(besideSelfSigned(wanted, add, seen)?.unblock ?? "", /first move the peers to http/);
   assert.equal(besideSelfSigned({ ...plain, tls: { ...tls, only: "clients" } }, add, seen), undefined);
 });

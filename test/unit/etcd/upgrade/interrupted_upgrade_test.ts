@@ -34,19 +34,19 @@ function next(version: string | undefined, { runs, has, told = {}, leader = "n1"
   const [running, installed] = [runs.split(" "), has.split(" ")];
   const over: Over = {
     members: Object.fromEntries(
-      base.nodes.map(({ name }, i) => [
+      base.nodes.map(({ name }, index) => [
         name,
-        running[i] === "-"
+        running[index] === "-"
           ? { health: "unhealthy", version: undefined }
-          : { version: running[i], leader: name === leader },
+          : { version: running[index], leader: name === leader },
       ]),
     ),
     nodes: Object.fromEntries(
-      base.nodes.map(({ name }, i) => [name, {
-        installed: installed[i],
+      base.nodes.map(({ name }, index) => [name, {
+        installed: installed[index],
         settings: {},
         details: told[name],
-        ...(running[i] === "-" ? { process: "no" } : {}),
+        ...(running[index] === "-" ? { process: "no" } : {}),
       }]),
     ),
   };

@@ -28,8 +28,8 @@ function way(
   const names = t.nodes.map((n) => n.name);
   const seen = cluster(t, "n1 n2 n3", {
     members: Object.fromEntries(names.map((name, i) => [name, { version: runs[i] }])),
-    nodes: Object.fromEntries(names.map((name, i) => [name, {
-      installed: there[i],
+    nodes: Object.fromEntries(names.map((name, index) => [name, {
+      installed: there[index],
       ...(failed === undefined || name !== "n2" ? {} : { details: { failed: failed } }),
     }])),
   });
@@ -111,7 +111,8 @@ Deno.test("the last member of a minor version takes away the way back; a patch n
 });
 
 Deno.test("a program that did not start on one member is for none, until it is another one", () => {
-  const old = "3.5.33 3.5.33 3.5.33", hash = "0".repeat(12);
+  const old = "3.5.33 3.5.33 3.5.33";
+  const hash = "0".repeat(12);
   assert.equal(way(old, "3.6", { failed: `3.6.17 ${hash}` }), "failedBefore 3.6.17");
   assert.match(way(old, "3.6", { failed: "3.6.17 1234567890ab" }), /^n1 3\.6\.17/);
   assert.match(way(old, "3.6", { failed: `3.6.14 ${hash}` }), /^n1 3\.6\.17/);

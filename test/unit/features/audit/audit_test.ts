@@ -51,7 +51,8 @@ function audit(
   { members = ["n1", "n2", "n3"], policy, host, management, settings, notices = [], results = [] }: Variant =
     {},
 ): Audit {
-  const { service, target } = bound({ plugin: etcd, members }), base = sampleCluster(target, target.desired);
+  const { service, target } = bound({ plugin: etcd, members });
+  const base = sampleCluster(target, target.desired);
   const nodes = Object.fromEntries(
     Object.values(base.nodes).map((facts) => [facts.node, { ...facts, settings, notices }]),
   );

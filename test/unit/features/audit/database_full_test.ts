@@ -10,7 +10,9 @@ import type { NodeFacts } from "../../../../src/model/node.ts";
 import { sampleCluster } from "../../../../src/plan/sample.ts";
 import { bound } from "../../../../src/authoring/testing/subject.ts";
 
-const MIB = 2 ** 20, SIZE = 100 * MIB, QUOTA = 2048 * MIB;
+const MIB = 2 ** 20;
+const SIZE = 100 * MIB;
+const QUOTA = 2048 * MIB;
 
 function outcome(freeMiB: number): string | undefined {
   const defrag = { ...DEFRAG_DEFAULTS, compact: true };

@@ -60,7 +60,8 @@ const situationOf = (seen: Observation): Situation => ({
 
 /** The results for a repair, a recovery and a restore on n1. */
 function readinessIn(seen: Observation): readonly string[] {
-  const situation = situationOf(seen), voter = votersOf(situation)[0] ?? assert.fail();
+  const situation = situationOf(seen);
+  const voter = votersOf(situation)[0] ?? assert.fail();
   const input = inputOf(situation.run, seen, { attempts: {} }, false);
   return [...repairResult(input, voter), ...recoveryResults(input, voter)].map(({ neededFor, result }) =>
     `${neededFor} ${result}`

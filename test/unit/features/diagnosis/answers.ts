@@ -29,8 +29,8 @@ export function differences(
   peer?: (number: number) => Answers,
   before?: Answers,
 ): readonly string[] {
-  const secrets = new Secrets(["n1", "n2", "n3"]),
-    stateOf = (n: number, answers: Answers) => hostStateOf(host(n, answers), secrets);
+  const secrets = new Secrets(["n1", "n2", "n3"]);
+  const stateOf = (n: number, answers: Answers) => hostStateOf(host(n, answers), secrets);
   const healthy = before && stateOf(3, before);
   return differencesOf({
     own: stateOf(3, own),

@@ -81,7 +81,8 @@ Deno.test("the owner and mode of a file in an error are the suspect only if they
     );
     return (await diagnosed({ answers }, { answers }, { answers }))[0]?.lead?.suspect;
   };
-  const unread = "cannot read /srv/a/07.snap.", denied = "open /srv/a/07.snap: permission denied";
+  const unread = "cannot read /srv/a/07.snap.";
+  const denied = "open /srv/a/07.snap: permission denied";
   assert.equal(
     await suspect(unread, "root:root|400"),
     "/srv/a/07.snap is owned by root:root, mode 400 (the service runs as kv)",

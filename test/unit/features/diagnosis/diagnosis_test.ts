@@ -72,7 +72,8 @@ Deno.test("a secret that begins with a slash is not taken for a path", () => {
 });
 
 Deno.test("the quoted line is an error of the last start that the peers do not log, without secrets", () => {
-  const common = ["kv[7]: ERROR metrics are off", "kv[7]: WARN an old flag"], secrets = new Secrets([]);
+  const common = ["kv[7]: ERROR metrics are off", "kv[7]: WARN an old flag"];
+  const secrets = new Secrets([]);
   secrets.value("password", "hunter2");
   const own = journal(
     "kv[5]: ERROR of an earlier start",

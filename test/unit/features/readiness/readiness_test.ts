@@ -201,7 +201,8 @@ Deno.test("OSDs are reported once as a limit of restore, and status does not war
 Deno.test("the refusal of a join keeps the setting that a test wants removed", async () => {
   const says = "quorate-remove --srv\nquorate-refuses\nit cannot join\nremove it\n";
   const run = runOf(kv, (_, test) => test.startsWith("quorate_needs_room") ? exited(1, says) : exited(0));
-  const outside = { ...run.outside, ask: () => Promise.resolve(undefined) }, [node] = run.target.nodes;
+  const outside = { ...run.outside, ask: () => Promise.resolve(undefined) };
+  const [node] = run.target.nodes;
   const [member] = healthy.members;
   assert.ok(node && member);
   const refusal = await lackingFor({ ...run, outside }, { case: "repairWiped", member, node }, healthy);

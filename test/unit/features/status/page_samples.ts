@@ -9,15 +9,18 @@ import { assessed } from "../../report/assessed.ts";
 
 /** A time of day in the night before `NOW`. */
 export const at = (clock: string): number => Date.parse(`2026-01-0${clock > "12" ? 1 : 2}T${clock}Z`);
-const NOW = "07:30:00", START = "20:00:00";
+const NOW = "07:30:00";
+const START = "20:00:00";
 
 /** Each state lasts until the next one. */
 const spansOf = <T>(changes: readonly (readonly [string, T])[], end = NOW) =>
   changes.map(([clock, state], i) => ({ ...state, fromMs: at(clock), toMs: at(changes[i + 1]?.[0] ?? end) }));
 
 type Member = Pick<MemberSpan, "health" | "role">;
-const voter: Member = { health: "healthy", role: "voter" }, leader: Member = { ...voter, role: "leader" };
-const down: Member = { health: "unhealthy" }, unknown: Member = { health: "unknown" };
+const voter: Member = { health: "healthy", role: "voter" };
+const leader: Member = { ...voter, role: "leader" };
+const down: Member = { health: "unhealthy" };
+const unknown: Member = { health: "unknown" };
 
 /** A crash of 8 s, a quorum lost for 47 s, a dead host with a spare, and an hour without checks. `said` is text from a host. */
 export function night(service: string, said = "it exited with code 2: SIGQUIT: quit"): History {
@@ -153,13 +156,13 @@ export function troubledPage(said?: string): StatusPage {
 /** That service last, behind others that are in sync. `service-7` has had the same night. */
 export function fleetPage(services: number): StatusPage {
   const page = troubledPage();
-  const others = Array.from({ length: services - 1 }, (_, i): CheckedService => (assessed({
+  const others = Array.from({ length: services - 1 }, (_, index): CheckedService => (assessed({
     ...fiveMembers,
     unsent: [],
     target: { ...fiveMembers.target, policy: samplePolicy },
     seen: {
       ...fiveMembers.seen,
-      service: i === 3 ? `service-with-a-${"very".repeat(9)}-long-name` : `service-${i}`,
+      service: index === 3 ? `service-with-a-${"very".repeat(9)}-long-name` : `service-${index}`,
     },
   })));
   const period = { fromMs: at(NOW) - 2 * 86_400_000, toMs: at(NOW) };

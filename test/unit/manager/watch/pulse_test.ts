@@ -3,7 +3,8 @@ import { Pulse } from "../../../../src/manager/watch/pulse.ts";
 
 /** Feeds a pulse with samples. Each number is the bytes that the member has read in one interval. */
 function member(pulse = new Pulse()) {
-  let now = 0, read = 0;
+  let now = 0;
+  let read = 0;
   const feed = (intervals: readonly number[], { pid = "7", state = "S" } = {}) =>
     intervals.flatMap((bytes) => pulse.sampled(now += 1_500, `${pid},${state},,${read += bytes},0`) ?? []);
   return { feed, miss: () => pulse.missed(now += 3_000) };

@@ -32,8 +32,8 @@ function next(
   } = {},
 ): readonly [string, readonly Step[]] {
   const members = Object.fromEntries(
-    running.split(" ").map((v, i) => [
-      `n${i + 1}`,
+    running.split(" ").map((v, index) => [
+      `n${index + 1}`,
       v === "-" ? { health: "unhealthy", version: undefined } as const : { version: v },
     ]),
   );

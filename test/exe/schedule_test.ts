@@ -1,7 +1,7 @@
 /**
  * A management node whose timer is made by `quorate schedule`, on a path that needs quoting: members that are killed are
  * repaired by the timer alone, of systemd and of cron; people are told once of an incident and once of its end; and
- * nothing stays of it. docs/timer.md is what is typed.
+ * nothing stays of it. docs/unattended.md is what is typed.
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
@@ -27,11 +27,11 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
   const told: Message[] = [];
   await using _hook = await webhook(lab, told);
   await prepare(lab, exe);
-  const page = shellOf(await Deno.readTextFile(`${root}docs/timer.md`));
+  const page = shellOf(await Deno.readTextFile(`${root}docs/unattended.md`));
   /** Types a snippet of the page with more words behind its first line; gives what is printed. */
   const type = (heading: string, more = ""): Promise<string> => {
     const snippet = page.find((one) => one.heading === heading);
-    assert.ok(snippet !== undefined, `docs/timer.md has no snippet under ${heading}`);
+    assert.ok(snippet !== undefined, `docs/unattended.md has no snippet under ${heading}`);
     return lab.must(MGMT, `cd /root; set -eu\n${snippet.text.replace("\n", `${more}\n`)}`, {
       timeoutMs: 120_000,
     });

@@ -59,5 +59,5 @@ export function advertisingAdvice(
   const text =
     `Kafka has recorded this voter at ${recorded}, because advertised.listeners has no address for ${options.listener}. ` +
     `To advertise ${own}, set advertised.listeners=${value} in ${options.config}, which needs a restart`;
-  return [{ code: "network", text, effect: { does: "restarts" } }];
+  return [{ code: "network", certainty: "proven", text, effect: { does: "restarts" } }];
 }

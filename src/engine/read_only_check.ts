@@ -79,11 +79,12 @@ export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
     ...changedSettingsNotices(memory, input.seen, wallMs),
     ...inspector.notices,
     ...spareNotices,
-    ...warnings.map((text): Notice => ({ code: "spare", text })),
+    ...warnings.map((text): Notice => ({ code: "spare", certainty: "proven", text })),
     ...zoneNotices(input.target, input.seen),
     ...input.seen.notices ?? [],
     ...(backups?.problems ?? []).map(({ evidence, unblock }): Notice => ({
       code: "backup",
+      certainty: "proven",
       text: `${evidence}. ${unblock}`,
     })),
   ];
@@ -160,7 +161,7 @@ async function withFullAdvice(
 
 const maintenanceNotices = ({ nodes }: Observation): readonly Notice[] =>
   Object.values(nodes).flatMap(({ node, hold }) =>
-    hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) }]
+    hold === undefined ? [] : [{ code: "maintenance", certainty: "proven", text: holdText(node, hold) }]
   );
 
 /** One check of all nodes, and the blocked paths between the voters and the desired nodes that have not joined yet. */

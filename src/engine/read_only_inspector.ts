@@ -64,7 +64,7 @@ export class ReadOnlyInspector implements Inspector {
     if (joiners.length > 0) return { refusal, hasNewFindings };
     // The change has joining nodes, but the operator's own steps may still open their ports.
     const text = `${refusal.evidence}. \`apply\` checks this again after the steps of your playbook`;
-    this.notices.push({ code: "network", text });
+    this.notices.push({ code: "network", certainty: "proven", text });
     return { hasNewFindings };
   }
 

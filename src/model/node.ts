@@ -6,6 +6,7 @@
  */
 import type { Trouble } from "./fleet.ts";
 import type { Problem } from "./problem.ts";
+import type { IsStrict } from "./refusal.ts";
 import type { Position } from "./position.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
@@ -242,8 +243,12 @@ interface FreeLock {
   readonly freeMs: number;
 }
 
-/** A person should see this before it hurts: a disk that fills, a certificate that expires, a clock that is off. */
-export interface Notice extends Pick<Problem, "effect" | "certainty"> {
+/** Only the notices of custom plugins and tests may leave out their certainty, which is then unknown. */
+type StatedCertainty = IsStrict extends true ? Required<Pick<Problem, "certainty">>
+  : Pick<Problem, "certainty">;
+
+/** A condition that a check has found, such as a disk that fills. The assessment turns it into a warning, and judges its advice. */
+export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly code:
     | "disk"
     | "certificate"

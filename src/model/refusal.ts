@@ -82,7 +82,9 @@ type Advice =
 /** What is being compiled; see `src/cli/strict_refusals.ts`. */
 // deno-lint-ignore no-empty-interface
 export interface Compiled {}
-type IsStrict = "tests" extends keyof Compiled ? false : "executable" extends keyof Compiled ? true : false;
+export type IsStrict = "tests" extends keyof Compiled ? false
+  : "executable" extends keyof Compiled ? true
+  : false;
 
 /** What tells one refusal from another: its reason; of an author's own, which has none, the text. */
 export const keyOf = ({ rule, reason, evidence }: Refusal): string =>

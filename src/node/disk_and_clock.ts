@@ -64,7 +64,11 @@ export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
   const subject = `the disk of the ${disk.holds ?? "data"} directory`;
   return [disk.readOnly ? `${subject} is read-only` : undefined, lackOfRoom(disk, subject)]
     .filter((text) => text !== undefined)
-    .map((text) => ({ code: "disk", text: disk.path === undefined ? text : `${text} (${disk.path})` }));
+    .map((text) => ({
+      code: "disk",
+      certainty: "proven",
+      text: disk.path === undefined ? text : `${text} (${disk.path})`,
+    }));
 }
 
 function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: string): string | undefined {
@@ -87,7 +91,7 @@ export const memoryNotices = (
   [[dataDir, asks["disk-free"]] as const, [logDir, asks["log-disk-free"]] as const].flatMap(([dir, free]) => {
     const type = memoryType(free);
     const text = `${dir} is in memory (${type}), so each reboot loses the member's data: move it to a disk`;
-    return dir === undefined || type === undefined ? [] : [{ code: "disk", text }];
+    return dir === undefined || type === undefined ? [] : [{ code: "disk", certainty: "proven", text }];
   });
 
 /** As NTP does it: the node's clock at the begin and at the end of its work, against ours when we sent and received. */
@@ -106,5 +110,5 @@ export function clockNotices(offset: number | undefined, clock: Sent, tookMs = 0
   const underway = Math.max(0, clock.receivedMs - clock.sentMs - tookMs);
   if (offset === undefined || Math.abs(offset) - underway / 2 <= 2000) return [];
   const off = `${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? "ahead" : "behind"}`;
-  return [{ code: "clock", text: `its clock is ${off}` }];
+  return [{ code: "clock", certainty: "proven", text: `its clock is ${off}` }];
 }

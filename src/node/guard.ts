@@ -21,18 +21,22 @@ function flawText(answer: string): string {
 }
 
 export function guardNotices(asks: Asks): readonly Notice[] {
-  if (asks.guard !== undefined) return [{ code: "unit", text: flawText(asks.guard.out) }];
+  if (asks.guard !== undefined) {
+    return [{ code: "unit", certainty: "proven", text: flawText(asks.guard.out) }];
+  }
   const reading = asks["guard-reading"]?.out;
   if (reading === undefined) return [];
   if (reading === "unknown") {
     return [{
       code: "unit",
+      certainty: "unknown",
       minor: true,
       text: "the start guard found no data directory in the unit, so it may miss a change of that directory",
     }];
   }
   return [{
     code: "unit",
+    certainty: "unknown",
     text:
       `when the start guard was installed, the unit seemed to use ${reading}. That may be a misreading, so the guard permits it. ` +
       "If the unit was wrong, correct it, delete its file in /var/lib/quorate/.guard, and run `quorate apply`",

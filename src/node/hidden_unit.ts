@@ -11,6 +11,7 @@ export function hiddenUnitNotices(asks: Asks): readonly Notice[] {
   const [own, hidden] = asks["hidden-unit"]?.out.split(" ") ?? [];
   return hidden === undefined ? [] : [{
     code: "unit",
+    certainty: "proven",
     text:
       `Quorate wrote ${own}, which hides ${hidden}. To use that unit from the next start on, delete ${own}, and run ` +
       `\`systemctl daemon-reload\` and \`systemctl reenable ${own?.split("/").at(-1)}\``,

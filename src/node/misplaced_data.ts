@@ -75,6 +75,7 @@ export function nextStartNotices(
   }
   return [{
     code: "disk",
+    certainty: "probable",
     text:
       `the member's settings name ${next.used}, but its data is in ${next.latched}: correct them before its next start`,
   }];

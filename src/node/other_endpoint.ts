@@ -14,6 +14,7 @@ export function otherEndpointNotices(asks: Asks): readonly Notice[] {
   if (real === undefined) return [];
   return [{
     code: "network",
+    certainty: "proven",
     text: `the member listens at ${real}, not at ${expected}: check its address and port in the config`,
   }];
 }

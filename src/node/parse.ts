@@ -147,6 +147,7 @@ const ofExited = (view: ServiceView): ServiceView => ({
 
 const unwritableNotice = (dir: string): Notice => ({
   code: "disk",
+  certainty: "proven",
   text:
     `the member cannot write to ${dir}, so it fails at its next election or restart: correct the owner and the permissions of that directory and its files, or the mount or attribute that makes it read-only`,
 });

@@ -15,8 +15,7 @@ export function fromNotice(
     code,
     nodes: node === undefined ? [] : [node],
     evidence: text,
-    // A notice quotes what a check has read. With a cure, it also names that as the cause of an outage.
-    certainty: certainty ?? (cure === undefined ? "proven" : "probable"),
+    ...certainty !== undefined && { certainty },
     ...effect && { effect: { ...node !== undefined && { nodes: [node] }, ...effect } },
     ...cure !== undefined && { unblock: cure },
     ...loses !== undefined && { loses },

@@ -22,5 +22,5 @@ export function skewNotices(record: string): readonly Notice[] {
   const text = `Ceph reports MON_CLOCK_SKEW: ${
     skews.join(", and ")
   }. The leader's clock may be the wrong one; synchronize the clocks of the monitors' hosts`;
-  return [{ code: "clock", relayed: true, text }];
+  return [{ code: "clock", certainty: "proven", relayed: true, text }];
 }

@@ -39,7 +39,7 @@ export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Not
   const file = `${placeOf(id).dataDir}/kv_backend`;
   const cure = `run \`echo rocksdb >${file}\``;
   const text = `${file} says leveldb, but the store is RocksDB's, so the monitor cannot open it: ${cure}`;
-  return leveldb?.out.trim() === "rocksdb" ? [{ code: "disk", text, cure }] : [];
+  return leveldb?.out.trim() === "rocksdb" ? [{ code: "disk", certainty: "proven", text, cure }] : [];
 }
 
 /** `2026-01-01T12:00:00.000+0000 7f84c4da8640 -1 TEXT`. After a crash the last lines are repeated, each with a number before it. */

@@ -81,7 +81,13 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...skewNotices(outputOf(asks.record) ?? ""),
       ...monHostNotices(asks, status),
       ...probingProblems(asks, status).map(({ evidence, unblock }) =>
-        ({ code: "network", text: evidence, cure: unblock }) as const
+        ({
+          code: "network",
+          certainty: "probable",
+          text: evidence,
+          cure: unblock,
+          effect: { does: "restarts" },
+        }) as const
       ),
       ...exchanged(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),

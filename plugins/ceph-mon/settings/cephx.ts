@@ -21,6 +21,7 @@ export function keyNotice(id: string): Notice {
   const { dataDir } = placeOf(id);
   return {
     code: "tool",
+    certainty: "probable",
     text:
       `the key in ${dataDir}/keyring is missing or not valid, for example after \`ceph auth rotate mon.\`. Write the current key ` +
       `into that file on the host of each monitor; no restart is needed. On this host, run: ${

@@ -47,6 +47,7 @@ export function monHostNotices(asks: Asks, status: MonitorStatus | undefined): r
   const stale = [...new Set(monHostIn(asks))].filter((address) => !current.has(address));
   return stale.length === 0 ? [] : [{
     code: "network",
+    certainty: "proven",
     text: `mon_host in /etc/ceph/ceph.conf lists ${stale.join(", ")}, where the cluster has no monitor. ` +
       `The monitors are at ${
         [...current].join(", ")

@@ -24,6 +24,7 @@ export function storeNotices({ size }: Asks, id: string): readonly Notice[] {
   return gib >= LIMIT_GIB
     ? [{
       code: "disk",
+      certainty: "proven",
       text:
         `the monitor's store has ${
           gib.toFixed(1)

@@ -15,6 +15,7 @@ export function exchanged(
   if (runs === undefined) {
     return former === undefined || former === installed ? [] : [{
       code: "version",
+      certainty: "proven",
       text:
         `the monitor has not served since Ceph ${installed} replaced ${former}. If the monitor cannot start, install ` +
         `${former} again on its node, and run \`quorate rebuild\` for that node`,
@@ -28,5 +29,9 @@ export function exchanged(
       release(runs)
     } again before the monitor's next start`
     : "the next start uses the installed version";
-  return [{ code: "version", text: `Ceph ${runs} runs, and ${installed} is installed: ${what}` }];
+  return [{
+    code: "version",
+    certainty: "proven",
+    text: `Ceph ${runs} runs, and ${installed} is installed: ${what}`,
+  }];
 }

@@ -43,6 +43,7 @@ export function alarmNotices(
     const meaning = name === "NOSPACE" ? "its database is full, so " : "";
     return {
       code: "alarm",
+      certainty: "proven",
       text: `etcd refuses every write: ${meaning}the alarm ${name} is raised${by}`,
       alarm: { name, ...cureOf(name, node, options, service) },
     };

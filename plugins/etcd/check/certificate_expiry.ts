@@ -40,7 +40,11 @@ function readCertificates(asks: Asks, options: EtcdOptions): readonly Read[] {
 export const certificateNotices = (asks: Asks, options: EtcdOptions): readonly Notice[] =>
   readCertificates(asks, options)
     .filter(({ now, valid }) => valid === undefined || valid.from > now)
-    .map((read) => ({ code: "certificate", text: invalid(read) ?? `${read.file} cannot be read` }));
+    .map((read) => ({
+      code: "certificate",
+      certainty: "proven",
+      text: invalid(read) ?? `${read.file} cannot be read`,
+    }));
 
 /** The certificates that etcd and its clients refuse by the node's clock: etcdctl would only say that time ran out. */
 export function invalidCertificates(asks: Asks, options: EtcdOptions): string | undefined {

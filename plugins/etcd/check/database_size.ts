@@ -25,7 +25,9 @@ export function databaseOf(
 export function quotaNotices({ database }: Pick<ServiceView, "database">): readonly Notice[] {
   if (database?.quotaBytes === undefined) return [];
   const percent = Math.floor(database.bytes * 100 / database.quotaBytes);
-  return percent < 80
-    ? []
-    : [{ code: "disk", text: `the database of etcd has reached ${percent} % of its quota` }];
+  return percent < 80 ? [] : [{
+    code: "disk",
+    certainty: "proven",
+    text: `the database of etcd has reached ${percent} % of its quota`,
+  }];
 }

@@ -38,6 +38,7 @@ export function gatewayNotices({ gateway }: Asks, view: ServiceView | undefined)
   const why = gateway.code === "timedOut" ? "no answer in time" : gateway.err.trim().split("\n").at(-1);
   return [{
     code: "tool",
+    certainty: "proven",
     text: `Quorate uses etcdctl, because etcd does not answer over HTTP: ${why}`,
     minor: true,
   }];

@@ -23,6 +23,7 @@ export function unreadFileNotices(
   const keys = lacking(new Map(assignmentsIn(asks.told)), node, options);
   return keys.length === 0 ? [] : [{
     code: "unit",
+    certainty: "probable",
     text: `${options.unit} does not read ${options.envFile}, so Quorate cannot set ${keys.join(", ")}. ` +
       `Add EnvironmentFile=-${options.envFile} to the unit, or pass these settings in the unit`,
   }];

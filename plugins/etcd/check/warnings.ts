@@ -45,7 +45,7 @@ function exchangeNotices(runs: string | undefined, installed: string | undefined
     ? "is an upgrade of this member"
     : "is a downgrade, which etcd refuses unless the downgrade was enabled first";
   const both = `etcd ${versionText(now)} is running, but ${versionText(next)} is installed`;
-  return [{ code: "version", text: `${both}: the next start ${what}` }];
+  return [{ code: "version", certainty: "proven", text: `${both}: the next start ${what}` }];
 }
 
 /** A member that was upgraded and is not healthy. */
@@ -59,6 +59,7 @@ function formerNotices(
   if (now === undefined || old === undefined || compareVersions(now, old) <= 0) return [];
   return [{
     code: "version",
+    certainty: "proven",
     text: `etcd ${versionText(now)} does not serve. If that lasts longer than policy.joinTimeout while ` +
       `another member runs ${old[0]}.${old[1]}, \`quorate apply\` rolls this member back to ` +
       versionText(old),
@@ -109,8 +110,17 @@ function settingNotices(
   ];
   const needRestart = [...overriddenByFlag(told, options), ...plainPeersByFlag(told, options)];
   return [
-    ...texts.filter((text) => text !== undefined).map((text): Notice => ({ code: "unit", text })),
-    ...needRestart.map((text): Notice => ({ code: "unit", text, effect: { does: "restarts" } })),
+    ...texts.filter((text) => text !== undefined).map((text): Notice => ({
+      code: "unit",
+      certainty: "proven",
+      text,
+    })),
+    ...needRestart.map((text): Notice => ({
+      code: "unit",
+      certainty: "proven",
+      text,
+      effect: { does: "restarts" },
+    })),
   ];
 }
 

@@ -69,7 +69,7 @@ function asImpostor(reading: NodeReading, isNew: boolean, service: string): Node
   return {
     ...reading,
     impostor: isNew ? "empty" : "unproven",
-    notices: [{ code: "disk", text }, ...reading.notices],
+    notices: [{ code: "disk", certainty: "proven", text }, ...reading.notices],
     view: reading.view && {
       identity: typeof reading.disk === "string" ? undefined : reading.disk,
       linearizable: "no",
@@ -102,5 +102,5 @@ function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOp
     `${options.manifest} is not sealed: on an empty disk, etcd would start without its data instead of exiting (see docs/kubeadm.md)`,
     Object.keys(options.env).length > 0 &&
     "options.env has no effect on a static pod: use etcd.local.extraArgs in kubeadm's ClusterConfiguration",
-  ].flatMap((text) => text ? [{ code: "unit", text } as const] : []);
+  ].flatMap((text) => text ? [{ code: "unit", certainty: "proven", text } as const] : []);
 }

@@ -37,7 +37,7 @@ export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observ
     unflushed: isOn(noFsync?.value ?? options.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
     whenFull: space && {
       details: { ...facts.details, space: { ...space, size: space.quota } },
-      notices: [{ code: "alarm", text: "the alarm NOSPACE is raised", alarm }],
+      notices: [{ code: "alarm", certainty: "proven", text: "the alarm NOSPACE is raised", alarm }],
     },
   };
 }

@@ -149,6 +149,7 @@ export function plainClientsNotice(options: EtcdOptions, told: EtcdSettings | un
   const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));
   return tls === undefined || tls.plainClients !== undefined || !hasBoth ? [] : [{
     code: "certificate",
+    certainty: "proven",
     text:
       "etcd still serves clients without TLS; once all clients use https, set options.tls.plainClients: false",
   }];

@@ -113,7 +113,7 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
     storedMembers: stored,
     notices: unsupported === undefined
       ? [...features.notices, ...advice, ...obstacles]
-      : [{ code: "unit", text: unsupported.evidence }, ...obstacles],
+      : [{ code: "unit", certainty: "proven", text: unsupported.evidence }, ...obstacles],
   };
 }
 

@@ -35,12 +35,14 @@ export function coldStartNotices(
     isActive
       ? {
         code: "unit",
+        certainty: "probable",
         text: evidence,
         cure: `${unblock}, and restart the controller`,
         effect: { does: "restarts" },
       }
       : {
         code: "coldStart",
+        certainty: "probable",
         effect: { does: "restarts" },
         text:
           `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`,

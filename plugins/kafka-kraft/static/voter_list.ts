@@ -82,6 +82,7 @@ export function missingList(
   const isController = listIn(settings?.["process.roles"]).includes("controller");
   return !isStatic || !isController || settings?.[VOTERS] || overridesIn(asks).has(VOTERS) ? [] : [{
     code: "unit",
+    certainty: "proven",
     text:
       `the controller knows no voters: its data is that of a static quorum (kraft.version=0), and ${VOTERS} is not set`,
     cure:

@@ -99,7 +99,7 @@ export function featuresIn(
     metadataLevel: finalized,
     featuresVia: at,
     registered,
-    notices: texts.map((text): q.Notice => ({ code: "version", text })),
+    notices: texts.map((text): q.Notice => ({ code: "version", certainty: "proven", text })),
   };
 }
 

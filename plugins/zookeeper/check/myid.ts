@@ -51,10 +51,17 @@ export function idNotices(
   if (mismatch !== undefined) {
     const restart = asks.port === undefined ? "" : ", and restart ZooKeeper";
     const risk = hasSynchronized(outputOf(asks.epochs)) ? "" : MAY_OUTVOTE;
-    return [{ code: "identity", text: mismatch.text, cure: mismatch.cure + restart + risk }];
+    return [{
+      code: "identity",
+      certainty: "probable",
+      text: mismatch.text,
+      cure: mismatch.cure + restart + risk,
+      ...restart !== "" && { effect: { does: "restarts" } },
+    }];
   }
   return latched === undefined || found === undefined || found === latched ? [] : [{
     code: "unit",
+    certainty: "proven",
     text:
       `${dataDir}/myid has the id ${found}, but this node is server ${latched}. If an installer has changed only that file, ` +
       `write ${latched} into it again, and give the installer the ids that \`quorate inventory\` prints`,

@@ -339,11 +339,11 @@ function readSettings(asked: Asked | undefined): Settings {
 const noticesOf = (name: Named | undefined): readonly Notice[] =>
   name === undefined || name.highest < 240
     ? []
-    : [{ code: "alarm", text: `${name.highest} of 255 server ids have been used` }];
+    : [{ code: "alarm", certainty: "proven", text: `${name.highest} of 255 server ids have been used` }];
 
 /** A server that the others say is healthy needs nothing; the next change through it would fail. */
 const loggedOut = ({ read }: Asks): readonly Notice[] =>
-  read?.code === NO_LOGIN ? [{ code: "tool", text: lastLine(read.err) }] : [];
+  read?.code === NO_LOGIN ? [{ code: "tool", certainty: "proven", text: lastLine(read.err) }] : [];
 
 /** The version that the next start runs. Unknown where a unit that Quorate did not write may have its jars elsewhere. */
 const onDisk = (asks: Asks, { configureMembers }: ZooKeeperOptions): string | undefined =>
@@ -354,6 +354,7 @@ function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
   const [runs, next] = [versionOf(asks.srvr), onDisk(asks, options)];
   return runs === undefined || next === undefined || runs === next ? [] : [{
     code: "version",
+    certainty: "proven",
     text: `ZooKeeper ${runs} runs, and ${next} is installed: the next start uses the installed version`,
   }];
 }
@@ -364,9 +365,11 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
   if (used === undefined || dataLogDir === undefined) return [];
   return used === dataLogDir || used === outputOf(asks["log-path"]) ? [] : [{
     code: "disk",
+    certainty: "proven",
     text:
       `ZooKeeper has its log in ${used}, but options.dataLogDir is ${dataLogDir}: move the log to the configured directory, as ` +
       "docs/zookeeper.md says, or correct the option",
+    effect: { does: "restarts", otherwise: "correct options.dataLogDir" },
   }];
 }
 

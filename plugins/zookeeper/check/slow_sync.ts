@@ -27,6 +27,7 @@ export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): 
   const isRecent = Number(outputOf(asks["epoch-age"])) * 1000 < 3 * limitMs + 60_000;
   return !isRecent || !(timedOut || repeats) ? [] : [{
     code: "unit",
+    certainty: "probable",
     text:
       `a leader is elected, but this server does not finish synchronizing with it within initLimit (${ticks} ticks, ${
         limitMs / 1000

@@ -47,6 +47,7 @@ export function standaloneNotices(asks: Asks, { config, unit }: ZooKeeperOptions
   return isStandalone(asks) && (asks.latch?.code === 0 || lines.length > 1)
     ? [{
       code: "unit",
+      certainty: "proven",
       text: standaloneRisk(config, lines),
       cure: rejoinSafely(unit),
       loses: "the writes of each history that is not kept",

@@ -32,5 +32,5 @@ export function withPurgeNotice(reading: NodeReading): NodeReading {
   const text =
     'ZooKeeper never purges its logs, so they will fill the disk: set autopurge.purgeInterval: "1" under options.settings. ' +
     "If a disk is already full, first run `zkCleanup.sh -n 3` (the class PurgeTxnLog) there; never delete logs by hand";
-  return { ...reading, notices: [...notices, { code: "disk", text }] };
+  return { ...reading, notices: [...notices, { code: "disk", certainty: "proven", text }] };
 }

@@ -220,7 +220,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       return {
         ...reading,
         ...(broken && { disk: "unknown" }),
-        notices: [...reading.notices, { code: "tool", text }],
+        notices: [...reading.notices, { code: "tool", certainty: "proven", text }],
       };
     },
     forbids: (change, seen) => {

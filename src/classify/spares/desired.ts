@@ -89,11 +89,13 @@ const noticesOf = (
 ): readonly Notice[] => [
   ...current.map(({ spare, member }): Notice => ({
     code: "spare",
+    certainty: "proven",
     about: member.name,
     text: `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${service}`,
   })),
   ...decisions.map(({ node, text }): Notice => ({
     code: "spare",
+    certainty: "proven",
     about: node.name,
     text: `${node.name} is down; ${text}`,
   })),

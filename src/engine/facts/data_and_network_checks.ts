@@ -124,7 +124,7 @@ function completenessOf(run: ServiceRun, seen: Observation, compared: readonly S
   if (run.service.comparison === undefined || missed.length === 0) return {};
   const names = missed.map(memberText).join(", ");
   const text = `the data of ${names} could not be compared with the data of the other members`;
-  return { notices: [{ code: "alarm", text }] };
+  return { notices: [{ code: "alarm", certainty: "unknown", text }] };
 }
 
 function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fingerprints): Notice {
@@ -227,7 +227,7 @@ const pathNotices = (result: PathResult, seen: Observation): readonly Notice[] =
       `the address of ${node.name}, ${node.address}, is outside ${subnet}, the subnet that all members share; if the node has an ` +
       `address in that subnet, set it as \`address\` in the config`
     ),
-  ].map((text): Notice => ({ code: "network", text }));
+  ].map((text): Notice => ({ code: "network", certainty: "probable", text }));
 
 /** Merges the findings of two inspections. */
 export function mergeFindings(older: Inspection, newer: Inspection): Inspection {

@@ -104,6 +104,6 @@ export function wrongEndpoints(
     const text =
       `the member list has ${node.name} at ${urls.join(", ")}, which is not its endpoint in the config ` +
       `(address ${node.address}). The other members connect to the recorded one`;
-    return [{ code: "network", text }];
+    return [{ code: "network", certainty: "proven", text }];
   });
 }

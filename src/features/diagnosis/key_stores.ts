@@ -35,6 +35,7 @@ export async function withKeyStoreExpiry(run: ServiceRun, seen: Observation): Pr
       const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS ? "expiring" : "valid";
       return [{
         code: "certificate",
+        certainty: "proven",
         text: `the certificate in ${path} ${leftMs < 0 ? "expired on" : "is valid until"} ${
           new Date(untilMs).toUTCString()
         }`,

@@ -63,7 +63,7 @@ export class KnownFaults {
   notices(view: ServiceView | undefined): readonly Notice[] {
     const leads = view?.leaderId !== undefined && view.leaderId === view.identity?.memberId;
     const text = leads ? this.advice(view.version) : undefined;
-    return text === undefined ? [] : [{ code: "version", text }];
+    return text === undefined ? [] : [{ code: "version", certainty: "proven", text }];
   }
 
   /** One line for an operator: the most serious fault, the number of others, and the version to upgrade to. */

@@ -70,6 +70,7 @@ function expiryNotices(asks: Asks, certificates: Certificates): readonly Notice[
       const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS && !isRenewed ? "expiring" : "valid";
       return {
         code: "certificate",
+        certainty: "proven",
         text: `${one.use === "ca" ? "the CA in " : ""}${one.path} ${
           leftMs < 0 ? "expired on" : "is valid until"
         } ${new Date(one.untilMs).toUTCString()}`,

@@ -55,8 +55,9 @@ export function nearbyNotices(
   ];
   const text = "Quorate does not renew the other certificates from the service's CA";
   return [
-    due.length === 0 ? { code: "certificate", text, minor: true, nearby } : {
+    due.length === 0 ? { code: "certificate", certainty: "proven", text, minor: true, nearby } : {
       code: "certificate",
+      certainty: "proven",
       text: `${text} (${due.join("; ")}). Replace each file that a client uses, and delete the rest. ` +
         "With options.tls.issue, `quorate certs client` issues a new key and certificate",
       nearby,

@@ -173,5 +173,6 @@ export function withFlapping(history: History): Observation {
 export const flappingNotices = (history: History): readonly Notice[] =>
   recovered(history).filter(({ count }) => count > 1).map((voter) => ({
     code: "network",
+    certainty: "proven",
     text: `${voter.node} ${historyText(voter)}: check its network and its host`,
   }));

@@ -96,6 +96,6 @@ export const changedSettingsNotices = (
 ): readonly Notice[] =>
   Object.entries(settings).flatMap(([node, { run, reported }]) =>
     reported !== undefined && run === seen.nodes[node]?.activity?.run && wallMs - reported.atMs < REPEAT_MS
-      ? [{ code: "unit", text: reported.text }]
+      ? [{ code: "unit", certainty: "proven", text: reported.text }]
       : []
   );

@@ -26,6 +26,7 @@ export function zoneNotices({ nodes, desired }: Target, seen: Observation): read
     const zones = newlyFatal.join(" or ");
     notices.push({
       code: "zone",
+      certainty: "proven",
       text: `after the pending change, the quorum no longer survives the loss of zone ${zones}`,
     });
   }
@@ -34,15 +35,24 @@ export function zoneNotices({ nodes, desired }: Target, seen: Observation): read
 
 function currentState(nodes: readonly (HostNode | undefined)[], fatal: readonly string[]): Notice {
   if (fatal.length > 0) {
-    return { code: "zone", text: `the quorum does not survive the loss of zone ${fatal.join(" or ")}` };
+    return {
+      code: "zone",
+      certainty: "proven",
+      text: `the quorum does not survive the loss of zone ${fatal.join(" or ")}`,
+    };
   }
   const unlabelled = nodes.filter((node) => node?.labels["zone"] === undefined);
   if (unlabelled.length === 0) {
-    return { code: "zonesSurvived", text: "the quorum survives the loss of any one zone" };
+    return {
+      code: "zonesSurvived",
+      certainty: "proven",
+      text: "the quorum survives the loss of any one zone",
+    };
   }
   const names = unlabelled.map((node) => node?.name ?? "a member").join(", ");
   return {
     code: "zone",
+    certainty: "proven",
     text: `it is unknown whether the quorum survives the loss of a zone: no \`zone\` label on ${names}`,
   };
 }

@@ -176,7 +176,7 @@ Deno.test("the clock is compared at both ends of the check, and what the way exp
   assert.equal(read({}).clockOffsetMs, 0);
   const off = read({}, {}, { sentMs: 97_000, receivedMs: 98_200 });
   assert.equal(off.clockOffsetMs, 2900);
-  assert.deepEqual(off.notices, [{ code: "clock", text: "its clock is 2.9 s ahead" }]);
+  assert.deepEqual(off.notices, [{ code: "clock", certainty: "proven", text: "its clock is 2.9 s ahead" }]);
   assert.deepEqual(read({}, {}, { sentMs: 95_000, receivedMs: 101_000 }).notices, []);
 });
 

@@ -61,7 +61,7 @@ Deno.test("a certificate that cannot be read is reported, and a key in the same 
   const asks = await host.answers(options);
   assert.doesNotMatch(JSON.stringify(asks), /PRIVATE|c2VjcmV0/);
   assert.deepEqual(certificateNotices({ ...asks, time: answered(`${end - 1000}`) }, options), [
-    { code: "certificate", text: `${host.path("pki")}/gone.pem cannot be read` },
+    { code: "certificate", certainty: "proven", text: `${host.path("pki")}/gone.pem cannot be read` },
   ]);
 });
 

@@ -107,6 +107,7 @@ Deno.test("that etcdctl had to be asked is told to whoever wants to know all", a
   const { notices } = await one.look();
   assert.deepEqual(notices.filter((n) => n.minor), [{
     code: "tool",
+    certainty: "proven",
     text: "Quorate uses etcdctl, because etcd does not answer over HTTP: HTTP/1.0 404 Not Found",
     minor: true,
   }]);

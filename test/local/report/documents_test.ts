@@ -38,8 +38,16 @@ const looked: readonly CheckedService[] = [
           disk: { freeBytes: 5 * 2 ** 20, totalBytes: 2 ** 30, readOnly: false },
           missing: ["flock"],
           notices: [
-            { code: "certificate", text: "/etc/etcd/peer.pem is valid until Dec  5 19:26:30 2026 GMT" },
-            { code: "disk", text: "only 0.0 GiB (0 %) are free on the disk of the data directory" },
+            {
+              code: "certificate",
+              certainty: "proven",
+              text: "/etc/etcd/peer.pem is valid until Dec  5 19:26:30 2026 GMT",
+            },
+            {
+              code: "disk",
+              certainty: "proven",
+              text: "only 0.0 GiB (0 %) are free on the disk of the data directory",
+            },
           ],
           aside: Array.from({ length: 12 }, (_, i) => `01${i + 10}`).map((day) => ({
             path: `/var/lib/data.quorate-2026${day}T120000Z-c1-a1`,

@@ -228,13 +228,14 @@ zk_start_new() {
 zk_can_tls() {
 	zk_pid=$(sv_value "$1" MainPID) zk_unit=$1
 	shift
-	[ "${zk_pid:-0}" -gt 0 ] && [ -r "/proc/$zk_pid/cmdline" ] || return 0
+	[ "${zk_pid:-0}" -gt 0 ] && [ -d "/proc/$zk_pid" ] || return 0
 	for zk_file; do
 		zk_reads "$zk_pid" "$zk_file" ||
 			{ quorate_fail "the user $(stat -c %U "/proc/$zk_pid") cannot read $zk_file, which ZooKeeper needs for TLS: correct that, and apply again"; return; }
 	done
-	zk_path=$(tr '\000' '\n' <"/proc/$zk_pid/cmdline" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;p;}')
-	[ -z "$zk_path" ] || zk_has_netty "$zk_path" "$zk_unit"
+	zk_path=$(quorate_class_path "$zk_pid")
+	# The main process may be a start script, whose CLASSPATH is not complete yet.
+	[ -z "$zk_path" ] || quorate_is_shell "$zk_pid" || zk_has_netty "$zk_path" "$zk_unit"
 }
 
 # PID FILE: the process can read it, by the rights that it has now or would get anew. Where that cannot be told, it can.

@@ -13,9 +13,8 @@ client_units() (
 )
 
 client_unit() {
-	shown=$(TZ=UTC timeout 3 systemctl show -p Type -p ActiveState -p SubState -p Result -p ExecMainStatus -p UnitFileState -p MainPID \
-		-p ExecMainStartTimestamp -p FragmentPath -p DropInPaths \
-		-p Requires -p BindsTo -p PartOf -p Wants -p After -p ExecStart -p Environment -p EnvironmentFiles -- "$1") || return
+	shown=$(export TZ=UTC && start_show 3 "$1" -p Type -p ActiveState -p SubState -p Result -p ExecMainStatus -p UnitFileState -p MainPID \
+		-p ExecMainStartTimestamp -p FragmentPath -p DropInPaths -p Requires -p BindsTo -p PartOf -p Wants -p After) || return
 	printf '\nUnit=%s\n' "$1"
 	printf '%s\n' "$shown" | grep -E '^(Type|ActiveState|SubState|Result|ExecMainStatus|UnitFileState|Requires|BindsTo|PartOf|Wants|After)='
 	main=$(printf '%s\n' "$shown" | sed -n 's/^MainPID=//p')
@@ -30,13 +29,13 @@ client_unit() {
 		return 0
 		;;
 	esac
-	settings=$(printf '%s\n' "$shown" | grep -E '^(ExecStart|Environment|EnvironmentFiles)=')
+	settings=$(printf '%s\n' "$shown" | grep -E '^(ExecStart|Environment)='; printf '%s\n' "$shown" | start_environment_files)
 	printf '%s\n' "$settings" | tr ' ' '\n' | client_hosts 'its unit' "$client_ports"
 	# shellcheck disable=SC2046
 	client_changed 'its unit' $(printf '%s\n' "$shown" | sed -nE 's/^(FragmentPath|DropInPaths)=//p')
 	# A start script may add the name of a file.
-	client_files <"/proc/$main/cmdline" | head -n 30 | while read -r file; do printf 'Argument=%s\n' "$file"; done
-	{ printf '%s\n' "$settings" && cat "/proc/$main/cmdline"; } | client_files | head -n 30 | while read -r file; do
+	quorate_filter_words "$main" client_files | head -n 30 | while read -r file; do printf 'Argument=%s\n' "$file"; done
+	{ printf '%s\n' "$settings" && quorate_process_words "$main"; } | client_files | head -n 30 | while read -r file; do
 		client_text "$file" | client_hosts "$file" "$client_ports" | grep . || continue
 		client_changed "$file" "$file"
 	done
@@ -46,8 +45,8 @@ client_unit() {
 client_process() (
 	read -r stat <"/proc/$1/stat" || exit 0
 	printf 'Process=%s/%s\n' "$1" "$(printf '%s\n' "${stat##*) }" | cut -d ' ' -f 20)"
-	tr '\0' '\n' <"/proc/$1/cmdline" | client_hosts 'its arguments' "$client_ports"
-	tr '\0' '\n' <"/proc/$1/environ" | client_hosts 'its environment' "$client_ports"
+	quorate_process_words "$1" | client_hosts 'its arguments' "$client_ports"
+	quorate_process_variables "$1" | client_hosts 'its environment' "$client_ports"
 )
 
 # SOURCE FILE…: prints when each file, or the link to it, was last changed. A copy can keep its old mtime, but not its ctime.

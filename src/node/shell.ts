@@ -14,6 +14,7 @@ import { quote, terse } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
 import { keptFunctions, renamedFunctions } from "../released/shell_functions.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
+import { startReader } from "../supervisors/start/mod.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
 import base from "./shell/base.sh" with { type: "text" };
@@ -99,6 +100,7 @@ const core = [
   runnerNeeds,
   secretDefinition,
   secrets,
+  startReader,
   users,
   workDirs,
   writerPrinter(),
@@ -219,6 +221,15 @@ export function shellFor(commandText: string, pluginShell: string, supervisor: S
   const text = sent.get(key) ?? textOf(named, functions);
   sent.set(key, text);
   return text;
+}
+
+/** Removes the functions that `earlier` already defines with the same text. */
+export function withoutRepeated(functions: string, earlier: string): string {
+  const defined = new Map(definedIn(earlier));
+  return definedIn(functions)
+    .filter(([name, text]) => defined.get(name) !== text)
+    .map(([, text]) => `${text}\n`)
+    .join("");
 }
 
 function textOf(named: readonly string[], { texts, names }: Pick<Functions, "texts" | "names">): string {

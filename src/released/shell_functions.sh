@@ -18,7 +18,7 @@ zk_await_expiry() {
 
 # After a start, etcd answers no client until it has had a leader. Its metrics say that it has none, and need no certificate.
 etcd_pod_is_leaderless() (
-	port=$(tr '\000' '\n' <"/proc/$pid/cmdline" | sed -nE 's#^--listen-metrics-urls=(.*,)?http://(127\.0\.0\.1|0\.0\.0\.0):([0-9]+).*#\3#p')
+	port=$(quorate_process_words "$pid" | sed -nE 's#^--listen-metrics-urls=(.*,)?http://(127\.0\.0\.1|0\.0\.0\.0):([0-9]+).*#\3#p')
 	# shellcheck disable=SC2016
 	[ -n "$port" ] && timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' "$port" |
 		grep -qx 'etcd_server_has_leader 0'

@@ -1,9 +1,9 @@
 # Discovers the Ceph monitors on a host for `quorate init --from`, and changes nothing; see adopt.ts.
 
-# PID: its command line, one argument a line, and whether Rook runs it.
+# PID: prints its command without secrets, one word a line, and whether Rook runs it.
 ceph_started_with() {
-	tr '\000' '\n' <"/proc/$1/cmdline"
-	! tr '\000' '\n' <"/proc/$1/environ" | grep -q '^ROOK_' || echo rook
+	quorate_process_words "$1" | quorate_mask_secrets literal=1
+	! quorate_process_variables "$1" | grep -q '^ROOK_' || echo rook
 }
 
 # Prints the usual unit of the monitor whose arguments are on standard input.
@@ -34,7 +34,7 @@ ceph_logs_in() {
 
 # ID NAME: the same for a monitor that is stopped.
 ceph_stopped_elsewhere() {
-	ceph_data=$(tr '\000' '\n' <"$quorate_proc/$1/cmdline" | sed -nE '/^--mon[-_]data$/{n;p};s/^--mon[-_]data=//p')
+	ceph_data=$(quorate_process_words "$1" | sed -nE '/^--mon[-_]data$/{n;p};s/^--mon[-_]data=//p')
 	[ -n "$ceph_data" ] || ceph_data=$(timeout 3 ceph-conf --name "mon.$2" --lookup mon_data) || return 0
 	[ "$ceph_data" = "/var/lib/ceph/mon/ceph-$2" ] || [ "$ceph_data" -ef "/var/lib/ceph/mon/ceph-$2" ] || printf '%s\n' "$ceph_data"
 }
@@ -44,9 +44,9 @@ ceph_stopped_elsewhere() {
 # shellcheck disable=SC2013 # The ids are words.
 ceph_drop_duplicate() {
 	ceph_plain=$(grep ' ceph-mon[.]service idle$' stopped.out) || return 0
-	ceph_words=$(tr '\000' '\n' <"$quorate_proc/${ceph_plain%% *}/cmdline")
+	ceph_words=$(quorate_process_words "${ceph_plain%% *}")
 	for id in $(grep -F ' ceph-mon@' stopped.out | cut -d ' ' -f 1); do
-		[ "$(tr '\000' '\n' <"$quorate_proc/$id/cmdline")" != "$ceph_words" ] || sed -i '/ ceph-mon[.]service /d' stopped.out
+		[ "$(quorate_process_words "$id")" != "$ceph_words" ] || sed -i '/ ceph-mon[.]service /d' stopped.out
 	done
 }
 

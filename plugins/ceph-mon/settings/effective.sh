@@ -16,21 +16,10 @@ ceph_settings() (
 # UNIT: prints its flags for the config file, networks and authentication: from ExecStart=, from the variables that it names, and
 # from CEPH_ARGS and CEPH_CONF.
 ceph_flags() {
-	sv_show 3 "$1" ExecStart Environment EnvironmentFiles | perl -e '
-		my (%env, @files, $command);
-		for my $line (<STDIN>) {
-			$command = $1 if $line =~ /^ExecStart=.*?argv\[\]=(.*?) ; /;
-			push @files, $1 if $line =~ /^EnvironmentFiles?=(.*) \(ignore_errors/;
-			next unless $line =~ s/^Environment=//;
-			$env{$1 // $3} = $2 // $4 while $line =~ /"(\w+)=([^"]*)"|(\w+)=(\S*)/g;
-		}
-		for my $file (@files) {
-			open my $lines, "<", $file or next;
-			/^\s*(\w+)=([\x22\x27]?)(.*?)\2\s*$/ and $env{$1} = $3 for <$lines>;
-		}
-		$command =~ s/\$\{?(\w+)\}?/$env{$1}/g;
-		$command = ($env{CEPH_CONF} ? "--conf $env{CEPH_CONF}" : "") . " $env{CEPH_ARGS} $command";
-		print "$1 $2\n" while $command =~ m{(?<!\S)(-c(?= /\S*[.]conf)|--conf|--(?:auth|public|mon[-_]data[-_]avail)[-_a-z]+)[ =]+(\S+)}g'
+	start_awk "$(start_properties 3 "$1")" 'BEGIN {
+		if (variables["CEPH_CONF"] != "") print " --conf", variables["CEPH_CONF"]
+		print "", variables["CEPH_ARGS"], substitute(start)
+	}' | grep -oE '\s(-c /\S*[.]conf\S*|--(conf|(auth|public|mon[-_]data[-_]avail)[-_a-z]+)[ =]+\S+)' | sed -E 's/^.//;s/[ =]+/ /'
 }
 
 # Prints the addresses of this host.

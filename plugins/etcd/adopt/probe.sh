@@ -1,9 +1,21 @@
 # Discovers the etcd members on a host for `quorate init --from`, and changes nothing; see adopt.ts.
 
-# PID: its own variables, a line "--", its command line, one argument a line.
+# PID: prints etcd's variables and its command.
 etcd_started_with() {
-	tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -n '/^ETCD_[A-Z0-9_]*=/p' && echo -- &&
-		tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline"
+	quorate_process_start "$1" 'ETCD_[A-Z0-9_]*'
+}
+
+# PID FLAG VARIABLE: prints a setting from the answer `started`.
+etcd_started_setting() {
+	sed -nE "/^--?$2\$/{n;p};s/^(--?$2|$3)=//p" "started.$1.out" | tail -n 1
+}
+
+# PID: removes the secrets from its answers. The two tokens are settings that the config needs.
+etcd_mask_probe() {
+	sed -i -E '/^--?[a-z-]*password$/{n;s/.*/(secret)/}' "started.$1.out"
+	quorate_mask_answers 'ETCD_(AUTH|INITIAL_CLUSTER)_TOKEN|--?(auth|initial-cluster)-token' "started.$1.out"
+	sed -i -E 's/(password"?: *)("([^"\\]|\\.)*"|[^ "|>].*)/\1"(secret)"/g' "config.$1.out"
+	sed -i -E '/^(ExecStart|Environment)=/d' "unit.$1.out"
 }
 
 # PID: the files of its database and its log, which tell the data directory whatever it was told.
@@ -13,29 +25,27 @@ etcd_open_files() {
 
 # PID: the file that replaces all flags and variables, where there is one.
 etcd_config_file() {
-	file=$(sed -nE '/^--?config-file$/{n;p};s/^--?config-file=//p;s/^ETCD_CONFIG_FILE=//p' "started.$1.out" | sed -n '$p')
+	file=$(etcd_started_setting "$1" config-file ETCD_CONFIG_FILE)
 	[ -z "$file" ] || cat -- "$file"
 }
 
 # PID: prints the variables in each environment file of its unit, without their values, as lines "NAME FILE". The file itself
 # has a line "- FILE", and a line "sh FILE" where a shell reads the file as systemd does.
 etcd_env_names() {
-	sed -n 's/^EnvironmentFiles=\(.*\) (ignore_errors=[a-z]*)$/\1/p' "unit.$1.out" | while IFS= read -r file; do
+	start_environment_files <"unit.$1.out" | while IFS= read -r file; do
 		printf -- '- %s\n' "$file"
 		[ -r "$file" ] || continue
 		grep -qvE '^([[:space:]]*(#.*)?|[A-Za-z_][A-Za-z0-9_]*=[A-Za-z0-9_./:=,@%+-]*)$' -- "$file" || printf 'sh %s\n' "$file"
-		sed -n 's/^[[:space:]]*\(ETCD[A-Z0-9_]*\)[[:space:]]*=.*/\1/p' -- "$file" | while read -r key; do
+		start_file_variables "$file" | grep -o '^ETCD[A-Z0-9_]*' | while read -r key; do
 			printf '%s %s\n' "$key" "$file"
 		done
 	done
 }
 
-# PID: what these files say now of a first start: it may have been written since the process was started.
+# PID: prints the initial cluster in these files. They may have been written since the process was started.
 etcd_next_start() {
-	sed -n 's/^EnvironmentFiles=\(.*\) (ignore_errors=[a-z]*)$/\1/p' "unit.$1.out" | while IFS= read -r file; do
-		[ ! -r "$file" ] ||
-			sed -n "s/^[[:space:]]*\(ETCD_INITIAL_CLUSTER\(_STATE\)\{0,1\}\)=[\"']\{0,1\}\([^\"']*\).*/\1=\3/p" -- "$file"
-	done
+	start_environment_files <"unit.$1.out" | while IFS= read -r file; do start_file_variables "$file"; done |
+		sed -nE '/^ETCD_INITIAL_CLUSTER(_STATE)?=/p'
 }
 
 # PID: the path of its binary that also holds after an upgrade.
@@ -45,7 +55,7 @@ etcd_lasting_binary() {
 
 # ID: the database of a stopped etcd whose data directory is relative, or has the default name.
 etcd_relative_database() (
-	folder=$(sed -nE '/^--?data-dir$/{n;p};s/^--?data-dir=//p;s/^ETCD_DATA_DIR=//p' "started.$1.out" | sed -n '$p')
+	folder=$(etcd_started_setting "$1" data-dir ETCD_DATA_DIR)
 	cd -P -- "$quorate_proc/$1/cwd" || exit
 	if [ -n "$folder" ]; then set -- "$folder"; else set -- *.etcd; fi
 	[ $# = 1 ] && realpath -es -- "$1/member/snap/db"
@@ -57,13 +67,14 @@ etcd_probe_one() {
 	ask "binary.$1" 0 etcd_lasting_binary "$1"
 	ask "open.$1" 0 "$3" "$1"
 	ask "config.$1" 0 etcd_config_file "$1"
-	ask "unit.$1" 0 sv_show 3 "$2" LoadState ActiveState EnvironmentFiles User ExecStart
+	ask "unit.$1" 0 start_properties 3 "$2" LoadState ActiveState User
 	ask "names.$1" 0 etcd_env_names "$1"
 	ask "next.$1" 0 etcd_next_start "$1"
 	# Any user can call a process `etcd`, so only a binary that a unit names is run.
 	# shellcheck disable=SC2016
-	read -r binary <"binary.$1.out" && grep -qF -- "$binary " "unit.$1.out" &&
+	read -r binary <"binary.$1.out" && grep ^ExecStart= "unit.$1.out" | grep -qF -- "$binary " &&
 		ask "version.$1" 0 eval '(export ETCD_UNSUPPORTED_ARCH=arm64 && quorate_exec_tool 3 "$binary" --version)'
+	etcd_mask_probe "$1"
 }
 
 etcd_adopt() {

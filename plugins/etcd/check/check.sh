@@ -86,7 +86,7 @@ etcd_told_both() {
 /\\$/{$!{N;/\x00/q3;b more
 };};w env.out
 };d;:process
-' etcd_told "$1" "/proc/$2/environ" "/proc/$2/cmdline"
+' quorate_filter_process "$2" etcd_told "$1"
 }
 
 # ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL [VERSION]: asks the etcd of this node. VERSION is that of the config.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asked, type Asks, type NodeReading, outputOf } from "quorate";
+import { type Asked, type Asks, environmentFilesOf, type NodeReading, outputOf } from "quorate";
 import { certificates } from "./check.ts";
 import { readEnvFile } from "../settings/envfile.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
@@ -161,9 +161,8 @@ const isOverruled = (shown: string, envFile: string): boolean =>
   filesOf(shown).includes(envFile) && filesOf(shown).at(-1) !== envFile;
 
 /** Without Quorate's file for a join, which ends with that join. */
-const filesOf = (shown: string): readonly (string | undefined)[] =>
-  [...shown.matchAll(/^EnvironmentFiles?=(.*) \(ignore_errors=(?:yes|no)\)$/gm)].map((m) => m[1])
-    .filter((file) => !file?.endsWith("/zz-quorate-first.env"));
+const filesOf = (shown: string): readonly string[] =>
+  environmentFilesOf(shown).filter((file) => !file.endsWith("/zz-quorate-first.env"));
 
 /** 3.6 and later tell it in their status: `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`. */
 function downgradeIn(status: Asked | undefined): EtcdDetails {

@@ -10,5 +10,6 @@ container_probe() {
 	ask "unit.$1" 0 container_as_service
 	ask "names.$1" 0 etcd_env_names "$1"
 	ask "next.$1" 0 etcd_next_start "$1"
+	etcd_mask_probe "$1"
 	tell "obstacle.$1" "$(container_obstacle "$2" "$(sed -n 's|/member/snap/db$||p' "open.$1.out")" && etcd_container_obstacle)"
 }

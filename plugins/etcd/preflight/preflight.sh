@@ -73,7 +73,7 @@ etcd_has_valid_times() (
 	strongest=$nl
 	for pair; do strongest=$strongest$pair$nl; done
 	if etcd_pick "$etcd_flags" --config-file; then
-		strongest=$nl$(etcd_config_told "$value" 2>/dev/null)$nl assigned='' environment=''
+		strongest=$nl$(etcd_config_told "$value" 2>/dev/null)$nl assigned=''
 	else
 		strongest=$strongest$etcd_flags
 	fi

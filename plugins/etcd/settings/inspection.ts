@@ -21,7 +21,7 @@ const OF_A_JOIN =
   /^(--|ETCD_(INITIAL_(CLUSTER.*|ADVERTISE_PEER_URLS)|DISCOVERY.*|FORCE_NEW_CLUSTER|DATA_DIR|WAL_DIR)$)/;
 
 /** With a config file, etcd ignores all flags and variables. The file may be in a container. */
-const RUNNING = `etcd_given=$(etcd_told "/proc/$pid/environ" "/proc/$pid/cmdline") || exit
+const RUNNING = `etcd_given=$(quorate_filter_process "$pid" etcd_told) || exit
 etcd_file=$(printf '%s\\n' "$etcd_given" | sed -n 's/^ETCD_CONFIG_FILE=//p' | tail -n 1)
 case $etcd_file in
 ('') printf '%s\\n' "$etcd_given" ;;

@@ -134,7 +134,7 @@ etcd_first_start() (
 	shift 2
 	etcd_unit_flags "$unit" || exit
 	# A shell that starts etcd may set variables after systemd has. If the unit does not read FILE, only the wrapper is sure to win.
-	case $etcd_shown in *"=$file (ignore_errors="*) ;; *) etcd_once "$unit" "$@"; exit ;; esac
+	printf '%s\n' "$etcd_shown" | start_environment_files | grep -qxF -- "$file" || { etcd_once "$unit" "$@"; exit; }
 	if etcd_words | grep -qzxF -e . -e source -e "$file"; then etcd_join "$unit" "$file" "$@"; exit; fi
 	(
 		for pair; do

@@ -20,8 +20,7 @@ P;D' -- "$@"
 
 # UNIT: sets etcd_shown, what systemd knows of it.
 etcd_show() {
-	etcd_shown=$(sv_show 10 "$1" LoadState ExecStart Environment EnvironmentFile EnvironmentFiles) ||
-		quorate_fail "systemctl show $1 failed"
+	etcd_shown=$(start_properties 10 "$1" LoadState) || quorate_fail "systemctl show $1 failed"
 }
 
 # LINES KEY: sets value to that of the last KEY=VALUE in LINES, which begin with $nl. 1: there is none, and value is empty.
@@ -30,45 +29,18 @@ etcd_pick() {
 	case $1 in *"$nl$2="*) value=${1##*"$nl$2="} && value=${value%%"$nl"*} ;; *) return 1 ;; esac
 }
 
-# NAME: sets value, what the unit in etcd_shown has for this variable: environment files go before its own lines.
+# NAME: after etcd_read_unit, finds a variable of the unit. Reads: assigned. Sets: value, which may be empty.
 etcd_value() {
-	etcd_pick "$assigned" "$1" || case $environment in
-	*" $1="*) value=${environment##*" $1="} && value=${value%% *} ;;
-	*" \"$1="*) value=${environment##*" \"$1="} && value=${value%%\"*} ;;
-	esac
-	value=${value#[\"\']} && value=${value%[\"\']}
+	etcd_pick "$assigned" "$1" || :
 }
 
-# Reads the unit in etcd_shown: sets command, with the variables that it names, and what etcd_value goes by.
+# Reads: etcd_shown. Sets: nl; command, with its variables filled in; and assigned, the unit's variables for etcd_pick.
+# A flag such as --name=${ETCD_NAME} stays as it is written: etcd rejects it beside its variable, whatever the value is.
 etcd_read_unit() {
 	nl='
 '
-	rest=${etcd_shown#*argv\[\]=} command='' environment=''
-	[ "$rest" != "$etcd_shown" ] || rest=''
-	rest=${rest%% ; ignore_errors=*}
-	set --
-	while IFS= read -r line; do
-		case $line in
-		Environment=*) environment=" ${line#*=}" ;;
-		EnvironmentFile=* | EnvironmentFiles=*) line=${line#*=} && set -- "$@" "${line% (ignore_errors=*}" ;;
-		esac
-	done <<-end
-		$etcd_shown
-	end
-	assigned=''
-	[ $# = 0 ] || assigned=$nl$(
-		sed -n -e :a -e '/\\$/{N;s/\\\n/ /;ba' -e '}' -e 's/^[[:space:]]*\([A-Za-z_][A-Za-z0-9_]*\)[[:space:]]*=/\1=/p' -- "$@" 2>/dev/null
-	)$nl
-	while [ "$rest" != "${rest%%\$*}" ]; do
-		command=$command${rest%%\$*} rest=${rest#*\$}
-		rest=${rest#\{} name=${rest%%[!A-Za-z0-9_]*}
-		rest=${rest#"$name"} && rest=${rest#\}}
-		etcd_value "$name"
-		# A flag that says what such a variable says ends etcd whatever that is: it stays as it is written.
-		case $name/$value in ETCD_*/-*) ;; ETCD_*) value=\${$name} ;; esac
-		command=$command$value
-	done
-	command=$command$rest
+	assigned=$(start_awk "$etcd_shown" 'BEGIN { print substitute(start, "^ETCD_"); printVariables() }')$nl || return
+	command=${assigned%%"$nl"*} assigned=$nl${assigned#*"$nl"}
 }
 
 # The words of that command and of a script that it starts, each ending with NUL; also a config file that a variable names.
@@ -89,15 +61,14 @@ etcd_is_script() {
 # UNIT: sets etcd_flags to what its next start gives to etcd by flags, as etcd_told prints it, for etcd_pick. Flags are in its
 # command, in variables that the command names, and in a script that it starts. Also a config file that a variable names.
 etcd_unit_flags() {
-	etcd_show "$1" || return
-	etcd_read_unit
+	etcd_show "$1" && etcd_read_unit || return
 	etcd_flags=$nl$(etcd_words | etcd_told)$nl
 }
 
 # PID: what the running process was told, the strongest last.
 etcd_told_process() {
 	echo process
-	etcd_told "/proc/$1/environ" "/proc/$1/cmdline"
+	quorate_filter_process "$1" etcd_told
 }
 
 # UNIT: what the unit would tell a process, as above. Its own variables give way to the environment file, which Quorate
@@ -110,12 +81,9 @@ etcd_told_unit() {
 		etcd_disk_id "$package" >/dev/null 2>&1
 		[ $? = 1 ] || printf '%s\n' "$word"
 	done
-	sed -nE '/^[[:space:]]*(ETCD_DATA_DIR|ETCD_WAL_DIR|ETCD_CONFIG_FILE)=/!d
-s/^[[:space:]]*//;s/[[:space:]]*$//
-/^[^=]*=\x27(.*)\x27$/{s/=\x27(.*)\x27$/=\1/p;d;}
-s/^([^=]*)="(.*)"$/\1=\2/;s/\\(.)/\1/g;p' env.out
+	start_file_variables ./env.out | grep -E '^ETCD_(DATA_DIR|WAL_DIR|CONFIG_FILE)='
 	(
-		etcd_read_unit
+		etcd_read_unit || exit
 		etcd_unit_variables
 		etcd_words | etcd_told
 	)
@@ -126,7 +94,7 @@ etcd_check_later() {
 	etcd_file=$1 etcd_is_later=''
 	set --
 	[ ! -e unit.out ] || while IFS= read -r line; do
-		case $line in EnvironmentFile=* | EnvironmentFiles=*) line=${line#*=} && line=${line% (ignore_errors=*} ;; *) continue ;; esac
+		start_names_file "$line" && line=$start_file || continue
 		if [ "$line" = "$etcd_file" ]; then
 			etcd_is_later=yes && set --
 		elif [ -n "$etcd_is_later" ] && [ -r "$line" ] && [ "${line##*/}" != zz-quorate-first.env ]; then
@@ -138,14 +106,7 @@ etcd_check_later() {
 
 # Prints the variables of the unit that etcd_read_unit has read, except ETCD_DATA_DIR (see etcd_told_unit).
 etcd_unit_variables() {
-	set -f
-	for key in $environment $assigned; do
-		key=${key#\"}
-		case $key in ETCD_DATA_DIR=*) continue ;; ETCD_*=*) key=${key%%=*} ;; *) continue ;; esac
-		case $key in *[!A-Z0-9_]*) continue ;; esac
-		etcd_value "$key"
-		[ -z "$value" ] || printf '%s\n' "$key=$value"
-	done
+	printf %s "$assigned" | sed -nE '/^ETCD_DATA_DIR=/d;/^ETCD_[A-Z0-9_]*=./p'
 }
 
 # FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened.
@@ -274,6 +235,7 @@ etcd_seal() {
 	quorate_guard "${3#*=}" && etcd_unit_flags "$etcd_unit" || return
 	shift 3
 	case $etcd_flags in *"$nl--config-file="* | *"${nl}ETCD_INITIAL_CLUSTER"*) return 0 ;; esac
-	etcd_flagged=' ' etcd_last=${etcd_shown##*EnvironmentFile}
-	case ${etcd_last#*=} in "$etcd_file (ignore_errors="*) etcd_write "$etcd_unit" "$etcd_file" "$@" ;; esac
+	etcd_flagged=' '
+	etcd_last=$(printf '%s\n' "$etcd_shown" | start_environment_files | tail -n 1)
+	if [ "$etcd_last" = "$etcd_file" ]; then etcd_write "$etcd_unit" "$etcd_file" "$@"; fi
 }

@@ -37,7 +37,7 @@ etcd_exchangeable() {
 	etcd_alone "$3" $pids || return
 	for pid in $pids; do
 		exe=$(readlink -- "/proc/$pid/exe") exe=${exe%" (deleted)"}
-		started=$(tr '\000' '\n' <"/proc/$pid/cmdline" | head -n 1)
+		started=$(quorate_process_words "$pid" | head -n 1)
 		case $started in /*) ;; *) started=$3 ;; esac
 		runs=''
 		case $exe in
@@ -59,7 +59,7 @@ etcd_exchangeable() {
 etcd_starts() {
 	etcd_programs "$3"
 	for pid in $(quorate_pids etcd "$1" "$2"); do
-		started=$(tr '\000' '\n' <"/proc/$pid/cmdline" | head -n 1)
+		started=$(quorate_process_words "$pid" | head -n 1)
 		# The unit may have changed since that start. What a script would start is not known.
 		case $(sv_show 10 "$1" ExecStart) in
 		*"path=$started ;"*)
@@ -148,7 +148,7 @@ etcd_alone() {
 		[ "$etcd_exe" -ef "$etcd_path" ] || continue
 		etcd_pid=${etcd_exe%/exe} etcd_pid=${etcd_pid#/proc/}
 		# `etcd --version` is no service.
-		case " $* $(tr '\000' ' ' <"/proc/$etcd_pid/cmdline") " in *" $etcd_pid "* | *" --version "*) continue ;; esac
+		case " $* $(quorate_process_words "$etcd_pid" | tr '\n' ' ') " in *" $etcd_pid "* | *" --version "*) continue ;; esac
 		quorate_fail "another service runs $etcd_path as well (pid $etcd_pid): give each its own program and options.binary, or install etcd by other means"
 		return
 	done

@@ -29,14 +29,15 @@ kafka_check_start() {
 # PID: prints its jar kafka-clients, and Kafka's own arguments.
 kafka_arguments() {
 	kafka_set_keys
-	sed -znE 's/.*(kafka-clients-[^:/]*\.jar).*/\1/p
-		/^kafka\.Kafka$/,${ /^(--override=)?('"$kafka_keys"')=/!s/^((--override=)?[^=]*)=.*/\1/; p }' "${quorate_proc:-/proc}/$1/cmdline"
+	# shellcheck disable=SC2016 # The quoted text is for sed.
+	quorate_filter_words "$1" sed -znE 's/.*(kafka-clients-[^:/]*\.jar).*/\1/p
+		/^kafka\.Kafka$/,${ /^(--override=)?('"$kafka_keys"')=/!s/^((--override=)?[^=]*)=.*/\1/; p }'
 }
 
 # PID: prints a path to the properties file of a Kafka server, or nothing.
 kafka_config_of() {
-	sed -zn "/^kafka\.Kafka\$/{n;s|^[^/]|${quorate_proc:-/proc}/$1/cwd/&|;t found;s|^|${quorate_proc:-/proc}/$1/root|;:found;p;q}" \
-		"${quorate_proc:-/proc}/$1/cmdline" | tr -d '\000'
+	quorate_filter_words "$1" sed -zn "/^kafka\.Kafka\$/{n;s|^[^/]|${quorate_proc:-/proc}/$1/cwd/&|;t found;s|^|${quorate_proc:-/proc}/$1/root|;:found;p;q}" |
+		tr -d '\000'
 }
 
 # PID: prints the name of its jar kafka-clients. Confluent's class path has only wildcards.
@@ -44,31 +45,9 @@ kafka_opened_jar() {
 	readlink -- "/proc/$1/fd"/? "/proc/$1/fd"/?? "/proc/$1/fd"/??? | grep -o -m 1 'kafka-clients-[0-9][^/]*\.jar'
 }
 
-# UNIT: prints its commands and variables, and the scripts and environment files that these name. Each part begins with `# NAME`.
-kafka_start_text() (
-	shown=$(sv_show 5 "$1" ExecStartPre ExecStart Environment EnvironmentFiles WorkingDirectory) || exit
-	case $shown in *ExecStart=\{*) ;; *) exit 0 ;; esac
-	cd -- "$(printf '%s\n' "$shown" | sed -n 's/^WorkingDirectory=[-!]*//p')/" 2>/dev/null || cd / || exit
-	visited=' '
-	kafka_follow "$1" "$shown" 3
-)
-
-# NAME TEXT DEPTH: a path with a variable in it is looked up beside the script that has it.
-kafka_follow() {
-	printf '# %s\n%s\n' "$1" "$2"
-	[ "$3" -gt 0 ] || return 0
-	for file in $(printf '%s\n' "$2" | grep -oE '[[:alnum:]_.@+-]*/[[:alnum:]_./@+-]+'); do
-		[ -f "$file" ] || file=${1%/*}/${file##*/}
-		case $visited in *" $file "*) continue ;; esac
-		case $file in
-		*/kafka-run-class* | *.properties) continue ;;
-		*.sh | *env | /etc/default/* | /etc/sysconfig/*) ;;
-		*) [ -x "$file" ] || case $2 in *"EnvironmentFiles=$file "*) ;; *) continue ;; esac ;;
-		esac
-		visited="$visited$file "
-		[ -f "$file" ] && grep -qI . -- "$file" || continue
-		kafka_follow "$file" "$(sed -E '/^[[:space:]]*#/d;:more;/\\$/{N;s/\\\n//;b more};y/\t/ /' -- "$file")" $(($3 - 1))
-	done
+# UNIT: prints the sources of its start. kafka-run-class only has defaults.
+kafka_start_text() {
+	start_sources "$1" kafka-run-class
 }
 
 # UNIT FILE: prints what adopt/start.ts reads of that text: `format` and its flags, overrides, FILE if it is named, and `other-file`.

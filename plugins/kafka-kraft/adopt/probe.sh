@@ -19,7 +19,7 @@ kafka_lasting() {
 
 # PID: prints the installation in its class path.
 kafka_home_of() {
-	cat -- "${quorate_proc:-/proc}/$1/cmdline" "${quorate_proc:-/proc}/$1/environ" | tr '\000:=' '[\n*]' |
+	{ quorate_process_words "$1" && quorate_process_variables "$1"; } | tr ':=' '[\n*]' |
 		sed -nE 's#(^|/)(libs|share/java/kafka)/(kafka-clients-[^/]*|\*)$#\1.#p' | while read -r one; do
 		one=$(kafka_lasting "$1" "$one") && kafka_find_tool "$one" kafka-storage >/dev/null && printf '%s\n' "$one" && break
 	done
@@ -28,14 +28,14 @@ kafka_home_of() {
 # ID: replaces a call of a start script by the command line that the script would run. Fails unless that is a controller's.
 kafka_as_java() (
 	folder=$quorate_proc/$1
-	program=$(tr '\000' '\n' <"$folder/cmdline" | head -n 1)
+	program=$(quorate_process_words "$1" | head -n 1)
 	case ${program##*/} in kafka-*)
 		program=$(cd -- "$folder/cwd" && command -v -- "$program") || exit
 		[ ! -L "$program" ] || program=$(readlink -m -- "$program")
 		jars=${program%/bin/*}/libs
 		[ -d "$jars" ] || jars=${program%/bin/*}/share/java/kafka
-		{ printf '%s\000' java -cp "$jars/*" kafka.Kafka && sed -zn '/\.properties$/,$p' "$folder/cmdline"; } >"$folder/java"
-		mv -- "$folder/java" "$folder/cmdline"
+		# shellcheck disable=SC2046 # The words of a stopped unit have no spaces.
+		(set -f && quorate_replace_words "$1" java -cp "$jars/*" kafka.Kafka $(quorate_process_words "$1" | sed -n '/\.properties$/,$p'))
 		;;
 	esac
 	kafka_settings "$(kafka_config_of "$1")" | grep -q 'process\.roles.*controller'

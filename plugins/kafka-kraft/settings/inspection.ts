@@ -20,7 +20,7 @@ import type { KafkaKraftOptions } from "../options.ts";
 const IGNORED =
   /^(controller\.quorum\.(voters|bootstrap\.servers)|(node|broker)\.id|(metadata\.)?log\.dirs?|advertised\.listeners|-D(?!java\.security\.|javax\.).*)$/;
 
-const OVERRIDES = `sed -znE '/^--override$/{n;/\\n/!p}' "/proc/$pid/cmdline" | tr '\\000' '\\n'`;
+const OVERRIDES = `quorate_filter_words "$pid" sed -znE '/^--override$/{n;/\\n/!p}' | tr '\\000' '\\n'`;
 
 export const controllerEffective = (options: KafkaKraftOptions): EffectiveSettingsReader => ({
   ask: () =>

@@ -8,10 +8,9 @@ kafka_installed() {
 # UNIT HOME: fails if another Kafka server uses this installation. Its next start would upgrade it unwatched.
 kafka_alone() (
 	own=$(sv_value "$1" ControlGroup) real=$(readlink -m -- "$2")
-	# shellcheck disable=SC2013 # These paths have no spaces.
-	for process in $(grep -lsxzF kafka.Kafka /proc/[0-9]*/cmdline); do
-		grep -qsF -e "$2/" -e "$real/" "$process" && ! grep -qsF ":${own:-none}" "${process%/*}/cgroup" || continue
-		quorate_refuse "another Kafka server (${process%/*}) uses $2 too" "give the controller its own \`home\`, or upgrade Kafka by hand"
+	for pid in $(quorate_pids_with_word kafka.Kafka); do
+		quorate_process_words "$pid" | grep -qF -e "$2/" -e "$real/" && ! grep -qsF ":${own:-none}" "/proc/$pid/cgroup" || continue
+		quorate_refuse "another Kafka server (/proc/$pid) uses $2 too" "give the controller its own \`home\`, or upgrade Kafka by hand"
 		exit
 	done
 )

@@ -4,9 +4,7 @@
 # zkServer.sh lists them; otherwise to a link without a version, if there is one. It also lists paths of a source build,
 # which are left out if they do not exist.
 zk_lasting_class_path() (
-	# shellcheck disable=SC2016
-	places=$(tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline" | zk_with_argument_files "$1" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;h;};${g;p;}')
-	[ -n "$places" ] || places=$(tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -n 's/^CLASSPATH=//p')
+	places=$(quorate_class_path "$1")
 	root='' cwd=$(readlink -- "${quorate_proc:-/proc}/$1/cwd") lasting=: folder=''
 	[ "${quorate_proc:-/proc}/$1/root" -ef / ] || root=${quorate_proc:-/proc}/$1/root
 	IFS=:
@@ -48,12 +46,4 @@ zk_lists_all_jars() {
 zk_unversioned() {
 	zk_short=$(quorate_unversioned "${1%/\*}")
 	if [ ! "$zk_short" -ef "${1%/\*}" ]; then printf '%s\n' "$1"; else printf '%s\n' "$zk_short${1#"${1%/\*}"}"; fi
-}
-
-# PID: copies a command line from standard input, with the words of each @FILE in its place.
-zk_with_argument_files() {
-	while IFS= read -r word; do
-		case $word in @/*) file=${word#@} ;; @*) file=${quorate_proc:-/proc}/$1/cwd/${word#@} ;; *) printf '%s\n' "$word"; continue ;; esac
-		sed 's/#.*//' -- "$file" | tr -d "\"'" | tr -s '[:space:]' '\n'
-	done
 }

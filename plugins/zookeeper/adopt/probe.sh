@@ -4,7 +4,7 @@
 # Live servers: PID, where it runs, its unit or "-".
 zk_processes() {
 	quorate_processes java | while read -r id where unit; do
-		! tr '\000' '\n' <"/proc/$id/cmdline" | grep -qxF "$zk_main" || printf '%s %s %s\n' "$id" "$where" "$unit"
+		! quorate_process_has_word "$id" "$zk_main" || printf '%s %s %s\n' "$id" "$where" "$unit"
 	done
 }
 zk_main=org.apache.zookeeper.server.quorum.QuorumPeerMain
@@ -14,10 +14,9 @@ zk_masked() {
 	quorate_mask_secrets 'mask=***' "$@"
 }
 
-# PID: what its variables say, a line "--", its command line, one argument a line.
+# PID: prints Java's variables and the command, without their secrets.
 zk_started_with() {
-	tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -nE '/^(CLASSPATH|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS)=/p' | zk_masked literal=1 && echo -- &&
-		tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline" | zk_with_argument_files "$1" | zk_masked literal=1
+	quorate_process_start "$1" 'CLASSPATH|(JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS' | quorate_with_argument_files "$1" | zk_masked literal=1
 }
 
 # PID: the path of its Java that also holds after an update. A container's paths cannot be resolved from the host.

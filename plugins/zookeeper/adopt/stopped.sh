@@ -5,24 +5,21 @@
 zk_as_java() (
 	folder=$quorate_proc/$1
 	cd -- "$folder/cwd" || exit
-	# shellcheck disable=SC2046
-	set -f && set -- $(tr '\000' ' ' <"$folder/cmdline") && set +f
-	case " $* " in *" $zk_main "*) exit 0 ;; esac
-	variable() { tr '\000' '\n' <"$folder/environ" | sed -n "s/^$1=//p"; }
-	command -v -- "$1" >/dev/null && start_text=$(cat -- "$folder/text") || exit
+	if quorate_process_has_word "$1" "$zk_main"; then exit 0; fi
+	start_text=$(cat -- "$folder/text") && command -v -- "$(start_words | head -n 1)" >/dev/null || exit
 	zk_start_config
 	classes=''
 	for one in "$home/lib" "$home/libs" "$home/share/java/kafka"; do
 		for jar in "$one"/zookeeper-[0-9]*.jar; do [ ! -e "$jar" ] || classes="$one/*"; done
 	done
 	[ -n "$classes" ] || [ ! -e /usr/share/java/zookeeper.jar ] || classes=/usr/share/java/zookeeper.jar
-	java=$(variable JAVA_HOME)/bin/java
+	java=$(quorate_process_variable "$1" JAVA_HOME)/bin/java
 	[ "$java" != /bin/java ] && [ -x "$java" ] || java=$(command -v java)
-	flags=$({ variable '[A-Z_]*\(JVMFLAGS\|OPTS\)' && cat -- "$conf/java.env" "$conf/zookeeper-env.sh"; } 2>/dev/null |
+	flags=$({ quorate_process_variable "$1" '[A-Z_]*\(JVMFLAGS\|OPTS\)' && cat -- "$conf/java.env" "$conf/zookeeper-env.sh"; } 2>/dev/null |
 		grep -v '^[[:space:]]*#' | grep -oE -- "-[DX][^[:space:]\"']+")
 	set -f
 	# shellcheck disable=SC2086
-	printf '%s\000' "$java" $flags ${classes:+-cp "$classes"} "$zk_main" "$file" >"$folder/cmdline"
+	quorate_replace_words "$1" "$java" $flags ${classes:+-cp "$classes"} "$zk_main" "$file"
 	ln -sfn -- "$(readlink -m -- "$java")" "$folder/exe"
 )
 

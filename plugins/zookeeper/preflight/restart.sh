@@ -53,7 +53,7 @@ zk_can_load_stores() {
 # KEY: prints its value at the next start: from the changes, from zoo.cfg, or from a Java property of the running process.
 zk_next() {
 	{
-		tr '\000' '\n' <"/proc/${pid:-self}/cmdline" | sed -n 's/^-Dzookeeper\.//p'
+		quorate_process_words "${pid:-self}" | sed -n 's/^-Dzookeeper\.//p'
 		cat -- "$zk_config"
 		printf '\n%s\n' "$zk_changes"
 	} | sed -nE "s/[[:space:]]+\$//;s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" | tail -n 1

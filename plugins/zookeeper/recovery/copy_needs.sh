@@ -40,7 +40,7 @@ zk_process_limits() (
 # UNIT FOLDER: prints the text from which the next start takes its flags: the unit, its scripts, and the files beside zoo.cfg that
 # zkEnv.sh reads. It prints nothing if there is no unit.
 zk_unit_words() (
-	shown=$(sv_show 5 "$1" ExecStart Environment EnvironmentFiles WorkingDirectory)
+	shown=$(start_properties 5 "$1")
 	case $shown in *ExecStart=\{*) ;; *) exit 0 ;; esac
 	words=$(printf '%s\n' "$shown" | systemd_read_start 'QuorumPeerMain |zkServer\.sh |zookeeper-server-start')
 	{

@@ -39,8 +39,8 @@ zk_server_login() {
 	zk_by_login || return 0
 	zk_users=$({
 		printf '%s\n' "$1"
-		for zk_pid in $(quorate_pids java "$unit" "$dir"); do tr '\000' '\n' <"/proc/$zk_pid/cmdline"; done
-		sv_show 5 "$unit" ExecStart Environment
+		quorate_java_process_words "$unit" "$dir" | tac
+		start_awk "$(start_properties 5 "$unit")" 'BEGIN { print substitute(start); printVariables() }'
 	} 2>/dev/null | grep -oE -e "-Djava\.security\.auth\.login\.config=/[^ \"';]+" | head -n 1)
 	[ -z "$zk_users" ] || { zk_login_flags="$zk_login_flags -Dzookeeper.fips-mode=false $zk_users" && return; }
 	quorate_warn "the login was not tested, because neither options.jvm nor $unit names the server's JAAS file"

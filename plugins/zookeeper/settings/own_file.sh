@@ -14,10 +14,10 @@ zk_first_start() {
 
 # UNIT FOLDER: the unit starts Java itself or by ZooKeeper's script, and neither it nor that script's files in FOLDER use the variable.
 zk_passes_variables() (
-	shown=$(sv_show 10 "$1" ExecStart Environment EnvironmentFiles) || exit
+	shown=$(start_properties 10 "$1") || exit
 	! printf '%s\n' "$shown" | grep -qw _JAVA_OPTIONS || exit
 	printf '%s\n' "$shown" | grep -qE '^ExecStart=\{ path=[^ ]*/(java|zkServer\.sh|zookeeper-server-start(\.sh)?) ;' || exit
-	printf '%s\n' "$shown" | sed -nE '/zz-quorate-first/d;s/^EnvironmentFiles=(.*) \(ignore_errors=[a-z]*\)$/\1/p' | {
+	printf '%s\n' "$shown" | start_environment_files | grep -v zz-quorate-first | {
 		set -- "$2"/*env*
 		while IFS= read -r file; do set -- "$@" "$file"; done
 		! grep -qsw _JAVA_OPTIONS -- "$@"

@@ -181,9 +181,9 @@ zk_note() {
 # SERVICE UNIT: who may write /quorate where no file of the ensemble's says who may: the super user, whom a unit lets in that
 # reads what `zk_super` wrote; and where there is none, anybody, for nobody could.
 zk_writers() {
-	zk_files=$(sv_value "$2" EnvironmentFiles) || { quorate_fail "cannot read the variables of $2"; return 1; }
+	zk_files=$(start_files_of "$2") || { quorate_fail "cannot read the variables of $2"; return 1; }
 	case $zk_files in
-	*"/var/lib/quorate/$1/java.env "*) echo world:anyone:r ;;
+	*"/var/lib/quorate/$1/java.env"*) echo world:anyone:r ;;
 	*) echo world:anyone:rw ;;
 	esac
 }

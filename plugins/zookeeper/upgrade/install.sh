@@ -39,8 +39,7 @@ zk_alone() {
 # UNIT PID CLASSPATH: fails if the server takes its jars from another folder. It would be restarted, and run what it ran before.
 zk_takes() (
 	jar=$(zk_jar "$3") || exit 0
-	places=$(tr '\000' '\n' <"/proc/$2/cmdline" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;p;}')
-	[ -n "$places" ] || places=$(tr '\000' '\n' <"/proc/$2/environ" | sed -n 's/^CLASSPATH=//p')
+	places=$(quorate_class_path "$2")
 	IFS=: own=''
 	set -f
 	for place in $places; do
@@ -55,7 +54,7 @@ zk_takes() (
 zk_others() {
 	for process in /proc/[0-9]*; do
 		read -r name <"$process/comm" && [ "$name" = java ] || continue
-		case $(tr '\000' ' ' <"$process/cmdline") in *org.apache.zookeeper.server.*) ;; *) continue ;; esac
+		quorate_process_mentions "${process##*/}" org.apache.zookeeper.server. || continue
 		case $(cat "$process/cgroup") in *":${2:-none}"*) continue ;; esac
 		for file in "$process"/fd/*; do
 			[ ! "$file" -ef "$1" ] || { echo "${process#/proc/}"; return; }

@@ -52,18 +52,13 @@ empty_marks() {
 	done
 }
 
-# UNIT: prints its environment files, one a line.
-empty_environment_files() {
-	sv_value "$1" EnvironmentFiles | sed -n 's/ (ignore_errors=[a-z]*)$//p'
-}
-
 # UNIT: the plugin may name the wrong data directory, and the unit would then start on real data. So the paths that the unit and its
 # environment files name must have no files either, as far as they are in the usual places for data.
 empty_named_paths() {
-	named=$(sv_show 10 "$1" ExecStart Environment WorkingDirectory StateDirectory) || return
+	named=$(start_properties 10 "$1" StateDirectory) || return
 	{
-		printf '%s\n' "$named" | sed '/^StateDirectory=./s|[= ]| /var/lib/|g'
-		empty_environment_files "$1" | while IFS= read -r file; do quorate_read "$file" 2>/dev/null | grep -v '^[[:space:]]*[#;]'; done
+		printf '%s\n' "$named" | sed '/ (ignore_errors=[a-z]*)$/d;/^StateDirectory=./s|[= ]| /var/lib/|g'
+		start_files_of "$1" | while IFS= read -r file; do quorate_read "$file" 2>/dev/null | grep -v '^[[:space:]]*[#;]'; done
 	} | tr -c '[:alnum:]/._@+-' '\n' | grep -E '^/(var/lib/.|var/db/.|srv/.|mnt/.|data)' | sort -u | while read -r path; do
 		[ -e "$path" ] || continue
 		entry=$(timeout 10 find -H "$path" -type f ! -empty ! -perm -100 -print -quit) || { quorate_fail "cannot list $path"; exit; }

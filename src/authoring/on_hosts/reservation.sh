@@ -20,7 +20,7 @@ reservation_make() (
 		reservation_note dir "$dir" && reservation_mounts "$path" >"$item/mounts" || exit
 		[ ! -d "$path" ] || stat -c '%u:%g %a' -- "$path" >"$item/former" || exit
 	done
-	{ printf '%s\n' "$files" "/etc/systemd/system/$unit"; empty_environment_files "$unit"; } | sort -u | while IFS= read -r file; do
+	{ printf '%s\n' "$files" "/etc/systemd/system/$unit"; start_files_of "$unit"; } | sort -u | while IFS= read -r file; do
 		[ -n "$file" ] && { [ -f "$file" ] || [ ! -e "$file" ]; } || continue
 		reservation_note file "$file" && printf '%s\n' "$path".quorate-* >"$item/copies" || exit
 		[ ! -e "$path" ] || quorate_copy "$path" "$item/former" || exit

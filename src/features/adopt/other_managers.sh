@@ -26,7 +26,7 @@ managers_find() {
 	for process in /proc/[0-9]*; do
 		read -r name <"$process/comm" || continue
 		case $name in etcd | java) ;; *) continue ;; esac
-		case "$name $(tr '\000' ' ' <"$process/cmdline")" in
+		case "$name $(quorate_process_words "${process##*/}" | tr '\n' ' ')" in
 		etcd*/rancher/rke2/*) echo "rke2 etcd ${process##*/} /var/lib/rancher/rke2/server/db/etcd" && continue ;;
 		etcd*) plugin=etcd ;;
 		*.QuorumPeerMain\ *) plugin=zookeeper ;;

@@ -34,13 +34,13 @@ diagnosis_definition() {
 		ask state 3 env TZ=UTC systemctl show -- "$unit"
 		ask definition 3 systemctl cat -- "$unit"
 		cgroup=$(sed -n 's/^ControlGroup=//p' state.out)
-		{ cat definition.out; grep -E '^(Exec[A-Za-z]*|EnvironmentFiles|SourcePath)=' state.out; } >.definition
+		{ cat definition.out; grep -E '^(Exec[A-Za-z]*|SourcePath)=' state.out; start_environment_files <state.out; } >.definition
 	else
 		sv_check "$unit"
 		ask state 0 sv_show 3 "$unit" LoadState ActiveState UnitFileState
 		[ ! -s manifest.out ] || cat manifest.out >.definition
 	fi
-	[ -z "$own_pid" ] || { tr '\000' '\n' <"/proc/$own_pid/cmdline"; readlink "/proc/$own_pid/exe"; } >>.definition
+	[ -z "$own_pid" ] || { quorate_process_words "$own_pid"; readlink "/proc/$own_pid/exe"; } >>.definition
 }
 
 # [OPTION…]: masks the secrets in standard input, and collects them for the filter of the logs.
@@ -73,7 +73,7 @@ diagnosis_settings() {
 		for file in $named; do case $file in "$dir"/*) ;; *) echo "$file" ;; esac; done
 		ls -d "/etc/$stem"/*.conf "/etc/default/$stem"
 	} >.paths
-	listed=" $(sed -n 's/^EnvironmentFiles=\([^ ]*\).*/\1/p' state.out | tr '\n' ' ')" done_with=' ' stored=''
+	listed=" $(start_environment_files <state.out | tr '\n' ' ')" done_with=' ' stored=''
 	for round in 1 2; do
 		# The data comes last, because its disk may hang.
 		[ "$round" = 1 ] || stored=$(timeout 1 find -H "$dir" -maxdepth 1 -type f -size -40k)
@@ -231,7 +231,8 @@ diagnosis_system() {
 
 diagnosis_process() {
 	[ -n "$own_pid" ] && [ -e "/proc/$own_pid/exe" ] || return 0
-	for what in environ cmdline; do echo "@@ $what" && tr '\000\n' '\n ' <"/proc/$own_pid/$what" && echo; done
+	echo '@@ environ' && quorate_process_variables "$own_pid" && echo
+	echo '@@ cmdline' && quorate_process_words "$own_pid" && echo
 	for what in limits status; do echo "@@ $what" && cat "/proc/$own_pid/$what"; done
 	echo '@@ exe'
 	readlink "/proc/$own_pid/exe"
@@ -249,14 +250,14 @@ diagnosis_process() {
 diagnosis_describe() {
 	read -r stat <"/proc/$1/stat" || return 0
 	stat=${stat##*) }
-	words=$(tr '\000\n' '\n ' <"/proc/$1/cmdline" | diagnosis_masked literal=1 compare= | tr '\n' ' ' | cut -c 1-2000)
+	words=$(quorate_process_words "$1" | diagnosis_masked literal=1 compare= | tr '\n' ' ' | cut -c 1-2000)
 	echo "$1|${stat%% *}|$(cat "/proc/$1/wchan")|$(sed -n '$s/^[^/]*//p' "/proc/$1/cgroup")|$words"
 }
 
 # PID: whether it is a script of Quorate, or runs below one. login_shell_and_sudo.ts starts every script with these words.
 diagnosis_is_quorate() {
 	while [ "${1:-0}" -gt 1 ]; do
-		! grep -qaF 'begin" >&2; shift 2; eval "$s"' "/proc/$1/cmdline" || return 0
+		! quorate_process_mentions "$1" 'begin" >&2; shift 2; eval "$s"' || return 0
 		set -- $(sed -n 's/^PPid://p' "/proc/$1/status")
 	done
 	return 1

@@ -63,9 +63,8 @@ host_automatic_stops() (
 # UNIT…: prints `osds` if the host has Ceph OSDs, from packages or from cephadm, or `brokers` if Kafka runs outside these units.
 host_unprotected() (
 	! quorate_has_osds || { echo osds && exit; }
-	# shellcheck disable=SC2013 # These paths have no spaces.
-	for process in $(grep -lsxz 'kafka[.]Kafka' /proc/[0-9]*/cmdline); do
-		groups=$(sed 's,$,/,' "${process%/*}/cgroup" 2>/dev/null) || continue
+	for pid in $(quorate_pids_with_word kafka.Kafka); do
+		groups=$(sed 's,$,/,' "/proc/$pid/cgroup" 2>/dev/null) || continue
 		for unit; do case $groups in *"/$unit/"*) continue 2 ;; esac done
 		echo brokers && exit
 	done

@@ -195,7 +195,9 @@ export class Host<R extends ServiceRun = ServiceRun> {
   async ask(script: string): Promise<readonly string[] | string> {
     const [first] = this.services();
     if (first === undefined) throw new TypeError(`Cannot reach ${this.node.name}: no config has it`);
-    const text = `${shellFor("quorate_boot_id quorate_has_osds", "")}${shell}\n${script}\n`;
+    const text = `${
+      shellFor("quorate_boot_id quorate_has_osds quorate_pids_with_word", "")
+    }${shell}\n${script}\n`;
     const reply = await first.run.outside.fleet.run(first.node, text, { timeoutMs: ASK_MS });
     if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
     return new TextDecoder().decode(reply.stdout).trim().split("\n");

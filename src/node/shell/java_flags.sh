@@ -4,8 +4,7 @@
 # UNIT DIR: prints the words and the flag variables of the running member, one on each line. It prints nothing for a stopped one.
 quorate_java_process_words() (
 	for pid in $(quorate_pids java "$1" "$2"); do
-		tr '\000' '\n' <"/proc/$pid/environ" | grep -E '^(JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS='
-		tr '\000' '\n' <"/proc/$pid/cmdline"
+		quorate_process_start "$pid" '(JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS' | quorate_with_argument_files "$pid" | sed '/^--$/d'
 	done 2>/dev/null
 )
 

@@ -203,11 +203,11 @@ quorate_listen() {
 # PID…: stops the listeners, and waits until their ports are free.
 quorate_unlisten() {
 	for quorate_one; do
-		grep -qsa systemd-socket-activate "/proc/$quorate_one/cmdline" && kill "$quorate_one"
+		quorate_process_mentions "$quorate_one" systemd-socket-activate && kill "$quorate_one"
 	done
 	for quorate_one; do
 		for _ in 1 2 3 4 5 6 7 8 9 10; do
-			grep -qsa systemd-socket-activate "/proc/$quorate_one/cmdline" || break
+			quorate_process_mentions "$quorate_one" systemd-socket-activate || break
 			sleep 0.05
 		done
 	done

@@ -2,11 +2,11 @@
 
 # PID: prints the path by which the process was started. /proc/PID/exe has all links resolved, and so names one version.
 quorate_started_as() (
-	name=$(tr '\000' '\n' <"${quorate_proc:-/proc}/$1/cmdline" | head -n 1) exe=$(readlink -- "${quorate_proc:-/proc}/$1/exe") || exit
+	name=$(quorate_process_words "$1" | head -n 1) exe=$(readlink -- "${quorate_proc:-/proc}/$1/exe") || exit
 	case $name in
 	/*) path=$name ;;
 	*/*) path='' ;;
-	*) path=$(PATH=$(tr '\000' '\n' <"${quorate_proc:-/proc}/$1/environ" | sed -n 's/^PATH=//p') && command -v -- "$name") ;;
+	*) path=$(PATH=$(quorate_process_variable "$1" PATH) && command -v -- "$name") ;;
 	esac
 	# A wrapper may have given the process another name. A file that was replaced since the start is the same program.
 	exe=${exe%" (deleted)"} real=$(readlink -e -- "$path") || real=''

@@ -71,7 +71,7 @@ quorate_pids() (
 		done <"$p/cgroup"
 		[ -n "$own" ] || {
 			# OLDPWD is a directory that some shell has left. A check leaves it to its tools, which may have the service's name.
-			says=$nl$(tr '\000' '\n' <"$p/cmdline"; tr '\000' '\n' <"$p/environ" | sed /^OLDPWD=/d; readlink -- "$p/cwd" "$p"/fd/*)$nl
+			says=$nl$(quorate_process_words "${p##*/}"; quorate_process_variables "${p##*/}" | sed /^OLDPWD=/d; readlink -- "$p/cwd" "$p"/fd/*)$nl
 			for dir in "$3${quorate_only_file:+/$quorate_only_file}" ${quorate_log_dir:+"$quorate_log_dir"}; do
 				real=$(readlink -m -- "$dir")
 				case $says in
@@ -97,8 +97,8 @@ quorate_pids() (
 # Quorate's own test starts have another network.
 quorate_is_configured_for() (
 	[ -n "${quorate_launch_marker-}" ] && [ "/proc/$1/ns/net" -ef /proc/self/ns/net ] && [ "/proc/$1/root" -ef / ] || exit
-	grep -qF -- "$quorate_launch_marker" "/proc/$1/cmdline" && cd "/proc/$1/cwd" || exit
-	file=$(tr '\000' '\n' <"/proc/$1/cmdline" | tail -n 1)
+	quorate_process_mentions "$1" "$quorate_launch_marker" && cd "/proc/$1/cwd" || exit
+	file=$(quorate_process_words "$1" | tail -n 1)
 	[ -f "$file" ] && sed -nE 's,[/[:space:]]*$,,;s/^[^#=]*= *//p' -- "$file" | grep -qxF -- "$2"
 )
 

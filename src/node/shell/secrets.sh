@@ -40,10 +40,10 @@ quorate_secret_rules() (
 # Fails if the unit or a file gives no answer in time.
 quorate_definition() (
 	own=${quorate_service_unit:-${unit-}}
-	text=$(sv_show 2 "$own" FragmentPath DropInPaths EnvironmentFiles ExecStart) || [ -z "$own" ] || exit
+	text=$(start_properties 2 "$own" FragmentPath DropInPaths) || [ -z "$own" ] || exit
 	# shellcheck disable=SC2046
 	set -- "$@" "/etc/${own%%[-@.]*}"/*.conf \
-		$(printf '%s\n' "$text" | sed -nE 's/ \(ignore_errors=.*//;s/^(FragmentPath|DropInPaths|EnvironmentFiles)=//p')
+		$(printf '%s\n' "$text" | sed -nE 's/^(FragmentPath|DropInPaths)=//p') $(printf '%s\n' "$text" | start_environment_files)
 	text="$text
 $(quorate_text_of "$@")" || exit
 	# shellcheck disable=SC2046

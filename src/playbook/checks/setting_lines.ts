@@ -35,7 +35,7 @@ s/[[:space:]]+$//;s/^[[:space:]]*([^[:space:]=:]+)[[:space:]]*[=:]?[[:space:]]*/
 
 /** A command that prints the system properties and the heap sizes of the Java process `$pid` as such lines. */
 export const JAVA_FLAGS: string =
-  `sed -znE '/\\n/d;/^-D[^=]+=/p;s/^(-Xm[sx])/\\1=/p' "/proc/$pid/cmdline" | tr '\\000' '\\n'`;
+  `quorate_filter_words "$pid" sed -znE '/\\n/d;/^-D[^=]+=/p;s/^(-Xm[sx])/\\1=/p' | tr '\\000' '\\n'`;
 
 /** Reads such an answer. Of two lines with one key, the last counts, and an empty value is none. */
 export function settingsOf(asked: Asked | undefined, ignored: RegExp = /^$/): Settings | undefined {

@@ -10,6 +10,7 @@ import type { Asks } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 import { unitCommand } from "../formats/unit_text.ts";
 import { outputOf } from "./answers.ts";
+import { startOf } from "./start.ts";
 
 /** A running member that has no unit of its own. */
 export interface Unitless {
@@ -40,11 +41,10 @@ function unitLines(
   { asks, pid, forUnit }: Unitless,
   envFile: string,
 ): readonly string[] | undefined {
-  const lines = outputOf(asks[`unitless.${pid}`])?.replace(/\n$/, "").split("\n") ?? [];
-  const binary = /^ExecStart=(\/.*)/.exec(lines[0] ?? "")?.[1];
-  const end = lines.indexOf("--");
-  if (binary === undefined || end < 0) return undefined;
-  const args = forUnit?.(lines.slice(end + 1)) ?? lines.slice(end + 1);
+  const { variables, words } = startOf(outputOf(asks[`unitless.${pid}`]) ?? "");
+  const { ExecStart: binary, ...directives } = variables;
+  if (!binary?.startsWith("/")) return undefined;
+  const args = forUnit?.(words) ?? words;
   const detaches = args.some((word) => /^--?(fork|detach|daemon|daemonize)$/.test(word));
   return [
     "[Unit]",
@@ -54,7 +54,9 @@ function unitLines(
     "[Service]",
     ...detaches ? ["Type=forking"] : [],
     // A process that root has started may be in root's home, which its user cannot enter.
-    ...lines.slice(1, end).map((line) => line.replaceAll("%", "%%").replace(/=(?=\/root(\/|$))/, "=-")),
+    ...Object.entries(directives).map((pair) =>
+      pair.join("=").replaceAll("%", "%%").replace(/=(?=\/root(\/|$))/, "=-")
+    ),
     `EnvironmentFile=${envFile}`,
     `ExecStart=${unitCommand([binary, ...args])}`,
     "Restart=on-failure",

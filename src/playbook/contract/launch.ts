@@ -17,7 +17,7 @@ export interface Launch {
   readonly openFile?: string;
   /**
    * Shell text for the start guard. It defines `start_directories`, which sets `start_data` and `start_log` to the directories that
-   * this start will use, or fails. It can call only the `start_*` functions of `src/supervisors/systemd/start_reader.sh`.
+   * this start will use, or fails. It can call only the `start_*` functions of `src/supervisors/start/command.sh`.
    * Default: the guard follows the flag, variable or setting that named the data directory when the guard was installed.
    */
   readonly directories?: string;

@@ -3,24 +3,16 @@
 # UNIT: prints the parts of the command as lines "KIND VALUE". The command is in ExecStart, or in a script that ExecStart names.
 # Variables are expanded as systemd does it. Prints nothing if the unit runs no container.
 container_parse() {
-	timeout 10 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p User -p UnitFileState -- "$1" | awk '
-	function assign(text, in_script,  at, value) {
+	# shellcheck disable=SC2016 # The quoted text is for awk.
+	start_awk "$(start_show 10 "$1" -p User -p UnitFileState)" '
+	function assign(text,  at, value) {
 		sub(/^[ \t"]*(export +)?/, "", text)
 		if (text !~ /^[A-Za-z_][A-Za-z0-9_]*=/) return
 		at = index(text, "=")
 		value = substr(text, at + 1)
 		gsub(/^["\047]|["\047][ \t]*$/, "", value)
-		variable[substr(text, 1, at - 1)] = value
-		scripted[substr(text, 1, at - 1)] = in_script
-	}
-	function expanded(text,  done, name) {
-		while (match(text, /[$][{]?[A-Za-z_][A-Za-z0-9_]*[}]?/)) {
-			name = substr(text, RSTART, RLENGTH)
-			gsub(/[${}]/, "", name)
-			done = done substr(text, 1, RSTART - 1) variable[name]
-			text = substr(text, RSTART + RLENGTH)
-		}
-		return done text
+		variables[substr(text, 1, at - 1)] = value
+		scripted[substr(text, 1, at - 1)] = 1
 	}
 	function continued(file,  more) {
 		if ((getline line <file) <= 0) return 0
@@ -41,9 +33,9 @@ container_parse() {
 		if (name == "--mount") mount(value)
 		if (name ~ /^(-e|--env)$/ && value !~ /=/) {
 			# The value may be a secret, so the option keeps only the name.
-			if (!(value in variable)) return
-			print "env", value "=" variable[value]
-			if (scripted[value]) print "script-env", value "=" variable[value]
+			if (!(value in variables)) return
+			print "env", value "=" variables[value]
+			if (scripted[value]) print "script-env", value "=" variables[value]
 		} else if (name ~ /^(-e|--env)$/) print "env", value
 		if (name ~ /^(-u|--user)$/) print "user", value
 		if (name ~ /^--net(work)?$/) print "network", value
@@ -54,22 +46,15 @@ container_parse() {
 		RUN = "(^|[ \t/])(podman|docker|ctr)[ \t]([^;|&]*[ \t])?run[ \t]"
 		SWITCH = "^(-[ditPq]+|--(rm|detach|interactive|tty|init|privileged|read-only|replace|quiet|no-healthcheck|no-hosts|sig-proxy|" \
 			"oom-kill-disable|env-host|publish-all|net-host|null-io|allow-new-privs|seccomp|no-pivot|runc-systemd-cgroup))$"
-	}
-	/^ExecStart=/ { sub(/.*argv\[\]=/, ""); sub(/ ; ignore_errors=.*/, ""); command = $0 }
-	/^Environment=/ { n = split(substr($0, 13), word, " "); for (i = 1; i <= n; i++) assign(word[i]) }
-	/^EnvironmentFiles=/ { sub(/ \(ignore_errors=[a-z]*\)$/, ""); files[++count] = substr($0, 18) }
-	/^User=./ { owner = substr($0, 6) }
-	/^UnitFileState=/ { state = substr($0, 15) }
-	END {
-		for (i = 1; i <= count; i++) while (continued(files[i])) assign(line)
+		command = start
 		script = command
 		sub(/ .*/, "", script)
 		if (command !~ RUN && script ~ /^\// && script !~ /["\047$`]/ && system("head -c 2 \047" script "\047 2>/dev/null | grep -q ^#!") == 0) {
-			while (continued(script)) if (line ~ RUN && line !~ /^[ \t]*#/) command = line; else assign(expanded(line), 1)
+			while (continued(script)) if (line ~ RUN && line !~ /^[ \t]*#/) command = line; else assign(substitute(line))
 		}
 		gsub(/[$]@|["\047]/, "", command)
 		if (command !~ RUN) exit
-		n = split(expanded(command), word, " ")
+		n = split(substitute(command), word, " ")
 		for (i = 1; i <= n && word[i] !~ /(^|\/)(podman|docker|ctr)$/; i++) ;
 		print "runtime", word[i]
 		is_ctr = word[i] ~ /ctr$/
@@ -82,10 +67,10 @@ container_parse() {
 		print "image", word[i++]
 		if (is_ctr) print "name", word[i++]
 		for (; i <= n; i++) print "argument", word[i]
-		print "unit-user", owner
+		print "unit-user", property["User"]
 		print "source", script
-		for (i = 1; i <= count; i++) print "source", files[i]
-		print "unit-state", state
+		for (i = 1; i < ARGC; i++) print "source", ARGV[i]
+		print "unit-state", property["UnitFileState"]
 	}'
 }
 

@@ -8,7 +8,7 @@ pod_pids() (
 	for p in /proc/[0-9]*; do
 		read -r name <"$p/comm" && [ "$name" = "$pod_name" ] && read -r stat <"$p/stat" || continue
 		case ${stat##*) } in Z* | X*) continue ;; esac
-		grep -qzxF -e "$pod_argument" "$p/cmdline" || continue
+		quorate_process_has_word "${p##*/}" "$pod_argument" || continue
 		# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef and -nt.
 		[ "$p/root$pod_data" -ef "$pod_data" ] || grep -qE "/pods/[0-9a-f]{32}/containers/$pod_name/" "$p/mountinfo" || continue
 		printf '%s\n' "${p#/proc/}"

@@ -1,4 +1,4 @@
-# The part of the start guard that finds the directories of a start. guard.sh stores it on the node, after start_reader.sh.
+# The part of the start guard that finds the directories of a start. guard.sh stores it on the node, after ../start/command.sh.
 # Reads: guard_unit, guard_command, guard_dir, guard_files, guard_log_dir, guard_log_files; and what guard_calibrate has printed.
 
 # Prints as NAME=VALUE all that may name the data directory of a service whose plugin does not say what does.
@@ -59,14 +59,10 @@ guard_find_directories() {
 	start_log=$(start_path "$start_log")
 }
 
-# The reading cannot be wrong: the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
+# The reading cannot be wrong: all paths are plain, and none is a default.
 guard_reads_exactly() {
 	case $guard_dir$guard_log_dir in *[!A-Za-z0-9/._@-]*) return 1 ;; esac
-	[ -z "${start_is_guess-}" ] || return
-	shown=$(timeout 10 systemctl show -p ExecStart -p EnvironmentFiles -p BindPaths -p RootDirectory -p RootImage -p PassEnvironment \
-		-p UnsetEnvironment -- "$guard_unit") || return
-	case $shown in *"argv[]=$(start_words | head -n 1) "*) ;; *) return 1 ;; esac
-	! printf '%s\n' "$shown" | grep -qE '^(BindPaths|Root[A-Za-z]+|[A-Za-z]+Environment)=.|^EnvironmentFiles=.*[*?[\\]'
+	[ -z "${start_is_guess-}" ] && start_is_exact "$guard_unit"
 }
 
 # Prints what the unit seems to use while the guard is installed: a line for each directory, and then the sources.

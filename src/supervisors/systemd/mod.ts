@@ -6,6 +6,7 @@
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import { terse } from "../../playbook/dsl/render.ts";
+import { standaloneReader } from "../start/mod.ts";
 import boot from "./boot.sh" with { type: "text" };
 import { exitText } from "./exit.ts";
 import guard from "./guard.sh" with { type: "text" };
@@ -17,13 +18,12 @@ import ownership from "./ownership.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };
 import primitives from "./primitives.sh" with { type: "text" };
 import slowStart from "./slow_start.sh" with { type: "text" };
-import startReader from "./start_reader.sh" with { type: "text" };
 import stoppedUnits from "./stopped_units.sh" with { type: "text" };
 import unitless from "./unitless.sh" with { type: "text" };
 import units from "./units.sh" with { type: "text" };
 
 /** The functions of the guard's script are indented, so that none of their braces ends the function that prints them. */
-const guardFunctions = terse(startReader + guardScript).trimEnd().replace(/^/gm, "\t");
+const guardFunctions = terse(standaloneReader + guardScript).trimEnd().replace(/^/gm, "\t");
 const guardPrinter =
   `systemd_print_guard_functions() {\n\tcat <<-'quorate_end'\n${guardFunctions}\n\tquorate_end\n}\n`;
 
@@ -39,8 +39,6 @@ export const systemd: Supervisor = {
     stoppedUnits,
     hold,
     hiddenUnit,
-    // Spaces survive `terse`, so the awk program is the same text in checks and in steps.
-    startReader.replace(/^\t+/gm, " "),
     ownership,
     unitless,
     guardPrinter,

@@ -2,11 +2,10 @@
 # supervisord has started is in their unit, and a guard, a fence or a stop there would hit them.
 # Reads: the quorate_launch_* variables (src/playbook/contract/launch.ts).
 
-# PID: it is a process of the service. `read` drops the NULs between the arguments.
+# PID: it is a process of the service.
 systemd_is_member() {
 	read -r systemd_text 2>/dev/null <"/proc/$1/comm" && [ "$systemd_text" = "${quorate_launch_process-}" ] && ! quorate_is_shell "$1" || return
-	read -r systemd_text <"/proc/$1/cmdline"
-	case $systemd_text in *"${quorate_launch_marker-}"*) ;; *) return 1 ;; esac
+	[ -z "${quorate_launch_marker-}" ] || quorate_process_mentions "$1" "$quorate_launch_marker"
 }
 
 # PID: prints its ancestors, the parent first.
@@ -77,8 +76,8 @@ systemd_starts_service() {
 # Fails if systemd does not answer.
 systemd_why_foreign() (
 	exec 2>/dev/null
-	shown=$(timeout 10 systemctl show -p Id -p Description -p ExecStart -p ExecStop -p User -p EnvironmentFiles -p WorkingDirectory \
-		-p MainPID -p ControlGroup -p Type -p RemainAfterExit -p ActiveState -p Transient -- "$1") || exit
+	shown=$(start_show 10 "$1" -p Id -p Description -p ExecStop -p User \
+		-p MainPID -p ControlGroup -p Type -p RemainAfterExit -p ActiveState -p Transient) || exit
 	definition='' binary='' main=0 group='' is_job='' forks='' remains='' has_stop='' is_active='' is_transient=''
 	set -f
 	IFS='
@@ -86,7 +85,7 @@ systemd_why_foreign() (
 	for line in $shown; do
 		case $line in
 		ExecStart=?*) binary=${line#*path=} && binary=${binary%% ;*} definition="$definition $binary" ;;
-		Id=* | Description=* | User=* | EnvironmentFiles=* | WorkingDirectory=*) definition="$definition ${line#*=}" ;;
+		Id=* | Description=* | User=* | WorkingDirectory=*) definition="$definition ${line#*=}" ;;
 		MainPID=*) main=${line#*=} ;;
 		ControlGroup=*) group=${line#*=} ;;
 		Type=oneshot) is_job=yes ;;
@@ -95,6 +94,7 @@ systemd_why_foreign() (
 		ExecStop=?*) has_stop=yes ;;
 		ActiveState=active) is_active=yes ;;
 		Transient=yes) is_transient=yes ;;
+		*) if start_names_file "$line"; then definition="$definition $start_file"; fi ;;
 		esac
 	done
 	unset IFS

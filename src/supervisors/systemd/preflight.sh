@@ -6,9 +6,8 @@
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
 quorate_unit_show() {
-	trial_shown=$(timeout 10 systemctl show -p Id -p LoadState -p ExecStart -p Environment -p EnvironmentFile -p EnvironmentFiles -p User \
-		-p WorkingDirectory -p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory \
-		-p LogsDirectory -- "$unit") || quorate_fail "systemctl show $unit failed"
+	trial_shown=$(start_show 10 "$unit" -p Id -p LoadState -p User -p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory \
+		-p StateDirectory -p CacheDirectory -p LogsDirectory) || quorate_fail "systemctl show $unit failed"
 }
 
 # Checks that the user, folder and environment files of the unit in trial_shown exist. Sets trial_own if the unit has a user or a
@@ -41,8 +40,8 @@ quorate_unit_fits() {
 				return
 			}
 			;;
-		EnvironmentFile*=*"(ignore_errors=no)")
-			trial_named=${trial_named% (ignore_errors=no)}
+		*"(ignore_errors=no)")
+			start_names_file "$trial_line" && trial_named=$start_file || continue
 			case $trial_named in *[*?[]* | "$file") continue ;; esac
 			[ -e "$trial_named" ] || { quorate_refuse "$node has no file $trial_named, which $unit reads" "$trial_now"; return; }
 			;;

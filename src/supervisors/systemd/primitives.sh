@@ -178,9 +178,9 @@ sv_logs() {
 sv_can_start() (
 	# An edit of the unit counts from the next reload on, which may come at any time. So it is loaded and tested before a stop.
 	[ "${1-}" != reload ] || ! systemd_is_edited "$unit" || systemd_reload || exit
-	trial_shown=$(timeout 10 systemctl show -p Id -p LoadState -p ExecStart -p ExecStartPre -p EnvironmentFiles -p User -p WorkingDirectory \
+	trial_shown=$(start_show 10 "$unit" -p Id -p LoadState -p ExecStartPre -p User \
 		-p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory -p LogsDirectory -p FragmentPath \
-		-p Requires -p Requisite -p BindsTo -- "$unit") ||
+		-p Requires -p Requisite -p BindsTo) ||
 		{ quorate_fail "systemctl show $unit failed"; exit; }
 	state=$(printf '%s\n' "$trial_shown" | sed -n 's/^LoadState=//p') path=$(printf '%s\n' "$trial_shown" | sed -n 's/^FragmentPath=//p')
 	[ "$state" = loaded ] && [ -e "${path:-/}" ] || { quorate_stays "the file of $unit is missing or unusable (LoadState=$state)" "correct the unit"; exit; }

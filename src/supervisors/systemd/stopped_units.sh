@@ -26,7 +26,7 @@ systemd_stopped_units() (
 			if (!seen[id]++) print id
 		}' | while read -r unit; do
 		! cut -d ' ' -f 3 processes.out | grep -qxF -- "$unit" || continue
-		shown=$(sv_show 3 "$unit" ExecStart Environment EnvironmentFiles WorkingDirectory ActiveState SubState UnitFileState) || continue
+		shown=$(start_properties 3 "$unit" ActiveState SubState UnitFileState) || continue
 		count=$((count + 1)) rank=idle
 		case $shown in *UnitFileState=enabled* | *UnitFileState=generated* | *ActiveState=failed* | *ActiveState=activating*) rank=wanted ;; esac
 		where=$(printf '%s\n' "$shown" | systemd_would_start "$quorate_proc/0$count" "$command") || continue
@@ -34,15 +34,3 @@ systemd_stopped_units() (
 		printf '0%s %s %s %s\n' "$count" "$where" "$unit" "$rank"
 	done
 )
-
-# FOLDER COMMAND: writes environ, cmdline, exe, cwd and root there, for the unit whose properties are on standard input. Prints `host`,
-# or `container` for a unit that runs one. Fails if the unit does not run COMMAND.
-systemd_would_start() {
-	mkdir -p -- "$1" && systemd_read_start "$2" >"$1/text" || return
-	{ read -r systemd_where && read -r systemd_cwd; } <"$1/text" || return
-	sed '1,2d;/^--$/,$d' "$1/text" | tr '\n' '\000' >"$1/environ"
-	sed '1,/^--$/d' "$1/text" | tr '\n' '\000' >"$1/cmdline"
-	systemd_program=$(sed -n '/^--$/{n;p;q}' "$1/text")
-	ln -s -- "$(readlink -m -- "$(cd -- "$systemd_cwd" && readlink -m -- "$(command -v -- "$systemd_program")")")" "$1/exe"
-	ln -s -- "$systemd_cwd" "$1/cwd" && ln -s / "$1/root" && echo "$systemd_where"
-}

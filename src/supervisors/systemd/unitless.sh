@@ -22,7 +22,7 @@ systemd_describe_process() {
 	stat --printf 'User=%U\nGroup=%G\n' -- "/proc/$1"
 	sed -nE 's/^Max open files +([0-9]+) +([0-9]+).*/LimitNOFILE=\1:\2/p' "/proc/$1/limits"
 	echo --
-	tr '\n\000' ' \n' <"/proc/$1/cmdline" | sed 1d | quorate_mask_secrets literal=1
+	quorate_process_words "$1" | sed 1d | quorate_mask_secrets literal=1
 }
 
 # After a plugin's probe, answers `unitless.PID` for each of its processes that has no unit.

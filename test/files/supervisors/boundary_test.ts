@@ -40,7 +40,6 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     "plugins/zookeeper/check/damage.sh: systemctl cat",
     // The units of clients, which the service's supervisor does not run.
     "src/node/client_units.sh: systemctl list-units",
-    "src/node/client_units.sh: systemctl show",
     // Log lines with their times. Without a journal, only the counters are used.
     "src/node/disturbance_log.sh: journalctl -q",
     // The expiry timer of a backup, and the reboot of the host. Neither is the service's process.

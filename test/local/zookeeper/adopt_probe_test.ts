@@ -5,7 +5,7 @@ import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 
-const functions = shellFor("quorate_mask_secrets", "") + probe.replace(/^zk_probe$/m, "");
+const functions = shellFor(probe, "") + probe.replace(/^zk_probe$/m, "");
 
 Deno.test("init asks whether the server may write to the folder of zoo.cfg, not to that of its JAAS file", async () => {
   await using host = new Host();
@@ -28,7 +28,7 @@ Deno.test("a secret in a variable is masked, and the flags after it are kept", a
   await using host = new Host();
   const script = host.write(
     "started.sh",
-    `${functions}\nzk_with_argument_files() { cat; }\nzk_started_with $$ | sed '/^--$/,$d' | sort`,
+    `${functions}\nzk_started_with $$ | sed '/^--$/,$d' | sort`,
   );
   const { out } = await run(
     host,

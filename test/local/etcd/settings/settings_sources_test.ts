@@ -23,8 +23,8 @@ async function process(environ: readonly string[], words: readonly string[]): Pr
   const zeros = (all: readonly string[]) => all.map((word) => `${word}\0`).join("");
   host.write("proc/7/environ", zeros(environ));
   host.write("proc/7/cmdline", zeros(words));
-  const text = etcdShell.replaceAll("/proc/", `${host.path("proc")}/`);
-  const { code, out } = await host.sh(`${nodeShell}\n${text}\netcd_told_process 7\n`);
+  const text = nodeShell.replaceAll("/proc/", `${host.path("proc")}/`);
+  const { code, out } = await host.sh(`${text}\n${etcdShell}\netcd_told_process 7\n`);
   assert.equal(code, 0);
   return out;
 }

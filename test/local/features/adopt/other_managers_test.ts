@@ -16,7 +16,7 @@ async function refusal(files: Files, service?: string): Promise<string> {
   const run: Fleet["run"] = async (_node, script) => {
     const { code, bytes, err } = await host.sh(
       script.replaceAll(
-        /(?<=[ ="])\/(var\/(lib\/(rancher|ceph)|log\/pods)|proc\/(\[|\$id))/g,
+        /(?<=[ ="])\/(var\/(lib\/(rancher|ceph)|log\/pods)|proc\/(\[|\$id|\$1 ))/g,
         `${host.root}$&`,
       )
         .replaceAll("#/proc/}", "##*/}"),

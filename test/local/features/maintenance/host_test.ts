@@ -5,8 +5,8 @@ import { shellFor } from "../../../../src/node/shell.ts";
 import { Host } from "../../../unit/node/host.ts";
 
 async function ask(host: Host, command: string): Promise<string> {
-  const moved = shell.replaceAll(
-    /(?<=[ #])\/(run\/reboot|boot\/|usr\/lib\/modules|etc\/|proc\/\[)/g,
+  const moved = (shellFor("quorate_pids_with_word", "") + shell).replaceAll(
+    /(?<=[ #"])\/(run\/reboot|boot\/|usr\/lib\/modules|etc\/|proc\/(?:\[|\$pid))/g,
     `${host.root}/$1`,
   );
   return (await host.sh(`${shellFor("quorate_boot_id quorate_has_osds", "")}${moved}\n${command}`)).out

@@ -1,14 +1,14 @@
-# The reader of what a unit will start: its command, variables and working directory. It reads scripts, and never runs them.
-# Adoption, the proof that a unit is the service's, and the start guard use it. The guard has a copy of this file on the node,
-# so nothing here calls a function of another file.
+# Follows a unit's wrappers to the command that starts the service. It reads scripts, and never runs them.
+# The start guard has a copy of this file on the node, so it calls only the functions of unit.sh.
 # shellcheck disable=SC2016 # The quoted text is for awk.
 
 # COMMAND [MARKED [MENTION]]: prints `host` or `container`, the working directory, the variables, a line "--", and the words of the first command that
 # matches. It follows environment files and scripts, and knows assignments, `.`, `cd` and ${NAME:-DEFAULT}. A word or a variable that
 # depends on anything else is left out, because a wrong data directory would look like a wiped one. With MARKED it is
 # printed, with the byte 1 in place of the unknown part. Inside a script, a command that matches MENTION counts too.
-systemd_read_start() {
-	COMMAND=$1 MENTION=${3-} awk -v marked="${2-}" '
+systemd_read_start() (
+	export COMMAND="$1" MARKED="${2-}" MENTION="${3-}"
+	start_awk "$(cat)" '
 	function expand(text,   done, name, value) {
 		if (depth > 0) gsub(/\$\(dirname "?\$0"?\)|\$\{0%\/\*\}/, folders[depth], text)
 		gsub(/\$\([^)]*\)+|`[^`]*`/, UNKNOWN, text)
@@ -98,23 +98,8 @@ systemd_read_start() {
 		LAUNCHER = "^(.*/)?(sudo|su|runuser|setpriv|gosu|su-exec|chpst|flock|tini|dumb-init|stdbuf|ionice|numactl|daemon|daemonize)$"
 		UNKNOWN = "\001"
 		PREFIX = "^(.*/)?(exec|then|else|do|nohup|env|nice|chrt|taskset|setsid|sh|bash|python[0-9.]*|perl)$|^[-0-9]"
-		cwd = "/"
 		where = "host"
-	}
-	/^Environment=/ {
-		for (line = substr($0, 13); match(line, /"[^"]*"|[^ ]+/); assign(unquoted(word), 0)) {
-			word = substr(line, RSTART, RLENGTH)
-			line = substr(line, RSTART + RLENGTH)
-		}
-	}
-	sub(/^EnvironmentFiles=/, "") { sub(/ \(ignore_errors=.*/, ""); files[++fileCount] = $0; next }
-	sub(/^WorkingDirectory=[-!]*\//, "/") { cwd = $0; next }
-	sub(/^ExecStart=.* argv\[\]=/, "") { sub(/ ; ignore_errors=.*/, ""); start = $0 }
-	END {
-		for (file = 1; file <= fileCount; file++) {
-			total = split(linesOf(files[file]), all, "\n")
-			for (at = 1; at <= total; at++) if (all[at] !~ /^[ \t]*(export|readonly)[ \t]/) assign(all[at], 0)
-		}
+		marked = ENVIRON["MARKED"]
 		commands(start)
 		if (found == "") exit 1
 		print where
@@ -125,14 +110,21 @@ systemd_read_start() {
 		total = split(found, all, " ")
 		for (at = 1; at <= total; at++) if (marked || !index(all[at], UNKNOWN)) print all[at]
 	}'
-}
+)
 
 # UNIT COMMAND [MENTION]: sets start_text to the output of systemd_read_start, with its unknown parts. The functions below read it.
 # 1: the unit does not run COMMAND. 2: systemd does not answer.
 start_read() {
-	start_text=$(timeout 10 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p WorkingDirectory -- "$1") || return 2
+	start_text=$(start_show 10 "$1") || return 2
 	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked "${3-}")
 }
+
+# UNIT: start_text cannot be wrong, because the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
+start_is_exact() (
+	shown=$(start_show 10 "$1" -p BindPaths -p RootDirectory -p RootImage -p PassEnvironment -p UnsetEnvironment) || exit
+	case $shown in *"argv[]=$(start_words | head -n 1) "*) ;; *) exit 1 ;; esac
+	! printf '%s\n' "$shown" | grep -qE '^(BindPaths|Root[A-Za-z]+|[A-Za-z]+Environment)=.|^EnvironmentFiles=.*[*?[\\]'
+)
 
 # Prints the words of the command, one a line.
 start_words() {

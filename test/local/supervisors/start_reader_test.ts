@@ -1,0 +1,66 @@
+/** The reader of units and processes. stopped_units_test.ts has its reading of wrappers. */
+import assert from "node:assert/strict";
+import etcdProbe from "../../../plugins/etcd/adopt/probe.sh" with { type: "text" };
+import { shellFor } from "../../../src/node/shell.ts";
+import { startOf } from "../../../src/playbook/checks/start.ts";
+import { Host } from "../../unit/node/host.ts";
+import { ENVIRONMENT_SAMPLES } from "./environment_samples.ts";
+
+async function output(host: Host, call: string, pluginShell = ""): Promise<string> {
+  const { out, err } = await host.sh(`quorate_proc=$PWD\n${shellFor(call, pluginShell)}${call}`);
+  assert.equal(err, "");
+  return out;
+}
+
+for (const { form, text, value } of ENVIRONMENT_SAMPLES) {
+  Deno.test(`start_file_variables reads ${form} as systemd does`, async () => {
+    await using host = new Host();
+    const printed = await output(host, `start_file_variables '${host.write("my env", text)}'; echo --`);
+    assert.equal(startOf(printed).variables.A, value);
+  });
+}
+
+Deno.test("start_read reads the files that a pattern matches in order, and skips directories", async () => {
+  await using host = new Host();
+  host.write("etc/1", "DIR=/first\nNAME=n1\n");
+  host.write("etc/2/file", "");
+  host.write("etc/3", "DIR=/last\n");
+  host.unit({
+    ExecStart: "{ path=kv ; argv[]=kv $NAME $DIR ; ignore_errors=no }",
+    EnvironmentFiles: `${host.path("etc/*")} (ignore_errors=no)`,
+  });
+  assert.equal(await output(host, "start_read kv ^kv && start_words"), "kv\nn1\n/last\n");
+});
+
+Deno.test("quorate_process_start prints only the chosen variables, and keeps each word on one line", async () => {
+  await using host = new Host();
+  host.write("01/environ", "KV_A=1\0OTHER=x\nKV_B=2\0");
+  host.write("01/cmdline", "kv\0\0--\0a\nb\0");
+  assert.deepEqual(startOf(await output(host, "quorate_process_start 01 'KV_.'")), {
+    variables: { KV_A: "1" },
+    words: ["kv", "", "--", "a b"],
+  });
+});
+
+Deno.test("quorate_class_path prefers the last flag, also in an argument file, to the variable", async () => {
+  await using host = new Host();
+  host.write("01/environ", "CLASSPATH=/variable\0");
+  host.write("01/cwd/flags", '-cp "/file"');
+  const classPath = (words: string): Promise<string> =>
+    output(host, `quorate_replace_words 01 java ${words} Main; quorate_class_path 01`);
+  assert.equal(await classPath(""), "/variable\n");
+  assert.equal(await classPath("-cp /flag @flags"), "/file\n");
+});
+
+Deno.test("etcd's probe masks passwords on the node, and keeps the settings that a config needs", async () => {
+  await using host = new Host();
+  host.write(
+    "started.1.out",
+    "ETCD_ROOT_PASSWORD=hunter2\nETCD_AUTH_TOKEN=simple\n--\netcd\n--discovery-password\nhunter2\n--key-file=/k\n",
+  );
+  host.write("config.1.out", '{"password": "hunter2", "name": "n1"}\npassword: hunter2\n');
+  host.write("unit.1.out", "User=etcd\nEnvironment=A=hunter2\nExecStart=hunter2\n");
+  const sent = await output(host, "etcd_mask_probe 1; cat *.1.out", etcdProbe);
+  assert.doesNotMatch(sent, /hunter2/);
+  assert.match(sent, /"name": "n1".*TOKEN=simple\n--\n.*--key-file=\/k\nUser=etcd/s);
+});

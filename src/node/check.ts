@@ -16,8 +16,14 @@ import lookShell from "./check.sh" with { type: "text" };
 import dataFilesShell from "./data_files.sh" with { type: "text" };
 import openDataShell from "./open_data.sh" with { type: "text" };
 import settingsShell from "./settings.sh" with { type: "text" };
-import { shellFor, variablesFor } from "./shell.ts";
-import { exitIfIncomplete, hasShortCheck, markComplete, withoutRareFunctions } from "./short_check.ts";
+import { shellFor, variablesFor, withoutRepeated } from "./shell.ts";
+import {
+  exitIfIncomplete,
+  hasShortCheck,
+  markComplete,
+  unitProofStubs,
+  withoutRareFunctions,
+} from "./short_check.ts";
 import { withTaskChecks } from "./task_checks.ts";
 import connectionsShell from "./connections.sh" with { type: "text" };
 import { askConnections } from "./connections.ts";
@@ -48,6 +54,10 @@ export const shortCheckScript = (services: readonly Service[], node: HostNode): 
   services.every(hasShortCheck)
     ? script(partsOf(services, node), programsOf(services, node), short)
     : undefined;
+
+/** The check for every fault of a member. It exits with `NEEDS_FULL_CHECK` only if it has to find out whose a unit is. */
+export const laterCheckScript = (services: readonly Service[], node: HostNode): string =>
+  script(partsOf(services, node), programsOf(services, node), formWith(unitProofStubs));
 
 const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] =>
   services.map((s) => ({
@@ -95,10 +105,6 @@ export const probeScript = (probes: readonly ProbeOf[]): string =>
     [...tools, ...systemd.programs],
   );
 
-let ours: string | undefined;
-/** What every check is made of, the same for all nodes. */
-const common = (): string => ours ??= terse(`${shellFor(checkShell, "")}${checkShell}\n`);
-
 interface Part {
   readonly service: Pick<
     Service,
@@ -128,17 +134,28 @@ interface Form {
 /** By the functions that a check needs: the same without comments and indentation. */
 const tersed = new Map<string, string>();
 
-const full: Form = {
-  shared: common,
-  // The common part has systemd's functions; those of another supervisor replace them in its service's subshell.
-  preamble({ service, text }) {
-    const { shell, supervisor } = service;
-    const functions = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
-    return variablesFor(common(), service) + tersed.getOrInsertComputed(functions, terse);
-  },
-  beforeServices: "",
-  afterServices: "",
-};
+/** A form that sends `checkShell` once for all services, with systemd's functions. `stubs` replace some of those. */
+function sharingForm(stubs: string): Form {
+  const source = `${shellFor(checkShell, stubs)}${checkShell}\n`;
+  const common = terse(source);
+  const additions = new Map<string, string>();
+  return {
+    shared: () => common,
+    preamble({ service, text }) {
+      const { shell, supervisor } = service;
+      // The functions of another supervisor replace systemd's in the subshell of its service.
+      const functions = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
+      const added = additions.getOrInsertComputed(functions, () => terse(withoutRepeated(functions, source)));
+      return variablesFor(common, service) + added;
+    },
+    beforeServices: stubs === "" ? "" : markComplete,
+    afterServices: stubs === "" ? "" : exitIfIncomplete,
+  };
+}
+
+/** By its stubs. A form is built when it is first needed, because a steady run needs none of these. */
+const forms = new Map<string, Form>();
+const formWith = (stubs: string): Form => forms.getOrInsertComputed(stubs, sharingForm);
 
 const short: Form = {
   shared: ([first]) => first === undefined ? "" : shortFunctions("pack", first.service),
@@ -153,7 +170,7 @@ const short: Form = {
 const shortFunctions = (text: string, service: Part["service"]): string =>
   tersed.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
 
-function script(parts: readonly Part[], needed: readonly string[], form: Form = full): string {
+function script(parts: readonly Part[], needed: readonly string[], form: Form = formWith("")): string {
   // The folder itself is that of a service alone on its node: one process less.
   const folder = (index: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${index}"`;
   const blocks = parts.map(({ service: s, text }, index) =>

@@ -36,6 +36,12 @@ export const exitIfIncomplete = `[ -s "$look_complete" ] || exit ${NEEDS_FULL_CH
 
 const giveUp = 'look_give_up() {\n\t: >"$look_complete"\n\texit 1\n}\n';
 
+const stubsFor = (names: readonly string[]): string =>
+  giveUp + names.map((name) => `${name}() {\n\tlook_give_up\n}\n`).join("");
+
+/** A check reads the scripts of a unit only if neither its name nor its start guard shows that the unit is the service's. */
+export const unitProofStubs: string = stubsFor(["start_read", "systemd_check_stray_guard"]);
+
 /** By the plugin's shell text, and by its rare functions. The texts are long, and `shellFor` uses them as keys. */
 const known = new Map<string, Map<string, string>>();
 
@@ -46,11 +52,6 @@ export function withoutRareFunctions(
 ): string {
   return known.getOrInsertComputed(shell, () => new Map()).getOrInsertComputed(
     rareFunctions.join(" "),
-    () => {
-      const stubs = [...rareCoreFunctions, ...rareFunctions].map((name) =>
-        `${name}() {\n\tlook_give_up\n}\n`
-      );
-      return `${checkShell}\n${shell}\n${giveUp}${stubs.join("")}`;
-    },
+    () => `${checkShell}\n${shell}\n${stubsFor([...rareCoreFunctions, ...rareFunctions])}`,
   );
 }

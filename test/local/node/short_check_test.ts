@@ -6,7 +6,7 @@ import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
 import { bind, configFormat } from "../../../src/manager/registry.ts";
 import type { Fleet } from "../../../src/model/fleet.ts";
 import type { HostNode } from "../../../src/model/node.ts";
-import { checkScript, shortCheckScript, tools } from "../../../src/node/check.ts";
+import { checkScript, laterCheckScript, shortCheckScript, tools } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
 import { functionNames } from "../../../src/node/shell.ts";
 import { NEEDS_FULL_CHECK } from "../../../src/node/short_check.ts";
@@ -28,20 +28,20 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, and of each later one. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_000, later: 98_500 },
-  { plugin: "zookeeper", example: "both", first: 41_500, later: 86_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_500 },
-  { plugin: "kafka-kraft", example: "kafka", first: 91_000, later: 91_000 },
+  { plugin: "etcd", example: "both", first: 45_000, later: 92_000 },
+  { plugin: "zookeeper", example: "both", first: 41_500, later: 80_000 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 65_500 },
+  { plugin: "kafka-kraft", example: "kafka", first: 86_000, later: 86_000 },
 ] as const;
 
 for (const { plugin, example, first, later } of BUDGETS) {
   Deno.test(`the checks of ${plugin} stay within their size`, async () => {
     const path = fileURLToPath(new URL(`../../../examples/${example}.yaml`, import.meta.url));
     const [one, node] = await configured(path, plugin);
-    const full = checkScript([one], node);
+    const full = laterCheckScript([one], node);
     const sent = shortCheckScript([one], node) ?? full;
     assert.ok(sent.length <= first, `the first check has ${sent.length} bytes`);
-    assert.ok(full.length <= later, `the full check has ${full.length} bytes`);
+    assert.ok(full.length <= later, `a later check has ${full.length} bytes`);
     const defined = functionNames(one.shell);
     assert.deepEqual(one.rareFunctions?.filter((name) => !defined.includes(name)) ?? [], []);
   });
@@ -102,6 +102,14 @@ onHost.test("only the first check of a stopped member takes a second round trip"
   const { codes, check } = manager(host, withRare(host, "ask a 0 rare"), n1);
   assert.deepEqual([(await check()).process, codes], ["no", [NEEDS_FULL_CHECK, 0]]);
   assert.deepEqual([(await check()).process, codes], ["no", [NEEDS_FULL_CHECK, 0, 0]]);
+});
+
+onHost.test("a later check is repeated once if it has to read the scripts of a unit", async (host) => {
+  host.unit({ LoadState: "loaded", ExecStart: "{ path=/x ; argv[]=/x ; ignore_errors=no }" });
+  const { codes, check } = manager(host, service(host), n1);
+  assert.ok((await check()).foreignUnit);
+  assert.ok((await check()).foreignUnit);
+  assert.deepEqual(codes, [NEEDS_FULL_CHECK, 0, 0]);
 });
 
 /** Fills a folder with programs that record their name. Nothing has a deadline, because the machine may be busy. */

@@ -38,7 +38,11 @@ kafka_as_java() (
 		(set -f && quorate_replace_words "$1" java -cp "$jars/*" kafka.Kafka $(quorate_process_words "$1" | sed -n '/\.properties$/,$p'))
 		;;
 	esac
-	kafka_settings "$(kafka_config_of "$1")" | grep -q 'process\.roles.*controller'
+	config=$(kafka_config_of "$1")
+	if kafka_settings "$config" | grep -q 'process\.roles.*controller'; then exit 0; fi
+	# A missing or mistyped role may be the reason why a controller is stopped.
+	grep -q '^[[:space:]]*controller\.listener\.names' -- "$config" &&
+		! grep -qE '^[[:space:]]*(process\.roles.*broker|zookeeper\.connect\b)' -- "$config"
 )
 
 # ID UNIT: asks about one controller.

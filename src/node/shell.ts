@@ -161,6 +161,8 @@ const onlySystemd = (): string =>
     "",
   );
 
+const MAY_ALWAYS_FENCE = "sv_can_fence() {\n\t:\n}\n";
+
 /** For a supervisor that declares no capabilities. Its own definitions replace these. */
 const OPTIONAL = Object.entries({
   sv_can_start: ":",
@@ -185,7 +187,7 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   const optional = supervisor.capabilities === undefined ? OPTIONAL : "";
   const shared = supervisor === systemd
     ? nodeShell
-    : `${core}\n${onlySystemd()}${optional}${supervisor.shell}`;
+    : `${core}\n${onlySystemd()}${MAY_ALWAYS_FENCE}${optional}${supervisor.shell}`;
   const texts = new Map(definedIn(`${withOverrides(shared, supervisor.overrides ?? "")}\n${pluginShell}`));
   for (const [former, name] of renamedFunctions) {
     if (texts.has(name) && !texts.has(former)) texts.set(former, `${former}() {\n\t${name} "$@"\n}`);

@@ -75,6 +75,7 @@ quorate_held() {
 # UNIT SERVICE PROCESS DIR [LINE…]: stops the unit so that not even a reboot starts it (S17), proves that no process is left, and
 # writes the mark `fenced` with these lines (marks.ts). With `removed=yes`, its dependent units are not started again later.
 quorate_fence() (
+	sv_can_fence "$1" || exit
 	# The mark has the unit's own name: an alias may be deleted.
 	own=$(sv_value "$1" Id 2>/dev/null) unit=$1 service=$2 process=$3 dir=$4
 	shift 4

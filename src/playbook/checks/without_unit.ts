@@ -91,9 +91,23 @@ function instructionsFor(called: string, member: Unitless): readonly string[] {
   ];
 }
 
+/** The member may well have its own unit, so neither a read-only config nor a new unit is the right advice. */
+function unprovenUnit(called: string, { host, asks, pid }: Unitless): SetupProblem | undefined {
+  const unit = outputOf(asks[`unproven-unit.${pid}`]);
+  if (unit === undefined) return undefined;
+  return {
+    kind: "stop",
+    evidence:
+      `systemd on ${host} does not answer, so it is unknown whether ${unit} exists only to run ${called}`,
+    unblock: `try again when \`systemctl show ${unit}\` answers on ${host}`,
+  };
+}
+
 /** Makes the service read-only, unless `members` is empty. Quorate can observe such a member, but neither start it nor keep it stopped. */
 export function withoutOwnUnit(called: string, members: readonly Unitless[]): readonly SetupProblem[] {
   if (members.length === 0) return [];
+  const unproven = members.flatMap((member) => unprovenUnit(called, member) ?? []);
+  if (unproven.length > 0) return unproven;
   const foreign = members.flatMap((member) => foreignUnitOf(member) ?? [])
     .map(({ unit, why }) => `${unit} does not count, because ${why}`);
   const hosts = members.map(({ host }) => host).join(", ");

@@ -31,7 +31,7 @@ container_unit_of() (
 		*) [ -n "$path" ] && [ "$(head -c 2 -- "${path#path=}" 2>/dev/null)" = '#!' ] || continue ;;
 		esac
 		container_read "$unit" && ! container_daemon_stopped && [ "/proc/$(container_pid)/ns/mnt" -ef "/proc/$1/ns/mnt" ] || continue
-		[ -z "$(systemd_why_foreign "$unit")" ] && container_image_id >/dev/null && echo "$unit" && break
+		why=$(systemd_why_foreign "$unit") && [ -z "$why" ] && container_image_id >/dev/null && echo "$unit" && break
 	done
 )
 

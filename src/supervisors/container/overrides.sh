@@ -65,10 +65,10 @@ sv_reset() {
 	plain_sv_reset "$1"
 }
 
-sv_fence() {
+sv_can_fence() {
 	! container_is "$1" || [ -z "$container_restart" ] || { ! container_daemon_stopped && container_pid >/dev/null; } ||
 		{ quorate_fail "$container_runtime does not answer, and would restart the container later (--restart=$container_restart): start it"; return; }
-	plain_sv_fence "$1"
+	plain_sv_can_fence "$1"
 }
 
 quorate_can_return() {

@@ -168,13 +168,28 @@ systemd_check_owner() {
 # to exist for something else. A lack of proof is not enough: the guard may be all that keeps a wiped member from starting.
 systemd_check_stray_guard() {
 	grep -qF -- "/${quorate_data_files-};" "$2" || return 0
-	case $(systemd_why_foreign "$1") in
-	'it exists to run '*/sshd | 'it exists to run '*/cron | 'it exists to run '*/crond | 'it exists to run '*/atd) ;;
-	'it exists to run '*/supervisord | 'it exists to run '*/rc.local) ;;
-	# Any other binary may be the member's own launcher, unless it is a server itself.
-	'it exists to run '*) [ -n "$(quorate_listeners "$(sv_value "$1" MainPID)")" ] || return 0 ;;
-	*) return 0 ;;
-	esac
+	case $(systemd_why_foreign "$1") in 'it exists to run '*) ;; *) return 0 ;; esac
+	# An unknown binary may still be the member's own launcher.
+	systemd_is_server "$(sv_value "$1" MainPID)" || systemd_is_packaged_launcher "$1" || return 0
 	printf '%s\n' "$1" >>stray-guards.out
 	echo 0 >stray-guards.code
 }
+
+# PID: it accepts connections, over TCP or at a Unix socket (whose flag for that is 00010000).
+systemd_is_server() {
+	[ -n "$(quorate_listeners "$1")" ] && return
+	for systemd_inode in $(quorate_sockets "$1"); do
+		if grep -qE " 00010000 [0-9]+ 01 +$systemd_inode( |\$)" "/proc/$1/net/unix"; then return 0; fi
+	done
+	return 1
+}
+
+# UNIT: a package has installed it with this command, and what it starts outlives its main process, as the jobs of cron do.
+systemd_is_packaged_launcher() (
+	shown=$(sv_show 10 "$1" FragmentPath ExecStart KillMode RemainAfterExit) || exit
+	case $shown in *KillMode=process* | *RemainAfterExit=yes*) ;; *) exit 1 ;; esac
+	file=$(printf '%s\n' "$shown" | sed -n 's/^FragmentPath=//p')
+	case $file in /usr/lib/systemd/system/* | /lib/systemd/system/*) ;; *) exit 1 ;; esac
+	binary=${shown#*path=}
+	grep -qF -- "${binary%% ;*}" "$file"
+)

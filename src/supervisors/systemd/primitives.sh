@@ -98,9 +98,14 @@ sv_boot() {
 	esac
 }
 
+# UNIT: fails if it must not be fenced, and changes nothing. Optional.
+sv_can_fence() {
+	systemd_require_own "$1"
+}
+
 # UNIT: prevents every start, also after a reboot, and then stops it. The caller proves that no process is left.
 sv_fence() {
-	systemd_require_own "$1" || return
+	sv_can_fence "$1" || return
 	# A drop-in of an alias has no effect once that alias is deleted.
 	quorate_name "$1"
 	sv_drop=/etc/systemd/system/$quorate_name.d/quorate-fence.conf

@@ -1,6 +1,7 @@
 # Finds the members without a unit of their own, for `--from`; see src/playbook/checks/without_unit.ts.
 
 # COMM: as quorate_processes, with "-" in place of a unit that is not the service's. The answer `foreign-unit.PID` then says why.
+# If systemd does not answer, the unit does not count either, and `unproven-unit.PID` names it.
 # A process under a user's systemd has no system unit either, and counts unless there is another one.
 systemd_proven_processes() (
 	quorate_launch_process=$1 quorate_launch_names=${quorate_launch_names:-$1} quorate_launch_command=${quorate_launch_command:-"^([^ ]*/)?$1 "}
@@ -8,9 +9,14 @@ systemd_proven_processes() (
 	[ -n "$found" ] || exit 0
 	case $found in *' host '*) ;; *) found=$(printf '%s\n' "$found" | sed 's/ user .*/ host -/') ;; esac
 	printf '%s\n' "$found" | while read -r id where unit; do
-		if [ "$where" = host ] && [ "$unit" != - ] && why=$(systemd_why_foreign "$unit" "$id") && [ -n "$why" ]; then
-			tell "foreign-unit.$id" "$unit $why"
-			unit=-
+		if [ "$where" = host ] && [ "$unit" != - ]; then
+			if ! why=$(systemd_why_foreign "$unit" "$id"); then
+				tell "unproven-unit.$id" "$unit"
+				unit=-
+			elif [ -n "$why" ]; then
+				tell "foreign-unit.$id" "$unit $why"
+				unit=-
+			fi
 		fi
 		printf '%s %s %s\n' "$id" "$where" "$unit"
 	done

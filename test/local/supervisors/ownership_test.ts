@@ -1,6 +1,9 @@
 /** Whose a stopped unit is. test/lab/own_unit_test.ts has the running ones. */
 import assert from "node:assert/strict";
 import { preambleFor } from "../../../src/node/shell.ts";
+import { readAsks } from "../../../src/node/parse.ts";
+import { askScript } from "../../../src/node/check.ts";
+import { withoutOwnUnit } from "../../../src/playbook/checks/without_unit.ts";
 import { Host, service } from "../../unit/node/host.ts";
 
 const SCRIPT = "#!/bin/sh\nsu -c '/opt/bin/etcd --name a' daemon &\n";
@@ -49,6 +52,7 @@ for (const { unit, command, properties, foreign } of UNITS) {
         "sv_stop a.service 9",
         "sv_kill a.service",
         "sv_fence a.service",
+        ...foreign ? ["quorate_fence a.service kv etcd /data"] : [],
         "sv_guard a.service /data log",
       ]
     ) {
@@ -56,19 +60,32 @@ for (const { unit, command, properties, foreign } of UNITS) {
       assert.equal(code, foreign ? 1 : 0, `${call}: ${err}`);
       assert.match(err, foreign ?? /^$/);
     }
+    assert.ok(!host.list("state").includes("kv"), "a refused fence leaves no mark");
     assert.equal(host.calls().length + host.list("units").length === 0, foreign !== undefined);
   });
 }
 
+const LAUNCHERS = [
+  { launcher: "a packaged scheduler", expected: "a.service\n" },
+  { launcher: "a scheduler that is starting", properties: { ActiveState: "activating" } },
+  { launcher: "a scheduler that has failed", properties: { ActiveState: "failed" } },
+  { launcher: "a launcher whose stop ends the member", properties: { KillMode: "control-group" } },
+  { launcher: "a launcher that no package has installed", folder: "units" },
+  { launcher: "a packaged unit whose command was replaced", packaged: "/x/other" },
+];
+
 for (
-  const [ActiveState, expected] of [["active", "a.service\n"], ["activating", ""], ["failed", ""]] as const
+  const { launcher, properties, folder = "vendor-units", packaged = "/x/jobs", expected = "" } of LAUNCHERS
 ) {
-  Deno.test(`an earlier guard on a unit of cron that is ${ActiveState} ${expected ? "is to be removed" : "stays"}`, async () => {
+  Deno.test(`an earlier guard on ${launcher} ${expected ? "is to be removed" : "stays"}`, async () => {
     await using host = new Host();
     host.unit({
       Id: "a.service",
-      ActiveState,
-      ExecStart: "{ path=/x/cron ; argv[]=/x/cron ; ignore_errors=no }",
+      ActiveState: "active",
+      KillMode: "process",
+      FragmentPath: host.write(`${folder}/a.service`, `ExecStart=${packaged}\n`),
+      ExecStart: "{ path=/x/jobs ; argv[]=/x/jobs ; ignore_errors=no }",
+      ...properties,
     });
     host.write(
       "units/a.service.d/zz-quorate-guard.conf",
@@ -79,3 +96,23 @@ for (
     assert.equal((await host.sh(preambleFor(call, described) + call)).out, expected);
   });
 }
+
+Deno.test("systemd_is_server recognizes a process that listens at a Unix socket", async () => {
+  await using host = new Host();
+  const call =
+    `perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(Local => "socket", Listen => 1); $| = 1; print "$$\\n"; sleep 600' |
+    { read -r pid; systemd_is_server "$pid"; echo $?; kill "$pid"; }; systemd_is_server $$; echo $?`;
+  assert.equal((await host.sh(preambleFor(call, service(host)) + call)).out, "0\n1\n");
+});
+
+Deno.test("an adoption takes no unit for the service's while systemd does not answer", async () => {
+  await using host = new Host();
+  host.program("systemctl", "exit 1");
+  const probe =
+    "quorate_list_processes() { echo 7 host ssh.service; }; ask processes 0 systemd_proven_processes kv";
+  const asks = readAsks((await host.sh(askScript(service(host), probe))).bytes, service(host)) ?? {};
+  assert.equal(asks.processes?.out, "7 host -\n");
+  const [problem] = withoutOwnUnit("kv", [{ host: "n1", asks, pid: "7", unit: "kv.service" }]);
+  assert.equal(problem?.kind, "stop");
+  assert.match(problem.unblock, /systemctl show ssh.service/);
+});

@@ -8,7 +8,13 @@ import type { Fleet, Reply } from "../../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { anyTri, type Tri } from "../../model/tri.ts";
-import { askScript, checkScript, checkTimeoutMs, shortCheckScript } from "../../node/check.ts";
+import {
+  askScript,
+  checkScript,
+  checkTimeoutMs,
+  laterCheckScript,
+  shortCheckScript,
+} from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
 import { NEEDS_FULL_CHECK } from "../../node/short_check.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
@@ -86,6 +92,8 @@ interface PeerReport {
 
 /** The nodes that this process has checked. A fleet outlasts the passes of `watch`. */
 const checkedNodes = new WeakMap<Fleet, Set<string>>();
+/** The nodes for which `laterCheckScript` was not enough. */
+const fullyCheckedNodes = new WeakMap<Fleet, Set<string>>();
 
 /** The checks of real hosts. The simulator has its own implementation. */
 export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
@@ -108,10 +116,13 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     const short = checked.has(node.name) ? undefined : shortCheckScript(services, node);
     checked.add(node.name);
     const timeoutMs = checkTimeoutMs + Math.max(0, ...services.map(({ extraCheckMs = 0 }) => extraCheckMs));
-    const first = short === undefined ? undefined : await run(node, short, timeoutMs);
-    const answer = first === undefined || needsFullCheck(first.reply)
-      ? await run(node, checkScript(services, node), timeoutMs)
-      : first;
+    const fullyChecked = fullyCheckedNodes.getOrInsertComputed(fleet, () => new Set());
+    const longerScript = fullyChecked.has(node.name) ? checkScript : laterCheckScript;
+    let answer = await run(node, short ?? longerScript(services, node), timeoutMs);
+    if (needsFullCheck(answer.reply)) {
+      if (short === undefined) fullyChecked.add(node.name);
+      answer = await run(node, checkScript(services, node), timeoutMs);
+    }
     if (answer.reply.kind === "exited") silent.delete(node.name);
     else silent.set(node.name, { last: answer, at: clock.now(), attempt: undefined });
     return answer;
